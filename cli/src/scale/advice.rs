@@ -133,7 +133,7 @@ impl fmt::Display for Text<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(outcome, advice) = self;
         let findings = &outcome.findings;
-        writeln!(f, "{}\n", findings.headline[0].replacen(". ", ".\n", 1))?;
+        writeln!(f, "{}\n", findings.headline[0].replace(". ", ".\n"))?;
         if findings.fit.as_ref().is_none_or(study::Fit::is_close) {
             proposals(f, advice)?;
         }

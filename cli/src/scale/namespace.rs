@@ -163,6 +163,7 @@ impl Survey<'_> {
             needed.iter().any(|name| name.as_str() == it.metric)
                 || quorate_advisor::reads_metric(&subject.policy, &it.metric)
         });
+        judged.options = StudyArguments::repeated(std::env::args().skip(1), &inputs.mappings);
         let mut columns = (&opened, Cursor::new(&csv), &choices);
         let study = Study::new(&opened.trace, ticks, &mut columns, &[subject], &inputs)
             .map_err(Failure::Study)?;

@@ -50,10 +50,12 @@ pub(crate) struct StudyArguments {
     /// The utilization above which replicas count as overloaded, in percent of their CPU request [default: 80]
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     slo: Option<u32>,
-    /// The minimum fleet size [default: 1, or 0 if a policy allows it]
+    /// The minimum fleet size, or in advice the lowest minimum of a proposal
+    /// [default: 1, or 0 if a policy allows it]
     #[arg(long, value_name = "N")]
     min_nodes: Option<u32>,
-    /// The maximum fleet size [default: 100, or what the peak or a policy needs]
+    /// The maximum fleet size, or in advice the highest maximum of a proposal
+    /// [default: 100, or what the peak or a policy needs]
     #[arg(long, value_name = "N")]
     max_nodes: Option<u32>,
     /// When a decision takes effect.
@@ -248,6 +250,40 @@ impl StudyArguments {
                 Gaps::Linear => GapRule::Linear,
             },
         }
+    }
+
+    /// The options among `arguments` that repeat a study on a saved recording, with only the given `mappings`.
+    ///
+    /// They come from this type alone, so that no header or address is repeated.
+    pub(crate) fn repeated(
+        mut arguments: impl Iterator<Item = String>,
+        mappings: &[MetricMapping],
+    ) -> Vec<String> {
+        let command = Self::augment_args(clap::Command::new("advise"));
+        let mut words = Vec::new();
+        while let Some(argument) = arguments.next() {
+            let (name, value) = argument
+                .split_once('=')
+                .map_or((&*argument, None), |(name, value)| (name, Some(value)));
+            let is_ours = command.get_arguments().any(|it| {
+                it.get_action().takes_values()
+                    && it
+                        .get_long()
+                        .is_some_and(|long| name.strip_prefix("--") == Some(long))
+            });
+            if !is_ours || name == "--policy" {
+                continue;
+            }
+            let value = value
+                .map(str::to_owned)
+                .or_else(|| arguments.next())
+                .unwrap_or_default();
+            // A study of one autoscaler refuses a mapping for a metric that it does not read.
+            if name != "--metric" || value.parse().is_ok_and(|it| mappings.contains(&it)) {
+                words.extend([name.to_owned(), value]);
+            }
+        }
+        words
     }
 
     /// What the user knows about the service.

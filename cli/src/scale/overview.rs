@@ -8,7 +8,7 @@ use quorate_advisor::study::{Advice, Basis, Findings, Proposal};
 use serde::Serialize;
 
 use super::table::Table;
-use super::words;
+use super::{command_line, words};
 
 /// One autoscaler's findings, or the reason why it has none.
 #[derive(Serialize)]
@@ -17,6 +17,9 @@ pub(super) struct Judged {
     pub(super) error: Option<String>,
     /// Remarks on the recording.
     pub(super) notes: Vec<String>,
+    /// The options that give the same findings on the saved files.
+    #[serde(skip)]
+    pub(super) options: Vec<String>,
     #[serde(flatten)]
     pub(super) findings: Option<Findings>,
 }
@@ -27,6 +30,7 @@ impl Judged {
             name: name.replace(char::is_control, " "),
             error: None,
             notes: Vec::new(),
+            options: Vec::new(),
             findings: None,
         }
     }
@@ -42,6 +46,23 @@ impl Judged {
     fn first(&self) -> Option<(&Advice, &Proposal)> {
         let advice = self.findings.as_ref()?.advice.as_ref()?;
         Some((advice, advice.proposals().next()?.1))
+    }
+
+    /// The advice, if the row shows its figures.
+    fn shown(&self) -> Option<&Advice> {
+        let findings = self.findings.as_ref()?;
+        findings
+            .advice
+            .as_ref()
+            .filter(|_| is_kept(findings) || self.first().is_some())
+    }
+
+    /// The command that gives the details from the files in `directory`.
+    fn command(&self, directory: &Path) -> String {
+        let stem = directory.join(self.file_stem());
+        let [csv, yaml] = ["csv", "yaml"].map(|end| format!("{}.{end}", stem.display()));
+        let words = ["advise".to_owned(), csv, "--policy".to_owned(), yaml];
+        command_line(words.into_iter().chain(self.options.iter().cloned()))
     }
 
     /// The saved replica-hours in a day.
@@ -63,18 +84,17 @@ impl Judged {
         *error = findings.fit.as_ref().map_or("unchecked".to_owned(), |fit| {
             format!("{:.1}%", fit.error_percent)
         });
-        let is_kept = findings.headline[0].starts_with("Keep");
         let reason = findings.headline[0].split_once(": ").unwrap_or_default().1;
         *change = format!(
             "{}: {}",
-            if is_kept { "keep" } else { "no advice" },
+            if is_kept(findings) {
+                "keep"
+            } else {
+                "no advice"
+            },
             reason.trim_end_matches('.')
         );
-        if let Some(advice) = findings
-            .advice
-            .as_ref()
-            .filter(|_| is_kept || self.first().is_some())
-        {
+        if let Some(advice) = self.shown() {
             let days = advice.tested_on.hours / 24.0;
             let today = advice.today.billed_node_hours / days;
             *cost = format!("{today:.0}");
@@ -100,12 +120,23 @@ impl Judged {
         let assumed = findings
             .flat_map(|it| &it.assumptions)
             .filter(|it| it.basis == Basis::Assumed);
+        let period = self.shown().map(|it| {
+            format!(
+                "period  Cost, saving and overload are daily means of the last {:.0} h of the recording.",
+                it.tested_on.hours
+            )
+        });
         warnings
             .chain(&self.notes)
             .map(|text| format!("warning {text}"))
             .chain(assumed.map(words::assumption))
+            .chain(period)
             .collect()
     }
+}
+
+fn is_kept(findings: &Findings) -> bool {
+    findings.headline[0].starts_with("Keep")
 }
 
 #[derive(Serialize)]
@@ -170,14 +201,11 @@ impl fmt::Display for Overview<'_> {
             "\nThe replay error is the mean difference between the replayed and the recorded replicas."
         )?;
         writeln!(f, "{}", words::PAST_LOAD)?;
-        match self
-            .saved_in
-            .map(|directory| directory.join(first.file_stem()))
-        {
-            Some(stem) => writeln!(
+        match self.saved_in {
+            Some(directory) => writeln!(
                 f,
-                "For the details of one HPA, run: quorate advise {0}.csv --policy {0}.yaml",
-                stem.display()
+                "For the details of one HPA, run: {}",
+                first.command(directory)
             ),
             None => writeln!(
                 f,

@@ -98,6 +98,39 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
     }
 }
 
+#[test]
+fn the_command_for_details_repeats_the_options_that_matter() {
+    if Command::new("promtool").arg("--version").output().is_err() {
+        return eprintln!("skipped: Prometheus is missing; `cargo xtask test` provides it");
+    }
+    let workloads = [workload("web", "Deployment", 2.0, 40)];
+    let server =
+        Prometheus::start(Path::new(&folder("prometheus-details")), &workloads, 1, END).unwrap();
+    let saved = folder("details");
+    let options = "--start-up 45s --days 1 --slo=70 --header X-Token:s3cret --metric other=rps --min-nodes 4 --save";
+    let options: Vec<_> = options.split(' ').chain([&*saved]).collect();
+    let ran = advise(&server.url, &workloads, &options);
+    assert!(ran.stdout.contains("daily means of the last "), "{ran:?}");
+    let (_, command) = ran.stdout.trim_end().split_once("run: quorate ").unwrap();
+    assert!(
+        command.ends_with(" --start-up 45s --slo 70 --min-nodes 4"),
+        "{command}"
+    );
+    assert!(!command.contains("s3cret"), "{command}");
+
+    let [csv, yaml, patched] =
+        ["csv", "yaml", "cheapest.yaml"].map(|end| format!("{saved}/shop_web.{end}"));
+    let repeated = command[command.find("--start-up").unwrap()..].split(' ');
+    let words: Vec<_> = ["advise", &csv, "--policy", &yaml, "--json"]
+        .into_iter()
+        .chain(repeated)
+        .collect();
+    assert_eq!(
+        json(&words)["advice"]["cheapest"]["proposal"]["policy"],
+        json(&["import", &patched])
+    );
+}
+
 /// Writes `ca.pem`, a certificate for 127.0.0.1 from that CA, and a `web.yml` for the user `me` with the password
 /// `s3cret`.
 fn configure_https(directory: &str) {

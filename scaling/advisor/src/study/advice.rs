@@ -84,7 +84,7 @@ impl<'a> Advising<'a> {
         let is_overloaded =
             Bill::sum(&today[..SEARCHED]).overload.0 >= (player.duration().0 / 200).max(1);
         let search = check_recording(scope, player).map(|()| {
-            let dials = Dials::of(subject);
+            let dials = Dials::of(subject).within(study.given_bounds);
             let plan = Plan {
                 goals: &GOALS[..if is_overloaded { 3 } else { 2 }],
                 ends: ends[..SEARCHED].to_vec(),
@@ -113,6 +113,11 @@ impl<'a> Advising<'a> {
             is_overloaded,
             search,
         }
+    }
+
+    /// The bill of today's settings for the whole recording.
+    pub(super) fn whole_today(&self) -> Bill {
+        Bill::sum(&self.today)
     }
 
     /// Adds the advice, its sentence of the headline and its warnings.
@@ -182,14 +187,17 @@ impl<'a> Advising<'a> {
         {
             let [new, old] =
                 [&candidate.bills, &self.today].map(|bills| Bill::sum(bills).outcome());
+            let [tested, tested_today] =
+                [&candidate.bills, &self.today].map(|bills| Bill::sum(&bills[SEEN..]).outcome());
             // Measured against a fleet that cannot grow, other settings would look better than they are.
             let postponed =
                 || refusal("Raise the maximum first, and then record the load again.".to_owned());
             return Answer {
                 headline: format!(
-                    "{} {}",
+                    "{} {} {}",
                     headline::instruction(title, dials, &candidate.values),
-                    headline::relief(new, old, "the whole recording")
+                    headline::relief(new, old, "the whole recording"),
+                    headline::price(tested, tested_today, &self.last_period(player, SEEN))
                 ),
                 offers: [postponed(), postponed(), self.offer(dials, candidate, SEEN)],
                 seen: SEEN,
@@ -253,12 +261,12 @@ impl<'a> Advising<'a> {
         let title = self.scope.subject.title();
         let reported = first_reported(seen);
         let today = Bill::sum(&self.today[reported..]);
-        let ticks = player.recording.length() - self.ends[reported - 1];
-        let period = format!(
-            "the last {}",
-            Span(Micros(ticks * player.recording.interval().0))
-        );
-        let mut reason = "none of the settings that were tried did better".to_owned();
+        let period = self.last_period(player, reported);
+        let mut reason = if self.scope.is_within_bounds(&self.scope.subject.policy) {
+            "none of the settings that were tried did better".to_owned()
+        } else {
+            "no settings within the given minimum and maximum did better".to_owned()
+        };
         let mut first = None;
         let offers = chosen.map(|(goal, candidate)| {
             let claim = match goal {
@@ -294,6 +302,15 @@ impl<'a> Advising<'a> {
             offers,
             seen,
         }
+    }
+
+    /// Such as `the last 12 h`, for the parts from `first` on.
+    fn last_period(&self, player: &Player<'_>, first: usize) -> String {
+        let ticks = player.recording.length() - self.ends[first - 1];
+        format!(
+            "the last {}",
+            Span(Micros(ticks * player.recording.interval().0))
+        )
     }
 
     /// The headline if nothing is proposed. It does not recommend settings that a warning objects to.

@@ -5,7 +5,7 @@
 
 use std::ops::RangeInclusive;
 
-use quorate_autoscale::{Policy, Strategy};
+use quorate_autoscale::{Bounds, Policy, Strategy};
 use quorate_base::Micros;
 use quorate_manifests::Pod;
 use quorate_manifests::edit::{self, Role, Setting, Unit};
@@ -105,6 +105,8 @@ enum Place {
 pub(super) struct Dials {
     pub(super) all: Vec<Dial>,
     base: Base,
+    /// The replicas to which [`Self::confined`] limits the minimum and the maximum.
+    replicas: RangeInclusive<u32>,
 }
 
 #[derive(Clone, Debug)]
@@ -161,6 +163,7 @@ impl Dials {
                 .map(dial)
                 .collect(),
             base: Base::Manifest(manifest.clone(), pod),
+            replicas: 0..=u32::MAX,
         })
     }
 
@@ -181,7 +184,29 @@ impl Dials {
         Self {
             all,
             base: Base::Json(json),
+            replicas: 0..=u32::MAX,
         }
+    }
+
+    pub(super) fn within(self, bounds: Bounds) -> Self {
+        Self {
+            replicas: bounds.min_nodes()..=bounds.max_nodes(),
+            ..self
+        }
+    }
+
+    /// Moves the minimum and the maximum in `values` into the bounds that were passed to [`Self::within`].
+    pub(super) fn confined(&self, mut values: Vec<u64>) -> Vec<u64> {
+        let [min, max] =
+            [self.replicas.start(), self.replicas.end()].map(|&it| u64::from(it) * 1_000);
+        for (dial, value) in self.all.iter().zip(&mut values) {
+            match dial.role {
+                Role::Minimum => *value = (*value).clamp(min, max),
+                Role::Maximum => *value = (*value).min(max),
+                _ => {}
+            }
+        }
+        values
     }
 
     /// Today's values, in the order of the dials.

@@ -63,10 +63,22 @@ pub(super) fn saving(new: Outcome, old: Outcome, period: &str) -> String {
 }
 
 pub(super) fn relief(new: Outcome, old: Outcome, period: &str) -> String {
-    let price = match (new.billed_node_hours / old.billed_node_hours - 1.0) * 100.0 {
-        percent if percent > 0.0 => format!("and costs {:.0}% more", percent.max(1.0)),
-        _ => "at no more cost".to_owned(),
+    let price = match percent_more(new, old) {
+        Some(percent) => format!("and costs {percent:.0}% more"),
+        None => "at no more cost".to_owned(),
     };
     let [from, to] = [old, new].map(|it| minutes(it.under_provisioned_min));
     format!("That cuts the overload in {period} from {from} to {to}, {price}.")
+}
+
+pub(super) fn price(new: Outcome, old: Outcome, period: &str) -> String {
+    match percent_more(new, old) {
+        Some(percent) => format!("In {period}, it costs {percent:.0}% more."),
+        None => format!("In {period}, it costs no more."),
+    }
+}
+
+fn percent_more(new: Outcome, old: Outcome) -> Option<f64> {
+    let percent = (new.billed_node_hours / old.billed_node_hours - 1.0) * 100.0;
+    (percent > 0.0).then_some(percent.max(1.0))
 }

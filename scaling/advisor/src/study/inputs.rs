@@ -162,9 +162,9 @@ pub struct Inputs {
     /// The time from ordering a replica until it serves requests.
     #[serde(rename = "start_up_micros")]
     pub start_up: Option<Micros>,
-    /// A minimum fleet size for every policy.
+    /// A minimum fleet size for every policy. In advice, it is the lowest minimum of a proposal instead.
     pub min_nodes: Option<u32>,
-    /// A maximum fleet size for every policy.
+    /// A maximum fleet size for every policy. In advice, it is the highest maximum of a proposal instead.
     pub max_nodes: Option<u32>,
     /// When a decision takes effect. The default is [`Timing::Exact`].
     pub timing: Timing,

@@ -70,6 +70,10 @@ use crate::{Model, Source};
 pub struct Study {
     refinement: Refinement,
     model: Model,
+    /// The bounds of the fleet if the user gave none. They restrict no policy.
+    free_bounds: Bounds,
+    /// The bounds that the user gave, within which every proposal stays.
+    given_bounds: Bounds,
     sizing: Sizing,
     levels: Levels,
     /// The replicas that the peak needs.
@@ -106,7 +110,8 @@ impl Study {
         let pod = first.map(|it| it.subject.pod).unwrap_or_default();
         let levels = Levels::of(pod, first.and_then(Resolved::cpu_target), inputs)?;
         let sizing = Sizing::of(&recording, columns, own, pod, inputs)?;
-        let model = model(&recording, &sizing, levels, &subjects, inputs)?;
+        let free = model(&recording, &sizing, levels, &subjects, inputs)?;
+        let model = bounded(free, inputs)?;
         let mut findings = Findings::default();
         findings
             .assumptions
@@ -152,6 +157,11 @@ impl Study {
         let mut study = Self {
             refinement,
             model,
+            free_bounds: free.bounds,
+            given_bounds: Bounds::new(
+                inputs.min_nodes.unwrap_or(0),
+                inputs.max_nodes.unwrap_or(u32::MAX),
+            )?,
             sizing,
             levels,
             needed,
@@ -173,7 +183,7 @@ impl Study {
         let column = columns.names().iter().find(|name| counts_replicas(name));
         if let (Some((subject, _)), Some(column)) = (own, column.cloned()) {
             let recorded = metrics::read(columns, &column)?;
-            let fit = Fit::of(&self.player(trace)?, subject, rows, column, &recorded);
+            let fit = Fit::of(&self.free_player(trace)?, subject, rows, column, &recorded);
             self.findings
                 .warnings
                 .extend(fit.as_ref().and_then(Fit::warning));
@@ -188,6 +198,13 @@ impl Study {
             model: self.model,
             levels: self.levels,
         })
+    }
+
+    /// A player that ignores the user's bounds. The real autoscaler knows only its own, today and after a change.
+    fn free_player<'a>(&self, trace: &'a Trace) -> Result<Player<'a>, StudyError> {
+        let mut player = self.player(trace)?;
+        player.model.bounds = self.free_bounds;
+        Ok(player)
     }
 
     /// Returns the model of the fleet. Use it together with [`Study::recording`].
@@ -277,7 +294,7 @@ fn needed(recording: &Recording<'_>, sizing: &Sizing, model: &Model) -> u32 {
     unbounded.demanded(load, sizing.full_milli)
 }
 
-/// The fleet, whose bounds restrict neither a policy nor the demand unless the user sets them.
+/// The fleet, whose bounds restrict neither a policy nor the demand.
 fn model(
     recording: &Recording<'_>,
     sizing: &Sizing,
@@ -298,8 +315,16 @@ fn model(
     let lowest = bounds().map(Bounds::min_nodes).fold(1, u32::min);
     let least_room = needed(recording, sizing, &model).max(default.bounds.max_nodes());
     let highest = bounds().map(Bounds::max_nodes).fold(least_room, u32::max);
-    let min = inputs.min_nodes.unwrap_or(lowest);
-    let max = inputs.max_nodes.unwrap_or(highest.min(MAX_NODES));
+    Ok(Model {
+        bounds: Bounds::new(lowest, highest.min(MAX_NODES))?,
+        ..model
+    })
+}
+
+/// The fleet with the bounds that the user gave.
+fn bounded(model: Model, inputs: &Inputs) -> Result<Model, StudyError> {
+    let min = inputs.min_nodes.unwrap_or(model.bounds.min_nodes());
+    let max = inputs.max_nodes.unwrap_or(model.bounds.max_nodes());
     let model = Model {
         bounds: Bounds::new(min, max)?,
         ..model

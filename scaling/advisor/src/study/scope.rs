@@ -75,6 +75,12 @@ impl Scope<'_> {
         )
     }
 
+    /// Whether a policy stays within the bounds that the user gave.
+    pub(super) fn is_within_bounds(&self, policy: &Policy) -> bool {
+        let (own, given) = (policy.bounds(), self.study.given_bounds);
+        own.min_nodes() >= given.min_nodes() && own.max_nodes() <= given.max_nodes()
+    }
+
     /// Whether a changed policy can scale up, and has not raised its CPU target to the overload level.
     pub(super) fn is_safe(&self, policy: &Policy) -> bool {
         let levels = self.study.levels;

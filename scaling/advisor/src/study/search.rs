@@ -164,7 +164,9 @@ impl Search {
                 *value = (*value).max(*dial.range.start()).min(*dial.range.end());
             }
         }
-        let bills = self.try_values(player, values).cloned();
+        let bills = self
+            .try_values(player, self.dials.confined(values))
+            .cloned();
         let goes_cheaper = match bills {
             Some(bills) if bisection.goal == Goal::Safest => {
                 !self.meets_limits(Goal::Safest, &bills)

@@ -55,7 +55,7 @@ impl Selection<'_> {
     /// A maximum that holds the peak of the whole recording, if today's causes much of the overload.
     pub(super) fn higher_maximum(&self) -> Option<Candidate> {
         let needed = self.scope.study.needed;
-        let room = self.player.model.bounds.max_nodes();
+        let room = self.scope.study.model.bounds.max_nodes();
         if needed.min(room) <= self.scope.subject.policy.bounds().max_nodes() {
             return None;
         }
@@ -85,10 +85,11 @@ impl Selection<'_> {
     }
 
     fn play(&self, values: Vec<u64>) -> Option<Candidate> {
-        let edited = self
-            .dials
-            .apply(&values)
-            .filter(|it| self.scope.is_safe(&it.policy))?;
+        let values = self.dials.confined(values);
+        // A policy can have a bound that no dial moves, such as KEDA's idle replicas.
+        let edited = self.dials.apply(&values).filter(|it| {
+            self.scope.is_safe(&it.policy) && self.scope.is_within_bounds(&it.policy)
+        })?;
         let bills = self
             .player
             .play(&self.scope.subject.name, &edited.policy, self.ends);
@@ -146,6 +147,8 @@ impl Selection<'_> {
             let simpler = steps.find_map(|(index, share)| {
                 let mut values = candidate.values.clone();
                 values[index] = self.dials.all[index].toward(values[index], share);
+                // A step that the bounds undo would otherwise repeat forever.
+                let values = self.dials.confined(values);
                 if values == candidate.values {
                     return None;
                 }

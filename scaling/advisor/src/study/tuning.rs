@@ -21,6 +21,8 @@ use crate::sweep::pareto_front;
 pub struct Tuning<'a> {
     study: &'a Study,
     player: Player<'a>,
+    /// The player of the advice, which the user's bounds do not restrict.
+    free_player: Player<'a>,
     /// The result of the policy whose overload is the budget.
     reference: Bill,
     /// One for each scored policy.
@@ -55,6 +57,7 @@ impl<'a> Tuning<'a> {
             return Err(StudyError::NoScore(text.to_owned()));
         };
         let player = study.player(trace)?;
+        let free_player = study.free_player(trace)?;
         let ends = vec![player.recording.length()];
         let limits = player.play(&reference.name, &reference.policy, &ends);
         let plan = Plan {
@@ -83,8 +86,9 @@ impl<'a> Tuning<'a> {
             study,
             reference: plan.limits[0],
             searches: study.scored.iter().map(search).collect(),
-            advising: advised.map(|_| Advising::new(study, &player, reference, feed)),
+            advising: advised.map(|_| Advising::new(study, &free_player, reference, feed)),
             player,
+            free_player,
             total: 0,
         };
         tuning.total = tuning.ticks_left();
@@ -105,8 +109,11 @@ impl<'a> Tuning<'a> {
             .advising
             .as_mut()
             .and_then(|it| it.search.as_mut().ok());
-        let mut searches = advice.into_iter().chain(&mut self.searches);
-        searches.any(|search| search.advance(&self.player))
+        advice.is_some_and(|search| search.advance(&self.free_player))
+            || self
+                .searches
+                .iter_mut()
+                .any(|search| search.advance(&self.player))
     }
 
     /// Returns the progress in ticks. The total is an upper bound.
@@ -122,13 +129,21 @@ impl<'a> Tuning<'a> {
         while self.advance() {}
         let mut findings = self.study.findings.clone();
         if let Some(advising) = &self.advising {
-            advising.report(&self.player, &mut findings);
+            advising.report(&self.free_player, &mut findings);
         }
         let subjects = self.study.scored.iter().map(|(subject, _)| subject);
         for (subject, search) in subjects.clone().zip(&mut self.searches) {
-            findings
-                .frontiers
-                .push(frontier(&self.player, subject, search));
+            let mut frontier = frontier(&self.player, subject, search);
+            // Readers compare the proposals with this figure, so it must come from the same fleet.
+            if let Some(advising) = &self.advising
+                && findings
+                    .advice
+                    .as_ref()
+                    .is_some_and(|it| it.policy == subject.name)
+            {
+                frontier.current = advising.whole_today().outcome();
+            }
+            findings.frontiers.push(frontier);
         }
         let budget = self.reference.outcome().under_provisioned_min;
         findings.overload_budget_min = Some(budget);

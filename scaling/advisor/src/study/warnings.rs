@@ -32,7 +32,9 @@ pub(super) fn of_policy(
     }
     let max = policy.bounds().max_nodes();
     if !resolved.subject.is_built_in && max < needed.min(model.bounds.max_nodes()) {
-        let text = format!("{name} allows {max} replicas, but the peak needs {needed}.");
+        let text = format!(
+            "{name} allows {max} replicas, but the peak needs {needed}. Its target can ask for more, as headroom."
+        );
         warn(WarningKind::PolicyMaximum, text);
     }
     if let Some(target) = resolved.cpu_target()
@@ -100,7 +102,8 @@ pub(super) fn of_model(model: &Model, needed: u32) -> Vec<Warning> {
     let max = model.bounds.max_nodes();
     let limit = (needed > max).then(|| {
         let text = format!(
-            "The peak needs {needed} replicas. Demand above the fleet's maximum of {max} is not counted as overload."
+            "The peak needs {needed} replicas. Demand above the fleet's maximum of {max} is not counted as overload. \
+             Advice counts it, but proposes no higher maximum."
         );
         (WarningKind::FleetMaximum, text)
     });

@@ -5,6 +5,7 @@
 )]
 
 mod advice;
+mod bounds;
 mod contenders;
 mod flash_day;
 mod harm;
