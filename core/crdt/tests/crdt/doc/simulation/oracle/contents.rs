@@ -178,11 +178,11 @@ pub(super) fn count<'a>(writes: impl Iterator<Item = &'a Write>) -> i128 {
         match write.time.0.to_be_bytes()[0] {
             FIRST | FIRST_COPY => sum.first = sum.first.max(part),
             BASELINE => sum.baseline = sum.baseline.max(part),
-            RETRACTION_START => _ = sum.retractions.insert((version, true, &write.path, amount)),
-            RETRACTION_END => {
-                _ = sum
-                    .retractions
-                    .insert((version, false, &write.path, -amount))
+            kind @ (RETRACTION_START | RETRACTION_END) => {
+                let is_start = kind == RETRACTION_START;
+                let rest = if is_start { amount } else { -amount };
+                sum.retractions
+                    .insert((version, is_start, &write.path, rest));
             }
             _ => sum.rest = sum.rest.max(part),
         }
