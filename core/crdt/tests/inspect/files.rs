@@ -226,10 +226,15 @@ fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
     {
         let (bytes, now) = (fs::read(&path).unwrap(), Micros(1));
         let opened = open(&bytes, id(8));
-        let expected = if path.ends_with("trip.log/journal") {
+        let logs = ["trip.log/journal", "%54eam%2ftrip/journal"];
+        let expected = if logs.iter().any(|log| path.ends_with(log)) {
             let mut doc = SyncedDoc::new(1);
             let store = doc.attach_store(StoreLayout::Log);
             doc.load_log(now, store, &bytes, Origin::NONE).unwrap();
+            doc.doc().to_json()
+        } else if path.ends_with(".copy") {
+            let mut doc = SyncedDoc::new(1);
+            assert_eq!(doc.apply(now, &bytes, Origin::NONE), Ok(true));
             doc.doc().to_json()
         } else if path
             .extension()
