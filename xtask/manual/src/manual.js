@@ -16,6 +16,7 @@ const dialog = /** @type {HTMLDialogElement} */ (document.getElementById("search
 const field = /** @type {HTMLInputElement} */ (dialog.querySelector("input"));
 const status = /** @type {HTMLElement} */ (dialog.querySelector("[role=status]"));
 const results = /** @type {HTMLElement} */ (dialog.querySelector("ol"));
+let searches = 0;
 
 for (const code of document.querySelectorAll("pre > code")) {
   addCopyButton(code);
@@ -80,10 +81,12 @@ function openSearch() {
 }
 
 async function showResults() {
+  const number = ++searches;
   if (!results.hasChildNodes()) status.textContent = "Loading the index…";
   try {
     const search = await (await import("./search.js")).load();
-    // The visitor may have typed on while the index loaded.
+    // Every key that was typed while the index loaded waits here. Rendering again would take the focus off a result.
+    if (number !== searches) return;
     const query = field.value.trim();
     const { items, total } = search(query);
     results.replaceChildren(...items);
