@@ -225,6 +225,9 @@ test("a node without its disk is told so, and a new one takes its place with a s
   const call = { session: await leader.openSession(), sequence: 1 };
   assert.equal(await leader.propose(1, call), 1);
   for (let count = 0; count < 50; count += 1) await leader.propose(1);
+  // Routine snapshots are staggered, so the leader may not have taken one yet.
+  await leader.checkpoint();
+  await until(leader, () => leader.status().snapshotIndex > 0);
   await lost.close();
   await rm(nodes.path(id), { recursive: true });
   const empty = await nodes.open(id);
