@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 const SCALE = "/apis/apps/v1/namespaces/default/deployments/web/scale";
@@ -23,6 +23,12 @@ const HANGS_UP = Symbol("hangs up");
 const program = fileURLToPath(new URL("../operator-copy.mjs", import.meta.url));
 
 await copyFile(`${process.env.QUORATE_ROOT}/npm/examples/kubernetes-operator/operator.js`, program);
+
+// Removed after every operator has ended: one that restarts from another's state keeps writing to that folder.
+const scratch = await mkdtemp(join(tmpdir(), "quorate-operator-"));
+after(() => rm(scratch, { recursive: true }));
+
+const newStateFile = async () => join(await mkdtemp(join(scratch, "state-")), "memory.json");
 
 /** A server on loopback whose answers `answer` gives: a status and a body, or none at all. */
 async function serve(t, answer) {
@@ -90,14 +96,14 @@ const servePrometheus = (t, answer, age = () => 5) =>
 
 /** Starts the operator; `line` waits for the next line of it that matches. */
 async function operate(t, { kubernetes, prometheus, memory, policy = "threshold" }, ...more) {
-  const folder = await mkdtemp(join(tmpdir(), "quorate-operator-"));
-  memory ??= join(folder, "memory.json");
+  memory ??= await newStateFile();
   const servers = ["--kubernetes", kubernetes, "--prometheus", prometheus];
   // No answer is late because the machine is busy.
   const times = ["--interval", "0.1", "--timeout", "600"];
   const options = [...servers, "--policy", policy, "--memory", memory, ...times, ...more];
   const child = spawn(process.execPath, [program, ...options], { stdio: ["ignore", "pipe", "pipe"], env: {} });
-  const exited = once(child, "exit");
+  // Unlike `exit`, this follows the last line of output.
+  const exited = once(child, "close");
   const lines = [];
   const waiting = new Set();
   const read = (text) => {
@@ -111,10 +117,7 @@ async function operate(t, { kubernetes, prometheus, memory, policy = "threshold"
     child.kill();
     await exited;
   };
-  t.after(async () => {
-    await stop();
-    await rm(folder, { recursive: true });
-  });
+  t.after(stop);
   const line = (pattern) =>
     new Promise((resolve, reject) => {
       const look = () => {
@@ -244,9 +247,7 @@ test("faults of Kubernetes and a second operator", HANGS, async (t) => {
 });
 
 test("a damaged memory ends it, and stays as it is", HANGS, async (t) => {
-  const folder = await mkdtemp(join(tmpdir(), "quorate-operator-"));
-  t.after(() => rm(folder, { recursive: true }));
-  const memory = join(folder, "memory.json");
+  const memory = await newStateFile();
   await writeFile(memory, '{"guards": 1}');
   const server = await serve(t, () => [404, ""]);
   const { line } = await operate(t, { kubernetes: server, prometheus: server, memory });
