@@ -56,7 +56,7 @@ enum Command {
     /// `test`, then `check` and further tests: what must pass before a change lands
     Ci(test::CiOptions),
     /// `test --full`, then what only a release needs: optimized builds, bundlers, platforms, budgets
-    ReleaseCheck,
+    ReleaseCheck(test::ReleaseOptions),
     /// Build the npm tarball, the command line, the site and their checksums into target/release-files/
     ReleaseFiles(release::Options),
     /// Update the listings of the public API in xtask/api/
@@ -105,7 +105,7 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Test(options) => test::run(workspace, options),
         Command::Check => check::run(workspace),
         Command::Ci(options) => test::ci(workspace, options),
-        Command::ReleaseCheck => test::release_check(workspace),
+        Command::ReleaseCheck(options) => test::release_check(workspace, options),
         Command::ReleaseFiles(options) => release::build(workspace, options),
         Command::Api(options) => api::update(workspace, options),
         Command::Tidy => tidy::run(workspace),

@@ -70,6 +70,14 @@ pub(crate) struct CiOptions {
     after_test: bool,
 }
 
+/// Which part of the release check to run.
+#[derive(Debug, Args)]
+pub(crate) struct ReleaseOptions {
+    /// Leave out `cargo xtask test --full`, which has already passed on this commit
+    #[arg(long)]
+    after_full: bool,
+}
+
 /// Runs the tests and prints the counts.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     run_plan(workspace, &options.plan()).finish()
@@ -86,9 +94,12 @@ pub(crate) fn ci(workspace: &Workspace, options: &CiOptions) -> Result<(), Error
 }
 
 /// Runs the full tier, and then the tests of the release builds.
-pub(crate) fn release_check(workspace: &Workspace) -> Result<(), Error> {
+pub(crate) fn release_check(workspace: &Workspace, options: &ReleaseOptions) -> Result<(), Error> {
     require_suites(|suite| suite.is_present(workspace))?;
-    let mut report = run_plan(workspace, &Plan::full());
+    let mut report = Report::default();
+    if !options.after_full {
+        report = run_plan(workspace, &Plan::full());
+    }
     report.append(run_plan(workspace, &Plan::release_check()));
     report.finish()
 }
