@@ -7,7 +7,7 @@ import { copyFile, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 import { freePorts } from "../group.js";
@@ -24,15 +24,15 @@ function beside(t, name) {
   return file;
 }
 
-async function emptyDirectory(t) {
-  const directory = await mkdtemp(join(tmpdir(), "quorate-"));
-  t.after(() => rm(directory, { recursive: true }));
-  return directory;
-}
+// Removed last: a test's hooks run in the order of registration, so its processes would still be writing.
+const scratch = await mkdtemp(join(tmpdir(), "quorate-"));
+after(() => rm(scratch, { recursive: true }));
+
+const emptyDirectory = () => mkdtemp(join(scratch, "test-"));
 
 test("a minimal host commits, and replays its log after it was killed", LIMIT, async (t) => {
   const file = fileURLToPath(new URL("../minimal-host.js", import.meta.url));
-  const cwd = await emptyDirectory(t);
+  const cwd = await emptyDirectory();
   for (const count of [1, 2, 3]) {
     const host = spawn(process.execPath, [file], { cwd, stdio: ["ignore", "pipe", "inherit"] });
     // An iterator buffers lines that arrive in one chunk. `once` would miss all but the first.
@@ -46,7 +46,7 @@ test("a minimal host commits, and replays its log after it was killed", LIMIT, a
 test("the example service counts on every node", LIMIT, async (t) => {
   const file = beside(t, "counter-service.mjs");
   await copyFile(join(PACKAGE, "examples/counter-service/server.js"), file);
-  const cwd = await emptyDirectory(t);
+  const cwd = await emptyDirectory();
   const env = { ...process.env, RAFT_PORTS: (await freePorts(3)).join(" "), HTTP_PORT: "0" };
   const nodes = ["1", "2", "3"].map((id) => fork(file, [id], { cwd, env, silent: true }));
   t.after(() => Promise.all(nodes.map((node) => [once(node, "exit"), node.kill("SIGKILL")][0])));
