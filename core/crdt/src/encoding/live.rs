@@ -94,8 +94,9 @@ pub(super) fn read_live<'a, 'message: 'a>(
     read_filled(reader, len, |reader| {
         *paths = PathBytes::read(reader, len)?;
         let names = DotColumns::read(reader, table, len)?;
-        let mut by_path = read_dots(reader, &names, since, paths, table)?;
-        let by_dot = names.by_dot();
+        let mut ends = vec![0; table.len()];
+        let mut by_path = read_dots(reader, &names, since, paths, table, &mut ends)?;
+        let by_dot = names.by_dot(ends);
         let mut times = TimeColumn::read(reader, clock, len)?;
         for &at in &by_dot {
             let live = &mut by_path[at as usize];
@@ -204,8 +205,6 @@ struct DotColumns<'a> {
     indices: Column<'a>,
     /// How many counters lie between each and what is known.
     above: Column<'a>,
-    /// How many replicas there are.
-    replicas: usize,
     len: usize,
 }
 
@@ -219,7 +218,6 @@ impl<'a> DotColumns<'a> {
             offset: reader.offset(),
             indices: read_choices(reader, table.len(), len)?,
             above: read_column(reader, len)?,
-            replicas: table.len(),
             len,
         })
     }
@@ -231,16 +229,12 @@ impl<'a> DotColumns<'a> {
         indices.zip(self.above.clone())
     }
 
-    /// The places of the dots in the order of their names. All indices are of the table.
-    fn by_dot(&self) -> Vec<u32> {
+    /// The positions of the dots, ordered by dot. `ends` comes from [`read_dots`], which has validated the indices.
+    fn by_dot(&self, mut ends: Vec<u64>) -> Vec<u32> {
         if self.len == 1 {
             return vec![0];
         }
         // Most of the time there are hardly more counters than dots: each has its place, and none is sorted.
-        let mut ends = vec![0; self.replicas];
-        for (index, above) in self.iter() {
-            ends[index] = above.saturating_add(1).max(ends[index]);
-        }
         let mut counters = 0;
         for end in &mut ends {
             counters = end.saturating_add(counters);
@@ -274,19 +268,22 @@ impl<'a> DotColumns<'a> {
     }
 }
 
-/// The dots by path, still without their times.
+/// The dots by path, still without their times. For each replica of the table, `ends` receives how far its highest
+/// counter lies above `since`.
 fn read_dots<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     names: &DotColumns<'_>,
     since: &VersionVector,
     paths: &'a PathBytes,
     table: &mut NamedReplicas,
+    ends: &mut [u64],
 ) -> Result<Vec<Live<'a>>, DecodeError> {
     let lengths = read_column(reader, names.len)?;
     let mut dots: Vec<Live<'a>> = Vec::with_capacity(names.len);
     let mut known = 0;
     for ((path, (index, above)), len) in paths.iter().zip(names.iter()).zip(lengths) {
         let replica = table.get(index as u64, names.offset)?;
+        ends[index] = above.saturating_add(1).max(ends[index]);
         let counter = above.checked_add(1);
         let since = match dots.last() {
             Some(last) if last.dot.replica == replica => known,
