@@ -68,7 +68,10 @@ async function measure({ prepare, reports = ["time", "update", "document"] }) {
       return time;
     };
     const readAndEdit = (/** @type {any} */ doc) => [editor.read(doc), editor.insert(doc, 0, 0)];
-    [cell.load, cell.edit] = [editor.read, readAndEdit].map((use) => repeat(loadAll(use), LOAD_MS, 51) / some.length);
+    const loads = [editor.read, readAndEdit].map(loadAll);
+    // Without a warm-up of both, the first would pay for compiling the code that they share.
+    for (const load of loads) repeat(load, LOAD_MS, Infinity);
+    [cell.load, cell.edit] = loads.map((load) => repeat(load, LOAD_MS, 51) / some.length);
     if (editor.shallow) {
       const snapshots = docs.map(editor.shallow);
       assert.deepEqual(read(editor.load(snapshots[0])), contents);
