@@ -2,10 +2,12 @@
 
 /// Functions are compared by their substrings of this length.
 const GRAM: usize = 7;
-/// How many of the preceding functions a candidate is compared with. They fill about half of gzip's window.
-const WINDOW: usize = 60;
-/// Added to the size of a candidate, so that one match in a tiny function does not decide.
-const DAMPING: u64 = 400;
+/// How many bytes of the preceding functions a candidate is compared with. The rest of gzip's window is its own.
+const WINDOW: usize = 24_000;
+/// The weight of a substring that only two functions have.
+const RAREST: u64 = 256;
+/// Added to the weight of a candidate, so that one match in a tiny function does not decide.
+const DAMPING: u64 = 60 * RAREST;
 
 /// The indices of the bodies. Each next one is the one with the largest share of substrings in its predecessors.
 pub(super) fn by_similarity(bodies: &[Vec<u8>]) -> Vec<usize> {
@@ -23,29 +25,65 @@ pub(super) fn by_similarity(bodies: &[Vec<u8>]) -> Vec<usize> {
             }
         }
     }
-    let (mut in_window, mut shared) = (vec![0_u8; owners.len()], vec![0_u64; bodies.len()]);
-    let (mut remaining, mut order): (Vec<usize>, _) =
-        ((0..bodies.len()).rev().collect(), Vec::new());
+    let weights: Vec<u64> = owners.iter().map(|owners| weight(owners.len())).collect();
+    let totals: Vec<u64> = grams
+        .iter()
+        .map(|grams| grams.iter().map(|&gram| weights[gram]).sum())
+        .collect();
+
+    let (mut in_window, mut shared) = (vec![0_u32; owners.len()], vec![0_u64; bodies.len()]);
+    let mut remaining: Vec<usize> = (0..bodies.len()).rev().collect();
+    let mut order = Vec::new();
+    let (mut window_start, mut window_bytes) = (0, 0);
     loop {
-        let share = |body: usize| (shared[body] << 20) / (grams[body].len() as u64 + DAMPING);
+        let share = |body: usize| (shared[body] << 20) / (totals[body] + DAMPING);
         let Some(best) = (0..remaining.len()).max_by_key(|&index| share(remaining[index])) else {
             return order;
         };
         let body = remaining.remove(best);
         order.push(body);
+        window_bytes += bodies[body].len();
         for &gram in &grams[body] {
             in_window[gram] += 1;
             if in_window[gram] == 1 {
-                owners[gram].iter().for_each(|&owner| shared[owner] += 1);
-            }
-        }
-        if let Some(oldest) = order.len().checked_sub(WINDOW + 1) {
-            for &gram in &grams[order[oldest]] {
-                in_window[gram] -= 1;
-                if in_window[gram] == 0 {
-                    owners[gram].iter().for_each(|&owner| shared[owner] -= 1);
+                for &owner in &owners[gram] {
+                    shared[owner] += weights[gram];
                 }
             }
         }
+        while window_bytes > WINDOW && order[window_start] != body {
+            let oldest = order[window_start];
+            window_start += 1;
+            window_bytes -= bodies[oldest].len();
+            for &gram in &grams[oldest] {
+                in_window[gram] -= 1;
+                if in_window[gram] == 0 {
+                    for &owner in &owners[gram] {
+                        shared[owner] -= weights[gram];
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// How much the order matters for a substring that this many functions have. No order helps a unique one, and a
+/// common one is nearby in most orders.
+fn weight(owners: usize) -> u64 {
+    let others = owners as u64 - 1;
+    (RAREST * RAREST).checked_div(others).map_or(0, u64::isqrt)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::by_similarity;
+
+    #[test]
+    fn a_rare_match_outweighs_a_longer_common_one() {
+        let (rare, common) = ("a rare instruction", "the usual prologue of a function");
+        let mut bodies = vec![format!("{rare}|{common}").into_bytes()];
+        bodies.extend(vec![common.as_bytes().to_vec(); 30]);
+        bodies.push(rare.as_bytes().to_vec());
+        assert_eq!(by_similarity(&bodies)[..2], [0, 31]);
     }
 }
