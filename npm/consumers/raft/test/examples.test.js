@@ -30,7 +30,7 @@ after(() => rm(scratch, { recursive: true }));
 
 const emptyDirectory = () => mkdtemp(join(scratch, "test-"));
 
-test("a minimal host commits, and replays its log after it was killed", LIMIT, async (t) => {
+test("a minimal host commits, and replays its log after it was killed", LIMIT, async () => {
   const file = fileURLToPath(new URL("../minimal-host.js", import.meta.url));
   const cwd = await emptyDirectory();
   for (const count of [1, 2, 3]) {
