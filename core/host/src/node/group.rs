@@ -120,9 +120,9 @@ impl Node {
         let leader = self
             .raft
             .leader()
-            .and_then(|leader| self.peers.newest(leader));
+            .and_then(|leader| self.peers.heard(leader));
         match leader {
-            Some(link) => link.announced.map_or(link.has_spoken, |it| it.is_legacy),
+            Some(link) => link.announced.is_none_or(|it| it.is_legacy),
             None => self.lacks_group_id() && !self.can_found(),
         }
     }
@@ -180,9 +180,9 @@ impl Node {
         let is_new = self.raft.snapshot().position.index == 0
             && first_command.is_none_or(|(_, entry)| founded_group(entry.payload()).is_some());
         // A new group does not wait for a founder that has not started yet.
-        let is_upgraded = |member: &NodeId| match self.peers.newest(*member) {
-            Some(link) if link.has_spoken => link.announced.is_some(),
-            _ => is_new || *member == self.identity.id,
+        let is_upgraded = |member: &NodeId| match self.peers.heard(*member) {
+            Some(link) => link.announced.is_some(),
+            None => is_new || *member == self.identity.id,
         };
         // Until an entry of this term is applied, the list of members may be incomplete.
         let is_current = log.term_at(self.applier.applied) == Some(self.raft.term());

@@ -221,12 +221,10 @@ impl Node {
 
     /// A voter that cannot load the state stops, and may take the majority with it.
     fn has_applied(&self, node: NodeId, index: u64) -> bool {
-        match self.peers.newest(node) {
+        match self.peers.heard(node) {
             _ if !self.options.keeps(Rule::PromotesAfterLoading) => true,
             // Version 0.2.0 does not report its progress.
-            Some(link) => link
-                .announced
-                .map_or(link.has_spoken, |it| it.applied >= index),
+            Some(link) => link.announced.is_none_or(|it| it.applied >= index),
             None => false,
         }
     }

@@ -42,7 +42,7 @@ pub(super) struct Link {
     /// The last announcement in each direction. A peer that has spoken without one has version 0.2.0 or earlier.
     pub(super) announced: Option<Announcement>,
     pub(super) told: Announcement,
-    pub(super) has_spoken: bool,
+    has_spoken: bool,
     pub(super) is_trusted: bool,
     /// What the peer has sent, until it is trusted.
     pub(super) disks: Vec<(NodeId, Disk)>,
@@ -140,7 +140,17 @@ impl Peers {
         self.links.iter_mut().find(|link| link.sender.link == id)
     }
 
-    pub(super) fn newest(&self, peer: NodeId) -> Option<&Link> {
+    /// Returns the newest link on which a peer has sent anything.
+    ///
+    /// The two ends can disagree on which link is the newest, and version 0.1.0 never speaks on the others. Waiting
+    /// for a frame on the newest link would then block requests for as long as both links last.
+    pub(super) fn heard(&self, peer: NodeId) -> Option<&Link> {
+        self.links
+            .iter()
+            .rfind(|link| link.sender.id == peer && link.has_spoken)
+    }
+
+    fn newest(&self, peer: NodeId) -> Option<&Link> {
         self.links.iter().rfind(|link| link.sender.id == peer)
     }
 

@@ -1,7 +1,7 @@
 //! Which peers a node admits, and the frames on a link.
 
 use quorate_base::NodeId;
-use quorate_host::{AuditKind, Frame, Identity, Input, LinkId, Output, Stop, Warning};
+use quorate_host::{AuditKind, Frame, Identity, Input, LinkId, Output, Request, Stop, Warning};
 use quorate_raft::audit::Digest;
 use quorate_raft::roster::{Disk, DiskId, Exclusion};
 use quorate_raft::{Body, Entries, Entry, EntryKind, Message};
@@ -61,6 +61,35 @@ fn a_joining_node_believes_only_the_group_that_adds_it() {
     receive(&mut driver, Frame::Message(Message { body, ..message(2) }));
     assert_eq!(driver.node.identity().group, founder.group);
     assert_eq!(driver.node.status().connected, [NodeId(2)]);
+}
+
+#[test]
+fn commands_reach_an_old_leader_that_is_silent_on_one_of_two_links() {
+    for spoken_on in [LINK, LinkId(2)] {
+        let (mut driver, peer) = (Driver::create(options(1), &[1, 2]), identity(2, &[1, 2]));
+        for link in [LINK, LinkId(2)] {
+            driver.handle(Input::Connected { link, peer });
+        }
+        let body = Body::Commit { commit_index: 0 };
+        driver.handle(Input::Frame {
+            link: spoken_on,
+            frame: Frame::Message(Message { body, ..message(2) }),
+        });
+        assert_eq!(driver.node.status().leader, Some(NodeId(2)));
+
+        let is_proposal = |output: &Output| match output {
+            Output::Send {
+                frame: Frame::Message(message),
+                ..
+            } => matches!(message.body, Body::Propose { .. }),
+            _ => false,
+        };
+        let outputs = driver.request(Request::Propose(vec![1]));
+        assert!(
+            outputs.iter().any(is_proposal),
+            "{spoken_on:?}: {outputs:?}"
+        );
+    }
 }
 
 #[test]
