@@ -52,9 +52,9 @@ export interface DecodeOptions {
 
 /** The limits of automatic pruning. */
 export interface AutoPruneOptions {
-  /** A merge that leaves more tombstones prunes the oldest, until at most this many remain. 10,000 by default. */
+  /** An edit or a merge that leaves more tombstones prunes down to seven eighths of this. 10,000 by default. */
   maxTombstones?: number;
-  /** Such a merge also prunes all tombstones of at least this age. 24 hours by default. */
+  /** It then also prunes all tombstones of at least this age. 24 hours by default. */
   retention?: Micros;
 }
 

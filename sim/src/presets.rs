@@ -148,7 +148,7 @@ fn refused_vote() -> Scenario {
     // With this seed n1 leads first. Its last entry reaches only n4.
     let (node, key, value) = (NodeId(1), 0, 1);
     Scenario {
-        seed: 590,
+        seed: 891,
         until: Micros::from_secs(50),
         actions: vec![
             at(1_500, partition(&[&[2, 3, 5], &[1, 4]])),

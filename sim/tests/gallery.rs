@@ -8,15 +8,17 @@ use quorate_testing::{catch_bug, sampled, scaled};
 
 /// The seed that kills each mutant, where it is not 0.
 const RECORDED: &[(&str, u64)] = &[
-    ("commits_own_term_only", 7),
-    ("vote_outlives_role", 6),
-    ("entries_before_hard_state", 8),
+    ("commits_own_term_only", 10),
+    ("vote_outlives_role", 3),
+    ("entries_before_hard_state", 1),
+    ("change_after_own_commit", 8),
+    ("counter_outlives_events", 1),
     ("pre_vote_checks_log", 3),
     ("close_needs_equality", 46),
     ("freeze_is_durable", 1),
-    ("fenced_is_not_heard", 43),
+    ("fenced_is_not_heard", 36),
     ("old_log_is_not_membership", 2),
-    ("successor_finishes_removals", 1),
+    ("successor_finishes_removals", 2),
 ];
 
 #[test]

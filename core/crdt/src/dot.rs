@@ -6,12 +6,16 @@ use crate::NodeId;
 
 /// Random incarnations lie below: so many fit into four bytes of a varint.
 const FRESH: u64 = 1 << 28;
+/// The incarnations of sessions lie between this number and its double.
+const SESSIONS: u64 = 1 << 48;
 
 /// The ID under which a replica writes: a node and an incarnation.
 ///
 /// Two replicas must never write under the same ID, or different events get the same [`Dot`]. A node that may have
 /// lost events that it already sent, for example in a crash, must also take a new ID. The simplest safe choice is to
 /// call [`fresh`](Self::fresh) each time your program starts.
+///
+/// [`Replica::restart`](super::Replica::restart) uses the incarnations from 2^48 up to 2^49.
 ///
 /// ```
 /// use quorate::NodeId;
@@ -32,6 +36,12 @@ pub struct ReplicaId {
 }
 
 impl ReplicaId {
+    /// An ID that writes nothing, and sorts last.
+    pub(crate) const NOBODY: Self = Self {
+        node: NodeId(u64::MAX),
+        incarnation: u64::MAX,
+    };
+
     /// Returns the ID with incarnation zero.
     pub const fn first(node: NodeId) -> Self {
         Self {
@@ -70,6 +80,18 @@ impl ReplicaId {
             // Zero is the first life, which is given by hand.
             incarnation: if incarnation == 0 { 1 } else { incarnation },
         }
+    }
+
+    /// Returns an ID under which one run of a cluster's member writes.
+    pub(crate) const fn session(node: NodeId, random: u64) -> Self {
+        Self {
+            node,
+            incarnation: SESSIONS + random % SESSIONS,
+        }
+    }
+
+    pub(crate) const fn is_session(self) -> bool {
+        self.incarnation / SESSIONS == 1
     }
 }
 

@@ -8,6 +8,7 @@
 //! | Type | Purpose |
 //! |---|---|
 //! | [`SyncedDoc`] | A document with sync, presence, undo, pruning and storage. Start here; [`sync`] has an example |
+//! | [`TagStore`] | Tags and sets that replicate between servers, with storage, queries and pruning |
 //! | [`Doc`] | The document itself: nested maps, lists, texts, sets, counters and flags that hold JSON values |
 //! | [`ReplicaId`] | Identifies the author of an edit. Every replica needs its own |
 //! | [`Replicated`] | The trait that merges, encodes and prunes a `Doc` |

@@ -1,20 +1,32 @@
-//! What a set holds of the memory, per element.
+//! The memory of sets and of the tag index, and allocated bytes as a count of steps.
 //!
-//! Alone in its program, because the count is of the whole process.
+//! The count is of the whole process, so these tests have their own program and take turns.
+
+#![allow(
+    clippy::unwrap_used,
+    reason = "the helpers of tests may panic like the tests"
+)]
 
 use std::alloc::System;
+use std::sync::Mutex;
 
-use quorate::crdt::{OrSet, ReplicaId, Replicated};
-use quorate::{Micros, NodeId};
+use quorate::crdt::keyspace::{
+    Keyspace, Operation, Query, Registry, TagIndex, TagName, TagValue, apply,
+};
+use quorate::crdt::{HybridClock, OrSet, ReplicaId, Replicated, Store, VersionVector};
+use quorate::{Micros, NodeId, Random};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
 #[global_allocator]
 static GLOBAL: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
+static TURN: Mutex<()> = Mutex::new(());
+
 const ELEMENTS: u64 = 50_000;
 
 #[test]
 fn an_element_takes_32_bytes_beyond_itself_and_gives_them_back() {
+    let _turn = TURN.lock();
     let name = |at: u64| format!("element-{:06}", at * 7_919 % ELEMENTS);
     let region = Region::new(GLOBAL);
     let held = || region.change().bytes_allocated - region.change().bytes_deallocated;
@@ -31,4 +43,135 @@ fn an_element_takes_32_bytes_beyond_itself_and_gives_them_back() {
     let all = set.context().clone();
     set.store_mut().raise_floor(&all);
     assert!(held() < full / 20, "{} of {full}", held());
+}
+
+/// Returns the result of `work`, the bytes that it keeps, and all that it allocated.
+fn measure<T>(work: impl FnOnce() -> T) -> (T, usize, usize) {
+    let region = Region::new(GLOBAL);
+    let result = work();
+    let change = region.change();
+    (
+        result,
+        change
+            .bytes_allocated
+            .saturating_sub(change.bytes_deallocated),
+        change.bytes_allocated,
+    )
+}
+
+fn name(number: i64) -> TagName {
+    TagName::new(&format!("t:{number}")).unwrap()
+}
+
+/// `value` gets the numbers of the object and of the tag name.
+fn tagged(objects: i64, names: i64, mut value: impl FnMut(i64, i64) -> TagValue) -> Store {
+    let (mut store, mut clock) = (Store::new(ReplicaId::first(NodeId(1))), HybridClock::new());
+    for object in 0..objects {
+        for number in 0..names {
+            let tag = Operation::Tag {
+                name: name(number),
+                value: value(object, number),
+                source: String::new(),
+            };
+            apply(
+                &Registry::new(),
+                &mut store,
+                &mut clock,
+                Micros(1),
+                object.to_string().as_bytes(),
+                &tag,
+            )
+            .unwrap();
+        }
+    }
+    store
+}
+
+#[test]
+fn the_index_takes_at_most_twice_the_memory_of_the_data() {
+    let _turn = TURN.lock();
+    let mut random = Random::new(1);
+    // The length of a random text, and the number of texts in a list.
+    for (length, items) in [
+        (1, 0),
+        (32, 0),
+        (250, 0),
+        (1_000, 0),
+        (2, 5),
+        (32, 5),
+        (2, 30),
+    ] {
+        let mut text = || -> String {
+            (0..length)
+                .map(|_| char::from(b"0123456789abcdef"[random.index(16)]))
+                .collect()
+        };
+        let value = |_, _| match items {
+            0 => text().into(),
+            _ => TagValue::list((0..items).map(|_| text())),
+        };
+        let (store, data, _) = measure(|| tagged(2_000, 1, value));
+        let (_, index, _) = measure(|| TagIndex::build(&store));
+        assert!(
+            index <= 2 * data,
+            "{items} texts of {length} bytes: {index} for {data}"
+        );
+    }
+}
+
+#[test]
+fn a_query_costs_as_much_as_its_narrowest_condition() {
+    let _turn = TURN.lock();
+    let narrow = || Query::equals(name(0), 7);
+    let broad = || Query::equals(name(1), 0);
+    let queries = [
+        narrow().and(broad()),
+        broad().and(Query::exists(name(1))).and(narrow()),
+        (!broad()).and(narrow()),
+        Query::range(name(0), TagValue::from(3)..).and(narrow()),
+        broad()
+            .or(Query::exists(name(0)))
+            .and(narrow().or(Query::equals(name(0), 9))),
+        !(!narrow()).or(broad()),
+        broad()
+            .and(narrow())
+            .or(Query::range(name(0), ..TagValue::from("text"))),
+    ];
+    let [small, large] = [1_000, 8_000].map(|objects| {
+        let store = tagged(objects, 2, |object, number| {
+            if number == 0 { object / 20 } else { object % 2 }.into()
+        });
+        let index = TagIndex::build(&store);
+        queries.each_ref().map(|query| {
+            let (keys, _, steps) =
+                measure(|| (0..20).map(|_| index.find(&store, query)).max().unwrap());
+            assert!(
+                !keys.is_empty() && Keyspace::new(&store, &Registry::new()).find(query).eq(keys)
+            );
+            steps
+        })
+    });
+    assert!(
+        small
+            .iter()
+            .zip(large)
+            .all(|(small, large)| large < 2 * small),
+        "{small:?}, {large:?}"
+    );
+}
+
+#[test]
+fn cutting_a_state_into_batches_takes_linear_time() {
+    let _turn = TURN.lock();
+    let [small, large] = [2_000, 8_000].map(|objects| {
+        let store = tagged(objects, 1, |object, _| object.into());
+        let mut version = VersionVector::new();
+        let ((), _, steps) = measure(|| {
+            while version != *store.context() {
+                version = store.batch_since(&version, 100).unwrap().upto;
+            }
+        });
+        steps
+    });
+    assert!(large < 5 * small, "{large} against {small}");
 }

@@ -234,13 +234,15 @@ export class Doc {
   }
 
   /**
-   * Prunes all tombstones now, and returns how many there were. Without this call a document keeps its last 5,000.
+   * Prunes tombstones now, and returns how many it pruned. Without this call a document keeps its last 5,000.
    * Offline replicas can still merge. A directory or IndexedDB is rewritten without the deleted contents.
    *
+   * @param {Omit<import("../types.js").PruneOptions, "frontier"> & { frontier?: Uint8Array }} [options] Selects
+   *   tombstones as for an `OrSet`, with a `version()` as the frontier. Without options, all are pruned.
    * @returns {number}
    */
-  prune() {
-    return this.#session.run((state) => state.prune());
+  prune(options) {
+    return this.#session.run((state) => state.prune(options));
   }
 
   /**

@@ -50,7 +50,10 @@ impl Node {
         self.mutant.break_replica(&mut config);
         let durable = self.replica_disk.durable().clone();
         self.entered = durable.retired().unwrap_or_else(|| durable.epoch());
-        let replica = Replica::new(config, durable, self.clock.local(env.now));
+        let mut replica = Replica::new(config, durable, self.clock.local(env.now));
+        if scenario.has_sets_of_0_3() {
+            replica.replay_version_0_3();
+        }
         let (sets, ledger) = env.sets();
         sets.restarted(ledger, self.id, replica.store());
         self.replica = Some(replica);

@@ -1,7 +1,9 @@
 //! Which files are read as a scenario.
 
 /// The version that is written, and the newest that is read.
-pub(super) const VERSION: u32 = 2;
+pub(super) const VERSION: u32 = 3;
+/// In this version, the sets sync and prune as in release 0.3.0. Its settings are the same.
+pub(super) const SETS_OF_0_3: u32 = 2;
 /// The oldest that is read. In version 1 faults and settings meant something else.
 pub(super) const OLDEST: u32 = 2;
 /// The longest scenario file that is read, in bytes.

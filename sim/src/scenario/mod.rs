@@ -36,13 +36,12 @@ pub(crate) use format::MAX_BYTES;
 
 /// A complete description of a simulated run: the settings, a seed and timed actions.
 ///
-/// Every format version from 2 on is accepted. Reading converts it to the newest version without changing its
-/// meaning.
+/// Every format version from 2 on is accepted. A scenario keeps its version, so that it replays the same run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the scenario file format.
+    /// The version of the scenario file format. Use 3. In version 2, the sets sync and prune as in release 0.3.0.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::known_versions))]
     pub version: u32,
     /// The scenario's title, for display.
@@ -182,6 +181,11 @@ impl Scenario {
             && self.clocks.max_drift_ppm <= 1_000
             && by_chance.iter().all(|interval| *interval == Micros::ZERO)
             && round_trip + self.raft.heartbeat_interval < self.raft.election_timeout
+    }
+
+    /// Whether the sets behave as in release 0.3.0.
+    pub(crate) fn has_sets_of_0_3(&self) -> bool {
+        self.version == format::SETS_OF_0_3
     }
 
     /// The kernel's pruning options.

@@ -92,7 +92,7 @@ fn a_disk_that_nobody_can_start_from_is_seen_and_its_node_stays_down() {
 #[test]
 fn what_breaks_only_in_the_end_is_told_in_the_end() {
     let mutant = Mutant::find("snapshot_from_before_joining").unwrap();
-    let (scenario, violation) = failure(mutant, 23);
+    let (scenario, violation) = failure(mutant, 171);
     assert_eq!(violation.invariant, "Liveness after healing");
     assert_eq!(violation.at, scenario.until);
     let told = story(&scenario, mutant, 24).unwrap();

@@ -31,7 +31,16 @@ fn a_seed_leaves_the_model_and_ends_in_peace() {
 #[test]
 fn whatever_breaks_outside_of_the_model_is_explained_by_an_assumption() {
     let mut lost = BTreeSet::new();
-    for seed in 0..scaled(150) {
+    // Clocks alone rarely cost anything: a read by a lease has to come at the worst moment.
+    let disks = BTreeSet::from([
+        Assumption::SyncedIsDurable,
+        Assumption::IdentityKeepsItsDisk,
+        Assumption::QuorumKeepsItsDisks,
+    ]);
+    for seed in 0..scaled(150).max(150) {
+        if seed >= scaled(150) && lost.is_superset(&disks) {
+            break;
+        }
         let outcome = run(&swarm_of(Model::Outside, seed)).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
         if let Some(loss) = outcome.loss {
@@ -39,11 +48,5 @@ fn whatever_breaks_outside_of_the_model_is_explained_by_an_assumption() {
             lost.insert(loss.breach.assumption);
         }
     }
-    // Clocks alone rarely cost anything: a read by a lease has to come at the worst moment.
-    let disks = [
-        Assumption::SyncedIsDurable,
-        Assumption::IdentityKeepsItsDisk,
-        Assumption::QuorumKeepsItsDisks,
-    ];
-    assert!(lost.is_superset(&BTreeSet::from(disks)), "{lost:?}");
+    assert!(lost.is_superset(&disks), "{lost:?}");
 }

@@ -1,19 +1,22 @@
 //! The digest of one fixed scenario, the same natively, in Node and in a browser.
 
-use quorate_sim::{Recording, World, presets};
+use quorate_sim::{Recording, Scenario, World, presets};
 
 use super::test;
 
 /// What the first 60 seconds of [`fixed_run`] hash to. It changes whenever anything about a run
 /// changes: look for the reason before you write down another value.
-pub const DIGEST: u64 = 0x47c8_6a83_cd54_e0f6;
+pub const DIGEST: u64 = 0x98d4_da95_80e3_40c3;
 /// How many events that is.
-pub const EVENTS: u64 = 17_292;
+pub const EVENTS: u64 = 17_726;
 
 /// The bad network, with loss, duplicates, crashes and set operations.
 pub fn fixed_run() -> World {
-    let preset = presets::find("bad-network").unwrap();
-    let mut world = World::new(preset.scenario, None, Recording::Off).unwrap();
+    first_minute(presets::find("bad-network").unwrap().scenario)
+}
+
+fn first_minute(scenario: Scenario) -> World {
+    let mut world = World::new(scenario, None, Recording::Off).unwrap();
     while world.next_time().is_some_and(|at| at.as_secs() < 60) {
         world.step();
     }
@@ -34,5 +37,19 @@ pub fn the_digest_of_the_fixed_run_is_the_same_everywhere() {
         (events, digest),
         (EVENTS, DIGEST),
         "events {events}, digest {digest:#018x}"
+    );
+}
+
+/// Release 0.3.0 computed these two numbers.
+#[test]
+pub fn a_link_of_version_2_replays_its_released_run() {
+    let released = Scenario {
+        version: 2,
+        ..presets::find("bad-network").unwrap().scenario
+    };
+    let world = first_minute(Scenario::from_fragment(&released.to_fragment()).unwrap());
+    assert_eq!(
+        (world.events(), world.digest()),
+        (17_292, 0x47c8_6a83_cd54_e0f6)
     );
 }

@@ -99,8 +99,7 @@ fn tree(text: &str) -> Value {
     serde_json::from_str(text).unwrap()
 }
 
-/// Every setting, also those that are left out. The version is that of the text and no setting: what is
-/// read counts as written for the newest.
+/// Every setting, also those that are left out.
 fn says(scenario: &Scenario) -> Value {
     let mut settings = serde_json::to_value(scenario).unwrap();
     settings.as_object_mut().unwrap().remove("version").unwrap();

@@ -36,7 +36,7 @@ test("a value is written to the logs, which stay in view", async ({ lab, page })
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.navigation.getByRole("link", { name: "Elections" }).click();
   const logs = page.getByRole("region", { name: "Raft logs" });
-  await expect(logs).toContainText("Entries 5 and 6 on n1 and n4 will be lost.");
+  await expect(logs).toContainText("Entry 5 on n1 and n4 will be lost.");
   await expect(logs).toBeInViewport({ ratio: 1 });
   await logs.getByRole("button", { name: "Write a value" }).click();
   await expect(logs).toContainText("Your write x = 1 is committed.");

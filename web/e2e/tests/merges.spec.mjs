@@ -58,7 +58,7 @@ test("a conflict made on the cards survives a visit to another subject", QUICK, 
   await expect(lab.headline).toContainText("“milk” survives");
   await lab.faster(2);
   await page.getByRole("button", { name: "Resume the run" }).click();
-  await expect(lab.time).toContainText("0:21.545");
+  await expect(lab.time).toContainText("0:21.536");
   const field = page.getByRole("textbox", { name: "Element at n1" });
   await field.fill("rice");
   await field.press("Enter");

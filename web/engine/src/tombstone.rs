@@ -107,7 +107,7 @@ pub fn names(nodes: &[NodeId]) -> String {
 pub fn rule(sets: &SetsView) -> String {
     format!(
         "A tombstone is pruned when any one of these is true: every node has confirmed it, it is {} old, \
-         or its node holds {} newer ones.",
+         or it is among the oldest on a node that holds more than {}.",
         format::setting(sets.stability_threshold),
         format::thousands(sets.max_tombstones as u64),
     )

@@ -7,8 +7,13 @@ use super::tree::{SourceFile, Tree};
 /// The file that has to spell them out.
 const THIS: &str = "xtask/src/tidy/leftovers.rs";
 
-/// The check for a state machine that reads the clock has to let real time pass.
-const ALLOWED: (&str, &str) = ("sim/simtest/src/group/mod.rs", "thread::sleep");
+const ALLOWED: [(&str, &str); 3] = [
+    // The check for a state machine that reads the clock has to let real time pass.
+    ("sim/simtest/src/group/mod.rs", "thread::sleep"),
+    // These poll other processes.
+    ("core/examples/tag_store/main.rs", "thread::sleep"),
+    ("xtask/src/site.rs", "thread::sleep"),
+];
 
 /// A piece of text, the extensions of the files it must not be in, and what to do.
 type Leftover = (&'static str, &'static [&'static str], &'static str);
@@ -59,7 +64,7 @@ pub(super) fn nothing_is_left_over(tree: &Tree) -> Vec<Problem> {
             for (text, extensions, advice) in LEFTOVERS {
                 if file.has_extension(extensions)
                     && line.contains(text)
-                    && (file.path.as_str(), text) != ALLOWED
+                    && !ALLOWED.contains(&(file.path.as_str(), text))
                 {
                     let what = format!("leftover `{text}`; {advice}");
                     problems.push(Problem::new(&file.path, number, what));

@@ -50,6 +50,9 @@ pub enum DocError {
     /// The value is not valid JSON.
     #[error("the value is not valid JSON")]
     NotJson,
+    /// The value contains NaN or infinity.
+    #[error("JSON cannot hold NaN or infinity; store `None` or a string instead")]
+    NotFinite,
     /// The name of a top-level container starts with a zero character.
     #[error("a container name cannot start with a zero character")]
     BadName,

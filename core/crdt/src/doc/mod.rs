@@ -54,6 +54,8 @@ mod changes;
 mod check;
 mod counter;
 mod error;
+#[cfg(feature = "serde")]
+mod finite;
 mod fraction;
 #[cfg(feature = "serde")]
 mod handles;

@@ -243,5 +243,9 @@ fn key_in<'a>(container: &Place, key: &'a [u8]) -> Key<'a> {
 
 /// A value as the JSON that is stored.
 pub(super) fn to_json(value: &(impl serde::Serialize + ?Sized)) -> Result<String, DocError> {
-    serde_json::to_string(value).map_err(|_| DocError::NotJson)
+    let json = serde_json::to_string(value).map_err(|_| DocError::NotJson)?;
+    if json.contains("null") && !super::finite::is_finite(value) {
+        return Err(DocError::NotFinite);
+    }
+    Ok(json)
 }

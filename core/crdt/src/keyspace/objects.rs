@@ -30,8 +30,10 @@ pub(super) fn facts_of(store: &Store, key: &[u8], name: &TagName) -> Vec<Fact> {
 }
 
 pub(super) fn tag_of(store: &Store, key: &[u8], name: &TagName) -> Option<Tag> {
-    let mode = Schema::new(store).mode_of(name);
-    resolve(facts_of(store, key, name), mode)
+    let facts = facts_of(store, key, name);
+    // A single write reads the same in every mode.
+    let mode = (facts.len() > 1).then(|| Schema::new(store).mode_of(name));
+    resolve(facts, mode.unwrap_or_default())
 }
 
 /// The names of an object's tags with what they amount to, by name.

@@ -137,10 +137,13 @@ impl Table {
         }
     }
 
-    /// Returns whether `replica` appears in version vectors: it is active or still being retired (fenced), or the table
-    /// has no member list.
+    /// Returns whether `replica` appears in version vectors: it is active or still being retired (fenced), it is the
+    /// [session](crate::Replica::restart) of a replica, or the table has no member list.
     pub fn is_open(&self, replica: ReplicaId) -> bool {
-        !self.is_managed() || self.member(replica).is_some_and(Member::is_open)
+        !self.is_managed()
+            || self
+                .member(replica)
+                .map_or(replica.is_session(), Member::is_open)
     }
 
     /// Returns whether `vector`, a version vector of this table's epoch, includes the event `dot`, counting the retired
@@ -159,7 +162,7 @@ impl Table {
         match self.member(replica) {
             Some(Member::Closed { at }) => at,
             Some(Member::Expired { .. }) => u64::MAX,
-            None if self.is_managed() => 0,
+            None if self.is_managed() && !replica.is_session() => 0,
             Some(Member::Active | Member::Fenced { .. }) | None => vector.get(replica),
         }
     }
@@ -213,10 +216,11 @@ impl Table {
     ) -> impl Iterator<Item = (ReplicaId, u64)> + 'a {
         expanded.iter().filter(|&(replica, seen)| {
             self.is_managed()
-                && self.member(replica).is_none_or(|member| match member {
-                    Member::Closed { at } => seen > at,
-                    _ => false,
-                })
+                && match self.member(replica) {
+                    Some(Member::Closed { at }) => seen > at,
+                    Some(_) => false,
+                    None => !replica.is_session(),
+                }
         })
     }
 }

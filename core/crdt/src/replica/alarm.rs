@@ -3,7 +3,7 @@
 use core::fmt;
 
 use super::{Replica, ReplicaError};
-use crate::{ApplyError, EntryRefused, ReplicaId, SyncMessage};
+use crate::{ApplyError, EntryRefused, Micros, ReplicaId, SyncMessage};
 
 /// A problem that a replica detected and cannot fix by itself, such as another process using its replica ID. See
 /// [`Replica::alarm`].
@@ -15,8 +15,8 @@ pub enum Alarm {
     /// Either another process started from the same saved state, or the network returns messages to their sender.
     ///
     /// If `claimed` exceeds `made`, another process certainly uses the ID, or this replica was rolled back.
-    /// [`Store::is_superseded`](crate::Store::is_superseded) then returns `true`. Call
-    /// [`Store::reincarnate`](crate::Store::reincarnate) to switch to a new ID.
+    /// [`Store::is_superseded`](crate::Store::is_superseded) then returns `true`. Stop the other process, and
+    /// start this replica with [`Replica::restart`].
     OwnId {
         /// This replica's ID.
         replica: ReplicaId,
@@ -40,6 +40,31 @@ pub enum Alarm {
         /// The number of sync rounds in which the replica has requested admission.
         rounds: u64,
     },
+    /// A received write is dated more than [`max_clock_skew`](crate::ReplicaConfig::max_clock_skew) ahead.
+    ///
+    /// The write is merged. Either its author's clock was wrong, or this replica's is.
+    #[non_exhaustive]
+    ClockSkew {
+        /// The ID under which the write was made.
+        author: ReplicaId,
+        /// How far the write's time is ahead of the local clock.
+        ahead: Micros,
+    },
+    /// A member runs version 0.3.0 or older, whose membership table rejects the writes of a
+    /// [session](Replica::restart). It catches up when you upgrade it.
+    #[non_exhaustive]
+    OutdatedPeer {
+        /// The member to upgrade.
+        peer: ReplicaId,
+    },
+    /// A [`TagStore`](crate::TagStore) has dropped an unreadable record at the end of its log.
+    ///
+    /// That is expected after a crash, or in a copy of a running node's log. Otherwise the file was damaged.
+    #[non_exhaustive]
+    TornLog {
+        /// The number of bytes that were dropped.
+        bytes: usize,
+    },
 }
 
 impl Replica {
@@ -62,8 +87,8 @@ impl Replica {
             SyncMessage::Readmit { seen, .. } => Some(seen),
             SyncMessage::Digest(_) => None,
         };
-        let claimed = seen.map_or(0, |seen| seen.get(replica));
-        let made = self.store.context().get(replica);
+        let claimed = seen.map_or(0, |seen| seen.get(self.store.author()));
+        let made = self.store.authored();
         self.alarm = Some(Alarm::OwnId {
             replica,
             claimed,
@@ -98,6 +123,21 @@ impl fmt::Display for Alarm {
                 f,
                 "received a message from this replica's own ID, {replica}: another process \
                  opened the same saved state, or the network echoes messages"
+            ),
+            Self::ClockSkew { author, ahead } => write!(
+                f,
+                "a write by {} is dated {ahead} s ahead of this node's clock; check both clocks",
+                author.node
+            ),
+            Self::OutdatedPeer { peer } => write!(
+                f,
+                "{peer} runs version 0.3.0 or older, and cannot merge the writes of restarted \
+                 replicas; upgrade it"
+            ),
+            Self::TornLog { bytes } => write!(
+                f,
+                "dropped {bytes} unreadable bytes at the end of the log; check the disk, unless \
+                 the node crashed or the log is a copy"
             ),
             Self::Refused { by, reason } => {
                 write!(f, "{by} refused to admit this replica: {reason}")

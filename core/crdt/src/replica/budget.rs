@@ -10,7 +10,7 @@
 use super::{Change, Mutation, Replica, ReplicaError};
 use crate::Micros;
 use crate::keyspace::Operation;
-use crate::{PruneCertificate, PruneOptions, PruneReport, PruneTrigger};
+use crate::{PruneCertificate, PruneOptions, PruneReport, PruneTrigger, Table, VersionVector};
 
 /// What one write can add at most beyond its content: a live dot and the record of one killed dot.
 const WRITE: usize = 128;
@@ -56,8 +56,18 @@ impl Replica {
 
     /// Forgets records by the options, and adds that to what this step has forgotten.
     pub(super) fn prune(&mut self, now: Micros, options: &PruneOptions, trigger: PruneTrigger) {
+        // A removal whose tombstone is pruned before it is pushed would cost every peer a state.
+        self.push();
+        let mut frontier = self.frontier();
+        if trigger == PruneTrigger::Automatic && self.replay.is_none() {
+            // Tombstones from a wrong clock would always count as the newest, and crowd out all others.
+            let limit = now + self.config.max_clock_skew;
+            for record in self.store.journal().filter(|record| record.at > limit) {
+                frontier.raise(record.dot.replica, record.dot.counter);
+            }
+        }
         let options = PruneOptions {
-            frontier: Some(self.acks.frontier(self.store.table())),
+            frontier: Some(frontier),
             ..options.clone()
         };
         self.pruned_from
@@ -74,9 +84,23 @@ impl Replica {
         });
     }
 
-    /// Forgets records until the budget is met, or none is left: half of the journal, as often as it
-    /// takes.
+    /// The events that every replica has stored. Without a member list, a session takes its contacts for the members.
+    fn frontier(&self) -> VersionVector {
+        let table = self.store.table();
+        if table.is_managed() || !self.store.is_in_session() {
+            return self.acks.frontier(table);
+        }
+        self.acks
+            .frontier(&Table::initial(self.config.contacts.iter().copied()))
+    }
+
+    /// Prunes if there are too many tombstones, and then halves the rest until the metadata budget is met.
     pub(super) fn shrink_journal(&mut self, now: Micros) {
+        if self.replay.is_none()
+            && let Some(options) = self.config.prune.when_over_limit(&self.store)
+        {
+            self.prune(now, &options, PruneTrigger::Automatic);
+        }
         let Some(budget) = self.config.metadata_budget else {
             return;
         };

@@ -18,8 +18,11 @@ pub struct ReplicaConfig {
     /// Each interval is random, between 0.5 and 1.5 times this value, so that replicas do not sync in lockstep.
     pub sync_interval: Micros,
     /// The number of peers to contact in each sync round, and to send each new local event to.
+    ///
+    /// If this is at least the number of peers, each write travels once to each peer. Otherwise the peers relay it.
     pub fanout: usize,
-    /// The approximate maximum number of events in a delta. Larger deltas are sent in batches, one per round trip.
+    /// The approximate maximum number of events in a delta. Larger deltas are sent in batches, usually one per round
+    /// trip.
     ///
     /// Between two batches, a reader may see an effect before its cause: for example, a post, but not yet the removal
     /// of a member that the post's author had seen. Two guarantees always hold. Each replica's events arrive in order,
@@ -39,9 +42,10 @@ pub struct ReplicaConfig {
     /// Above the budget, the replica first prunes tombstones and then rejects local writes. It always accepts writes
     /// from other replicas. See [`SizeReport::metadata`](crate::SizeReport::metadata).
     pub metadata_budget: Option<usize>,
-    /// The maximum time by which a received register timestamp may be ahead of the local clock.
+    /// The maximum time by which a write may be ahead of the local clock and still advance the replica's own
+    /// timestamps.
     ///
-    /// A message with a later timestamp is rejected.
+    /// A later write is merged too, and raises [`Alarm::ClockSkew`](crate::Alarm::ClockSkew).
     pub max_clock_skew: Micros,
     /// The options for pruning tombstones.
     pub prune: PruneOptions,

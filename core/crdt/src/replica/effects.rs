@@ -19,6 +19,9 @@ pub enum Change {
     /// A delta that was merged.
     Delta(Delta),
     /// A full state that was merged.
+    ///
+    /// After [`Replica::restart`](super::Replica::restart) it can be a partial state, which only
+    /// [`Replica::redo`](super::Replica::redo) can apply.
     Full(FullState),
     /// The new pruning horizon, after tombstones were pruned.
     Floor(VersionVector),
@@ -116,7 +119,7 @@ pub enum ReplicaError {
     Apply(#[from] ApplyError),
     /// A register timestamp in the message is too far ahead of the local clock.
     ///
-    /// The message is neither merged nor acknowledged.
+    /// **Deprecated:** a replica merges such a message, and raises [`Alarm::ClockSkew`](super::Alarm::ClockSkew).
     #[error(
         "a register's timestamp, {} µs, is beyond the limit of {} µs; check the clocks",
         .stamp.time.0, .limit.0

@@ -4,15 +4,12 @@ use alloc::sync::Arc;
 
 use super::peers::Peers;
 use super::{Change, Replica, ReplicaError};
-use crate::{Entered, Entry, EntryRefused, Epoch, NotClosable, ReplicaId, Rule};
+use crate::{EnterError, Entered, Entry, EntryRefused, Epoch, NotClosable, ReplicaId, Rule, Store};
 
 impl Replica {
     pub(super) fn enter(&mut self, index: Epoch, entry: Entry) -> Result<(), ReplicaError> {
         let before = self.store.retired();
-        let entered = self
-            .store
-            .enter(index, &entry)
-            .map_err(ReplicaError::Enter)?;
+        let entered = enter(&mut self.store, index, &entry)?;
         match entered {
             Entered::Table => {
                 if self.store.keeps(Rule::ReportsEndWithEpoch) {
@@ -25,6 +22,7 @@ impl Replica {
             Entered::Retired | Entered::Waiting => {
                 if entered == Entered::Retired {
                     self.peers = Peers::of(self.store.table(), &self.config.contacts);
+                    self.reset_links();
                 }
                 self.peers.read(&entry);
                 self.noted.push((index, entry.clone()));
@@ -70,7 +68,10 @@ impl Replica {
     /// Another table is in force: what was said and wanted under the last one is no longer understood.
     pub(super) fn forget_conversations(&mut self) {
         self.pending.clear();
-        self.answered.clear();
+        self.reset_links();
+        if let Some(answered) = &mut self.replay {
+            answered.clear();
+        }
         self.proposals.clear();
     }
 
@@ -82,5 +83,21 @@ impl Replica {
             self.effects.propose.push(entry);
         }
         Ok(())
+    }
+}
+
+/// Applies an entry of the membership log to a store.
+pub(super) fn enter(
+    store: &mut Store,
+    index: Epoch,
+    entry: &Entry,
+) -> Result<Entered, ReplicaError> {
+    match store.enter(index, entry) {
+        // A restored replica has lost events on which the members agreed. Only a member's state can bring them back.
+        Err(EnterError::Short { .. }) if store.is_in_session() => {
+            store.fall_behind();
+            Ok(Entered::Retired)
+        }
+        result => result.map_err(ReplicaError::Enter),
     }
 }

@@ -17,10 +17,13 @@ pub enum SyncMessage {
     /// Hashes of the sender's state, sent when all of that state is durable.
     ///
     /// A receiver with the same version vector does not reply. Any other replies with an [`Ack`](Self::Ack).
+    /// A few reserved values of [`Digest::context`] are flow-control signals instead.
     Digest(Digest),
     /// The events that the receiver lacks.
     Delta(Delta),
     /// The sender's full state, for a receiver that is behind the sender's pruning horizon.
+    ///
+    /// Between replicas, a large state omits the events that the receiver has. Only a replica can merge that.
     Full(FullState),
     /// A request from a new or retired replica to join the cluster.
     Readmit {

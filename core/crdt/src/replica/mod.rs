@@ -11,10 +11,9 @@
 //! # Anti-entropy
 //!
 //! A replica tells a few peers from time to time what it holds durably ([`SyncMessage::Ack`], or a
-//! [`SyncMessage::Digest`] of it). Who knows more answers with a delta, or with a full state if the
-//! asker is below the floor; who knows less asks back. A peer that says nothing new within a round gets
-//! no second answer, so that a conversation never becomes two. A lost message is repaired by the next
-//! round, a repeated or late one changes nothing.
+//! [`SyncMessage::Digest`] of it). A peer that has more responds with a delta, or with a state if it has pruned
+//! tombstones that the delta needs. `send` builds these messages, `link` detects their loss, and `flow` picks one
+//! sender for a large transfer. A repeated or late message changes nothing.
 //!
 //! # Membership
 //!
@@ -39,14 +38,20 @@ mod change_log;
 mod config;
 mod effects;
 mod epochs;
+mod flow;
+mod link;
 mod message;
 mod peers;
 mod pending;
 mod proposals;
 mod readmission;
+mod replay;
+mod send;
+mod signal;
 mod sync;
+mod tag_store;
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 pub use alarm::Alarm;
@@ -54,6 +59,7 @@ pub use change_log::{ChangeLog, ChangeLogError};
 pub use config::ReplicaConfig;
 pub use effects::{Change, Effects, Persist, ReplicaError};
 pub use message::{Digest, Envelope, SyncMessage};
+pub use tag_store::{LogWrite, TagStore, TagStoreError};
 
 use super::keyspace::{self, Keyspace, KeyspaceError, MergeMode, Operation, TagScope};
 use super::{
@@ -61,9 +67,11 @@ use super::{
     VersionVector,
 };
 use crate::{Micros, Random};
+use flow::Flow;
 use peers::Peers;
 use pending::Pending;
 use proposals::Proposals;
+use send::Pushed;
 
 /// A local edit to a [`Replica`]'s keyspace.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -125,11 +133,13 @@ pub enum Input {
 /// A low-level state machine that replicates a [`Keyspace`] across a cluster.
 ///
 /// Pass each [`Input`] to [`step`](Self::step) and carry out the returned [`Effects`]. You provide networking,
-/// storage and timers. To sync a document, use [`SyncedDoc`](super::sync::SyncedDoc) instead.
+/// storage and timers. [`TagStore`] adds the log, the index and periodic pruning.
+/// To sync a document, use [`SyncedDoc`](super::sync::SyncedDoc) instead.
 ///
 /// - **Durability.** The replica holds back messages about a change until you report it durable with
 ///   [`Input::Persisted`]. A crash therefore cannot cause a dot to be reused. [`ChangeLog`] is a file format for the
 ///   changes.
+/// - **Restarts.** Start with [`restart`](Self::restart), which is safe even if the state is from a backup.
 /// - **Sync.** On [`Input::Tick`], the replica compares versions with a few peers. Lost, repeated and late messages
 ///   do no harm.
 /// - **Membership.** If members come and go, append [`Effects::propose`] to a consensus log, and pass the committed
@@ -142,7 +152,8 @@ pub enum Input {
 /// use quorate::{Micros, NodeId};
 ///
 /// let id = ReplicaId::first(NodeId(1));
-/// let mut replica = Replica::new(ReplicaConfig::default(), Store::new(id), Micros::ZERO);
+/// let random = [7; 8]; // Use `getrandom` in a real program.
+/// let mut replica = Replica::restart(ReplicaConfig::default(), Store::new(id), Micros::ZERO, random);
 ///
 /// // By default, every key holds a register.
 /// let operation = Operation::Write { value: b"hello".to_vec() };
@@ -153,7 +164,7 @@ pub enum Input {
 /// let persist = effects.persist.take().expect("a change to store");
 /// replica.step(Micros(2), Input::Persisted { io: persist.io })?;
 ///
-/// assert_eq!(replica.durable().get(id), 1);
+/// assert_eq!(replica.durable(), replica.store().context());
 /// assert_eq!(replica.keyspace().register::<String>("motd").as_deref(), Some("hello"));
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
@@ -166,9 +177,10 @@ pub struct Replica {
     acks: Acks,
     pending: Pending,
     peers: Peers,
-    /// The last acknowledgement of each peer that was answered; forgotten every round, because an answer
-    /// may be lost.
-    answered: BTreeMap<ReplicaId, VersionVector>,
+    flow: Flow,
+    pushed: Pushed,
+    /// Set while the simulator replays a run of version 0.3.0.
+    replay: Option<replay::Answered>,
     /// So that the log is not filled with what it has not come to yet.
     proposals: Proposals,
     /// Entries of the log since it was retired: those above the table that takes it in again have to
@@ -199,7 +211,30 @@ struct Durable {
 }
 
 impl Replica {
-    /// Starts a replica from its durable state. For a new replica, pass an empty [`Store`].
+    /// Starts a replica from any state that it once had: its latest, a backup, or an empty [`Store`].
+    ///
+    /// Pass new random bytes on every start. The replica keeps its [ID](Self::id) and its membership, but writes under
+    /// a random *session* ID, so its writes cannot collide with any that the state has lost. It accepts writes at once,
+    /// and gets the lost ones back from its peers. Each session that writes adds an entry to the version vector.
+    ///
+    /// If the store has a membership table, upgrade all members from version 0.3.0 before you use this function. See
+    /// [`Alarm::OutdatedPeer`].
+    pub fn restart(
+        config: ReplicaConfig,
+        mut durable: Store,
+        now: Micros,
+        random: [u8; 8],
+    ) -> Self {
+        // The time is a second line of defence, for a cloned machine that repeats its random numbers.
+        let entropy = [random, now.0.to_le_bytes()];
+        durable.begin_session(crate::codec::hash(entropy.as_flattened()));
+        Self::new(config, durable, now)
+    }
+
+    /// Starts a replica that writes under the store's own ID.
+    ///
+    /// Prefer [`restart`](Self::restart). This function is safe only if the store has every event that was ever sent
+    /// under that ID. Starting from a backup, a volume snapshot or a wiped disk loses writes.
     pub fn new(config: ReplicaConfig, durable: Store, now: Micros) -> Self {
         let durable = config.started(durable);
         let id = durable.replica();
@@ -213,11 +248,13 @@ impl Replica {
             durable: Durable::of(&durable),
             clock: keyspace::clock_of(&durable),
             is_standing_persisted: durable.is_superseded(),
+            pushed: Pushed::at_start(&durable),
             store: durable,
             acks,
             pending: Pending::default(),
             peers,
-            answered: BTreeMap::new(),
+            flow: Flow::default(),
+            replay: None,
             proposals: Proposals::default(),
             noted: Vec::new(),
             random,
@@ -244,6 +281,9 @@ impl Replica {
         self.effects.clear();
         self.pruned_from = None;
         self.alarm = None;
+        if self.replay.is_none() {
+            self.follow_clock(now);
+        }
         match input {
             Input::Tick => self.tick(now),
             Input::Mutate(mutation) => self.mutate(now, &mutation)?,
@@ -255,6 +295,7 @@ impl Replica {
                 self.prune(now, &options, PruneTrigger::Explicit);
             }
         }
+        self.push_when_due();
         self.shrink_journal(now);
         self.finish_pruning();
         self.persist_standing();
@@ -310,10 +351,19 @@ impl Replica {
     ///
     /// Fails if the change does not fit the store's state, for example because an earlier change is missing.
     pub fn redo(image: &mut Store, change: &Change) -> Result<(), ReplicaError> {
+        image.replaying(|image| Self::apply_change(image, change))
+    }
+
+    fn apply_change(image: &mut Store, change: &Change) -> Result<(), ReplicaError> {
         match change {
             Change::Event(event) => image.redo_own(event).map_err(ReplicaError::Store)?,
             Change::Delta(delta) => {
                 image.apply(delta).map_err(ReplicaError::Apply)?;
+            }
+            Change::Full(partial) if partial.is_partial() => {
+                let mut state = partial.clone();
+                let omissions = state.take_omissions();
+                image.apply_state(&state, omissions.as_ref())?;
             }
             Change::Full(full) => {
                 image.apply_full(full).map_err(ReplicaError::Apply)?;
@@ -322,7 +372,7 @@ impl Replica {
                 image.raise_floor(floor);
             }
             Change::Entered { index, entry } => {
-                image.enter(*index, entry).map_err(ReplicaError::Enter)?;
+                epochs::enter(image, *index, entry)?;
             }
             Change::Superseded => image.supersede(),
             Change::Readmitted { table, full } => {
@@ -332,21 +382,38 @@ impl Replica {
         Ok(())
     }
 
+    /// Recovers from a time in the future, whether it was read from the local clock or from a peer's write.
+    fn follow_clock(&mut self, now: Micros) {
+        let interval = self.config.sync_interval;
+        if self.next_round > now + interval + interval {
+            self.next_round = now;
+        }
+        // Otherwise one wrong timestamp would spread to all later writes. A write still gets a later timestamp than
+        // those that it replaces.
+        if self.clock.last().time > now + self.config.max_clock_skew {
+            self.clock = HybridClock::new();
+        }
+    }
+
     fn tick(&mut self, now: Micros) {
         if now < self.next_round {
             return;
         }
         let half = Micros(self.config.sync_interval.0 / 2);
         self.next_round = now + self.random.span(half, half + self.config.sync_interval);
-        self.answered.clear();
         self.proposals.begin_round();
         self.propose_closes();
-        for to in self.peers_of_round() {
+        let drawn = self.peers_of_round();
+        for &to in &drawn {
             if self.store.retired().is_some() {
                 self.ask_for_readmission(to);
             } else {
                 self.greet(to);
             }
+        }
+        match &mut self.replay {
+            Some(answered) => answered.clear(),
+            None => self.probe(&drawn),
         }
     }
 
@@ -354,14 +421,14 @@ impl Replica {
         if !budget::makes_room(mutation) {
             self.check_budget()?;
         }
-        let before = self.store.context().clone();
+        let before = self.replay.is_some().then(|| self.store.context().clone());
         let Some(event) = self.make_event(now, mutation)? else {
             return Ok(());
         };
         self.persist(Change::Event(event.clone()));
         self.effects.event = Some(event);
-        if self.store.retired().is_none() {
-            self.spread(&before);
+        if let Some(before) = before {
+            self.replay_push(&before);
         }
         Ok(())
     }

@@ -1,16 +1,19 @@
-//! Anti-entropy: who lacks what, and joining it.
+//! Receiving sync messages: validating, merging and acknowledging them.
 
 use alloc::vec::Vec;
 
-use super::{Change, Digest, Envelope, Replica, ReplicaError, SyncMessage};
+use super::signal::Signal;
+use super::{Alarm, Change, Digest, Envelope, Replica, ReplicaError, SyncMessage, replay};
 use crate::Micros;
 use crate::codec;
 use crate::codec::put_varint;
 use crate::keyspace::{self, Keyspace};
 use crate::{
-    ApplyError, Delta, Epoch, FullState, Layout, LiveEvent, MergeReport, PruneTrigger, ReplicaId,
-    Store, VersionVector, newest_stamp,
+    ApplyError, Delta, Epoch, FullState, Layout, LiveEvent, MergeReport, ReplicaId, Store,
 };
+
+/// With up to this many sessions in the version vector, every delta is acknowledged.
+const FEW_SESSIONS: u64 = 8;
 
 impl Replica {
     pub(super) fn receive(
@@ -36,12 +39,30 @@ impl Replica {
             SyncMessage::Delta(delta) => delta.epoch,
             SyncMessage::Full(full) => full.epoch,
         };
-        if !self.is_heard(from, epoch)? {
+        let is_heard = self.is_heard(from, epoch)?;
+        if let Some(signal) = Signal::of(&message).filter(|_| self.replay.is_none()) {
+            // Signals cross epochs, because they also control the transfer that admits a replica.
+            // A member cannot merge a transfer from another epoch, though, and must not wait for one.
+            let is_usable = is_heard || !matches!(signal, Signal::Offer { .. });
+            if self.store.retired().is_some() || (is_usable && self.store.table().admits(from)) {
+                self.receive_signal(from, signal);
+            }
+            return Ok(());
+        }
+        if !is_heard {
             return Ok(());
         }
         self.peers.heard();
+        self.flow.heard(from);
         match message {
-            SyncMessage::Ack { durable, .. } => self.answer(from, &durable),
+            SyncMessage::Ack { durable, .. } => {
+                self.acks.record(from, self.store.epoch(), &durable);
+                if self.replay.is_some() {
+                    self.replay_answer(from, &durable);
+                } else {
+                    self.answer(from, &durable);
+                }
+            }
             SyncMessage::Digest(digest) => self.compare(from, digest),
             SyncMessage::Delta(delta) => return self.receive_delta(now, from, delta),
             SyncMessage::Full(full) => return self.receive_full(now, from, full),
@@ -57,18 +78,6 @@ impl Replica {
             self.effects.send.push(Envelope { to, message });
         } else {
             self.send_ack(to);
-        }
-    }
-
-    /// Sends a fresh event to a few peers, guessing that they have what it builds on. Who lacks some
-    /// of that keeps it waiting and says what it has.
-    pub(super) fn spread(&mut self, before: &VersionVector) {
-        let Some(delta) = self.store.delta_since(before) else {
-            return;
-        };
-        let members = self.members();
-        for to in self.draw(members) {
-            self.send_held(to, SyncMessage::Delta(delta.clone()));
         }
     }
 
@@ -106,17 +115,22 @@ impl Replica {
         check_maker(from, delta.sender)?;
         Keyspace::check_delta(&delta).map_err(ApplyError::from)?;
         self.check_clock(now, &delta.live)?;
+        let events = delta.upto.excess_over(&delta.since);
         match self.store.apply(&delta) {
             Ok(report) => {
-                keyspace::observe(&mut self.clock, &delta.live);
-                self.merged(report, Change::Delta(delta));
-                self.apply_pending();
-                self.after_merge(now, from);
+                self.merged_delta(report, delta);
+                self.after_merge(now);
+                if self.is_ack_due(from, events) {
+                    self.acknowledge(from);
+                }
             }
             // As expected: the acknowledgement asks for the missing part.
             Err(ApplyError::Gap { .. }) => {
-                self.pending.keep(delta, self.config.pending_events);
-                self.send_ack(from);
+                self.pending
+                    .keep(delta, self.store.context(), self.config.pending_events);
+                if self.is_ack_due(from, events) {
+                    self.send_ack(from);
+                }
             }
             Err(error) => return Err(ReplicaError::Apply(error)),
         }
@@ -127,28 +141,54 @@ impl Replica {
         &mut self,
         now: Micros,
         from: ReplicaId,
-        full: FullState,
+        mut full: FullState,
     ) -> Result<(), ReplicaError> {
         check_maker(from, full.sender)?;
+        let omissions = full.take_omissions();
         Keyspace::check_full(&full).map_err(ApplyError::from)?;
         self.check_clock(now, &full.live)?;
-        let report = self.store.apply_full(&full).map_err(ReplicaError::Apply)?;
+        let report = match self.store.apply_state(&full, omissions.as_ref()) {
+            Err(ApplyError::Gap { .. }) => {
+                self.send_ack(from);
+                return Ok(());
+            }
+            result => result?,
+        };
         keyspace::observe(&mut self.clock, &full.live);
+        match omissions {
+            Some(omissions) if self.store.is_in_session() => full.live.push(omissions),
+            // A host that was written for 0.3.0 may read the change itself, and expects a whole state.
+            Some(_) => {
+                full = FullState {
+                    sender: from,
+                    ..self.store.full_state()
+                }
+            }
+            None => {}
+        }
         self.merged(report, Change::Full(full));
-        self.apply_pending();
-        self.after_merge(now, from);
+        self.after_merge(now);
+        self.acknowledge(from);
         Ok(())
     }
 
-    /// Joins what waited for what has just come.
-    fn apply_pending(&mut self) {
+    /// Merges the deltas that waited for what has just arrived.
+    fn after_merge(&mut self, now: Micros) {
         while let Some(delta) = self.pending.take_attachable(self.store.context()) {
             // What cannot be joined although it attaches is wrong, and no sender waits for an answer.
             if let Ok(report) = self.store.apply(&delta) {
-                keyspace::observe(&mut self.clock, &delta.live);
-                self.merged(report, Change::Delta(delta));
+                self.merged_delta(report, delta);
             }
         }
+        if self.replay.is_some() {
+            self.replay_pruning(now);
+        }
+    }
+
+    fn merged_delta(&mut self, report: MergeReport, delta: Delta) {
+        keyspace::observe(&mut self.clock, &delta.live);
+        self.expect_elsewhere(&delta);
+        self.merged(report, Change::Delta(delta));
     }
 
     fn merged(&mut self, report: MergeReport, change: Change) {
@@ -158,42 +198,21 @@ impl Replica {
         }
     }
 
-    fn after_merge(&mut self, now: Micros, from: ReplicaId) {
-        if !self.effects.merged.is_empty() {
-            let options = self.config.prune.clone();
-            if self.store.journal_len() > options.max_tombstones {
-                self.prune(now, &options, PruneTrigger::Automatic);
-            }
+    /// Counts received events. An acknowledgement lists every session, so with many of them, several events share one.
+    fn is_ack_due(&mut self, from: ReplicaId, events: u64) -> bool {
+        let count = &mut self.flow.link(from).unacknowledged;
+        *count = count.saturating_add(events);
+        let is_due = count.saturating_add(FEW_SESSIONS) >= self.store.session_count();
+        if is_due {
+            *count = 0;
         }
-        let (epoch, durable) = (self.store.epoch(), self.store.context().clone());
-        self.send_held(from, SyncMessage::Ack { epoch, durable });
+        is_due
     }
 
-    /// Sends what a peer lacks and asks for what is lacking here; nothing, if the peer said as much
-    /// before in this round. Both answers are answered, so that without this rule one acknowledgement
-    /// that came twice, or of two that lack something of each other, would become two conversations,
-    /// then four.
-    fn answer(&mut self, from: ReplicaId, durable: &VersionVector) {
-        self.acks.record(from, self.store.epoch(), durable);
-        let they_lack = !durable.covers(self.store.context());
-        let we_lack = !self.store.context().covers(durable);
-        let answered = self.answered.get(&from);
-        let is_news = answered.is_none_or(|answered| !answered.covers(durable));
-        if !is_news || !(they_lack || we_lack) {
-            return;
-        }
-        self.answered.insert(from, durable.clone());
-        if they_lack {
-            let limit = self.config.batch_events;
-            let message = match self.store.batch_since(durable, limit) {
-                Some(delta) => SyncMessage::Delta(delta),
-                None => SyncMessage::Full(self.store.full_state()),
-            };
-            self.send_held(from, message);
-        }
-        if we_lack {
-            self.send_ack(from);
-        }
+    /// Acknowledges the current version, once it is durable.
+    pub(super) fn acknowledge(&mut self, to: ReplicaId) {
+        let (epoch, durable) = (self.store.epoch(), self.store.context().clone());
+        self.send_held(to, SyncMessage::Ack { epoch, durable });
     }
 
     /// Equal vectors: the peer holds durably what is held here. Others are told what is.
@@ -203,26 +222,36 @@ impl Replica {
             self.send_ack(from);
         } else if theirs.live == ours.live {
             self.acks.record(from, ours.epoch, self.store.context());
+            let round = self.flow.round;
+            self.flow
+                .link(from)
+                .acknowledge(round, self.store.context());
+            self.finish_transfer(from);
         } else {
             self.effects.diverged_from = Some(from);
         }
     }
 
     /// Sends now, because it speaks of durable things only.
-    fn send_ack(&mut self, to: ReplicaId) {
+    pub(super) fn send_ack(&mut self, to: ReplicaId) {
         let (epoch, durable) = (self.durable.epoch, self.durable.context.clone());
         let message = SyncMessage::Ack { epoch, durable };
         self.effects.send.push(Envelope { to, message });
     }
 
-    /// Judges the clocks of a whole message before any of it is joined. Leaving out the one write that
-    /// is ahead would lose it for ever, as the vector would say that it was seen.
-    fn check_clock(&self, now: Micros, live: &[LiveEvent]) -> Result<(), ReplicaError> {
+    /// Raises an alarm for an event from the future. Rejecting it would also block every later event of its author.
+    fn check_clock(&mut self, now: Micros, live: &[LiveEvent]) -> Result<(), ReplicaError> {
         let limit = now + self.config.max_clock_skew;
-        match newest_stamp(live, keyspace::is_stamped) {
-            Some((stamp, _)) if stamp.time > limit => Err(ReplicaError::ClockSkew { stamp, limit }),
-            _ => Ok(()),
+        if self.replay.is_some() {
+            return replay::check_clock(limit, live);
         }
+        if let Some(event) = live.iter().find(|event| event.at > limit) {
+            self.alarm = Some(Alarm::ClockSkew {
+                author: event.dot.replica,
+                ahead: event.at - now,
+            });
+        }
+        Ok(())
     }
 }
 

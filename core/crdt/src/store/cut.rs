@@ -14,12 +14,13 @@
 //! A cut is not causal: it may have an event and not all that its author had seen. See
 //! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may see.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-use core::ops::RangeInclusive;
 
-use super::Store;
-use crate::{Delta, Dot, Record, ReplicaId, Rule, VersionVector};
+use super::{Store, sharing_paths};
+use crate::{Delta, Dot, Record, Rule, VersionVector};
+
+/// A scan of this many removals costs too little to be worth sharing between batches.
+const CHEAP_SCAN: u64 = 1_024;
 
 impl Store {
     /// Returns a delta of about `limit` events for a replica whose version vector is `since`.
@@ -29,95 +30,133 @@ impl Store {
     /// pruned.
     ///
     /// The receiver's next acknowledgement requests the rest. Until that arrives, the receiver may have an event
-    /// without all of its causal dependencies. O(d log d), where d is the size of the whole delta.
+    /// without all of its causal dependencies. Takes time for the batch and for the tombstones after `since`,
+    /// but not for the other live events.
     pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
-        let whole = self.delta_since(since)?;
-        if whole.upto.excess_over(&whole.since) <= limit as u64
-            || !self.texts.is_empty()
-            || whole.records.iter().any(Record::deletes_text)
+        if !self.reaches(since) || self.is_one_batch(since, limit) {
+            return self.delta_since(since);
+        }
+        Some(self.next_batch(since, limit, &self.removals_since(since)))
+    }
+
+    /// Returns one batch, and more for about `extra` events. The journal must reach back to `since`.
+    ///
+    /// If there are many tombstones, it returns enough batches to pay for scanning them. A whole transfer would
+    /// otherwise take quadratic time.
+    pub(crate) fn batches_since(
+        &self,
+        since: &VersionVector,
+        limit: usize,
+        extra: u64,
+    ) -> Vec<Delta> {
+        if self.is_one_batch(since, limit) {
+            return Vec::from([self.events_since(since)]);
+        }
+        let removals = self.removals_since(since);
+        let for_scan = (removals.len() as u64).saturating_sub(CHEAP_SCAN) / 2;
+        let wanted = extra.saturating_add(limit as u64).max(for_scan);
+        let mut batches = Vec::from([self.next_batch(since, limit, &removals)]);
+        while let Some(Delta { upto, .. }) = batches.last()
+            && *upto != self.context
+            && upto.excess_over(since) < wanted
         {
-            return Some(whole);
+            batches.push(self.next_batch(upto, limit, &removals));
         }
-        let killers = if self.keeps(Rule::CutKeepsKillers) {
-            killers_of(&whole.records)
-        } else {
-            BTreeMap::new()
+        batches
+    }
+
+    fn is_one_batch(&self, since: &VersionVector, limit: usize) -> bool {
+        self.context.excess_over(since) <= limit as u64
+            || !self.texts.is_empty()
+            || self.records_beyond(since).any(Record::deletes_text)
+    }
+
+    /// Pairs of a removed event and an event after `since` that removed it, sorted.
+    fn removals_since(&self, since: &VersionVector) -> Vec<(Dot, Dot)> {
+        let mut removals = Vec::new();
+        if self.keeps(Rule::CutKeepsKillers) {
+            for record in self.records_beyond(since) {
+                removals.extend(record.kills.iter().map(|&removed| (removed, record.dot)));
+            }
+        }
+        removals.sort_unstable();
+        removals
+    }
+
+    fn next_batch(&self, since: &VersionVector, limit: usize, removals: &[(Dot, Dot)]) -> Delta {
+        let since = since.meet(&self.context);
+        let upto = self.sound_cut(&since, limit as u64, removals);
+        let (mut live, mut records) = (Vec::new(), Vec::new());
+        for (replica, from) in upto.beyond(&since) {
+            let (last, known) = (upto.get(replica), records.len());
+            let journal = self.journal.above(replica, from);
+            records.extend(
+                journal
+                    .take_while(|record| record.dot.counter <= last)
+                    .cloned(),
+            );
+            let events = self
+                .live
+                .above(replica, from)
+                .take_while(|event| event.dot.counter <= last);
+            live.extend(sharing_paths(events, &records[known..]));
+        }
+        Delta {
+            sender: self.replica,
+            epoch: self.epoch(),
+            since,
+            upto,
+            live,
+            records,
+        }
+    }
+
+    /// The same share of every replica's events, raised until it is sound.
+    fn sound_cut(
+        &self,
+        since: &VersionVector,
+        limit: u64,
+        removals: &[(Dot, Dot)],
+    ) -> VersionVector {
+        let total = u128::from(self.context.excess_over(since).max(1));
+        let share = |(replica, upto): (_, u64)| {
+            let from = since.get(replica);
+            let events = (u128::from(upto - from) * u128::from(limit.max(1))).div_ceil(total);
+            (
+                replica,
+                from + u64::try_from(events).unwrap_or(u64::MAX).min(upto - from),
+            )
         };
-        let cut = sound_cut(&whole, limit as u64, &killers);
-        Some(up_to(whole, cut))
-    }
-}
-
-/// The same share of every replica's events, raised until it is sound.
-fn sound_cut(whole: &Delta, limit: u64, killers: &BTreeMap<Dot, Vec<Dot>>) -> VersionVector {
-    let total = whole.upto.excess_over(&whole.since).max(1);
-    let share = |replica, upto: u64| {
-        let from = whole.since.get(replica);
-        let events = u128::from(upto.saturating_sub(from)) * u128::from(limit.max(1));
-        from + u64::try_from(events.div_ceil(u128::from(total))).unwrap_or(u64::MAX)
-    };
-    let mut cut: VersionVector = whole
-        .upto
-        .iter()
-        .map(|(replica, upto)| (replica, share(replica, upto).min(upto)))
-        .collect();
-    let mut included = whole.since.meet(&whole.upto);
-    // Each event is looked at once, when the cut first includes it.
-    while let Some((replica, upto)) = first_excess(&cut, &included) {
-        let new = Dot::new(replica, included.get(replica) + 1)..=Dot::new(replica, upto);
-        included.raise(replica, upto);
-        for record in records_in(&whole.records, &new) {
-            for dot in record.kills.iter().filter(|&&dot| whole.upto.contains(dot)) {
-                cut.raise(dot.replica, dot.counter);
+        let mut cut: VersionVector = self.context.iter().map(share).collect();
+        let mut included = since.clone();
+        // Each event is looked at once, when the cut first includes it.
+        loop {
+            let Some((replica, from)) = cut.beyond(&included).next() else {
+                return cut;
+            };
+            let last = Dot::new(replica, cut.get(replica));
+            included.raise(replica, last.counter);
+            for record in self
+                .journal
+                .above(replica, from)
+                .take_while(|record| record.dot <= last)
+            {
+                for dot in record
+                    .kills
+                    .iter()
+                    .filter(|&&dot| self.context.contains(dot))
+                {
+                    cut.raise(dot.replica, dot.counter);
+                }
+            }
+            let after = |dot| removals.partition_point(|&(removed, _)| removed <= dot);
+            let new = &removals[after(Dot::new(replica, from))..after(last)];
+            for removers in new.chunk_by(|a, b| a.0 == b.0) {
+                if !removers.iter().any(|&(_, remover)| cut.contains(remover)) {
+                    let (_, first) = removers[0];
+                    cut.raise(first.replica, first.counter);
+                }
             }
         }
-        for killers in killers.range(new).map(|(_, killers)| killers) {
-            if !killers.iter().any(|&killer| cut.contains(killer)) {
-                cut.raise(killers[0].replica, killers[0].counter);
-            }
-        }
-    }
-    cut
-}
-
-fn first_excess(cut: &VersionVector, included: &VersionVector) -> Option<(ReplicaId, u64)> {
-    cut.iter()
-        .find(|&(replica, upto)| upto > included.get(replica))
-}
-
-fn records_in<'a>(records: &'a [Record], dots: &RangeInclusive<Dot>) -> &'a [Record] {
-    let from = records.partition_point(|record| record.dot < *dots.start());
-    let upto = records.partition_point(|record| record.dot <= *dots.end());
-    &records[from..upto]
-}
-
-/// Who kills what, within the delta.
-fn killers_of(records: &[Record]) -> BTreeMap<Dot, Vec<Dot>> {
-    let mut killers: BTreeMap<Dot, Vec<Dot>> = BTreeMap::new();
-    for record in records {
-        for &dot in record.kills.iter() {
-            killers.entry(dot).or_default().push(record.dot);
-        }
-    }
-    killers
-}
-
-/// The part of a delta within a cut.
-fn up_to(whole: Delta, cut: VersionVector) -> Delta {
-    let within = |dot: Dot| cut.contains(dot);
-    Delta {
-        live: whole
-            .live
-            .into_iter()
-            .filter(|event| within(event.dot))
-            .collect(),
-        records: whole
-            .records
-            .into_iter()
-            .filter(|record| within(record.dot))
-            .collect(),
-        since: whole.since.meet(&cut),
-        upto: cut,
-        ..whole
     }
 }

@@ -106,7 +106,7 @@ impl Store {
         };
         let Dot { replica, counter } = event.dot;
         let is_next = delta.upto.only_event_beyond(&delta.since) == Some(event.dot)
-            && replica != self.replica
+            && replica != self.author()
             && !event.is_text()
             && self.context.covers(&delta.since)
             && self.context.get(replica) < counter
@@ -144,6 +144,15 @@ impl Store {
         &mut self,
         full: &FullState,
     ) -> Result<MergeReport, ApplyError> {
+        self.join_state(full, &|store| store.not_listed(full, &store.table))
+    }
+
+    /// Joins a full or partial state. `removed` finds the live events that its sender has removed.
+    pub(super) fn join_state(
+        &mut self,
+        full: &FullState,
+        removed: &impl Fn(&Self) -> Kills,
+    ) -> Result<MergeReport, ApplyError> {
         self.check_standing()?;
         self.check_sender(full.sender, full.epoch)?;
         full.validate(&self.table)?;
@@ -152,7 +161,7 @@ impl Store {
             return Ok(self.replaced_by(full));
         }
         let mut report = MergeReport::expecting(full.context.excess_over(&self.context));
-        let dead = self.not_listed(full, &self.table);
+        let dead = removed(self);
         self.insert_unseen(&full.live, &mut report);
         self.kill_all(&dead, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
@@ -210,7 +219,7 @@ impl Store {
     /// counts what it made under ids that no table has yet.
     fn check_entries(&self) -> Result<(), ApplyError> {
         let counts = |replica| match self.table.member(replica) {
-            None => !self.table.is_managed() || self.retired.is_some(),
+            None => self.table.is_open(replica) || self.retired.is_some(),
             Some(member) => member.is_open(),
         };
         let mut replicas = self.context.iter().map(|(replica, _)| replica);
@@ -234,11 +243,12 @@ impl Store {
 
     /// No other program uses our id.
     pub(super) fn check_own_events(&mut self, covers: &VersionVector) -> Result<(), ApplyError> {
-        let (claimed, made) = (covers.get(self.replica), self.context.get(self.replica));
+        let replica = self.author();
+        let (claimed, made) = (covers.get(replica), self.context.get(replica));
         if claimed > made {
             self.standing = Standing::Superseded;
             return Err(ApplyError::OwnEventsAhead {
-                replica: self.replica,
+                replica,
                 claimed,
                 made,
             });

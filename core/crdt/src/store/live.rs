@@ -287,6 +287,10 @@ impl LiveSet {
         self.dots.find(dot).map(|slot| self.dots.get(slot))
     }
 
+    pub(super) fn slot(&self, dot: Dot) -> Option<Slot> {
+        self.dots.find(dot)
+    }
+
     /// Prepares for dots of these replicas, so that their order does not affect the time to add them.
     pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
         self.dots.expect(replicas);

@@ -26,10 +26,12 @@ mod live;
 mod merge;
 mod order;
 mod page;
+mod partial;
 mod prune;
 mod reconcile;
 mod retirement;
 mod run;
+mod session;
 mod size;
 mod text;
 mod text_checks;
@@ -78,8 +80,9 @@ use crate::Micros;
 /// ```
 #[derive(Clone, Debug)]
 pub struct Store {
-    /// Whose events are made here.
+    /// The ID under which this store sends, and writes unless it has a session.
     replica: ReplicaId,
+    session: Option<ReplicaId>,
     /// The table that `context` and `floor` are read under.
     table: Arc<Table>,
     /// The last table known to have no place for us, while there is none that has.
@@ -150,6 +153,7 @@ impl Store {
     pub fn new(replica: ReplicaId) -> Self {
         Self {
             replica,
+            session: None,
             table: Arc::new(Table::unmanaged()),
             retired: None,
             context: VersionVector::new(),
@@ -255,7 +259,7 @@ impl Store {
     }
 
     fn next_dot(&self) -> Result<Dot, StoreError> {
-        let replica = self.replica;
+        let replica = self.author();
         let counter = self.context.get(replica).checked_add(1);
         Ok(Dot::new(
             replica,
@@ -367,7 +371,9 @@ impl Store {
         before - self.journal.len()
     }
 
-    /// Returns the replica ID under which this store creates events.
+    /// Returns the replica ID under which this store creates events and sends updates.
+    ///
+    /// After [`Replica::restart`](crate::Replica::restart), new events have a session ID instead.
     pub fn replica(&self) -> ReplicaId {
         self.replica
     }
@@ -448,6 +454,12 @@ impl Store {
     /// Returns the live event with this ID, or `None` if it is unknown or not live.
     pub fn get(&self, dot: Dot) -> Option<Live<'_>> {
         self.live.get(dot)
+    }
+
+    /// The path of a live event, and whether other events are live at that path.
+    pub(crate) fn locate(&self, dot: Dot) -> Option<(PathRef<'_>, bool)> {
+        let slot = self.live.slot(dot)?;
+        Some((self.live.path_of(slot), self.live.is_crowded(slot)))
     }
 
     /// Returns the number of live events.

@@ -19,6 +19,8 @@ pub struct PruneOptions {
     /// The age at which explicit pruning removes a tombstone.
     pub stability_threshold: Micros,
     /// The maximum number of tombstones to keep, regardless of their age.
+    ///
+    /// Automatic pruning starts above this number, and keeps the newest seven eighths of it.
     pub max_tombstones: usize,
     /// The age at which automatic pruning removes a tombstone.
     pub retention: Micros,
@@ -54,13 +56,26 @@ impl Default for PruneOptions {
     }
 }
 
+impl PruneOptions {
+    /// Returns the options for automatic pruning, if `store` has more than `max_tombstones`.
+    ///
+    /// They leave room below the limit. A pruning visits every tombstone, so many writes must share its cost.
+    #[doc(hidden)]
+    pub fn when_over_limit(&self, store: &Store) -> Option<Self> {
+        (store.journal_len() > self.max_tombstones).then(|| Self {
+            max_tombstones: self.max_tombstones - self.max_tombstones / 8,
+            ..self.clone()
+        })
+    }
+}
+
 /// Whether the application requested tombstone pruning or a merge triggered it automatically, which selects the age
 /// limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PruneTrigger {
     /// The application requested pruning, so `stability_threshold` is the age limit.
     Explicit,
-    /// A merge left more than `max_tombstones` tombstones, so `retention` is the age limit.
+    /// A merge or a write left more than `max_tombstones` tombstones, so `retention` is the age limit.
     Automatic,
 }
 
@@ -109,7 +124,7 @@ impl Store {
     }
 
     /// The floor that the options lead to: the highest prunable record of every replica.
-    fn prunable(
+    pub(crate) fn prunable(
         &self,
         now: Micros,
         options: &PruneOptions,

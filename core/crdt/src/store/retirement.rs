@@ -137,6 +137,7 @@ impl Store {
             return Err(StoreError::IdInUse { replica });
         }
         self.replica = replica;
+        self.session = None;
         self.standing = Standing::Sound;
         if self.table.is_managed() {
             let epoch = self.table.epoch();
@@ -175,6 +176,7 @@ impl Store {
         let can = self.context.get(last.replica) == last.counter && !self.table.is_managed();
         if can {
             self.replica = last.replica;
+            self.session = None;
             self.standing = Standing::Sound;
         }
         can
@@ -368,6 +370,7 @@ fn check_settled(table: &Table, joined: &VersionVector) -> Result<(), ReadmitErr
     };
     for (replica, held) in joined.iter() {
         match table.member(replica) {
+            None if replica.is_session() => {}
             None => return Err(ReadmitError::Unlisted { replica }),
             Some(Member::Closed { at }) if at != held => {
                 return Err(ReadmitError::Unsettled {

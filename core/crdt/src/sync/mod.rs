@@ -278,16 +278,21 @@ impl SyncedDoc {
     ///
     /// The next write to each store replaces it, which removes the deleted contents from there too.
     pub fn prune_all(&mut self) -> usize {
-        // The tombstones of an open step have not been sent yet.
-        let mut floor = VersionVector::new();
-        for record in self
+        let all = PruneOptions {
+            stability_threshold: Micros::ZERO,
+            ..PruneOptions::default()
+        };
+        self.prune_with(Micros::ZERO, &all)
+    }
+
+    /// Prunes the tombstones that `options` selects, and otherwise works like [`prune_all`](Self::prune_all).
+    pub fn prune_with(&mut self, now: Micros, options: &PruneOptions) -> usize {
+        let selected = self
             .doc
             .store()
-            .journal()
-            .filter(|record| self.published.0.contains(record.dot))
-        {
-            floor.raise(record.dot.replica, record.dot.counter);
-        }
+            .prunable(now, options, PruneTrigger::Explicit);
+        // The tombstones of an open step have not been sent yet.
+        let floor = selected.meet(&self.published.0);
         let count = self.doc.store_mut().raise_floor(&floor);
         if count > 0 {
             self.writers.iter_mut().for_each(Writer::purge);

@@ -110,7 +110,7 @@ pub(crate) fn increment(
     let grown = row
         .checked_add(by)
         .ok_or(CounterError::Overflow { row, by })?;
-    let path = row_path(path, store.replica());
+    let path = row_path(path, store.author());
     let write = Write::Put(Box::from(grown.to_le_bytes()));
     store.record(now, &path, write).map_err(CounterError::Store)
 }

@@ -12,8 +12,8 @@ use super::element::{AsElement, Element};
 use super::layout::{Layout, check_beyond, is_root};
 use crate::Micros;
 use crate::{
-    ApplyError, Dot, Event, MergeReport, Path, PathRef, Payload, ReplicaId, Replicated, Store,
-    StoreError, Write,
+    ApplyError, Delta, Dot, Event, FullState, MergeReport, Path, PathRef, Payload, PruneOptions,
+    PruneTrigger, ReplicaId, Replicated, Store, StoreError, Write,
 };
 
 /// An observed-remove set, in which an add wins over a concurrent removal.
@@ -47,6 +47,7 @@ pub struct OrSet<E> {
     store: Store,
     /// Whether the store was handed out to be written to: events may be in it that are no elements.
     is_open: bool,
+    max_tombstones: Option<usize>,
     /// Where the elements are: the root.
     path: Path,
     element: PhantomData<E>,
@@ -102,6 +103,14 @@ impl<E: Element> OrSet<E> {
         Self::of(Store::new(replica))
     }
 
+    /// Prunes the oldest tombstones whenever a merge or an edit leaves more than `max_tombstones`.
+    ///
+    /// `None`, the default, turns this off. The setting is not saved with the set. A merge reads no clock, so use
+    /// [`prune`](Replicated::prune) to prune by age.
+    pub fn set_auto_prune(&mut self, max_tombstones: Option<usize>) {
+        self.max_tombstones = max_tombstones;
+    }
+
     /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
     ///
     /// # Errors
@@ -112,11 +121,13 @@ impl<E: Element> OrSet<E> {
         now: Micros,
         element: &(impl AsElement<E> + ?Sized),
     ) -> Result<Event, StoreError> {
-        add(
+        let event = add(
             &mut self.store,
             now,
             self.path.child(&element.element_bytes()),
-        )
+        );
+        self.auto_prune();
+        event
     }
 
     /// Removes an element. Returns `None` if it was not in the set.
@@ -130,7 +141,9 @@ impl<E: Element> OrSet<E> {
         element: &(impl AsElement<E> + ?Sized),
     ) -> Result<Option<Event>, StoreError> {
         let path = self.path.child(&element.element_bytes());
-        self.store.record_at(now, path, Write::Remove)
+        let event = self.store.record_at(now, path, Write::Remove);
+        self.auto_prune();
+        event
     }
 
     /// Removes all elements that this replica has seen. Returns `None` if the set was empty.
@@ -139,7 +152,9 @@ impl<E: Element> OrSet<E> {
     ///
     /// Fails if the replica ID is in use elsewhere or has run out of event counters.
     pub fn clear(&mut self, now: Micros) -> Result<Option<Event>, StoreError> {
-        self.store.record(now, &self.path, Write::Remove)
+        let event = self.store.record(now, &self.path, Write::Remove);
+        self.auto_prune();
+        event
     }
 
     read_elements!();
@@ -154,10 +169,23 @@ impl<E: Element> OrSet<E> {
         self.len() == 0
     }
 
+    /// Returns the number of pruned tombstones.
+    #[inline]
+    fn auto_prune(&mut self) -> usize {
+        self.max_tombstones
+            .map_or(0, |limit| prune_above(&mut self.store, limit))
+    }
+
+    fn merged(&mut self, mut report: MergeReport) -> MergeReport {
+        report.records_pruned += self.auto_prune();
+        report
+    }
+
     fn of(store: Store) -> Self {
         Self {
             store,
             is_open: false,
+            max_tombstones: None,
             path: Path::root(),
             element: PhantomData,
         }
@@ -176,12 +204,26 @@ impl<E: Element> Replicated for OrSet<E> {
         &mut self.store
     }
 
+    fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
+        Self::check_delta(delta)?;
+        self.store.apply(delta).map(|report| self.merged(report))
+    }
+
+    fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
+        Self::check_full(full)?;
+        self.store
+            .apply_full(full)
+            .map(|report| self.merged(report))
+    }
+
     /// Merges another replica of the set directly, without building a delta.
     fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         if other.is_open {
             check_beyond::<Self>(&other.store, self.store.context())?;
         }
-        self.store.merge(&other.store)
+        self.store
+            .merge(&other.store)
+            .map(|report| self.merged(report))
     }
 }
 
@@ -274,6 +316,19 @@ impl<'a, E: Element> SetMut<'a, E> {
 fn add(store: &mut Store, now: Micros, path: Path) -> Result<Event, StoreError> {
     let event = store.record_at(now, path, Write::Put(Payload::default()))?;
     Ok(event.expect("an add always changes something"))
+}
+
+/// Prunes by number only: at time zero, no tombstone is old. Returns how many were pruned.
+fn prune_above(store: &mut Store, max_tombstones: usize) -> usize {
+    let limit = PruneOptions {
+        max_tombstones,
+        ..PruneOptions::default()
+    };
+    limit.when_over_limit(store).map_or(0, |options| {
+        store
+            .prune(Micros::ZERO, &options, PruneTrigger::Automatic)
+            .tags_removed
+    })
 }
 
 /// The elements right under `set`, each once.

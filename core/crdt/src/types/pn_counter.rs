@@ -149,7 +149,7 @@ fn replace(
     if row == grown {
         return Ok(None);
     }
-    let path = row_path(path, store.replica());
+    let path = row_path(path, store.author());
     store
         .record(now, &path, Write::Put(Box::from(grown.to_bytes())))
         .map_err(CounterError::Store)

@@ -52,6 +52,6 @@ pub(super) fn own_row<R>(
     counter: &Path,
     parse: impl Fn(&[u8]) -> Option<R>,
 ) -> Option<R> {
-    let path = row_path(counter, store.replica());
+    let path = row_path(counter, store.author());
     store.live_at(&path).find_map(|live| parse(live.payload))
 }

@@ -29,16 +29,15 @@ test("by default, pruning is off, or starts above 10,000 tombstones and takes th
   assert.deepEqual(counts(), [6_001, 10_001, 10_001]);
 });
 
-test("only a merge that changes the set prunes, and removed elements stay removed", () => {
+test("edits and merges prune, and removed elements stay removed", () => {
   const set = new OrSet({ node: 1, autoPrune: { maxTombstones: 2 } });
   const offline = new OrSet({ node: 2 });
   set.add("milk");
   pull(offline, set);
   set.remove("milk");
-  pull(churn(set, 4), offline);
-  assert.equal(set.tombstoneCount, 5);
+  assert.equal(churn(set, 4).tombstoneCount, 2);
 
-  offline.add("eggs");
+  churn(offline, 3).add("eggs");
   set.apply(offline.deltaSince().bytes);
   assert.equal(set.tombstoneCount, 2);
   pull(offline, set);
@@ -74,4 +73,24 @@ test("a document counts the tombstones that `prune` discards", () => {
   assert.deepEqual([doc.prune(), doc.tombstoneCount], [502, 0]);
   doc.free();
   assert.throws(() => doc.tombstoneCount, { code: "freed" });
+});
+
+test("automatic pruning leaves room, so that the next edits do not prune again", () => {
+  const set = new OrSet({ node: 1, autoPrune: { maxTombstones: 80 } });
+  assert.deepEqual(
+    [81, 10].map((count) => churn(set, count).tombstoneCount),
+    [70, 80],
+  );
+});
+
+test("a document prunes by age, frontier and number, and rejects other options", () => {
+  const doc = new Doc();
+  const versions = [0, 1, 2, 3, 4, 5, 6].map((value) => (doc.map("map").set("key", value), doc.version()));
+  for (const options of [{ threshold: 1 }, { maxTombstones: -1 }, { frontier: { n1: 1 } }, 5]) {
+    assert.throws(() => doc.prune(options), { code: "bad-argument" });
+  }
+  assert.equal(doc.prune({ stabilityThreshold: HOUR }), 0);
+  assert.equal(doc.prune({ frontier: versions[1] }), 1);
+  assert.equal(doc.prune({ maxTombstones: 3 }), 2);
+  assert.equal(doc.prune({ stabilityThreshold: HOUR, now: Date.now() * 1000 + 2 * HOUR }), 3);
 });

@@ -145,7 +145,7 @@ impl<T: Replicated> Document<T> {
     }
 
     pub(super) fn prune(&mut self, options: &JsValue) -> Result<PruneReport, QuorateError> {
-        let (now, options) = prune::options(options)?;
+        let (now, options) = prune::options(options, version::parse)?;
         let report = self.value.prune(now, &options);
         if report.tags_removed > 0 {
             self.session.saved = None;
@@ -153,11 +153,12 @@ impl<T: Replicated> Document<T> {
         Ok(report)
     }
 
-    /// Prunes after a merge that changed the value, as a `Replica` does.
-    pub(super) fn prune_after_merge(&mut self, now: Micros, options: &PruneOptions) {
-        if self.value.store().journal_len() > options.max_tombstones {
+    /// Prunes after a change that left too many tombstones, as a `Replica` does.
+    pub(super) fn auto_prune(&mut self, now: Micros, options: &PruneOptions) {
+        if let Some(options) = &options.when_over_limit(self.value.store()) {
             let store = self.value.store_mut();
             store.prune(now, options, PruneTrigger::Automatic);
+            self.session.saved = None;
         }
     }
 

@@ -51,6 +51,7 @@ impl OrSet {
         let element = argument::text(element, "element")?;
         let add = |set: &mut crdt::OrSet<String>, now| set.add(now, &element).map(Some);
         let dot = self.document.write(now, add)?;
+        self.prune_after_edit(now)?;
         Ok(dot.expect("an add is an event"))
     }
 
@@ -62,8 +63,11 @@ impl OrSet {
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<Option<String>, QuorateError> {
         let element = argument::text(element, "element")?;
-        self.document
-            .write(now, |set, now| set.remove(now, &element))
+        let dot = self
+            .document
+            .write(now, |set, now| set.remove(now, &element))?;
+        self.prune_after_edit(now)?;
+        Ok(dot)
     }
 
     /// Removes all elements in one event. Returns the event ID, or `undefined` if the set was empty.
@@ -72,7 +76,17 @@ impl OrSet {
         &mut self,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<Option<String>, QuorateError> {
-        self.document.write(now, crdt::OrSet::clear)
+        let dot = self.document.write(now, crdt::OrSet::clear)?;
+        self.prune_after_edit(now)?;
+        Ok(dot)
+    }
+
+    fn prune_after_edit(&mut self, now: &JsValue) -> Result<(), QuorateError> {
+        if let Some(options) = &self.auto_prune {
+            self.document
+                .auto_prune(moment(now, Micros::ZERO)?, options);
+        }
+        Ok(())
     }
 
     /// Returns whether the set contains the element.
@@ -177,7 +191,7 @@ impl OrSet {
         };
         let report = self.document.apply(bytes)?;
         if let Some((now, options)) = pruning.filter(|_| !report.is_empty()) {
-            self.document.prune_after_merge(now, options);
+            self.document.auto_prune(now, options);
         }
         show(&report)
     }

@@ -1,14 +1,13 @@
 //! Pruning: its options come in, its report goes out.
 
 use quorate_base::Micros;
-use quorate_crdt::{PruneOptions, PruneReport};
+use quorate_crdt::{PruneOptions, PruneReport, VersionVector};
 use wasm_bindgen::JsValue;
 
 use quorate_wasm::argument::{Fields, optional_flag, optional_whole, property};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
-use quorate_wasm::version;
 
 /// What a pruning did.
 pub(super) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {
@@ -21,7 +20,10 @@ pub(super) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {
 }
 
 /// When to prune and what may go; the kernel's defaults for what is left out.
-pub(super) fn options(value: &JsValue) -> Result<(Micros, PruneOptions), QuorateError> {
+pub(super) fn options(
+    value: &JsValue,
+    read_version: fn(&JsValue, &'static str) -> Result<VersionVector, QuorateError>,
+) -> Result<(Micros, PruneOptions), QuorateError> {
     let mut options = PruneOptions::default();
     if value.is_undefined() {
         return Ok((moment(value, Micros::ZERO)?, options));
@@ -38,7 +40,7 @@ pub(super) fn options(value: &JsValue) -> Result<(Micros, PruneOptions), Quorate
     }
     let frontier = fields.get("frontier")?;
     if !frontier.is_undefined() {
-        options.frontier = Some(version::parse(&frontier, "options.frontier")?);
+        options.frontier = Some(read_version(&frontier, "options.frontier")?);
     }
     Ok((moment(&fields.get("now")?, Micros::ZERO)?, options))
 }

@@ -209,7 +209,7 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
     let mut visit = Visit::of(Subject::Elections);
     let note = visit.engine.picture().stage.log.text;
     assert!(
-        note.starts_with("Entries 5 and 6 on n1 and n4 will be lost."),
+        note.starts_with("Entry 5 on n1 and n4 will be lost."),
         "{note}"
     );
     let write = |visit: &mut Visit, millis| {

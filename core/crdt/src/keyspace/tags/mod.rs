@@ -41,6 +41,7 @@ pub use schema::{Schema, TagScope, clear_merge_mode, set_merge_mode};
 pub use value::TagValue;
 
 pub(super) use fact::is_fact;
+pub(super) use ordered::{put_integer, split_integer};
 pub(super) use resolve::resolve;
 pub(super) use schema::{is_mode, is_mode_path};
 

@@ -24,7 +24,8 @@ use crate::{EncodingError, Store};
 ///
 /// Begin the file with [`ChangeLog::start`], and append a [`ChangeLog::record`] for every [`Persist`]. A record is
 /// durable once you have synced the file. When the file grows to several times the size of the state, replace it with a
-/// new file. After a restart, [`ChangeLog::read`] restores the state.
+/// new file. After a restart, [`ChangeLog::read`] restores the state, and [`Replica::restart`] continues from it.
+/// [`TagStore`](crate::TagStore) does all of this for you.
 ///
 /// ```
 /// use std::fs::{self, File, OpenOptions};
@@ -58,7 +59,8 @@ use crate::{EncodingError, Store};
 /// };
 /// let store = Store::new(ReplicaId::first(NodeId(1)));
 /// let mut file = begin(path, &store)?;
-/// let mut replica = Replica::new(config.clone(), store, Micros::ZERO);
+/// let random = || [7; 8]; // Use `getrandom` in a real program.
+/// let mut replica = Replica::restart(config.clone(), store, Micros::ZERO, random());
 ///
 /// // One step of the host: what has to be durable is added to the file, synced, and reported.
 /// let operation = Operation::Add { element: "milk".into() };
@@ -75,8 +77,10 @@ use crate::{EncodingError, Store};
 /// let bytes = fs::read(path)?;
 /// let log = ChangeLog::read(&bytes)?;
 /// // A torn last record was never reported as durable, so it is safe to truncate.
-/// OpenOptions::new().write(true).open(path)?.set_len(log.whole as u64)?;
-/// let replica = Replica::new(config, log.store, Micros(2));
+/// let file = OpenOptions::new().write(true).open(path)?;
+/// file.set_len(log.whole as u64)?;
+/// file.sync_all()?;
+/// let replica = Replica::restart(config, log.store, Micros(2), random());
 /// assert!(replica.keyspace().set::<String>("cart").contains("milk"));
 /// # fs::remove_dir_all(&folder)?;
 /// # Ok(())

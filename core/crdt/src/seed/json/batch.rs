@@ -9,7 +9,9 @@ use core::fmt;
 use serde::de::{DeserializeSeed, Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
-use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_instant, write};
+use super::{
+    JsonLimits, SeedJsonError, decode_base64, encode_base64, fields, parse_instant, write,
+};
 #[cfg(feature = "hmac")]
 use crate::codec::seal;
 use crate::seed::Timestamp;
@@ -61,6 +63,7 @@ impl SeedSyncBatch {
         let mut deserializer = serde_json::Deserializer::from_slice(document);
         let wires = AtMost(limits.items).deserialize(&mut deserializer)?;
         deserializer.end()?;
+        fields::check(document, &["value", "key", "clock", "lastModified"])?;
         let items = wires.into_iter().enumerate().map(|(index, wire)| {
             wire.into_item().map_err(|error| SeedJsonError::Item {
                 index,

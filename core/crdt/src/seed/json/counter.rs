@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, read, write};
+use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, fields, read, write};
 
 /// A grow-only counter in the format of Quorate's predecessor (called `seed`), with one count per node.
 ///
@@ -87,6 +87,7 @@ impl SeedPnCounter {
     /// base64.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let wire: Wire = read(document, limits)?;
+        fields::check(document, &["p", "n"])?;
         Ok(Self {
             positive: half("p", wire.p.as_deref(), limits)?,
             negative: half("n", wire.n.as_deref(), limits)?,

@@ -10,9 +10,12 @@
 //!
 //! In a set, `tags` is `{element: [tag]}`, and `times` is `{"element:tag": instant}` or `null`.
 //!
-//! The readers are as lenient as the legacy system. Missing and `null` fields are empty, unknown fields are skipped,
+//! The readers are as lenient as the legacy system. Missing and `null` fields are empty, extra fields are skipped,
 //! and the last duplicate key of a map wins. A tombstone without a readable time gets the oldest possible time. The
 //! output is canonical: fields in the order above, sorted keys and tags, and no spaces.
+//!
+//! An unknown field is rejected if it may hold contents: for example, if it is a known field in another spelling, looks
+//! like `tags`, or stands in for a field that is missing.
 //!
 //! Input is treated as untrusted. [`JsonLimits`] bounds its size, and a [`SeedJsonError`] gives the location of an
 //! error, even inside base64. Nothing is imported from a rejected document.
@@ -20,6 +23,7 @@
 mod batch;
 mod counter;
 mod error;
+mod fields;
 mod register;
 mod tombstone_or_set;
 

@@ -5,7 +5,9 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::{JsonLimits, SeedJsonError, decode_base64, encode_base64, parse_instant, read, write};
+use super::{
+    JsonLimits, SeedJsonError, decode_base64, encode_base64, fields, parse_instant, read, write,
+};
 use crate::seed::Timestamp;
 
 /// A last-writer-wins register in the format of Quorate's predecessor (called `seed`): a value with its writer and
@@ -42,6 +44,7 @@ impl SeedLwwRegister {
     /// Fails if the document exceeds `limits`, is not JSON of that form, or has invalid base64 or an invalid timestamp.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let wire: Wire = read(document, limits)?;
+        fields::check(document, &["value", "timestamp", "nodeId"])?;
         Ok(Self {
             value: decode_base64("value", wire.value.as_deref())?,
             timestamp: parse_instant("timestamp", wire.timestamp.as_deref())?,

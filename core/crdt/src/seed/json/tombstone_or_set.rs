@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{JsonLimits, SeedJsonError, read, write};
+use super::{JsonLimits, SeedJsonError, fields, read, write};
 use crate::seed::tombstone_or_set::TagSets;
 use crate::seed::{Timestamp, TombstoneOrSet};
 
@@ -42,6 +42,7 @@ impl TombstoneOrSet {
     /// Fails if the document exceeds `limits` or is not JSON of the expected form.
     pub fn from_json(document: &[u8], limits: &JsonLimits) -> Result<Self, SeedJsonError> {
         let incoming: Incoming = read(document, limits)?;
+        fields::check(document, &["addSet", "removeSet", "removeTimestamps"])?;
         let mut set = Self::new();
         set.add_set = named(incoming.add_set);
         set.remove_set = named(incoming.remove_set);

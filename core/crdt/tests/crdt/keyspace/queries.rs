@@ -1,10 +1,10 @@
 //! Queries, by a walk and by the index.
 
-use std::ops::Bound::{Excluded, Included};
+use std::ops::Bound::{Excluded, Included, Unbounded};
 
-use quorate::Micros;
 use quorate::crdt::keyspace::{MergeMode, Operation, Query, TagIndex, TagScope, TagValue};
 use quorate::crdt::{Event, Path, Payload, Replicated, Write};
+use quorate::{Micros, Random};
 
 use super::replica::{Objects, name, tag};
 use super::test;
@@ -267,4 +267,62 @@ fn what_cannot_be_read_is_no_tag_and_confuses_nobody() {
     other.index.note_merge(&other.store, &report);
     assert_eq!(other.find(&colour("red")), [""; 0]);
     assert_eq!(other.index, TagIndex::build(&other.store));
+}
+
+/// Values of several types, with texts on both sides of the length at which the index cuts them.
+fn any_value(random: &mut Random) -> TagValue {
+    let text = |random: &mut Random| {
+        "x".repeat([0, 254, 255, 300][random.index(4)]) + ["", "\0", "a", "z"][random.index(4)]
+    };
+    match random.index(4) {
+        0 => [-1, 0, 256][random.index(3)].into(),
+        1 => TagValue::list((0..random.index(3)).map(|_| ["", "a", "z"][random.index(3)])),
+        _ => text(random).into(),
+    }
+}
+
+fn any_query(random: &mut Random, depth: usize) -> Query {
+    let about = name(["t:a", "t:ab"][random.index(2)]);
+    let bound = |random: &mut Random| match random.index(3) {
+        0 => Unbounded,
+        1 => Included(any_value(random)),
+        _ => Excluded(any_value(random)),
+    };
+    let parts = |random: &mut Random| {
+        (0..random.index(4))
+            .map(|_| any_query(random, depth - 1))
+            .collect()
+    };
+    match random.index(if depth == 0 { 4 } else { 8 }) {
+        0 => Query::exists(about),
+        1 => Query::equals(about, any_value(random)),
+        2 | 3 => Query::range(about, (bound(random), bound(random))),
+        4 => !any_query(random, depth - 1),
+        5 => Query::Any(parts(random)),
+        _ => Query::All(parts(random)),
+    }
+}
+
+#[test]
+fn the_index_agrees_with_a_scan_on_random_queries() {
+    for seed in 0..quorate_testing::scaled(60_usize) {
+        let random = &mut Random::new(seed as u64);
+        let [mut objects, other] = [1, 2].map(|node| {
+            let mut objects = Objects::new(node);
+            for _ in 0..100 {
+                let write = tag(["t:a", "t:ab"][random.index(2)], any_value(random));
+                objects
+                    .act(1, &random.index(60).to_string(), &write)
+                    .unwrap();
+            }
+            objects
+        });
+        objects.merge(&other).unwrap();
+        objects.set_mode(2, &TagScope::Default, Some(MergeMode::ALL[seed % 3]));
+        // `find` compares the two.
+        let found: usize = (0..200)
+            .map(|_| objects.find(&any_query(random, 3)).len())
+            .sum();
+        assert!(found > 0);
+    }
 }

@@ -184,7 +184,11 @@ fn what_the_seed_leaves_out_is_empty_and_what_it_adds_is_skipped() {
         let document = document.as_bytes();
         assert_eq!(read_set(document), TombstoneOrSet::new());
     }
-    for document in [&b"null"[..], b"{}", br#"{"p":null,"later":1.5e3}"#] {
+    for document in [
+        &b"null"[..],
+        b"{}",
+        br#"{"p":null,"value":null,"later":1.5e3}"#,
+    ] {
         let counter = SeedPnCounter::from_json(document, &limits()).unwrap();
         assert_eq!(counter, SeedPnCounter::default());
         let register = SeedLwwRegister::from_json(document, &limits()).unwrap();
@@ -402,4 +406,30 @@ mod authenticated {
             SeedJsonError::Seal(SealError::EmptySecret)
         ));
     }
+}
+
+#[test]
+fn contents_under_an_unknown_name_are_rejected() {
+    let limits = JsonLimits::default();
+    let set = |json: &str| TombstoneOrSet::from_json(json.as_bytes(), &limits);
+    for json in [
+        r#"{"AddSet":{"milk":["a:1"]},"RemoveSet":{}}"#,
+        r#"{"a":3,"b":4}"#,
+        r#"{"addSet":{"milk":["a:1"]},"removeSet":{},"remove_set":{"milk":["a:1"]}}"#,
+        r#"{"addSet":{"milk":["a:1"]},"removeSet":{},"tombstones":{"milk":["a:1"]}}"#,
+        r#"{"addSet":{},"removeSet":{},"elements":["milk"]}"#,
+    ] {
+        assert!(
+            set(json).unwrap_err().to_string().contains("`addSet`"),
+            "{json}"
+        );
+    }
+    assert!(
+        set(r#"{"addSet":{"milk":["a:1"]},"version":2}"#)
+            .unwrap()
+            .contains("milk")
+    );
+    assert!(SeedPnCounter::from_json(br#"{"a":3}"#, &limits).is_err());
+    assert!(SeedLwwRegister::from_json(br#"{"val":"YQ==","nodeId":"a"}"#, &limits).is_err());
+    assert!(SeedSyncBatch::from_json(br#"[{"Key":"a"}]"#, &limits).is_err());
 }

@@ -185,7 +185,9 @@ fn a_replica_that_cannot_return_is_told_and_does_not_fill_the_log() {
         // It asks again now and then, and not in every round.
         let rounds = (0..32).filter(|_| {
             let now = asker.next_deadline();
-            !asker.step(now, Input::Tick).unwrap().send.is_empty()
+            let sent = &asker.step(now, Input::Tick).unwrap().send;
+            sent.iter()
+                .any(|it| matches!(it.message, SyncMessage::Readmit { .. }))
         });
         assert_eq!(rounds.count(), 2);
     }

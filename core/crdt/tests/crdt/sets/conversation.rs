@@ -23,6 +23,9 @@ fn apart() -> Group {
         }
     }
     group.network.clear();
+    // A restart forgets that the lost pushes were in flight.
+    group.restart(id('A'));
+    group.restart(id('B'));
     group
 }
 
@@ -109,11 +112,13 @@ fn messages_that_come_twice_do_not_start_a_second_conversation() {
 }
 
 #[test]
-fn a_lost_answer_comes_again_in_the_next_round() {
+fn a_lost_answer_comes_again_after_a_probe() {
     let mut group = apart();
     assert_eq!(answers(&mut group), 2, "what it has, and what it lacks");
     assert_eq!(answers(&mut group), 0, "it was said");
     group.now = group.now + Micros::from_secs(1);
     group.give(id('A'), Input::Tick).unwrap();
-    assert_eq!(answers(&mut group), 2, "and may be lost");
+    assert_eq!(answers(&mut group), 1, "the delta may still be in flight");
+    group.rounds(1);
+    assert!(is_settled(&mut group));
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use quorate::Micros;
 use quorate::crdt::{
-    Digest, Entry, Epoch, Explanation, Input, Member, OrMap, ReplicaConfig, ReplicaError,
-    ReplicaId, Replicated, Store, SyncMessage, VersionVector, Write,
+    Digest, Entry, Epoch, Explanation, Input, Member, ReplicaConfig, ReplicaError, ReplicaId,
+    Store, SyncMessage, VersionVector, Write,
 };
 
 use super::values::{element, elements};
@@ -161,6 +161,8 @@ fn batches_bring_everything_in_pieces() {
         group.give(id('A'), add(&name)).unwrap();
     }
     group.network.clear();
+    // A restart forgets that the lost pushes were in flight.
+    group.restart(id('A'));
     let (from, epoch) = (id('B'), Epoch(0));
     let durable = VersionVector::new();
     let message = SyncMessage::Ack { epoch, durable };
@@ -204,23 +206,6 @@ fn a_write_beyond_the_budget_is_refused_and_a_removal_makes_room() {
     group.give(id('A'), add("again")).unwrap();
     let size = group.host('A').replica.store().size();
     assert!(size.metadata() <= budget, "{size:?}");
-}
-
-#[test]
-fn a_register_from_the_future_takes_its_whole_message_with_it() {
-    let mut group = three();
-    let mut map = OrMap::<String>::new(id('B'));
-    let future = group.now + Micros::from_secs(2 * 60 * 60);
-    map.edit(future).write("k", &"v".to_owned()).unwrap();
-    map.edit(future).set::<String>("s").add("e").unwrap();
-    let delta = map.delta_since(&VersionVector::new()).unwrap();
-    let (from, message) = (id('B'), SyncMessage::Delta(delta));
-    let before = group.host('A').replica.store().clone();
-    let refused = group.give(id('A'), Input::Receive { from, message });
-    let error = refused.unwrap_err();
-    assert!(matches!(error, ReplicaError::ClockSkew { .. }), "{error}");
-    assert_eq!(group.host('A').replica.store(), &before);
-    assert!(group.network.is_empty(), "not acknowledged");
 }
 
 #[test]

@@ -29,6 +29,8 @@ fn shown_by_the_third(batch_events: usize) -> Vec<Vec<String>> {
     group.give(id('A'), remove("member")).unwrap();
     tell_all(&mut group, 'A', 'B');
     group.give(id('B'), add("post")).unwrap();
+    // A restart forgets that the lost pushes were in flight.
+    group.restart(id('B'));
 
     let mut shows = vec![group.elements('C')];
     let third = &group.host('C').replica;

@@ -124,3 +124,26 @@ fn a_replica_that_was_away_brings_nothing_back() {
     assert!(!away.contains(&7));
     assert_eq!(home.store().encode_state(), away.store().encode_state());
 }
+
+#[test]
+fn a_set_can_prune_after_every_merge_and_edit() {
+    let source = set_with_removals(1, 100);
+    for way in 0..3 {
+        let mut set = set_with_removals(2, 0);
+        set.set_auto_prune(Some(16));
+        let report = match way {
+            0 => set.merge(&source),
+            1 => set.apply(&source.delta_since(set.context()).unwrap()),
+            _ => set.apply_full(&source.full_state()),
+        };
+        assert_eq!(
+            (report.unwrap().records_pruned, set.store().journal_len()),
+            (86, 14)
+        );
+        for element in 0..20 {
+            set.add(Micros::ZERO, &element).unwrap();
+            set.remove(Micros::ZERO, &element).unwrap();
+            assert!(set.store().journal_len() <= 16);
+        }
+    }
+}

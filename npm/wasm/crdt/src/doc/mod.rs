@@ -21,7 +21,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_crdt::doc::{Doc, Place};
 use quorate_crdt::sync::shared::SharedLog;
 use quorate_crdt::sync::{Event, Origin, SyncedDoc};
-use quorate_crdt::{ReplicaId, Replicated};
+use quorate_crdt::{Greeting, ReplicaId, Replicated};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -214,10 +214,16 @@ impl DocState {
         Ok(self.synced.reconcile(self.now(), bytes, Origin(origin))?)
     }
 
-    /// Prunes all tombstones, and returns how many there were.
-    pub fn prune(&mut self) -> usize {
+    /// Prunes the tombstones that the options select, or all of them. Returns how many it pruned.
+    pub fn prune(&mut self, options: &JsValue) -> Result<usize, QuorateError> {
         self.loaded = None;
-        self.synced.prune_all()
+        if options.is_undefined() {
+            return Ok(self.synced.prune_all());
+        }
+        let (now, options) = super::prune::options(options, |frontier, name| {
+            Ok(Greeting::decode(&argument::bytes(frontier, name)?)?.context)
+        })?;
+        Ok(self.synced.prune_with(now, &options))
     }
 
     /// Deletes the edits that are hidden in deleted containers, within the open step.

@@ -220,9 +220,9 @@ static CARDS: &[Card] = &[
     caught("stamps_are_hybrid", Merges, 0),
     caught("reports_end_with_epoch", Merges, 0),
     caught("freeze_is_durable", Merges, 1),
-    caught("fenced_is_not_heard", Merges, 43),
+    caught("fenced_is_not_heard", Merges, 36),
     caught("vote_outlives_role", Elections, 6),
-    caught("change_after_own_commit", Elections, 0),
+    caught("change_after_own_commit", Elections, 8),
     caught("campaign_after_change", Elections, 0),
     caught("stale_write_proves_nothing", Elections, 0),
 ];
@@ -317,13 +317,19 @@ mod tests {
 
     #[test]
     fn every_card_shows_its_harm_and_cause_with_the_bug_and_no_harm_without_it() {
+        let mut wrong = Vec::new();
         for card in CARDS {
             let Some(comparison) = shown_harm(card, card.seed) else {
                 let other = (0..100).find(|seed| shown_harm(card, *seed).is_some());
-                panic!("{} needs another seed, such as {other:?}", card.bug);
+                wrong.push(format!(
+                    "{} needs another seed, such as {other:?}",
+                    card.bug
+                ));
+                continue;
             };
-            cause::tests::check(&comparison);
+            wrong.extend(cause::tests::check(&comparison).err());
         }
+        assert!(wrong.is_empty(), "{wrong:#?}");
     }
 
     #[test]

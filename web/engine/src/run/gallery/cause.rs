@@ -197,7 +197,7 @@ pub(super) mod tests {
         ("delta_stays_above_floor", "n3", 6_380),
         ("floor_comes_with_full_state", "n2", 4_344),
         ("superseding_add_is_journalled", "n1", 3_000),
-        ("readmitted_keeps_dots", "n6", 30_301),
+        ("readmitted_keeps_dots", "n6", 30_304),
         ("commits_own_term_only", "n1", 4_466),
         ("vote_is_durable", "n2", 360),
         ("ack_is_durable", "n3", 2_250),
@@ -217,15 +217,15 @@ pub(super) mod tests {
         ("old_log_is_not_membership", "n4", 272_042),
         ("successor_finishes_removals", "n2", 187_564),
         ("one_order_at_a_time", "n3", 66_000),
-        ("cut_keeps_killers", "n4", 6_873),
-        ("stamps_are_hybrid", "n1", 46_737),
+        ("cut_keeps_killers", "n2", 32_847),
+        ("stamps_are_hybrid", "n1", 46_884),
         ("reports_end_with_epoch", "n1", 12_034),
-        ("freeze_is_durable", "n1", 5_308),
-        ("fenced_is_not_heard", "n3", 18_018),
-        ("vote_outlives_role", "n2", 2_894),
-        ("change_after_own_commit", "n2", 12_000),
-        ("campaign_after_change", "n1", 12_329),
-        ("stale_write_proves_nothing", "n2", 15_229),
+        ("freeze_is_durable", "n3", 5_288),
+        ("fenced_is_not_heard", "n2", 19_143),
+        ("vote_outlives_role", "n2", 2_888),
+        ("change_after_own_commit", "n2", 11_000),
+        ("campaign_after_change", "n3", 14_457),
+        ("stale_write_proves_nothing", "n2", 15_224),
     ];
 
     fn cause_in(scenario: Scenario) -> Cause {
@@ -235,18 +235,21 @@ pub(super) mod tests {
     }
 
     /// Checks the cause of a card's harm. The test of the cards calls it, so that each card runs only once.
-    pub(in super::super) fn check(comparison: &Comparison) {
+    pub(in super::super) fn check(comparison: &Comparison) -> Result<(), String> {
         let (bug, cause) = (comparison.bug, comparison.cause.as_ref());
         let cause = cause.expect("the harm has a cause");
         let node = first_node(&cause.mistake).unwrap_or_default();
         let found = (bug, node, cause.at.as_millis());
-        assert!(EXPECTED.contains(&found), "{bug}: {cause:?}");
+        if !EXPECTED.contains(&found) {
+            return Err(format!("{bug}: {cause:?}"));
+        }
         assert!(Some(cause.at) <= comparison.harm_at, "{bug}");
         assert!(cause.correct.contains(node), "{cause:?}");
         assert!(
             !format!("{}{}", cause.mistake, cause.correct).contains('{'),
             "{cause:?}"
         );
+        Ok(())
     }
 
     #[test]

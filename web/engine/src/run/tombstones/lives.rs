@@ -34,7 +34,8 @@ impl Lives {
                     element,
                     dot: event.dot,
                     created: change.now,
-                    holders: Vec::new(),
+                    // The author may have pruned it in this very step.
+                    holders: vec![change.node],
                     pruned_by: Vec::new(),
                     pruned: None,
                 };

@@ -53,7 +53,7 @@ fn milk_everywhere() -> Elements {
 fn a_tombstone_goes_through_every_stage() {
     let mut engine = open("tombstones");
     let mut texts = Vec::new();
-    for millis in (3_100..6_000).step_by(20) {
+    for millis in (3_100..6_000).step_by(5) {
         let (picture, report) = visit(&mut engine, millis);
         texts.push(Status::of(&picture.snapshot, &report.lives, report.lives[0].dot).to_string());
     }

@@ -215,6 +215,28 @@ fn replicas_come_and_go_and_nothing_is_lost() {
     assert!(in_vain < entries, "{tally:?}");
 }
 
+/// The backup can be older than the member's admission, or than the retirement of others.
+#[test]
+fn a_restored_member_returns_without_a_new_entry_in_the_log() {
+    for seed in 0..scaled(200) {
+        println!("seed {seed}");
+        let mut world = World::new(seed, &config(""));
+        (0..60).for_each(|_| world.step());
+        world.newcomer();
+        world.group.heal();
+        world.group.is_log_still = true;
+        for _ in 0..3 {
+            let at = world.draw_host();
+            world.group.hosts.get_mut(&at).unwrap().config.contacts =
+                world.group.table.active().collect();
+            world.group.restore(at, &mut world.random);
+            world.write(at, true);
+            world.write(at, false);
+            world.group.heal();
+        }
+    }
+}
+
 /// Rules that a replica keeps beyond those of its store. Broken, each of them shows in such histories.
 #[cfg(feature = "mutants")]
 #[test]

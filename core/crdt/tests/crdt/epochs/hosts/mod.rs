@@ -16,7 +16,7 @@ use quorate::crdt::{
     Change, ChangeLog, Dot, Effects, Entry, EntryRefused, Envelope, Epoch, Input, Live, Persist,
     Replica, ReplicaConfig, ReplicaError, ReplicaId, Store, SyncMessage, Table,
 };
-use quorate::{Micros, NodeId};
+use quorate::{Micros, NodeId, Random};
 
 use super::ledger::Ledger;
 use crate::sets::values;
@@ -155,7 +155,7 @@ impl Group {
     }
 
     /// The process starts again from its disk. What that lacks was shown to no other, and is no more.
-    fn restart(&mut self, at: ReplicaId) {
+    pub(crate) fn restart(&mut self, at: ReplicaId) {
         let host = self.hosts.get_mut(&at).unwrap();
         let read = ChangeLog::read(&host.file).unwrap();
         assert_eq!((read.whole, &read.store), (host.file.len(), &host.disk));
@@ -163,6 +163,22 @@ impl Group {
         host.read = host.disk.epoch();
         host.unwritten.clear();
         self.ledger.undo_above(at, host.disk.context().get(at));
+    }
+
+    /// The disk goes back to an earlier state, and the process starts from that in a new session.
+    fn restore(&mut self, at: ReplicaId, random: &mut Random) {
+        let host = self.hosts.get_mut(&at).unwrap();
+        host.states.truncate(1 + random.index(host.states.len()));
+        host.file.truncate(host.states.last().unwrap().0);
+        host.disk = ChangeLog::read(&host.file).unwrap().store;
+        host.replica = Replica::restart(
+            host.config.clone(),
+            host.disk.clone(),
+            self.now,
+            random.next_u64().to_le_bytes(),
+        );
+        host.read = host.disk.epoch();
+        host.unwritten.clear();
     }
 
     /// One step of a replica, and all that follows from it at its host.

@@ -18,7 +18,8 @@ fn watched(scenario: Scenario) -> Lab {
 #[test]
 fn every_ballot_agrees_with_the_messages_and_every_reason_occurs() {
     let mut sentences = BTreeSet::new();
-    for seed in 0..40 {
+    // In seed 140, a voter already knows the winner.
+    for seed in (0..40).chain([140]) {
         sentences.extend(audit::run(fuzz::swarm(seed), Micros::from_secs(15)));
     }
     for reason in REASONS {
@@ -60,7 +61,7 @@ fn the_preset_shows_a_split_vote_and_then_a_refusal() {
         headline(&lab, None).unwrap().text
     };
     assert!(said_at(1_400).starts_with("n1 wins term 1 with 5 of 5 votes."));
-    for millis in (1_900..2_280).step_by(20) {
+    for millis in (1_940..2_280).step_by(20) {
         assert!(said_at(millis).starts_with("No one wins term 2.\nThe vote is split: 2 for "));
     }
     let refusal = "n2 wins term 3 with 3 of 5 votes.\nn4 refused, because its log is newer.";

@@ -1,0 +1,163 @@
+//! Flow control: probing for lost messages, and agreeing on one sender for a bulk transfer.
+//!
+//! Every peer of a replica that is far behind notices that at about the same time. Each offers a transfer, and the
+//! replica accepts one. It moves on when that sender is done, or has stopped repeating its offer.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use super::link::{Link, Round, Transfer};
+use super::signal::Signal;
+use super::{Alarm, Replica};
+use crate::ReplicaId;
+
+/// A response with more events is worth the round trip of an offer.
+pub(super) const BULK_EVENTS: u64 = 256;
+/// The number of silent rounds after which either side gives up a transfer.
+const PATIENCE: u64 = 16;
+/// A large message delays the offers behind it, so the receiver waits another round for this many events.
+const EVENTS_PER_ROUND: u64 = 20_000;
+/// The most rounds that it adds in this way.
+const LONGEST_MESSAGE: u64 = 1_024;
+/// The number of rounds after a transfer in which its sender relays other authors' events. Those authors stop pushing
+/// while they wait for their own turn, so the peer could otherwise merge none of the sender's pushes.
+const RELAY_ROUNDS: u64 = 256;
+/// The number of silent rounds after which a link is dropped. Without a table, peers can change their IDs forever.
+const LINK_LIFETIME: u64 = 4_096;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Flow {
+    /// The number of rounds since the replica started.
+    pub(super) round: u64,
+    pub(super) links: BTreeMap<ReplicaId, Link>,
+    /// The peer whose transfer was accepted, and the last round in which to wait for it.
+    source: Option<(ReplicaId, u64)>,
+}
+
+impl Flow {
+    pub(super) fn link(&mut self, peer: ReplicaId) -> &mut Link {
+        self.links
+            .entry(peer)
+            .or_insert_with(|| Link::new(self.round))
+    }
+
+    pub(super) fn heard(&mut self, peer: ReplicaId) {
+        self.link(peer).heard_in = self.round;
+    }
+}
+
+impl Replica {
+    /// Starts a round on every link. The `drawn` peers are greeted in it.
+    pub(super) fn probe(&mut self, drawn: &[ReplicaId]) {
+        let flow = &mut self.flow;
+        flow.round += 1;
+        let round = flow.round;
+        flow.source.take_if(|(_, until)| *until < round);
+        // An empty member has nothing to send, and a peer that has something will ping it.
+        if self.store.size().total() == 0 && self.store.retired().is_none() {
+            for link in flow.links.values_mut() {
+                link.this_round = Round::default();
+            }
+            return;
+        }
+        for &peer in drawn {
+            flow.link(peer);
+        }
+        let table = self.store.table();
+        let mut signals = Vec::new();
+        flow.links.retain(|&peer, link| {
+            let silence = round - link.heard_in;
+            if link.begin_round(round, drawn.contains(&peer)) {
+                signals.push((peer, Signal::Ping { round }));
+            }
+            // Otherwise a peer that cannot reach us would wait for our transfer forever.
+            if let Some(Transfer { events, .. }) = link.transfer.filter(|_| silence <= PATIENCE) {
+                signals.push((peer, Signal::Offer { events }));
+            }
+            if link.is_outdated() && table.is_managed() && self.store.session_count() > 0 {
+                self.alarm = Some(Alarm::OutdatedPeer { peer });
+            }
+            silence < LINK_LIFETIME
+        });
+        for (peer, signal) in signals {
+            self.signal(peer, signal);
+        }
+    }
+
+    /// Forgets what was sent under the previous membership table.
+    pub(super) fn reset_links(&mut self) {
+        let table = self.store.table();
+        self.flow.links.retain(|&peer, _| table.admits(peer));
+        self.flow.links.values_mut().for_each(Link::reset);
+        self.pushed.baseline.clone_from(self.store.context());
+    }
+
+    pub(super) fn receive_signal(&mut self, from: ReplicaId, signal: Signal) {
+        let flow = &mut self.flow;
+        flow.heard(from);
+        flow.link(from).receive_signal();
+        let is_source = flow.source.is_some_and(|(source, _)| source == from);
+        match signal {
+            Signal::Ping { round } => self.reply(from, Signal::Pong { round }),
+            Signal::Pong { round } => flow.link(from).receive_pong(round),
+            Signal::Offer { events } if is_source || flow.source.is_none() => {
+                let wait = PATIENCE + (events / EVENTS_PER_ROUND).min(LONGEST_MESSAGE);
+                flow.source = Some((from, flow.round + wait));
+                self.reply(from, Signal::Accept);
+            }
+            Signal::Accept => {
+                if let Some(transfer) = &mut flow.link(from).transfer {
+                    transfer.is_accepted = true;
+                }
+            }
+            // Not at once, because the signal may have overtaken the last batch.
+            Signal::Done if is_source => flow.source = Some((from, flow.round + 1)),
+            Signal::Offer { .. } | Signal::Done => {}
+        }
+    }
+
+    /// Returns whether the peer has accepted a bulk transfer, and offers one otherwise.
+    pub(super) fn may_transfer(&mut self, to: ReplicaId, events: u64) -> bool {
+        let link = self.flow.link(to);
+        if link.is_outdated() {
+            return true;
+        }
+        if let Some(transfer) = &mut link.transfer {
+            transfer.events = events;
+            return transfer.is_accepted;
+        }
+        link.transfer = Some(Transfer {
+            events,
+            is_accepted: false,
+        });
+        self.signal(to, Signal::Offer { events });
+        false
+    }
+
+    /// Records that the peer has been sent everything.
+    pub(super) fn finish_transfer(&mut self, to: ReplicaId) {
+        let round = self.flow.round;
+        let link = self.flow.link(to);
+        link.backlog = 0;
+        link.expect(self.store.context());
+        if link.transfer.take().is_some() {
+            link.relays_until = round + RELAY_ROUNDS;
+            self.signal(to, Signal::Done);
+        }
+    }
+
+    /// Sends a signal, followed by this replica's version.
+    fn reply(&mut self, to: ReplicaId, signal: Signal) {
+        self.signal(to, signal);
+        if self.store.retired().is_some() {
+            self.ask_for_readmission(to);
+        } else {
+            self.acknowledge(to);
+        }
+    }
+
+    /// A signal waits for the disk like the events before it, so that it does not overtake them.
+    fn signal(&mut self, to: ReplicaId, signal: Signal) {
+        self.send_held(to, signal.to_message(self.store.epoch()));
+    }
+}

@@ -1,0 +1,234 @@
+//! Sending events: pushing new ones, and responding to a peer that lacks some.
+//!
+//! A peer gets a response only while nothing is in flight to it, and a push starts where the last message ended. So
+//! each event crosses a link once, unless the [`Link`](super::link::Link) finds that it was lost.
+
+use alloc::collections::BTreeSet;
+
+use super::flow::BULK_EVENTS;
+use super::{Replica, SyncMessage};
+use crate::{Delta, ReplicaId, Store, VersionVector};
+
+/// The progress of pushing local events.
+#[derive(Clone, Debug)]
+pub(super) struct Pushed {
+    /// The counter of the last pushed event.
+    counter: u64,
+    /// The write that the last push waits for.
+    io: u64,
+    /// The round of the last push.
+    round: Option<u64>,
+    /// The version at the start, or when the epoch began. A peer that has not reported its own probably has this one.
+    pub(super) baseline: VersionVector,
+}
+
+impl Pushed {
+    pub(super) fn at_start(store: &Store) -> Self {
+        Self {
+            counter: store.authored(),
+            io: 0,
+            round: None,
+            baseline: store.context().clone(),
+        }
+    }
+}
+
+impl Replica {
+    /// Pushes new local events. While the last push waits for the disk, they are collected into one delta.
+    pub(super) fn push_when_due(&mut self) {
+        let is_waiting = self
+            .unpersisted
+            .front()
+            .is_some_and(|(io, _)| *io <= self.pushed.io);
+        let unpushed = self.store.authored().saturating_sub(self.pushed.counter);
+        if !is_waiting || unpushed >= self.config.batch_events as u64 {
+            self.push();
+        }
+    }
+
+    /// Sends the local events since the last push to a few peers.
+    pub(super) fn push(&mut self) {
+        let (from, counter) = (self.pushed.counter, self.store.authored());
+        if counter <= from || self.replay.is_some() {
+            return;
+        }
+        self.pushed.counter = counter;
+        self.pushed.io = self.last_io;
+        self.pushed.round = Some(self.flow.round);
+        if self.store.retired().is_some() {
+            return;
+        }
+        let is_broadcast = self.is_broadcast();
+        for to in self.draw(self.members()) {
+            if let Some(delta) = self.delta_to_push(to, from, is_broadcast) {
+                self.send_delta(to, delta);
+            }
+        }
+    }
+
+    /// Records that a delta's sender has its events, and has probably pushed them to the other peers too.
+    ///
+    /// They are then relayed only to a peer that turns out not to have received them.
+    pub(super) fn expect_elsewhere(&mut self, delta: &Delta) {
+        self.flow.link(delta.sender).expect(&delta.upto);
+        if self.is_broadcast() {
+            let round = self.flow.round;
+            let is_writing = self.pushed.round.is_some_and(|last| last + 1 >= round);
+            for link in self.flow.links.values_mut() {
+                let will_relay = is_writing && round < link.relays_until;
+                if link.is_current()
+                    && !will_relay
+                    && !link.is_catching_up()
+                    && link.expected().covers(&delta.since)
+                {
+                    link.expect(&delta.upto);
+                }
+            }
+        }
+    }
+
+    /// Handles an acknowledgement: sends what the peer lacks, and requests what is missing here.
+    pub(super) fn answer(&mut self, from: ReplicaId, durable: &VersionVector) {
+        let round = self.flow.round;
+        let link = self.flow.link(from);
+        link.receive_ack(round, durable);
+        // Both are answered in turn. Without the limit of one a round, a busy link would never fall silent.
+        let responds = link.is_catching_up() || !link.this_round.sent_events;
+        let requests = !link.this_round.requested_events && !self.store.context().covers(durable);
+        link.this_round.requested_events |= requests;
+        if durable.covers(self.store.context()) {
+            self.finish_transfer(from);
+        } else if responds && !link.has_events_in_flight() {
+            self.respond(from, durable);
+        }
+        if requests {
+            self.send_ack(from);
+        }
+    }
+
+    /// Returns whether to send the state to a replica that asks for admission. It asks several members in every round.
+    pub(super) fn may_send_admission(&mut self, to: ReplicaId) -> bool {
+        if self.state_len() <= BULK_EVENTS || self.replay.is_some() {
+            return true;
+        }
+        self.flow.heard(to);
+        let round = self.flow.round;
+        let link = self.flow.link(to);
+        link.receive_ack(round, &VersionVector::new());
+        !link.has_events_in_flight() && self.may_transfer(to, self.state_len())
+    }
+
+    /// Returns whether a push reaches every peer.
+    fn is_broadcast(&self) -> bool {
+        let id = self.id();
+        self.members()
+            .into_iter()
+            .filter(|&peer| peer != id)
+            .count()
+            <= self.config.fanout
+    }
+
+    fn delta_to_push(&mut self, to: ReplicaId, pushed: u64, is_broadcast: bool) -> Option<Delta> {
+        let (author, context) = (self.store.author(), self.store.context());
+        let round = self.flow.round;
+        let link = self.flow.link(to);
+        let sent = link.expected().get(author);
+        if link.is_catching_up() || sent >= context.get(author) {
+            return None;
+        }
+        if is_broadcast && round >= link.relays_until && (link.acked().is_none() || sent >= pushed)
+        {
+            // The events of other authors reach the peer directly. It buffers this delta until they have.
+            let others = context.iter().filter(|&(replica, _)| replica != author);
+            let mut since: VersionVector = others.collect();
+            since.raise(author, sent.max(pushed));
+            return self.store.delta_since(&since);
+        }
+        if link.acked().is_none() {
+            link.expect(&self.pushed.baseline);
+        }
+        let fits = context.excess_over(link.expected()) <= self.config.batch_events as u64;
+        fits.then(|| self.store.delta_since(link.expected()))?
+    }
+
+    fn respond(&mut self, to: ReplicaId, since: &VersionVector) {
+        let missing = self.store.context().excess_over(since);
+        let has_tombstones = self.store.reaches(since);
+        let size = if has_tombstones {
+            missing
+        } else {
+            self.state_len()
+        };
+        // The end of a transfer comes from one sender too.
+        let is_bulk = size > BULK_EVENTS || self.flow.link(to).transfer.is_some();
+        if is_bulk && !self.may_transfer(to, missing.min(self.state_len())) {
+            return;
+        }
+        if has_tombstones {
+            self.send_batches(to, since, missing);
+        } else {
+            let link = self.flow.link(to);
+            link.this_round.sent_events = true;
+            let state = if size > BULK_EVENTS && link.is_current() {
+                self.store.partial_state(since)
+            } else {
+                self.store.full_state()
+            };
+            self.send_held(to, SyncMessage::Full(state));
+            self.finish_transfer(to);
+        }
+        // The peer may now push events that depend on ours. A later push of ours would depend on those in turn, and a
+        // third replica could merge neither.
+        self.push();
+    }
+
+    fn send_batches(&mut self, to: ReplicaId, since: &VersionVector, missing: u64) {
+        // The backlog must shrink even if more than a batch is written in each round trip.
+        let growth = match self.flow.link(to).backlog {
+            0 => 0,
+            backlog => missing.saturating_sub(backlog),
+        };
+        for delta in self
+            .store
+            .batches_since(since, self.config.batch_events, growth)
+        {
+            self.send_delta(to, delta);
+        }
+        let link = self.flow.link(to);
+        link.backlog = self.store.context().excess_over(link.expected());
+        if link.backlog == 0 {
+            self.finish_transfer(to);
+        }
+    }
+
+    fn send_delta(&mut self, to: ReplicaId, mut delta: Delta) {
+        let link = self.flow.link(to);
+        link.expect(&delta.upto);
+        link.this_round.sent_events = true;
+        if let Some(acked) = link.acked().filter(|_| self.store.session_count() > 0) {
+            omit_idle_sessions(&mut delta, acked);
+        }
+        self.send_held(to, SyncMessage::Delta(delta));
+    }
+
+    /// The number of entries in a full state.
+    fn state_len(&self) -> u64 {
+        (self.store.live_len() + self.store.journal_len()) as u64
+    }
+}
+
+/// Drops the sessions that a delta does not concern from its vectors, so that restarts do not make writes larger.
+///
+/// This is safe even if the peer has since lost what it acknowledged. A version that a replica once had contains all
+/// that its events removed, so no event of this delta was removed by an omitted one.
+fn omit_idle_sessions(delta: &mut Delta, acked: &VersionVector) {
+    // The receiver must have an event before its tombstone, or the event would stay live when it arrives.
+    let removed = delta.records.iter().flat_map(|record| record.kills.iter());
+    let named: BTreeSet<ReplicaId> = removed.map(|dot| dot.replica).collect();
+    let mut acked = acked.ascending();
+    let is_needed = |&(replica, upto): &(ReplicaId, u64)| {
+        !replica.is_session() || upto > acked(replica) || named.contains(&replica)
+    };
+    delta.upto = delta.upto.iter().filter(is_needed).collect();
+    delta.since = delta.since.meet(&delta.upto);
+}

@@ -1,0 +1,150 @@
+//! Partial states of a cluster, for a replica that lacks pruned tombstones.
+//!
+//! A full state says what was removed by listing all that remains. The receiver has most of that already, so a partial
+//! state lists only the dots of those events, as ranges. Messages and changes cannot gain variants, so it is a
+//! [`FullState`] with the new events, and a last event whose payload has the ranges:
+//!
+//! ```text
+//! for each author: node, incarnation, events that the receiver must have, number of ranges, (gap, length − 1)…
+//! ```
+//!
+//! That event's dot is outside the version vector. Code that does not know partial states therefore rejects one,
+//! instead of removing everything that it omits.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::Store;
+use crate::codec::{Reader, put_varint};
+use crate::text::{Span, Spans};
+use crate::{
+    ApplyError, Dot, FullState, LiveEvent, MergeReport, Micros, NodeId, Path, ReplicaId,
+    VersionVector,
+};
+
+const MARKER: Dot = Dot::new(ReplicaId::NOBODY, 1);
+
+impl FullState {
+    /// Removes and returns the event that makes this a partial state.
+    pub(crate) fn take_omissions(&mut self) -> Option<LiveEvent> {
+        self.live.pop_if(|event| event.dot == MARKER)
+    }
+
+    pub(crate) fn is_partial(&self) -> bool {
+        self.live.last().is_some_and(|event| event.dot == MARKER)
+    }
+}
+
+impl Store {
+    /// Returns the state without the events that a replica at version `since` has seen.
+    pub(crate) fn partial_state(&self, since: &VersionVector) -> FullState {
+        let mut delta = self.events_since(since);
+        let live = self.live_spans();
+        let mut authors: BTreeSet<ReplicaId> = self.live_replicas().collect();
+        authors.extend(delta.since.iter().map(|(replica, _)| replica));
+        let mut payload = Vec::new();
+        for replica in authors {
+            // The receiver is in the same epoch, so it has all events of closed replicas.
+            let last = self.table.seen_upto(replica, &delta.since);
+            let spans = live.overlapping(Span {
+                replica,
+                first: 1,
+                last,
+            });
+            let required = delta.since.get(replica);
+            for number in [
+                replica.node.0,
+                replica.incarnation,
+                required,
+                spans.len() as u64,
+            ] {
+                put_varint(&mut payload, number);
+            }
+            let mut previous = 0;
+            for span in spans {
+                put_varint(&mut payload, span.first - previous - 1);
+                previous = span.last.min(last);
+                put_varint(&mut payload, previous - span.first);
+            }
+        }
+        delta.live.push(LiveEvent {
+            dot: MARKER,
+            at: Micros::ZERO,
+            path: Path::of([b"\0partial"]),
+            payload: payload.into(),
+        });
+        FullState {
+            sender: delta.sender,
+            epoch: delta.epoch,
+            context: delta.upto,
+            live: delta.live,
+            floor: self.floor.clone(),
+            records: delta.records,
+        }
+    }
+
+    /// Merges a full state, or a partial one from which [`FullState::take_omissions`] has taken `omissions`.
+    pub(crate) fn apply_state(
+        &mut self,
+        state: &FullState,
+        omissions: Option<&LiveEvent>,
+    ) -> Result<MergeReport, ApplyError> {
+        let Some(omissions) = omissions else {
+            return self.apply_full(state);
+        };
+        let (since, omitted) =
+            read(&omissions.payload).ok_or(ApplyError::OutsideContext { dot: MARKER })?;
+        // This replica may have been restored since it reported its version. It would never get the omitted events.
+        if !self.context.covers(&since) {
+            let have = self.context.clone();
+            return Err(ApplyError::Gap { since, have });
+        }
+        let mut removed = state.records.iter().flat_map(|record| record.kills.iter());
+        if let Some(&dot) = removed.find(|&&dot| omitted.has(dot)) {
+            return Err(ApplyError::KilledLive { dot });
+        }
+        self.refuse_text(&state.live)?;
+        self.join_state(state, &|store| {
+            let is_listed = |dot: &Dot| {
+                state
+                    .live
+                    .binary_search_by_key(dot, |event| event.dot)
+                    .is_ok()
+            };
+            store
+                .live_spans()
+                .minus(&omitted)
+                .iter()
+                .flat_map(|span| {
+                    (span.first..=span.last).map(|counter| Dot::new(span.replica, counter))
+                })
+                .filter(|dot| store.table.seen(*dot, &state.context) && !is_listed(dot))
+                .collect()
+        })
+    }
+}
+
+/// Returns the version that the receiver must have, and the omitted live events.
+fn read(payload: &[u8]) -> Option<(VersionVector, Spans)> {
+    let mut reader = Reader::new(payload);
+    let (mut since, mut spans) = (Vec::new(), Vec::new());
+    while reader.offset() < payload.len() {
+        let mut number = || reader.varint().ok();
+        let replica = ReplicaId {
+            node: NodeId(number()?),
+            incarnation: number()?,
+        };
+        since.push((replica, number()?));
+        let mut last = 0_u64;
+        for _ in 0..number()? {
+            let first = last.checked_add(number()?)?.checked_add(1)?;
+            last = first.checked_add(number()?)?;
+            spans.push(Span {
+                replica,
+                first,
+                last,
+            });
+        }
+    }
+    Some((since.into_iter().collect(), Spans::new(&spans)))
+}

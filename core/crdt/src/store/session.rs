@@ -1,0 +1,61 @@
+//! Sessions: writing under a new ID while remaining the same member of a cluster.
+//!
+//! A store cannot tell whether it was read from a backup. If it was, its next dots already name other events on its
+//! peers. A session writes under a random ID instead, so the lost events return like those of any other author.
+//!
+//! A session ID needs no admission. It never sends or acknowledges anything, and a membership table treats it as an
+//! author that stays open.
+
+use super::{Standing, Store};
+use crate::{ReplicaId, Rule};
+
+impl Store {
+    /// Writes under an unused session ID from now on. The ID is not saved with the store.
+    pub(crate) fn begin_session(&mut self, mut random: u64) {
+        let id = |random| ReplicaId::session(self.replica.node, random);
+        while self.context.get(id(random)) > 0 {
+            random = random.wrapping_add(1);
+        }
+        self.session = Some(id(random));
+        self.standing = Standing::Sound;
+    }
+
+    /// Runs `replay` as in a session that has written nothing, so that it can merge this replica's own lost events.
+    pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
+        // With this injected bug, replaying a readmission writes events.
+        if !self.keeps(Rule::ReadmittedKeepsDots) {
+            return replay(self);
+        }
+        let session = self.session.replace(ReplicaId::NOBODY);
+        let result = replay(self);
+        self.session = session;
+        result
+    }
+
+    pub(crate) fn is_in_session(&self) -> bool {
+        self.session.is_some()
+    }
+
+    /// The ID in the dots of new local events.
+    pub(crate) fn author(&self) -> ReplicaId {
+        self.session.unwrap_or(self.replica)
+    }
+
+    /// The number of events under that ID.
+    pub(crate) fn authored(&self) -> u64 {
+        self.context.get(self.author())
+    }
+
+    /// The number of sessions in the version vector.
+    pub(crate) fn session_count(&self) -> u64 {
+        self.context
+            .iter()
+            .filter(|(id, _)| id.is_session())
+            .count() as u64
+    }
+
+    /// Makes a member wait for the state of a later epoch, because it lacks events that it had acknowledged.
+    pub(crate) fn fall_behind(&mut self) {
+        self.retired = Some(self.epoch());
+    }
+}
