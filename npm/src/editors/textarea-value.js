@@ -20,6 +20,8 @@ export class GuardedValue {
   #selection;
   /** Whether an input method has announced an edit. Some browsers report it only after `compositionend`. */
   #awaitsInput = false;
+  /** @type {[number, number] | undefined} The scroll offset to restore before the next frame. */
+  #scroll;
 
   /** @param {TextElement} element @param {() => void} onRestore Called when a change was taken back. */
   constructor(element, onRestore) {
@@ -37,7 +39,10 @@ export class GuardedValue {
     element.ownerDocument.defaultView?.addEventListener("pageshow", () => this.read(), { signal });
     on("focus", () => this.read());
     on("selectionchange", () => element.value === this.#value && this.read());
+    // The user's own keys and edits should scroll to the caret.
+    on("keydown", () => (this.#scroll = undefined));
     on("beforeinput", (event) => {
+      this.#scroll = undefined;
       this.#awaitsInput = false;
       this.read();
       this.#awaitsInput = /** @type {InputEvent} */ (event).isComposing;
@@ -74,7 +79,10 @@ export class GuardedValue {
     this.#value = value;
     this.#selection = { anchor, head };
     this.#awaitsInput = false;
-    if (element.value !== value) element.value = value;
+    if (element.value !== value) {
+      element.value = value;
+      this.#restoreScrollLater(scrollLeft, scrollTop);
+    }
     this.#keepDefault();
     const current = selectionOf(element);
     if (anchor !== current.anchor || head !== current.head) {
@@ -87,6 +95,24 @@ export class GuardedValue {
   close() {
     this.#observer.disconnect();
     this.#listeners.abort();
+  }
+
+  /**
+   * Firefox scrolls to the caret at the start of the next frame. In other browsers, this would interrupt the user's
+   * scrolling for nothing.
+   *
+   * @param {number} left @param {number} top
+   */
+  #restoreScrollLater(left, top) {
+    const view = this.#element.ownerDocument.defaultView;
+    if (!view || !("mozInnerScreenX" in view)) return;
+    if (!this.#scroll) {
+      view.requestAnimationFrame(() => {
+        if (this.#scroll) this.#element.scrollTo(...this.#scroll);
+        this.#scroll = undefined;
+      });
+    }
+    this.#scroll = [left, top];
   }
 
   /** A reset then changes nothing, whichever form the element belongs to by that time. */
