@@ -1,9 +1,9 @@
-# The CI tier, for every push to a branch and every pull request.
+# The CI tier, for every push to main and every pull request.
 name: CI
 
 on:
   push:
-    branches: ["**"]
+    branches: [main]
   pull_request:
 
 permissions:
@@ -27,3 +27,21 @@ jobs:
       - run: .ci/run
         env:
           QUORATE_CI_CACHE: "off"
+      - run: du -sh target && df -h .
+        if: ${{ !cancelled() }}
+
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: cargo check --all-targets
+      - run: cargo test -p quorate
+      - run: cargo run -p quorate-cli -- run five-nodes
+      # Builds the site and the npm package, and runs their quick tests.
+      - run: cargo xtask test --except native wasm-node

@@ -1,4 +1,4 @@
-# The full tier, with every seed and case, and the licences of the dependencies.
+# The full tier, with every seed and case, the licences of the dependencies, and other versions of Rust and Node.
 name: Nightly
 
 on:
@@ -22,3 +22,36 @@ jobs:
       - run: cargo xtask test --full
       - run: cargo xtask test licences
         if: ${{ !cancelled() }}
+
+  # A failure here announces what the next update of the pinned versions needs.
+  newest:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    continue-on-error: true
+    container:
+      image: rust:bookworm
+      options: --init --shm-size=2g
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+        with:
+          rust: stable
+          node: latest
+      - run: cargo xtask ci
+
+  oldest:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      matrix:
+        include:
+          - rust: "1.88"
+            arguments: -p quorate -p quorate-host -p quorate-simtest --features quorate/serde,quorate/hmac
+          - rust: "1.89"
+            arguments: -p quorate-cli -p quorate-node --features quorate-node/tls
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+        with:
+          rust: ${{ matrix.rust }}
+      - run: cargo check --locked ${{ matrix.arguments }}

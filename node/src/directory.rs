@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::fs::{self, TryLockError};
 use std::io;
+#[cfg(unix)]
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::{PoisonError, RwLock};
@@ -132,25 +133,30 @@ fn create_durably(path: &Path) -> io::Result<()> {
     if !parent.is_dir() {
         create_durably(parent)?;
     }
-    fs::DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(path)?;
+    let mut builder = fs::DirBuilder::new();
+    #[cfg(unix)]
+    builder.mode(0o700);
+    builder.recursive(true).create(path)?;
     fs::File::open(parent)?.sync_all()
 }
 
 /// Creates or empties a file that only this user can read. The directory may be a volume that everyone can list.
 pub(crate) fn create_private(path: &Path) -> io::Result<fs::File> {
-    fs::File::options()
+    let mut options = fs::File::options();
+    #[cfg(unix)]
+    options.mode(0o600);
+    options
         .read(true)
         .write(true)
         .create(true)
         .truncate(true)
-        .mode(0o600)
         .open(path)
 }
 
 pub(crate) fn unusable(path: &Path, reason: io::Error) -> StartError {
+    // Other systems cannot open a directory to lock or sync it.
+    #[cfg(not(unix))]
+    let reason = io::Error::other(format!("{reason}; a node needs a Unix system, such as WSL"));
     let directory = path.into();
     StartError::Directory { directory, reason }
 }

@@ -4,7 +4,7 @@
 //! the order of commands, store them durably, and take snapshots. Any node accepts commands and reads while a majority
 //! is running. This group has one node:
 //!
-//! ```
+//! ```ignore-windows
 //! use quorate_node::{Config, Node, NodeId, StateMachine};
 //!
 //! #[derive(Default, serde::Serialize, serde::Deserialize)]

@@ -2,6 +2,7 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
+#[cfg(unix)]
 use std::os::unix::fs::MetadataExt;
 use std::sync::{Arc, mpsc};
 use std::thread;
@@ -154,10 +155,11 @@ impl Worker {
                 let handle = self.handle(*file)?;
                 handle.sync_data()?;
                 // A deleted file accepts writes until it is closed, and then they are lost.
-                match handle.metadata()?.nlink() {
-                    0 => Err(io::Error::other("the file was deleted")),
-                    _ => Ok(()),
+                #[cfg(unix)]
+                if handle.metadata()?.nlink() == 0 {
+                    return Err(io::Error::other("the file was deleted"));
                 }
+                Ok(())
             }
             Operation::Rename { from, to } => {
                 self.open = None;

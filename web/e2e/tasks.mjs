@@ -99,7 +99,7 @@ async function hoursOfFaults() {
   // The page refuses an action while it seeks.
   await expect(page.getByRole("progressbar", { name: "Seek" })).toBeHidden({ timeout: 300_000 });
   await click("button", "Partition");
-  for (const key of ["Control+z", "Control+Shift+z", "t"]) await press(key);
+  for (const key of ["ControlOrMeta+z", "ControlOrMeta+Shift+z", "t"]) await press(key);
   await click("button", "Other branch");
   await page.close();
 }

@@ -3,6 +3,8 @@
 //! Cargo compiles a crate again for every different set of features, including the features of its dependencies. The
 //! commands therefore take their arguments from here, and share one native build and one WebAssembly build.
 
+use std::env;
+use std::path::PathBuf;
 use std::process::Command;
 
 use crate::process;
@@ -86,14 +88,45 @@ pub(crate) fn command(workspace: &Workspace) -> Command {
     cargo
 }
 
+/// Keeps the builder's directories out of a release build, whose panic messages name the sources of dependencies.
+///
+/// This sets a variable, because trunk passes no arguments to Cargo. Cargo adds it to the flags in
+/// `.cargo/config.toml`.
+pub(crate) fn hide_home(command: &mut Command, target: &str) {
+    let home = env::home_dir();
+    let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
+    let mut flags = Vec::new();
+    // The last match wins.
+    for (directory, name) in [(home, "~"), (cargo_home, "~/.cargo")] {
+        let Some(directory) = directory else { continue };
+        let flag = format!("--remap-path-prefix={}={name}", directory.display());
+        if flag.contains(char::is_whitespace) {
+            eprintln!(
+                "warning: the built files may contain `{}`, because Cargo splits flags at spaces",
+                directory.display()
+            );
+        } else {
+            flags.push(flag);
+        }
+    }
+    let target = target.to_uppercase().replace('-', "_");
+    command.env(format!("CARGO_TARGET_{target}_RUSTFLAGS"), flags.join(" "));
+}
+
 /// The arguments that select the native build: the default members, with the features that are tested.
 pub(crate) fn native(workspace: &Workspace) -> Vec<&'static str> {
     let mut arguments = vec!["--features", FEATURES];
-    let has = |data| workspace.path("../shared/data").join(data).exists();
-    if has("traces") && has("histories") {
+    if has_public_data(workspace) {
         arguments.extend(["--features", TRACES]);
     }
     arguments
+}
+
+/// Whether the public load traces and recorded histories are beside the checkout.
+pub(crate) fn has_public_data(workspace: &Workspace) -> bool {
+    ["traces", "histories"]
+        .iter()
+        .all(|data| workspace.path("../shared/data").join(data).exists())
 }
 
 /// The arguments with which trunk builds the first screen.

@@ -15,6 +15,10 @@ pub(crate) struct Counts {
     pub(crate) failed: u64,
     /// The names of failed tests, where the runner prints them.
     pub(crate) failures: Vec<String>,
+    /// The tests, or groups of tests, that did not run, each with the reason.
+    pub(crate) skips: Vec<String>,
+    /// Rust tests that reported a skip, and that their runner will count as passed.
+    pub(crate) returned_early: u64,
 }
 
 impl Counts {
@@ -24,12 +28,22 @@ impl Counts {
             passed,
             failed,
             failures: Vec::new(),
+            skips: Vec::new(),
+            returned_early: 0,
         }
     }
 
     /// The counts of a single test.
     pub(crate) fn one(has_passed: bool) -> Self {
         Self::new(has_passed.into(), (!has_passed).into())
+    }
+
+    /// The counts of tests that did not run.
+    pub(crate) fn skipped(what: &str, reason: &str) -> Self {
+        Self {
+            skips: vec![format!("{what}: {reason}")],
+            ..Self::default()
+        }
     }
 
     /// Takes in one line of a runner's output; most lines say nothing about counts.
@@ -42,6 +56,15 @@ impl Counts {
             .or_else(|| compatibility(line))
         {
             *self += counts;
+            self.passed = self
+                .passed
+                .saturating_sub(std::mem::take(&mut self.returned_early));
+        } else if let Some((_, skip)) = line.split_once("SKIPPED ") {
+            // `quorate_testing::skip` writes this.
+            self.returned_early += 1;
+            self.skips.push(skip.to_owned());
+        } else if let Some((name, reason)) = skipped_test(line) {
+            *self += Self::skipped(name, reason);
         } else if let Some(name) = failed_test(line)
             && !self.failures.iter().any(|known| known == name)
         {
@@ -55,6 +78,7 @@ impl AddAssign for Counts {
         self.passed += other.passed;
         self.failed += other.failed;
         self.failures.extend(other.failures);
+        self.skips.extend(other.skips);
     }
 }
 
@@ -74,6 +98,23 @@ fn failed_test(line: &str) -> Option<&str> {
     // Playwright lists the tests below its count of failures, as `[project] › file › title ───`.
     let (_, test) = line.strip_prefix('[')?.split_once("] › ")?;
     Some(test.trim_end_matches(['─', ' ']))
+}
+
+/// The name and the reason, if this line reports a skip by Cargo, Node or Playwright.
+fn skipped_test(line: &str) -> Option<(&str, &str)> {
+    if let Some(test) = line.strip_prefix("test ") {
+        return test
+            .split_once(" ... ")
+            .filter(|(_, result)| result.starts_with("ignored"));
+    }
+    if let Some(test) = line.strip_prefix("ok ") {
+        let (name, reason) = test.split_once(" - ")?.1.split_once(" # SKIP")?;
+        return Some((name, reason.trim()));
+    }
+    Some((
+        line.strip_prefix("- ")?.split_once("] › ")?.1,
+        "see the test",
+    ))
 }
 
 /// `test result: ok. 12 passed; 0 failed; …`, by cargo and by wasm-bindgen's runner alike.
@@ -211,6 +252,25 @@ mod tests {
             "lab.spec.mjs:3:1 › pauses",
         ];
         assert_eq!(counts.failures, names);
+    }
+
+    #[test]
+    fn a_skip_is_named_and_does_not_count_as_passed() {
+        let output = "SKIPPED a::b: no valgrind\ntest a::b ... ok\ntest c ... ignored, slow\n\
+            test result: ok. 3 passed; 0 failed; 1 ignored\n\
+            ok 2 - traces # SKIP no data\n# pass 1\n  -   7 [ci] › scores\n";
+        let mut counts = Counts::default();
+        output.lines().for_each(|line| counts.read(line));
+        assert_eq!(counts.passed, 3);
+        assert_eq!(
+            counts.skips,
+            [
+                "a::b: no valgrind",
+                "c: ignored, slow",
+                "traces: no data",
+                "scores: see the test"
+            ]
+        );
     }
 
     #[test]

@@ -5,6 +5,7 @@ use std::{env, fs};
 
 use crate::cargo::Profile;
 use crate::error::Error;
+use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 use crate::{comments, pack, page, process};
 
@@ -20,7 +21,11 @@ pub(crate) fn build(
     profile: Profile,
     directory: &Path,
 ) -> Result<(), Error> {
-    let mut trunk = process::command("trunk");
+    let mut trunk = if process::find_on_path("trunk").is_some() {
+        process::command("trunk")
+    } else {
+        Toolbox::complete(workspace, &[Tool::Trunk])?.command("trunk")
+    };
     page::configure(&mut trunk, "build", profile);
     // Trunk would read its hook's variables as options.
     for (name, _) in env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("TRUNK_"))

@@ -80,6 +80,9 @@ enum Command {
     /// Run the tests of one mutant; `mutants` has Cargo run this
     #[command(hide = true)]
     RunMutant(mutants::Runner),
+    /// Install the tools that trunk needs; trunk runs this
+    #[command(hide = true)]
+    TrunkTools,
     /// Build the pages behind the first screen; trunk runs this
     #[command(hide = true)]
     Site(site::Options),
@@ -117,6 +120,7 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Times(options) => times::run(workspace, options),
         Command::Mutants(options) => mutants::run(workspace, options),
         Command::RunMutant(runner) => mutants::run_tests(runner),
+        Command::TrunkTools => tools::prepare_for_trunk(workspace),
         Command::Site(options) => site::run(workspace, options),
         Command::Tools(options) => tools::print_path(workspace, options),
     }

@@ -280,6 +280,7 @@ fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<P
     } else {
         // Cargo locks its directory, and the page is linked at the same time.
         directory.push("npm-build");
+        cargo::hide_home(&mut cargo, cargo::WASM);
         cargo
             .args([
                 "rustc",

@@ -10,7 +10,6 @@ use clap::Args;
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::process;
-use crate::site;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
@@ -108,6 +107,9 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
             for targets in [&["--package=quorate-crdt", "--lib"][..], &[]] {
                 let mut cargo = cargo::command(workspace);
                 cargo.args(["build", "--locked"]);
+                if profile == Profile::Release {
+                    cargo::hide_home(&mut cargo, cargo::WASM);
+                }
                 // Trunk reports a compile error again, and then waits for the fix.
                 let _ = process::run(cargo.args(cargo::front(profile)).args(targets));
             }
@@ -125,7 +127,6 @@ fn with_preview_at(page: &str, url: &str) -> String {
 fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
     let mut trunk = tools.command("trunk");
     configure(trunk.current_dir(workspace.root()), action, profile);
-    site::prepare_hook(&mut trunk, action == "serve");
     trunk
 }
 
@@ -133,7 +134,7 @@ fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile)
 pub(crate) fn configure(trunk: &mut Command, action: &str, profile: Profile) {
     trunk.arg(action);
     if profile == Profile::Release {
-        trunk.arg("--release");
+        cargo::hide_home(trunk.arg("--release"), cargo::WASM);
     }
     // Trunk reads `NO_COLOR` as a boolean and refuses the customary `NO_COLOR=1`.
     if std::env::var_os("NO_COLOR").is_some() {

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 use std::env;
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::io::{self, BufRead, BufReader, PipeReader, Read as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -37,7 +37,14 @@ pub(crate) fn label_output(label: Option<&'static str>) {
 /// `cargo run` adds variables about *this* crate. A nested cargo that saw them would take build
 /// scripts for changed and build everything again, and a bare run would not be bare.
 pub(crate) fn command(program: impl AsRef<OsStr>) -> Command {
-    let mut command = Command::new(program);
+    command_on(program.as_ref(), env::var_os("PATH"))
+}
+
+/// The same for a program on another PATH.
+pub(crate) fn command_on(program: &OsStr, path: Option<OsString>) -> Command {
+    // On Windows, `npm` and its tools are `.cmd` files, which `Command` does not look for.
+    let resolved = cfg!(windows).then(|| which::which_in(program, path, ".").ok());
+    let mut command = Command::new(resolved.flatten().unwrap_or_else(|| program.into()));
     for (name, _) in env::vars_os() {
         if is_cargo_run_variable(&name.to_string_lossy()) {
             command.env_remove(name);
@@ -134,29 +141,14 @@ pub(crate) fn line(command: &Command) -> String {
 
 /// The first executable file of this name on PATH.
 pub(crate) fn find_on_path(name: &str) -> Option<PathBuf> {
-    let path = env::var_os("PATH")?;
-    env::split_paths(&path)
-        .map(|directory| directory.join(name))
-        .find(|file| is_executable(file))
-}
-
-/// Whether a file can be run.
-pub(crate) fn is_executable(file: &Path) -> bool {
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::PermissionsExt;
-        file.metadata()
-            .is_ok_and(|data| data.is_file() && data.permissions().mode() & 0o111 != 0)
-    }
-    #[cfg(not(unix))]
-    file.is_file()
+    which::which(name).ok()
 }
 
 /// The version a program states as the second word of `--version`, if it runs at all.
 pub(crate) fn version_of(program: &Path) -> Option<String> {
     // An extension of Cargo expects its own name first.
     let subcommand = program.file_stem()?.to_str()?.strip_prefix("cargo-");
-    let output = Command::new(program)
+    let output = command(program)
         .args(subcommand)
         .arg("--version")
         .stdin(Stdio::null())
@@ -228,6 +220,7 @@ fn is_cargo_run_variable(name: &str) -> bool {
 }
 
 #[cfg(test)]
+#[cfg(unix)]
 mod tests {
     use super::{capture, command, is_cargo_run_variable, line, observe};
     use std::path::Path;

@@ -41,7 +41,9 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     copy_into(&pack::pack(workspace, &tools, profile)?, &files)?;
 
     let build = ["build", "--release", "--locked", "--package=quorate-cli"];
-    process::run(cargo::command(workspace).args(build))?;
+    let mut cargo = cargo::command(workspace);
+    cargo::hide_home(&mut cargo, &host()?);
+    process::run(cargo.args(build))?;
     let program = staged.join(format!("quorate-cli-{VERSION}-{}", host()?));
     empty_directory(&program)?;
     copy_into(&workspace.target().join("release/quorate"), &program)?;

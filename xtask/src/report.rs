@@ -28,12 +28,10 @@ struct Row {
 enum Outcome {
     /// A check or a build that succeeded; it has no tests to count.
     Done,
-    /// A suite that ran at least one test, none of which failed.
+    /// A suite that ran or skipped at least one test, none of which failed.
     Passed(Counts),
     /// Anything else, with the reason. Counts at least one failure.
     Failed(Counts, String),
-    /// A suite whose files or data are not in this checkout; outside the counts.
-    Absent,
 }
 
 impl Report {
@@ -54,16 +52,6 @@ impl Report {
         self.step(name, || match run() {
             Ok(counts) => judge(counts),
             Err((counts, error)) => Outcome::Failed(counts, error.to_string()),
-        });
-    }
-
-    /// Notes a suite that is not in this checkout.
-    pub(crate) fn absent(&mut self, name: &'static str) {
-        self.rows.push(Row {
-            name,
-            outcome: Outcome::Absent,
-            took: Duration::ZERO,
-            cpu_time: Duration::ZERO,
         });
     }
 
@@ -89,16 +77,26 @@ impl Report {
         Err(Error::Reported)
     }
 
-    /// Prints the table, the names of failed tests and, alone on the last line, `N passed, N failed`.
+    /// Prints the table, the skipped and failed tests and, alone on the last line, `N passed, N failed, N skipped`.
     pub(crate) fn finish(&self) -> Result<(), Error> {
         println!("\n{}", self.table());
+        for row in &self.rows {
+            for skip in counted(&row.outcome).skips {
+                println!("skipped in {}: {skip}", row.name);
+            }
+        }
         let total = self.total();
         let is_clean = total.failed == 0 && total.passed > 0;
         if !is_clean {
             println!("FAILED: {}", self.failures().join(", "));
             println!("{}", self.failed_tests());
         }
-        println!("{} passed, {} failed", total.passed, total.failed);
+        println!(
+            "{} passed, {} failed, {} skipped",
+            total.passed,
+            total.failed,
+            total.skips.len()
+        );
         if is_clean {
             Ok(())
         } else {
@@ -146,7 +144,7 @@ impl Report {
         match &outcome {
             Outcome::Failed(_, reason) => println!("== {name}: FAILED: {reason}"),
             Outcome::Passed(counts) => println!("== {name}: {} tests passed", counts.passed),
-            Outcome::Done | Outcome::Absent => println!("== {name}: done"),
+            Outcome::Done => println!("== {name}: done"),
         }
         self.rows.push(Row {
             name,
@@ -194,12 +192,12 @@ impl Row {
         );
         match outcome {
             Outcome::Done => format!("{name:<16}{:>16}{times}\n", "done"),
+            Outcome::Passed(_) if passed == 0 => format!("{name:<16}{:>16}\n", "skipped"),
             Outcome::Passed(_) => format!("{name:<16}{passed:>8}{failed:>8}{times}\n"),
             Outcome::Failed(_, reason) => {
                 let first = reason.lines().next().unwrap_or_default();
                 format!("{name:<16}{passed:>8}{failed:>8}{times}  {first}\n")
             }
-            Outcome::Absent => format!("{name:<16}{:>16}\n", "absent"),
         }
     }
 }
@@ -209,7 +207,7 @@ fn judge(counts: Counts) -> Outcome {
     if counts.failed > 0 {
         let reason = format!("{} tests failed", counts.failed);
         Outcome::Failed(counts, reason)
-    } else if counts.passed == 0 {
+    } else if counts.passed == 0 && counts.skips.is_empty() {
         Outcome::Failed(counts, "no test ran".to_owned())
     } else {
         Outcome::Passed(counts)
@@ -219,7 +217,7 @@ fn judge(counts: Counts) -> Outcome {
 /// The counts of a step; one that failed without counting anything is one failure.
 fn counted(outcome: &Outcome) -> Counts {
     match outcome {
-        Outcome::Done | Outcome::Absent => Counts::default(),
+        Outcome::Done => Counts::default(),
         Outcome::Passed(counts) => counts.clone(),
         Outcome::Failed(counts, _) => Counts {
             failed: counts.failed.max(1),
@@ -239,14 +237,14 @@ mod tests {
     }
 
     #[test]
-    fn sums_what_ran_and_leaves_out_what_is_absent() {
+    fn sums_what_ran_and_counts_what_was_skipped() {
         let mut report = Report::default();
         report.check("format", || Ok(()));
         report.suite("native", || Ok(counts(5, 0)));
-        report.absent("traces");
-        assert_eq!(report.total(), counts(5, 0));
+        report.suite("traces", || Ok(Counts::skipped("all tests", "no data")));
+        assert_eq!((report.total().passed, report.total().skips.len()), (5, 1));
         assert!(report.finish().is_ok());
-        assert!(report.table().contains("absent"), "{}", report.table());
+        assert!(report.table().contains("skipped"), "{}", report.table());
     }
 
     #[test]
@@ -283,7 +281,7 @@ mod tests {
     #[test]
     fn nothing_at_all_is_not_a_success() {
         let mut report = Report::default();
-        report.absent("everything");
+        report.suite("everything", || Ok(Counts::skipped("all tests", "no data")));
         assert!(report.finish().is_err());
     }
 }

@@ -3,22 +3,25 @@
 //! They are not among the programs in `index.html`, because trunk serves nothing until all of those are built.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::{env, fs};
+use std::process::Stdio;
+use std::time::Duration;
+use std::{env, fs, thread};
 
 use clap::Args;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
-use crate::workspace::{Workspace, copy_directory};
+use crate::workspace::{Workspace, copy_directory, empty_directory};
 use crate::{laboratory, pack, process, workbench};
 
-/// The variable that makes the hook return at once, and build in the background.
-const IN_BACKGROUND: &str = "QUORATE_SITE_IN_BACKGROUND";
+/// Part of the script for reloading, which only `trunk serve` adds to the page.
+const SERVED: &str = "__TRUNK_ADDRESS__";
 /// The variable with the repository's address, which the first screen and the installation page then show.
 const REPOSITORY: &str = "QUORATE_REPOSITORY";
-const WORKBENCH: &str = "workbench.html";
+/// The pages of the manual to which the first screen links.
+const MANUAL: [&str; 2] = ["manual/index.html", "manual/install.html"];
+const PLACEHOLDER: &str = include_str!("../../web/building.html");
 
 /// Where to put the pages.
 #[derive(Debug, Args)]
@@ -28,44 +31,33 @@ pub(crate) struct Options {
     into: Option<PathBuf>,
 }
 
-/// Makes trunk's hook run this program, so that it does not wait for Cargo's lock while tests are compiled.
-pub(crate) fn prepare_hook(trunk: &mut Command, is_in_background: bool) {
-    trunk.envs(env::current_exe().map(|program| ("QUORATE_XTASK", program)));
-    if is_in_background {
-        trunk.env(IN_BACKGROUND, "1");
-    }
-}
-
 /// Adds the pages to the site that trunk is building, or starts that in the background.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     let profile = Profile::release_if(env::var("TRUNK_PROFILE").is_ok_and(|it| it == "release"));
     if let Some(site) = &options.into {
+        // Trunk empties the site before it moves the staged files there, and removes their directory last.
+        for _ in 0..100 {
+            if trunk_directory("TRUNK_STAGING_DIR").is_ok_and(|staged| staged.exists()) {
+                thread::sleep(Duration::from_millis(100));
+            }
+        }
         return build(workspace, profile, site);
     }
     let staged = trunk_directory("TRUNK_STAGING_DIR")?;
+    let page = staged.join("index.html");
+    let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
     if let Some(address) = repository()? {
-        let page = staged.join("index.html");
-        let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
         fs::write(&page, with_repository(&html, &address)).map_err(Error::file(&page))?;
     }
     if profile == Profile::Release {
         pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
     }
-    if env::var_os(IN_BACKGROUND).is_none() {
+    if !html.contains(SERVED) {
         return build(workspace, profile, &staged);
     }
-    let (placeholder, manual) = (workspace.path("web/building.html"), staged.join("manual"));
-    fs::create_dir_all(&manual).map_err(Error::file(&manual))?;
-    for page in [
-        laboratory::PAGE,
-        WORKBENCH,
-        "manual/index.html",
-        "manual/install.html",
-    ] {
-        fs::copy(&placeholder, staged.join(page)).map_err(Error::file(&placeholder))?;
-    }
+    write_pages(&staged, &[laboratory::PAGE, workbench::PAGE], PLACEHOLDER)?;
+    write_pages(&staged, &MANUAL, PLACEHOLDER)?;
     let program = env::current_exe().map_err(Error::file(workspace.root()))?;
-    // Trunk moves the staged files into place before this has anything to write.
     process::command(&program)
         .args(["site", "--into"])
         .arg(trunk_directory("TRUNK_DIST_DIR")?)
@@ -129,10 +121,74 @@ fn build(workspace: &Workspace, profile: Profile, site: &Path) -> Result<(), Err
     result
 }
 
-/// Builds each page below `own`, and adds it to the site as soon as it is ready.
+/// Builds each page below `own`, whatever becomes of the others.
 fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) -> Result<(), Error> {
-    let [manual, laboratory, workbench] =
-        ["manual", "laboratory", "workbench"].map(|name| own.join(name));
+    thread::scope(|scope| {
+        // Beside the others, because it can wait for the npm registry.
+        let manual = scope.spawn(|| {
+            publish(&own.join("manual"), site, &MANUAL, |into| {
+                build_manual(workspace, into)
+            })
+        });
+        let laboratory = publish(&own.join("laboratory"), site, &[laboratory::PAGE], |into| {
+            laboratory::build(workspace, profile, into)
+        });
+        let workbench = publish(&own.join("workbench"), site, &[workbench::PAGE], |into| {
+            workbench::build(workspace, profile, into)
+        });
+        laboratory
+            .and(workbench)
+            .and(manual.join().expect("no build panics"))
+    })
+}
+
+/// Builds into `directory`, and adds the result to the site. After a failure, `pages` show the error.
+fn publish(
+    directory: &Path,
+    site: &Path,
+    pages: &[&str],
+    build: impl FnOnce(&Path) -> Result<(), Error>,
+) -> Result<(), Error> {
+    let result = empty_directory(directory)
+        .and_then(|()| build(directory))
+        .and_then(|()| {
+            // A page comes after its files, because a placeholder reloads when it is replaced.
+            let page = directory.join(pages[0]);
+            let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
+            fs::remove_file(&page).map_err(Error::file(&page))?;
+            copy_directory(directory, site)?;
+            write_pages(site, &pages[..1], &html)
+        });
+    if let Err(error) = &result {
+        eprintln!("error: {} was not built: {error}", pages[0]);
+        let reason = error.to_string().replace('&', "&amp;").replace('<', "&lt;");
+        let text = format!(
+            "This page failed to build: {reason}. Fix the error and save a source file to try again."
+        );
+        write_pages(
+            site,
+            pages,
+            &PLACEHOLDER.replace(
+                "This page is still building, and opens here when it is ready.",
+                &text,
+            ),
+        )?;
+    }
+    result
+}
+
+fn write_pages(site: &Path, pages: &[&str], html: &str) -> Result<(), Error> {
+    pages
+        .iter()
+        .map(|page| site.join(page))
+        .try_for_each(|file| {
+            fs::create_dir_all(file.parent().unwrap_or(site))
+                .and_then(|()| fs::write(&file, html))
+                .map_err(Error::file(&file))
+        })
+}
+
+fn build_manual(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
     Toolbox::complete(workspace, &[Tool::Node])?.install_locked(&workspace.path("xtask/manual"))?;
     let mut cargo = cargo::command(workspace);
     cargo.args([
@@ -143,32 +199,24 @@ fn build_in(workspace: &Workspace, profile: Profile, own: &Path, site: &Path) ->
         "--package=quorate-manual",
         "--",
     ]);
-    process::run(cargo.arg(&manual).args(repository()?))?;
-    copy_directory(&manual, site)?;
-
-    laboratory::build(workspace, profile, &laboratory)?;
-    // Each page comes after its files, because a placeholder reloads when it is replaced.
-    let hold_back = |page: &str| {
-        fs::rename(laboratory.join(page), own.join(page)).map_err(Error::file(&laboratory))
-    };
-    let publish = |page: &str| {
-        fs::copy(own.join(page), site.join(page))
-            .map(drop)
-            .map_err(Error::file(site))
-    };
-    hold_back(laboratory::PAGE)?;
-    hold_back(WORKBENCH)?;
-    copy_directory(&laboratory, site)?;
-    publish(laboratory::PAGE)?;
-
-    workbench::build(workspace, profile, &workbench)?;
-    copy_directory(&workbench, site)?;
-    publish(WORKBENCH)
+    process::run(cargo.arg(directory).args(repository()?))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{is_plain_address, with_repository};
+    use super::*;
+
+    #[test]
+    fn a_page_that_fails_to_build_shows_the_error() {
+        let site = env::temp_dir().join(format!("quorate-site-{}", std::process::id()));
+        publish(&site.join("own"), &site, &MANUAL, |_| {
+            Err(Error::Other("no <npm>".into()))
+        })
+        .unwrap_err();
+        let page = fs::read_to_string(site.join(MANUAL[1])).unwrap();
+        fs::remove_dir_all(site).unwrap();
+        assert!(page.contains("failed to build: no &lt;npm>") && !page.contains("still building"));
+    }
 
     #[test]
     fn the_first_screen_installs_from_the_repository() {

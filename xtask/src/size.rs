@@ -164,6 +164,7 @@ pub(crate) fn measure(workspace: &Workspace) -> Result<Counts, Error> {
         let files = budget.part.files(&workspace.path(budget.directory))?;
         let (mut raw, mut compressed) = (0, 0);
         for file in &files {
+            refuse_home(file)?;
             let sizes = sizes(file)?;
             println!(
                 "{:>10} {:>10}  {}",
@@ -188,6 +189,20 @@ pub(crate) fn measure(workspace: &Workspace) -> Result<Counts, Error> {
         counts += Counts::one(within);
     }
     Ok(counts)
+}
+
+/// Fails if a file names the builder's home directory, which would also make its size depend on the machine.
+fn refuse_home(file: &Path) -> Result<(), Error> {
+    let bytes = fs::read(file).map_err(Error::file(file))?;
+    match std::env::home_dir().map(|home| home.join("").display().to_string()) {
+        Some(home) if home.len() > 1 && String::from_utf8_lossy(&bytes).contains(&home) => {
+            Err(Error::Other(format!(
+                "{} contains {home}; build it without RUSTFLAGS",
+                file.display()
+            )))
+        }
+        _ => Ok(()),
+    }
 }
 
 #[derive(Debug)]

@@ -1,18 +1,38 @@
 //! Builds the Scaling workbench.
 
+use std::fs;
 use std::path::Path;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::pack;
 use crate::process;
+use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
+
+/// The workbench's page.
+pub(crate) const PAGE: &str = "workbench.html";
+
+/// The files that are copied from `web/`.
+const FILES: [&str; 8] = [
+    "workbench/workbench.html",
+    "workbench/workbench.js",
+    "workbench/workbench-worker.js",
+    "styles/tokens.css",
+    "styles/base.css",
+    "styles/components.css",
+    "styles/masthead.css",
+    "styles/workbench.css",
+];
 
 const NAME: &str = "quorate-workbench";
 
-/// Writes the workbench's module and its script into the directory `page`.
+/// Writes the workbench's files into the directory `page`.
 pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Result<(), Error> {
     let mut cargo = cargo::command(workspace);
+    if profile == Profile::Release {
+        cargo::hide_home(&mut cargo, cargo::WASM);
+    }
     process::run(
         cargo
             .args(["build", "--locked", "--package", NAME, "--bin", NAME])
@@ -20,7 +40,8 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
     )?;
     let compiled = workspace.target().join(cargo::WASM).join(profile.name());
     process::run(
-        process::command("wasm-bindgen")
+        Toolbox::complete(workspace, &[Tool::WasmBindgen])?
+            .command("wasm-bindgen")
             .args(["--target=web", "--no-typescript"])
             .arg(format!("--out-dir={}", page.display()))
             .arg(compiled.join(format!("{NAME}.wasm"))),
@@ -28,7 +49,8 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
     if profile == Profile::Release {
         let file = page.join(format!("{NAME}_bg.wasm"));
         process::run(
-            process::command("wasm-opt")
+            Toolbox::complete(workspace, &[Tool::WasmOpt])?
+                .command("wasm-opt")
                 .args([
                     "-Os",
                     pack::INLINED_AT_MOST,
@@ -40,6 +62,10 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
                 .arg(&file),
         )?;
         pack::arrange(workspace, &file)?;
+    }
+    for file in FILES.map(|file| workspace.path("web").join(file)) {
+        fs::copy(&file, page.join(file.file_name().unwrap_or_default()))
+            .map_err(Error::file(&file))?;
     }
     Ok(())
 }

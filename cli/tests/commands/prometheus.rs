@@ -31,7 +31,7 @@ fn advise(url: &str, workloads: &[Workload], options: &[&str]) -> Ran {
 #[test]
 fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
     if Command::new("promtool").arg("--version").output().is_err() {
-        return eprintln!("skipped: Prometheus is missing; `cargo xtask test` provides it");
+        return quorate_testing::skip("it needs Prometheus; run `cargo xtask test native`");
     }
     let mut workloads = vec![
         workload("web", "Deployment", 2.0, 40),
@@ -101,7 +101,7 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
 #[test]
 fn the_command_for_details_repeats_the_options_that_matter() {
     if Command::new("promtool").arg("--version").output().is_err() {
-        return eprintln!("skipped: Prometheus is missing; `cargo xtask test` provides it");
+        return quorate_testing::skip("it needs Prometheus; run `cargo xtask test native`");
     }
     let workloads = [workload("web", "Deployment", 2.0, 40)];
     let server =
@@ -156,7 +156,7 @@ basic_auth_users: {me: $2b$04$abcdefghijklmnopqrstuuLZYjhNQAOdpbzt4WxWlUHjv1wsyH
 #[test]
 fn https_needs_a_trusted_certificate_and_never_shows_the_password() {
     if Command::new("promtool").arg("--version").output().is_err() {
-        return eprintln!("skipped: Prometheus is missing; `cargo xtask test` provides it");
+        return quorate_testing::skip("it needs Prometheus; run `cargo xtask test native`");
     }
     let directory = folder("prometheus-https");
     configure_https(&directory);

@@ -1,5 +1,6 @@
 //! Tests of real nodes, with files and loopback connections. They wait for events, and never judge by elapsed time.
 #![cfg(test)]
+#![cfg(unix)]
 
 mod backups;
 mod chaos;

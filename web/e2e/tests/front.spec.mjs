@@ -55,7 +55,7 @@ test("offline edits and an undo merge, by keyboard, and the link reproduces them
   await page.keyboard.press("Enter");
   await device(page, "Laptop").getByRole("checkbox", { name: "Rope" }).press("Space");
   await typeAt(page, "Laptop", 0, "x");
-  await page.keyboard.press("Control+z");
+  await page.keyboard.press("ControlOrMeta+z");
   await page.getByRole("button", { name: "Reconnect Tablet" }).press("Enter");
   await expectEverywhere(page, `<b>😀 ${NOTE} Oops`);
   await expect(page.getByText("All devices agree")).toBeVisible();

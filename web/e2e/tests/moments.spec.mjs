@@ -87,9 +87,9 @@ test("what was done by hand can be undone and redone", async ({ lab, page }) => 
   await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
   await page.getByRole("button", { name: "Undo" }).click();
   await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
-  await page.keyboard.press("Control+Shift+z");
+  await page.keyboard.press("ControlOrMeta+Shift+z");
   await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
-  await page.keyboard.press("Control+z");
+  await page.keyboard.press("ControlOrMeta+z");
   await expect(lab.node(leader)).not.toHaveAccessibleName(/crashed/i);
   await expect(page.getByRole("button", { name: "Undo" })).toBeDisabled();
 });

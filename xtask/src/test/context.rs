@@ -81,6 +81,7 @@ pub(super) fn counted(runner: &mut Command) -> Ran {
 }
 
 #[cfg(test)]
+#[cfg(unix)]
 mod tests {
     use super::counted;
     use crate::process::command;

@@ -9,11 +9,13 @@ use super::plan::Selection;
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
+use crate::tools::Tool;
 use crate::workspace::{Workspace, copy_directory};
 use crate::{pack, process, tools};
 
 /// The consumers that are suites of their own.
 pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
+const ENGINES: &str = "npm/consumers/engines";
 pub(super) const MANUAL: &str = "npm/consumers/manual";
 pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
 pub(super) const RUST_PEER: &str = "npm/consumers/rust-peer";
@@ -33,7 +35,7 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
         .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|path| path.join("package.json").is_file())
         .filter(|path| {
-            ![BUNDLERS, MANUAL, PLATFORMS, RUST_PEER]
+            ![BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_PEER]
                 .iter()
                 .any(|own| path.ends_with(own))
         })
@@ -54,6 +56,20 @@ pub(super) fn run_selected_consumers(context: &Context) -> Ran {
     run_consumers(context, &selected)
 }
 
+/// The suite `engines`, which tests the browsers that it finds in its variables.
+pub(super) fn other_engines(context: &Context) -> Ran {
+    let mut counts = Counts::default();
+    for tool in [Tool::Firefox, Tool::WebKit] {
+        if let Some(reason) = context.tools.first_missing(&[tool]) {
+            counts += Counts::skipped(&format!("{tool:?}"), reason);
+        }
+    }
+    if counts.skips.len() < 2 {
+        counts += run_consumers(context, &[context.workspace.path(ENGINES)])?;
+    }
+    Ok(counts)
+}
+
 /// Tests of each consumer, in a copy outside the package: inside it, imports would find the sources
 /// that the tarball forgot.
 pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
@@ -61,11 +77,21 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     let mut total = Counts::default();
     for consumer in consumers {
         let name = consumer.file_name().unwrap_or_default();
+        let needed: &[Tool] = match name.to_str() {
+            Some("documents") => &[Tool::Postgres],
+            Some("editors" | "kanban") => &[Tool::Browser],
+            _ => &[],
+        };
+        if let Some(reason) = context.tools.first_missing(needed) {
+            total += Counts::skipped(&name.to_string_lossy(), reason);
+            continue;
+        }
         let copy = context.workspace.target().join("consumers").join(name);
         set_up(context, consumer, &copy, &tarball).map_err(|error| (total.clone(), error))?;
         let mut node = context.command("node");
         // A test that failed may have left a connection open, which would keep its process alive.
         node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
+            .arg("--test-reporter=tap")
             // The copy does not know where the project is.
             .env("QUORATE_ROOT", context.workspace.root())
             .env(
@@ -73,9 +99,6 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
                 context.workspace.target().join(NATIVE_BUILD),
             )
             .current_dir(&copy);
-        if let Some(browser) = context.tools.browser() {
-            node.env("CHROME", browser);
-        }
         match counted(&mut node) {
             Ok(counts) if counts == Counts::default() => {
                 let sentence = format!("no test ran in {}", consumer.display());
@@ -109,10 +132,7 @@ pub(super) fn end_to_end(context: &Context) -> Ran {
     playwright
         .args(["--no-install", "playwright", "test", "--project", project])
         .current_dir(&directory);
-    if let Some(browser) = tools::headless_shell()
-        .as_deref()
-        .or(context.tools.browser())
-    {
+    if let Some(browser) = tools::headless_shell() {
         playwright.env("CHROME", browser);
     }
     counted(&mut playwright)

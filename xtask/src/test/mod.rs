@@ -123,17 +123,24 @@ fn require_suites(is_present: impl Fn(Suite) -> bool) -> Result<(), Error> {
 fn run_plan(workspace: &Workspace, plan: &Plan) -> Report {
     let profile = plan.profile;
     let is_present = |suite: Suite| suite.is_present(workspace);
-    let needed: Vec<Tool> = plan
-        .steps(is_present)
-        .iter()
-        .flat_map(|suite| suite.tools(profile))
-        .copied()
-        .collect();
-    let tools = &Toolbox::prepare(workspace, &needed);
-    // Nothing is built for minutes for a suite that cannot run.
-    let can_run = |suite: Suite| is_present(suite) && tools.require(suite.tools(profile)).is_ok();
-    let suites = &plan.steps(can_run);
+    let tools_of = |suites: &[Suite]| -> Vec<Tool> {
+        let present = suites.iter().filter(|suite| is_present(**suite));
+        present
+            .flat_map(|&suite| [suite.tools(profile), plan.extra_tools(suite)].concat())
+            .collect()
+    };
+    // Nothing is built for minutes for a suite that cannot run: neither the page, nor trunk.
+    let mut tools = Toolbox::prepare(workspace, &tools_of(&plan.suites));
+    let suites =
+        &plan.steps(|suite| is_present(suite) && tools.require(suite.tools(profile)).is_ok());
+    tools.extend(workspace, &tools_of(suites));
+    let tools = &tools;
     let mut report = Report::default();
+    let mut insisted = tools_of(suites);
+    insisted.retain(|&tool| tools.first_missing(&[tool]).is_some() && plan.insists_on(tool));
+    if !insisted.is_empty() {
+        report.check("tools", || tools.require(&insisted));
+    }
     let context = &Context {
         workspace,
         tools,
@@ -172,8 +179,12 @@ impl Context<'_> {
     }
 
     fn run(&self, suite: Suite, report: &mut Report) {
-        if !suite.is_present(self.workspace) {
-            return report.absent(suite.name());
+        let mut optional = suite.tools(self.profile).to_vec();
+        optional.retain(|tool| tool.is_optional());
+        let absent =
+            (!suite.is_present(self.workspace)).then_some("its files are not in this checkout");
+        if let Some(reason) = absent.or(self.tools.first_missing(&optional)) {
+            return report.suite(suite.name(), || Ok(Counts::skipped("all tests", reason)));
         }
         if let Some(build) = suite
             .after()
@@ -223,6 +234,7 @@ impl Context<'_> {
             Suite::RustPeer => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::RUST_PEER)])
             }
+            Suite::Engines => javascript::other_engines(self),
             Suite::NodeUpgrade => node_upgrade::run(self),
             Suite::Install => install::run(self),
             Suite::Compat => compat::run(self),

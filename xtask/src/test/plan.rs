@@ -4,6 +4,7 @@ use clap::ValueEnum as _;
 
 use super::suite::Suite;
 use crate::cargo::Profile;
+use crate::tools::Tool;
 
 /// One run of suites.
 #[derive(Debug)]
@@ -44,6 +45,7 @@ impl Plan {
     pub(super) fn ci() -> Self {
         Self {
             suites: vec![
+                Suite::Native,
                 Suite::Doc,
                 Suite::Exports,
                 Suite::Consumers,
@@ -83,6 +85,24 @@ impl Plan {
         }
     }
 
+    /// The tools that only some tests of a suite need.
+    pub(super) fn extra_tools(&self, suite: Suite) -> &'static [Tool] {
+        match suite {
+            _ if self.selection == Selection::Quick => &[],
+            Suite::Native if self.is_full => &[Tool::Prometheus, Tool::Valgrind],
+            Suite::Native => &[Tool::Prometheus],
+            Suite::Consumers => &[Tool::Browser, Tool::Postgres],
+            Suite::Engines => &[Tool::Firefox, Tool::WebKit],
+            _ => &[],
+        }
+    }
+
+    /// Whether a missing tool fails the run. Otherwise the tests that need it are skipped.
+    pub(super) fn insists_on(&self, tool: Tool) -> bool {
+        self.selection == Selection::ReleaseCheck
+            || ((self.is_full || self.selection == Selection::Ci) && tool.is_obtainable())
+    }
+
     /// The suites in order, with the builds for those that can run.
     pub(super) fn steps(&self, can_run: impl Fn(Suite) -> bool) -> Vec<Suite> {
         let mut steps = self.suites.clone();
@@ -108,8 +128,19 @@ mod tests {
     }
 
     #[test]
-    fn ci_runs_every_suite_of_the_full_tier() {
-        assert_eq!(steps_of([Plan::quick(), Plan::ci()]), Plan::full().suites);
+    fn ci_runs_every_suite_of_the_full_tier_in_one_browser_engine() {
+        let mut full = Plan::full().suites;
+        full.retain(|suite| *suite != Suite::Engines);
+        assert_eq!(steps_of([Plan::quick(), Plan::ci()]), full);
+    }
+
+    #[test]
+    fn the_quick_tier_asks_the_system_only_for_a_browser() {
+        let plan = Plan::quick();
+        let tools = |suite: Suite| [suite.tools(plan.profile), plan.extra_tools(suite)].concat();
+        let all = plan.steps(|_| true).into_iter().flat_map(tools);
+        assert!(all.filter(|tool| tool.is_optional()).eq([Tool::Browser]));
+        assert!(!plan.insists_on(Tool::Browser));
     }
 
     #[test]

@@ -10,12 +10,22 @@ use crate::cargo::{self, Profile};
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::process;
-use crate::tools;
 use crate::workspace::Workspace;
 
 /// Unit, property and integration tests of the native crates.
 pub(super) fn native(context: &Context) -> Ran {
-    counted(&mut native_tests(context))
+    if context.selection == Selection::Ci {
+        // The quick tier has run the others.
+        return counted(cargo_test(context).args(["--test=commands", "prometheus::"]));
+    }
+    let mut counts = counted(&mut native_tests(context))?;
+    if !cargo::has_public_data(context.workspace) {
+        counts += Counts::skipped(
+            "the tests on public traces and histories",
+            "../shared/data is missing",
+        );
+    }
+    Ok(counts)
 }
 
 /// The command of the `native` suite.
@@ -93,12 +103,10 @@ pub(super) fn wasm_pack(context: &Context) -> Ran {
     counted(wasm_pack.args(["--", "codec"]))
 }
 
-/// Tells the runner which driver and browser to use. Without this it prefers Firefox's driver and ignores `CHROME`.
+/// Tells the runner which browser to use, because it ignores `CHROME`.
 fn name_the_browser(context: &Context, cargo: &mut Command) -> Result<(), Error> {
-    let driver = tools::driver_from_environment().map_err(Error::Other)?;
-    cargo.env("CHROMEDRIVER", driver.unwrap_or("chromedriver".into()));
-    if let Some(browser) = tools::browser_from_environment().map_err(Error::Other)? {
-        let capabilities = write_capabilities(context.workspace, &browser)?;
+    if let Some(browser) = context.tools.browser() {
+        let capabilities = write_capabilities(context.workspace, browser)?;
         cargo.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
     }
     Ok(())

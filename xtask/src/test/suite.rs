@@ -49,6 +49,8 @@ pub(crate) enum Suite {
     WasmNode,
     /// The kernel and the simulator as WebAssembly, in headless Chrome
     WasmChrome,
+    /// The site and the npm package in Firefox and `WebKit` (not in CI)
+    Engines,
     /// Instructions of six pieces of work against their base (release only)
     Instructions,
     /// A few of the wasm tests, started by wasm-pack (release only)
@@ -97,6 +99,7 @@ impl Suite {
             Self::Manual => "manual",
             Self::Page => "page",
             Self::E2e => "e2e",
+            Self::Engines => "engines",
             Self::Size => "size",
             Self::BuildTime => "build-time",
             Self::Instructions => "instructions",
@@ -142,14 +145,14 @@ impl Suite {
             | Self::Compat
             | Self::Manual => Lane::Package,
             Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
-            Self::Size | Self::BuildTime => Lane::Last,
+            Self::Engines | Self::Size | Self::BuildTime => Lane::Last,
         }
     }
 
+    /// The tools without which none of its tests can run.
     pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
-            Self::Native => &[Tool::Prometheus],
-            Self::Doc | Self::Schema | Self::Size | Self::NodeUpgrade => &[],
+            Self::Native | Self::Doc | Self::Schema | Self::Size | Self::NodeUpgrade => &[],
             Self::Fuzz => &[Tool::Fuzz],
             Self::Licences => &[Tool::Deny],
             Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
@@ -169,9 +172,11 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
-            Self::Exports | Self::Install | Self::RustPeer => &[Tool::Node],
+            Self::Consumers | Self::Engines | Self::Exports | Self::Install | Self::RustPeer => {
+                &[Tool::Node]
+            }
             Self::Compat => &[Tool::Node, Tool::Python],
-            Self::Consumers | Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
+            Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
             Self::Bundlers | Self::Platforms | Self::E2e => &[Tool::Node, Tool::Browser],
         }
     }
@@ -188,7 +193,7 @@ impl Suite {
             | Self::Compat
             | Self::Manual => &[Self::Package],
             Self::E2e => &[Self::Page],
-            Self::Size => &[Self::Package, Self::Page],
+            Self::Engines | Self::Size => &[Self::Package, Self::Page],
             _ => &[],
         }
     }
@@ -198,7 +203,7 @@ impl Suite {
         self != Self::Compat
     }
 
-    /// Whether this checkout has it; a suite that is not there is listed as absent.
+    /// Whether this checkout has it; a suite that is not there is skipped.
     pub(crate) fn is_present(self, workspace: &Workspace) -> bool {
         let has = |file: &str| workspace.path(file).exists();
         match self {
@@ -219,7 +224,7 @@ impl Suite {
             Self::BuildTime => has(".git"),
             Self::Page => has("index.html"),
             Self::E2e => has("web/e2e/package.json"),
-            Self::Size => has("npm/package.json") && has("index.html"),
+            Self::Engines | Self::Size => has("npm/package.json") && has("index.html"),
             Self::Instructions => has("bench/kernels/base.toml"),
         }
     }

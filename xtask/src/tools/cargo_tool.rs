@@ -12,6 +12,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use etcetera::BaseStrategy as _;
+
 use super::conda;
 use crate::error::Error;
 use crate::process;
@@ -29,7 +31,6 @@ pub(crate) struct CargoTool {
     version: String,
     /// Executables; all of one version, all in one directory.
     programs: &'static [&'static str],
-    lock: LockFile,
     /// Whether conda-forge has this version under the same name.
     is_on_conda_forge: bool,
     /// The dependencies that are optimized.
@@ -38,22 +39,12 @@ pub(crate) struct CargoTool {
     minutes: &'static str,
 }
 
-/// Whose dependency versions to build with.
-#[derive(Debug, PartialEq, Eq)]
-enum LockFile {
-    /// The lock file published with the package.
-    Published,
-    /// The newest compatible versions: the published file names one that not every registry has.
-    Ignored,
-}
-
 /// The generator of JavaScript bindings and the test runner. They must match the crate in `Cargo.lock` exactly.
 pub(crate) fn wasm_bindgen_cli(version: String) -> CargoTool {
     CargoTool {
         package: "wasm-bindgen-cli",
         version,
         programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
-        lock: LockFile::Ignored,
         is_on_conda_forge: false,
         // It reads and writes the whole page after every edit.
         optimized: &["rustc-demangle", "walrus"],
@@ -67,7 +58,6 @@ pub(crate) fn wasm_pack() -> CargoTool {
         package: "wasm-pack",
         version: WASM_PACK_VERSION.to_owned(),
         programs: &["wasm-pack"],
-        lock: LockFile::Published,
         is_on_conda_forge: false,
         optimized: &[],
         minutes: "1.5",
@@ -80,7 +70,6 @@ pub(crate) fn mutants() -> CargoTool {
         package: "cargo-mutants",
         version: "27.1.0".to_owned(),
         programs: &["cargo-mutants"],
-        lock: LockFile::Published,
         is_on_conda_forge: false,
         optimized: &[],
         minutes: "1.5",
@@ -93,7 +82,6 @@ pub(crate) fn fuzz() -> CargoTool {
         package: "cargo-fuzz",
         version: "0.13.2".to_owned(),
         programs: &["cargo-fuzz"],
-        lock: LockFile::Published,
         is_on_conda_forge: false,
         optimized: &[],
         minutes: "0.5",
@@ -106,7 +94,6 @@ pub(crate) fn deny() -> CargoTool {
         package: "cargo-deny",
         version: "0.19.0".to_owned(),
         programs: &["cargo-deny"],
-        lock: LockFile::Published,
         is_on_conda_forge: true,
         optimized: &[],
         minutes: "3",
@@ -119,7 +106,6 @@ pub(crate) fn trunk() -> CargoTool {
         package: "trunk",
         version: TRUNK_VERSION.to_owned(),
         programs: &["trunk"],
-        lock: LockFile::Published,
         is_on_conda_forge: true,
         // It hashes the whole page after every edit.
         optimized: &["seahash", "sha2"],
@@ -178,8 +164,13 @@ impl CargoTool {
             root.display(),
             self.minutes
         );
+        // A published lock file can name a version that a registry's mirror lacks.
         let outcome = create(cache)
-            .and_then(|()| process::run_aside(&mut self.install_command(root, &build)));
+            .and_then(|()| process::run_aside(self.install_command(root, &build).arg("--locked")))
+            .or_else(|_| {
+                eprintln!("trying again with the newest versions of its dependencies");
+                process::run_aside(&mut self.install_command(root, &build))
+            });
         if outcome.is_ok() && self.is_in(&root.join("bin")) {
             // Only disk space is at stake, so a failure to remove it is no reason to stop.
             let _ = fs::remove_dir_all(&build);
@@ -218,9 +209,6 @@ impl CargoTool {
             command.args(["--bin", program]);
         }
         command.arg("--root").arg(root);
-        if self.lock == LockFile::Published {
-            command.arg("--locked");
-        }
         // Outside the checkout: its toolchain file and configuration are not about this build.
         command.current_dir(root.parent().unwrap_or(root));
         command.env("CARGO_TARGET_DIR", build);
@@ -230,13 +218,8 @@ impl CargoTool {
     }
 
     fn by_hand(&self) -> String {
-        let locked = if self.lock == LockFile::Published {
-            " --locked"
-        } else {
-            ""
-        };
         format!(
-            "cargo install {} --version {}{locked}",
+            "cargo install {} --version {} --locked",
             self.package, self.version
         )
     }
@@ -244,19 +227,18 @@ impl CargoTool {
 
 /// `$QUORATE_TOOLS`, or `quorate/tools` in the user's cache directory.
 pub(super) fn cache_directory() -> Result<PathBuf, String> {
-    cache_directory_in(|name| env::var_os(name).map(PathBuf::from))
-}
-
-fn cache_directory_in(variable: impl Fn(&str) -> Option<PathBuf>) -> Result<PathBuf, String> {
-    let variable = |name: &str| variable(name).filter(|path| path.is_absolute());
-    variable("QUORATE_TOOLS")
-        .or_else(|| variable("XDG_CACHE_HOME").map(|cache| cache.join("quorate/tools")))
-        .or_else(|| variable("HOME").map(|home| home.join(".cache/quorate/tools")))
-        .ok_or_else(|| {
-            "a directory for tools: set QUORATE_TOOLS to an absolute path, for example with: \
-             export QUORATE_TOOLS=\"$PWD/target/tools\""
-                .to_owned()
+    let chosen = env::var_os("QUORATE_TOOLS").map(PathBuf::from);
+    chosen
+        .filter(|path| path.is_absolute())
+        .or_else(|| {
+            Some(
+                etcetera::choose_base_strategy()
+                    .ok()?
+                    .cache_dir()
+                    .join("quorate/tools"),
+            )
         })
+        .ok_or_else(|| "a directory for tools; set QUORATE_TOOLS to an absolute path".to_owned())
 }
 
 fn create(directory: &Path) -> Result<(), Error> {
@@ -265,40 +247,7 @@ fn create(directory: &Path) -> Result<(), Error> {
 
 #[cfg(test)]
 mod tests {
-    use super::{CargoTool, LockFile, cache_directory_in, trunk, wasm_bindgen_cli};
-    use crate::process;
-    use std::path::{Path, PathBuf};
-
-    fn cache(set: &[(&str, &str)]) -> Result<PathBuf, String> {
-        cache_directory_in(|name| {
-            set.iter()
-                .find(|(set, _)| *set == name)
-                .map(|(_, value)| PathBuf::from(value))
-        })
-    }
-
-    #[test]
-    fn the_cache_is_the_users_and_can_be_moved() {
-        let home = ("HOME", "/h");
-        assert_eq!(cache(&[home]), Ok(PathBuf::from("/h/.cache/quorate/tools")));
-        let xdg = ("XDG_CACHE_HOME", "/c");
-        assert_eq!(cache(&[home, xdg]), Ok(PathBuf::from("/c/quorate/tools")));
-        let own = ("QUORATE_TOOLS", "/t");
-        assert_eq!(cache(&[home, xdg, own]), Ok(PathBuf::from("/t")));
-        assert!(cache(&[("HOME", "relative")]).is_err());
-    }
-
-    #[test]
-    fn a_published_lock_file_is_used_where_it_works() {
-        let (root, build) = (Path::new("/r/trunk"), Path::new("/r/build"));
-        let line = process::line(&trunk().install_command(root, build));
-        assert!(line.ends_with("--root /r/trunk --locked"), "{line}");
-        let line = process::line(&wasm_bindgen_cli("0.2.1".into()).install_command(root, build));
-        assert!(
-            line.contains("--version 0.2.1") && !line.contains("--locked"),
-            "{line}"
-        );
-    }
+    use super::CargoTool;
 
     #[test]
     fn a_directory_without_all_programs_is_not_an_installation() {
@@ -306,7 +255,6 @@ mod tests {
             package: "none",
             version: "1.0.0".to_owned(),
             programs: &["cargo", "no-such-program"],
-            lock: LockFile::Published,
             is_on_conda_forge: false,
             optimized: &[],
             minutes: "0",

@@ -9,12 +9,13 @@
 mod browser;
 mod cargo_tool;
 mod conda;
-mod debian;
 mod node;
 mod postgres;
 mod prometheus;
 mod python;
 mod rust_target;
+mod system;
+mod trunk_cache;
 mod valgrind;
 mod wasm_opt;
 
@@ -31,7 +32,7 @@ use crate::error::Error;
 use crate::process;
 use crate::workspace::Workspace;
 
-pub(crate) use browser::{browser_from_environment, driver_from_environment, headless_shell};
+pub(crate) use browser::headless_shell;
 pub(crate) use cargo_tool::{TRUNK_VERSION, WASM_PACK_VERSION};
 
 /// Something a command needs on the machine.
@@ -49,13 +50,17 @@ pub(crate) enum Tool {
     Browser,
     /// `chromedriver`, through which the wasm test runner drives the browser.
     BrowserDriver,
+    /// Firefox, for the suite `engines`.
+    Firefox,
+    /// The driver of `WebKitGTK`, for the same suite.
+    WebKit,
     /// `wasm-bindgen-test-runner` and `wasm-bindgen`, of exactly the version in `Cargo.lock`.
     WasmBindgen,
     /// `wasm-pack`, for running the wasm tests by hand.
     WasmPack,
     /// `trunk`, the bundler of the page.
     Trunk,
-    /// `valgrind`, which counts instructions. Only measurements ask for it.
+    /// `valgrind`, which counts instructions.
     Valgrind,
     /// Python 3. Only the suite `compat` asks for it.
     Python,
@@ -72,6 +77,26 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
+    /// Whether tests that need it are skipped without it. The other tools need no help from the system.
+    pub(crate) const fn is_optional(self) -> bool {
+        matches!(
+            self,
+            Self::Browser
+                | Self::BrowserDriver
+                | Self::Firefox
+                | Self::WebKit
+                | Self::Valgrind
+                | Self::Python
+                | Self::Postgres
+                | Self::Prometheus
+        )
+    }
+
+    /// Whether its absence means that an installation failed, or that a variable is wrong.
+    pub(crate) fn is_obtainable(self) -> bool {
+        browser::chosen(self).is_some() || system::can_install(self)
+    }
+
     /// Whether it is built from source where it is missing.
     const fn takes_minutes(self) -> bool {
         matches!(
@@ -86,7 +111,7 @@ impl Tool {
     }
 }
 
-/// What `cargo xtask check` and `cargo xtask test` install.
+/// What `cargo xtask ci` installs.
 const MINIMAL: &[Tool] = &[
     Tool::WasmTarget,
     Tool::Node,
@@ -112,28 +137,40 @@ pub(crate) struct Options {
 /// What was found or installed, and what could not be.
 #[derive(Debug, Default)]
 pub(crate) struct Toolbox {
+    wanted: BTreeSet<Tool>,
     /// Directories to put in front of PATH, for children only.
     directories: Vec<PathBuf>,
     /// How to get each tool that is missing, as a sentence with the command to run.
     missing: BTreeMap<Tool, String>,
-    /// The browser to start, if one was asked for and found.
-    browser: Option<PathBuf>,
+    /// The browsers and drivers that were found, by the variables that name them to tests.
+    browsers: BTreeMap<&'static str, PathBuf>,
 }
 
 impl Toolbox {
     /// Finds the tools, installing what is missing. Never fails as a whole: what could not be
     /// installed is remembered and told where it is needed.
     pub(crate) fn prepare(workspace: &Workspace, tools: &[Tool]) -> Self {
-        let wanted: BTreeSet<Tool> = tools.iter().copied().collect();
         let mut toolbox = Self::default();
-        debian::install_missing(&wanted);
-        for tool in wanted {
-            if let Err(explanation) = toolbox.add(workspace, tool) {
+        toolbox.extend(workspace, tools);
+        toolbox
+    }
+
+    /// Adds the tools that it has not looked for yet.
+    pub(crate) fn extend(&mut self, workspace: &Workspace, tools: &[Tool]) {
+        for &tool in BTreeSet::from_iter(tools) {
+            if !self.wanted.insert(tool) {
+                continue;
+            }
+            let mut found = self.add(workspace, tool);
+            // A variable that names the wrong file is a mistake to report, and no reason to install.
+            if found.is_err() && browser::chosen(tool).is_none() && system::install(tool) {
+                found = self.add(workspace, tool);
+            }
+            if let Err(explanation) = found {
                 eprintln!("missing: {explanation}");
-                toolbox.missing.insert(tool, explanation);
+                self.missing.insert(tool, explanation);
             }
         }
-        toolbox
     }
 
     /// As [`Toolbox::prepare`], for a command that is of no use without any of the tools: what is
@@ -168,18 +205,24 @@ impl Toolbox {
         }
     }
 
-    /// A command run as after the line that `cargo xtask tools` prints: nothing but PATH differs.
+    /// How to get the first of `tools` that is missing.
+    pub(crate) fn first_missing(&self, tools: &[Tool]) -> Option<&str> {
+        tools
+            .iter()
+            .find_map(|tool| self.missing.get(tool))
+            .map(String::as_str)
+    }
+
+    /// A command with the tools on its PATH, and the browsers in their variables.
     pub(crate) fn command(&self, program: &str) -> Command {
-        let mut command = process::command(program);
-        if !self.directories.is_empty() {
-            command.env("PATH", self.path());
-        }
+        let mut command = process::command_on(program.as_ref(), Some(self.path()));
+        command.env("PATH", self.path()).envs(&self.browsers);
         command
     }
 
-    /// The browser found by [`Toolbox::prepare`].
+    /// The Chrome or Chromium found by [`Toolbox::prepare`].
     pub(crate) fn browser(&self) -> Option<&Path> {
-        self.browser.as_deref()
+        self.browsers.get("CHROME").map(PathBuf::as_path)
     }
 
     fn add(&mut self, workspace: &Workspace, tool: Tool) -> Result<(), String> {
@@ -188,8 +231,12 @@ impl Toolbox {
             Tool::BareTarget => rust_target::ensure(rust_target::BARE),
             Tool::Node => node::check(),
             Tool::WasmOpt => self.add_directory(wasm_opt::ensure()),
-            Tool::Browser => browser::find().map(|browser| self.browser = Some(browser)),
-            Tool::BrowserDriver => browser::check_driver(),
+            Tool::Browser | Tool::BrowserDriver | Tool::Firefox | Tool::WebKit => {
+                let program = browser::find(tool)?;
+                self.browsers
+                    .extend(browser::variable(tool).map(|name| (name, program)));
+                Ok(())
+            }
             Tool::WasmBindgen => {
                 let version = workspace.locked_version("wasm-bindgen");
                 let version = version.map_err(|error| error.to_string())?;
@@ -235,6 +282,18 @@ impl Toolbox {
         });
         let parts: Vec<String> = quoted.chain(["$PATH".to_owned()]).collect();
         format!("export PATH=\"{}\"", parts.join(":"))
+    }
+}
+
+/// Installs what a plain `trunk serve` needs.
+pub(crate) fn prepare_for_trunk(workspace: &Workspace) -> Result<(), Error> {
+    let toolbox = Toolbox::complete(workspace, &[Tool::WasmTarget, Tool::WasmBindgen])?;
+    match toolbox.directories.first() {
+        Some(directory) => {
+            trunk_cache::provide(directory, &workspace.locked_version("wasm-bindgen")?)
+        }
+        // It is on PATH, where trunk looks first.
+        None => Ok(()),
     }
 }
 

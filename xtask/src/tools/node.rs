@@ -13,10 +13,8 @@ const OLDEST_MAJOR: u32 = 20;
 
 /// Whether Node and npm are there and new enough.
 pub(crate) fn check() -> Result<(), String> {
-    let advice = format!(
-        "Node {OLDEST_MAJOR} or newer with npm; install it from https://nodejs.org or, where the \
-         distribution's is new enough, with: sudo apt-get install -y nodejs npm"
-    );
+    let advice =
+        format!("Node {OLDEST_MAJOR} or newer with npm; install it from https://nodejs.org");
     if process::find_on_path("npm").is_none() {
         return Err(advice);
     }

@@ -3,10 +3,8 @@
 use std::fs;
 use std::path::PathBuf;
 
+use super::{Tool, system};
 use crate::process;
-
-/// The distribution's package.
-pub(super) const PACKAGE: &str = "postgresql";
 
 /// Debian keeps the server programs off PATH, in one directory for each major version.
 const VERSIONS: &str = "/usr/lib/postgresql";
@@ -19,7 +17,7 @@ pub(super) fn find() -> Result<Option<PathBuf>, String> {
     let versions = fs::read_dir(VERSIONS).into_iter().flatten().flatten();
     let directories = versions.map(|version| version.path().join("bin"));
     let newest = directories.filter(|bin| bin.join("initdb").is_file()).max();
-    newest.map(Some).ok_or_else(|| {
-        format!("the server tests need PostgreSQL. Install it: sudo apt-get install {PACKAGE}")
-    })
+    newest
+        .map(Some)
+        .ok_or_else(|| system::advice(Tool::Postgres, "PostgreSQL"))
 }

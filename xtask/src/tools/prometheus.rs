@@ -5,6 +5,7 @@
 use std::fs;
 use std::path::PathBuf;
 
+use super::{Tool, system};
 use crate::process;
 
 const NAME: &str = "prometheus";
@@ -34,9 +35,7 @@ pub(super) fn ensure() -> Result<Option<PathBuf>, String> {
                 .args(["-c", script])
                 .current_dir(&directory),
         )
-        .map_err(
-            |_| "Prometheus could not be downloaded. Put `prometheus` and `promtool` on the PATH.",
-        )?;
+        .map_err(|_| system::advice(Tool::Prometheus, "Prometheus, with promtool,"))?;
     }
     Ok(Some(directory.join("usr/bin")))
 }

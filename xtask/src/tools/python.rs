@@ -1,9 +1,9 @@
 //! Python, which runs what holds a checkout to its promises. It comes from the distribution.
 
+use super::{Tool, system};
 use crate::process;
 
-/// What Python is called, as a program and as a package.
-pub(super) const NAME: &str = "python3";
+const NAME: &str = "python3";
 
 /// The oldest version that will do.
 const OLDEST: (u32, u32) = (3, 9);
@@ -11,8 +11,7 @@ const OLDEST: (u32, u32) = (3, 9);
 /// Whether Python is there and new enough.
 pub(super) fn check() -> Result<(), String> {
     let (major, minor) = OLDEST;
-    let advice =
-        format!("Python {major}.{minor} or newer; install it with: sudo apt-get install {NAME}");
+    let advice = system::advice(Tool::Python, &format!("Python {major}.{minor} or newer"));
     let found = process::find_on_path(NAME).and_then(|program| process::version_of(&program));
     match found {
         Some(found) if numbers(&found).is_some_and(|found| found >= OLDEST) => Ok(()),

@@ -1,17 +1,15 @@
 //! valgrind, whose callgrind counts instructions. It comes from the distribution.
 
+use super::{Tool, system};
 use crate::process;
 
-/// What valgrind is called, as a program and as a package.
-pub(super) const NAME: &str = "valgrind";
+const NAME: &str = "valgrind";
 
 /// Whether valgrind is there and counts: it refuses some processors and sandboxes, and what it is to
 /// measure takes minutes to build.
 pub(super) fn check() -> Result<(), String> {
     if process::find_on_path(NAME).is_none() {
-        return Err(
-            "valgrind counts instructions. Install it: sudo apt-get install valgrind".to_owned(),
-        );
+        return Err(system::advice(Tool::Valgrind, NAME));
     }
     let mut valgrind = process::command(NAME);
     valgrind.args(["--tool=callgrind", "--callgrind-out-file=/dev/null", "true"]);

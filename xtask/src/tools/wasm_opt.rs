@@ -6,7 +6,7 @@
 //! package holds a current version that runs in Node: slower, and right.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use super::cargo_tool::cache_directory;
 use super::node;
@@ -25,7 +25,7 @@ pub(super) fn ensure() -> Result<Option<PathBuf>, String> {
         return Ok(None);
     }
     let root = cache_directory()?.join(format!("binaryen-{VERSION}"));
-    let directory = root.join("bin");
+    let directory = root.join(if cfg!(windows) { "" } else { "bin" });
     if !will_do(&directory.join("wasm-opt")) {
         node::check()?;
         install(&root, &directory)?;
@@ -52,7 +52,7 @@ fn install(root: &Path, directory: &Path) -> Result<(), String> {
 }
 
 fn will_do(program: &Path) -> bool {
-    let output = Command::new(program)
+    let output = process::command(program)
         .arg("--version")
         .stdin(Stdio::null())
         .output();

@@ -55,6 +55,17 @@ pub fn catch_bug<T>(
     })
 }
 
+/// Reports that the calling test returns without checking anything. `cargo xtask test` then counts it as skipped.
+pub fn skip(reason: &str) {
+    let thread = std::thread::current();
+    // The test harness would hide the output of `println!`.
+    let _ = writeln!(
+        io::stdout(),
+        "SKIPPED {}: {reason}",
+        thread.name().unwrap_or("a test")
+    );
+}
+
 fn share(full: u64, percent: u64) -> u64 {
     (full * percent).div_ceil(100)
 }

@@ -59,6 +59,7 @@ function act({ doc, history }, random) {
   }
 }
 
+if (!existsSync(folder)) test("released packages", { skip: "../shared/compat/packages is missing" });
 for (const file of existsSync(folder) ? readdirSync(folder) : []) {
   test(`${file} shows the same contents once everything has arrived`, async (t) => {
     const release = await unpack(t, file);

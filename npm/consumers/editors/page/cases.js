@@ -116,7 +116,8 @@ export const fields = {
     const { element, select, selection, type } = await mount(kind, text);
     element.focus();
     select(10);
-    element.scrollTo(200, 200);
+    // WebKit ignores `scrollTo` on an input.
+    Object.assign(element, { scrollLeft: 200, scrollTop: 200 });
     text.insert(0, "\r\n");
     equal([element.scrollTop + element.scrollLeft, selection()], [200, [11, 11]]);
     element.form.reset();
@@ -154,7 +155,8 @@ export const codeMirror = {
     const editor = await mount(kind, text, { extensions });
     const clipboardData = new DataTransfer();
     clipboardData.setData("text/plain", "a\r\nb\rc");
-    editor.element.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+    // Firefox empties the data that a script passes to a `ClipboardEvent`.
+    editor.element.dispatchEvent(Object.assign(new Event("paste"), { clipboardData }));
     editor.type("x");
     text.insert(0, "y");
     equal([editor.value(), `${text}`], ["ya\nb\nc", "ya\nb\nc"]);

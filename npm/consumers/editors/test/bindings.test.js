@@ -86,8 +86,8 @@ for (const kind of KINDS) {
     const editor = await open(kind, "a\r\nb😀", 0);
     for (const key of ["Control+End", "Backspace", "c"]) await keyboard.press(key);
     await editor.splice(0, 0, ">");
-    for (const redo of ["Control+Shift+Z", "Control+y"]) {
-      for (let press = 0; press < 2; press++) await keyboard.press("Control+z");
+    for (const redo of ["ControlOrMeta+Shift+Z", "Control+y"]) {
+      for (let press = 0; press < 2; press++) await keyboard.press("ControlOrMeta+z");
       await editor.has(">a\r\nb😀");
       await keyboard.press(redo);
       await editor.has(">a\r\nbc");
@@ -125,7 +125,7 @@ for (const kind of KINDS) {
       await ime.commit("日本");
       await keyboard.type("!");
       await editor.has(merged);
-      await keyboard.press("Control+z");
+      await keyboard.press("ControlOrMeta+z");
       await editor.has(undone);
     });
   }
@@ -133,8 +133,8 @@ for (const kind of KINDS) {
 
 test("codemirror keeps its own history away from the text under every key", async () => {
   const editor = await open("codemirror", "hello world", 11);
-  for (const key of ["Control+Backspace", "Control+z"]) await keyboard.press(key);
-  for (const key of ["Control+u", "Alt+u"]) {
+  for (const key of ["Control+Backspace", "ControlOrMeta+z"]) await keyboard.press(key);
+  for (const key of ["ControlOrMeta+u", "Alt+u"]) {
     for (let press = 0; press < 4; press++) {
       await keyboard.press(key);
       await editor.has("hello world");

@@ -145,7 +145,7 @@ test("cards move by keyboard and by touch, and typing goes on in a card that som
   }
   await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
   await show([page], "x||ad");
-  await page.keyboard.press("Control+z");
+  await page.keyboard.press("ControlOrMeta+z");
   await show([page], "ad,x||");
 
   await first(page, "Title").press("End");

@@ -19,9 +19,9 @@ function refusal(call) {
   return assert.fail("it was not refused");
 }
 
-/** A constant of the native test of the same run, which is linked into this directory. */
+/** A constant of the native test of the same run. */
 function constant(name) {
-  const source = readFileSync(new URL("../digest.rs", import.meta.url), "utf8");
+  const source = readFileSync(`${process.env.QUORATE_ROOT ?? "../../.."}/sim/tests/runs/digest.rs`, "utf8");
   const [, literal] = source.match(new RegExp(`const ${name}: u64 = ([0-9a-fx_]+);`));
   return BigInt(literal.replaceAll("_", ""));
 }

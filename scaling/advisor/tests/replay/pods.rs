@@ -222,13 +222,7 @@ fn a_timeline_agrees_with_the_score_for_rows_of_any_length() {
 
 #[test]
 fn the_replay_costs_what_the_real_controller_did() {
-    let directory = Path::new(concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../../../shared/cases/advice/controller"
-    ));
-    if !directory.exists() {
-        return eprintln!("skipped: the recordings of Kubernetes are not beside the checkout");
-    }
+    let directory = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/controller"));
     let mut inputs = Inputs::default();
     inputs.capacity = Some(Capacity::RateMilli(100_000));
     inputs.start_up = Some(Micros::from_secs(60));

@@ -34,12 +34,10 @@ fn four_times_the_update_takes_about_four_times_the_instructions() {
         return merge_all();
     }
     if !quorate_testing::is_full() {
-        return eprintln!("Skipped: only the full tier counts instructions.");
+        return quorate_testing::skip("only `cargo xtask test --full` counts instructions");
     }
     if Command::new("valgrind").arg("--version").output().is_err() {
-        return eprintln!(
-            "Skipped: valgrind is not installed. `cargo xtask release-check` installs it."
-        );
+        return quorate_testing::skip("it needs valgrind on PATH");
     }
     let dump = format!(
         "{}/growth-{}",

@@ -1,0 +1,74 @@
+// One task on each page of the site, with real input. Each page's picture must then be in a screenshot.
+
+import { writeFile } from "node:fs/promises";
+import { test } from "node:test";
+
+import { BROWSERS, until } from "../browsers.js";
+import { ROOT, pageOf, serve } from "../page.js";
+
+const named = (label) => `[aria-label^="${label}"]`;
+
+const TASKS = {
+  async "index.html#d1.AA"(page) {
+    await page.click(named("Text on Phone"));
+    await page.type("Noon");
+    await until(() => page.run((it) => document.querySelector(it).value.includes("Noon"), named("Text on Laptop")));
+    await page.draws(named("Text on Laptop"), 30);
+  },
+  async "lab.html#merges"(page) {
+    await page.shows("button", "Resume the run");
+    await page.click(named("Element at n1"));
+    await page.type("apple\n");
+    await page.shows(named("Elements of n3"), "apple");
+    await page.draws(named("Card of n3"), 150);
+  },
+  async "lab.html#tombstones"(page) {
+    await page.shows("button", "Resume the run");
+    await page.click("button", "Heal the network");
+    await until(() => page.run((it) => !document.querySelector(it), named("Remove milk at n3")));
+    await page.draws(named("Card of n3"), 150);
+  },
+  async "lab.html#elections"(page) {
+    await page.shows("button", "Resume the run");
+    await page.draws(".stage-canvas", 250);
+    await page.click("button", "Restart n1");
+    await page.shows(named("n1, Follower"));
+    await page.draws(".stage-canvas", 250);
+    await page.draws(".track canvas", 20);
+  },
+  async "lab.html#scaling"(page) {
+    await page.shows("button", "Resume the run");
+    await page.click("button", "HPA");
+    await page.shows("button[aria-pressed=true]", "HPA");
+    await page.draws(".plot > svg", 60);
+    await page.draws(named("n2, "), 30);
+  },
+  async "workbench.html"(page) {
+    await page.shows("main", "flash-sale.csv");
+    await page.click("button", "Work week");
+    await page.shows("main", "work-week.csv");
+    await page.draws("svg.plot", 100);
+  },
+  async "manual/index.html"(page) {
+    await page.click("button", "Search the manual");
+    await page.type("replicated tag store");
+    await page.click("dialog a", "A replicated tag store");
+    await page.shows("h1", "A replicated tag store");
+    await page.draws("pre", 20);
+  },
+};
+
+for (const [name, start, program] of BROWSERS) {
+  test(`the site in ${name}`, async (t) => {
+    const page = pageOf(await start(program), await serve(`${ROOT}/dist`));
+    t.after(page.close);
+    for (const [path, task] of Object.entries(TASKS)) {
+      await t.test(`${name}: ${path}`, async () => {
+        await page.open(path);
+        await task(page).finally(async () => {
+          await writeFile(`${name}-${path.replace(/\W/g, "-")}.png`, await page.screenshot(), "base64");
+        });
+      });
+    }
+  });
+}

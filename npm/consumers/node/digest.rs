@@ -1,1 +1,0 @@
-../../../sim/tests/runs/digest.rs
