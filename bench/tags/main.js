@@ -72,8 +72,12 @@ async function* rows(nodes, tags, overwrites) {
   yield ["Overwrites a second, one at a time", 2_000 / single.seconds];
   yield ["Bytes for each of those and each peer", single.bytes / 2_000 / 2];
   const busy = await measure(nodes, () => write(writer, overwrites, IN_FLIGHT, scattered));
-  yield ["Overwrites a second, pipelined", overwrites / busy.seconds];
+  yield ["Overwrites a second, pipelined, in a fixed order", overwrites / busy.seconds];
   yield ["Bytes for each of these and each peer", busy.bytes / overwrites / 2];
+  let state = 1;
+  const drawn = () => tag((state = (state * 48_271) % (2 ** 31 - 1)) % tags);
+  const random = await measure(nodes, () => write(writer, overwrites / 2, IN_FLIGHT, drawn));
+  yield ["Overwrites a second, pipelined, at random", overwrites / 2 / random.seconds];
   yield ["Peak memory of a node, MB", reader.megabytes("VmHWM")];
 
   await absent.kill();

@@ -266,7 +266,7 @@ impl Doc {
     fn merge_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         Self::check_full(full)?;
         check_times(&full.live)?;
-        let kills = self.store.not_listed(full, self.store.table());
+        let kills = self.store.not_listed(full, self.store.table(), &|_| false);
         let removed = self.copies(&kills);
         let deletes = self.keeps(DocRule::FullStateDeletesText);
         let report = self

@@ -3,13 +3,13 @@
 //! Every peer of a replica that is far behind notices that at about the same time. Each offers a transfer, and the
 //! replica accepts one. It moves on when that sender is done, or has stopped repeating its offer.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::link::{Link, Round, Transfer};
 use super::signal::Signal;
 use super::{Alarm, Replica};
 use crate::ReplicaId;
+use crate::version_vector::position;
 
 /// A response with more events is worth the round trip of an offer.
 pub(super) const BULK_EVENTS: u64 = 256;
@@ -29,16 +29,19 @@ const LINK_LIFETIME: u64 = 4_096;
 pub(super) struct Flow {
     /// The number of rounds since the replica started.
     pub(super) round: u64,
-    pub(super) links: BTreeMap<ReplicaId, Link>,
+    /// Sorted by peer.
+    pub(super) links: Vec<(ReplicaId, Link)>,
     /// The peer whose transfer was accepted, and the last round in which to wait for it.
     source: Option<(ReplicaId, u64)>,
 }
 
 impl Flow {
     pub(super) fn link(&mut self, peer: ReplicaId) -> &mut Link {
-        self.links
-            .entry(peer)
-            .or_insert_with(|| Link::new(self.round))
+        let index = position(&self.links, peer, |row| row.0).unwrap_or_else(|index| {
+            self.links.insert(index, (peer, Link::new(self.round)));
+            index
+        });
+        &mut self.links[index].1
     }
 
     pub(super) fn heard(&mut self, peer: ReplicaId) {
@@ -55,7 +58,7 @@ impl Replica {
         flow.source.take_if(|(_, until)| *until < round);
         // An empty member has nothing to send, and a peer that has something will ping it.
         if self.store.size().total() == 0 && self.store.retired().is_none() {
-            for link in flow.links.values_mut() {
+            for (_, link) in &mut flow.links {
                 link.this_round = Round::default();
             }
             return;
@@ -65,7 +68,7 @@ impl Replica {
         }
         let table = self.store.table();
         let mut signals = Vec::new();
-        flow.links.retain(|&peer, link| {
+        flow.links.retain_mut(|&mut (peer, ref mut link)| {
             let silence = round - link.heard_in;
             if link.begin_round(round, drawn.contains(&peer)) {
                 signals.push((peer, Signal::Ping { round }));
@@ -87,8 +90,10 @@ impl Replica {
     /// Forgets what was sent under the previous membership table.
     pub(super) fn reset_links(&mut self) {
         let table = self.store.table();
-        self.flow.links.retain(|&peer, _| table.admits(peer));
-        self.flow.links.values_mut().for_each(Link::reset);
+        self.flow.links.retain_mut(|(peer, link)| {
+            link.reset();
+            table.admits(*peer)
+        });
         self.pushed.baseline.clone_from(self.store.context());
     }
 

@@ -3,8 +3,6 @@
 //! A peer gets a response only while nothing is in flight to it, and a push starts where the last message ended. So
 //! each event crosses a link once, unless the [`Link`](super::link::Link) finds that it was lost.
 
-use alloc::collections::BTreeSet;
-
 use super::flow::BULK_EVENTS;
 use super::{Replica, SyncMessage};
 use crate::{Delta, ReplicaId, Store, VersionVector};
@@ -74,7 +72,7 @@ impl Replica {
         if self.is_broadcast() {
             let round = self.flow.round;
             let is_writing = self.pushed.round.is_some_and(|last| last + 1 >= round);
-            for link in self.flow.links.values_mut() {
+            for (_, link) in &mut self.flow.links {
                 let will_relay = is_writing && round < link.relays_until;
                 if link.is_current()
                     && !will_relay
@@ -223,12 +221,18 @@ impl Replica {
 /// that its events removed, so no event of this delta was removed by an omitted one.
 fn omit_idle_sessions(delta: &mut Delta, acked: &VersionVector) {
     // The receiver must have an event before its tombstone, or the event would stay live when it arrives.
-    let removed = delta.records.iter().flat_map(|record| record.kills.iter());
-    let named: BTreeSet<ReplicaId> = removed.map(|dot| dot.replica).collect();
+    let mut needed = VersionVector::new();
+    for record in &delta.records {
+        for dot in record.kills.iter() {
+            needed.raise(dot.replica, delta.upto.get(dot.replica));
+        }
+    }
     let mut acked = acked.ascending();
-    let is_needed = |&(replica, upto): &(ReplicaId, u64)| {
-        !replica.is_session() || upto > acked(replica) || named.contains(&replica)
-    };
-    delta.upto = delta.upto.iter().filter(is_needed).collect();
+    for (replica, upto) in delta.upto.iter() {
+        if !replica.is_session() || upto > acked(replica) {
+            needed.raise(replica, upto);
+        }
+    }
+    delta.upto = needed;
     delta.since = delta.since.meet(&delta.upto);
 }

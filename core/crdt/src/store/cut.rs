@@ -17,6 +17,7 @@
 use alloc::vec::Vec;
 
 use super::{Store, sharing_paths};
+use crate::text::{Span, order_of};
 use crate::{Delta, Dot, Record, Rule, VersionVector};
 
 /// A scan of this many removals costs too little to be worth sharing between batches.
@@ -79,8 +80,12 @@ impl Store {
                 removals.extend(record.kills.iter().map(|&removed| (removed, record.dot)));
             }
         }
-        removals.sort_unstable();
-        removals
+        // This sort is stable, and the tombstones are in order already.
+        let removed: Vec<Span> = removals.iter().map(|pair| Span::of(pair.0)).collect();
+        order_of(&removed)
+            .into_iter()
+            .map(|index| removals[index])
+            .collect()
     }
 
     fn next_batch(&self, since: &VersionVector, limit: usize, removals: &[(Dot, Dot)]) -> Delta {

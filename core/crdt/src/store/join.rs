@@ -144,14 +144,14 @@ impl Store {
         &mut self,
         full: &FullState,
     ) -> Result<MergeReport, ApplyError> {
-        self.join_state(full, &|store| store.not_listed(full, &store.table))
+        self.join_state(full, &|_| false)
     }
 
-    /// Joins a full or partial state. `removed` finds the live events that its sender has removed.
+    /// Joins a full or partial state. `is_omitted` names the events that are live at its sender, but not listed.
     pub(super) fn join_state(
         &mut self,
         full: &FullState,
-        removed: &impl Fn(&Self) -> Kills,
+        is_omitted: &dyn Fn(Dot) -> bool,
     ) -> Result<MergeReport, ApplyError> {
         self.check_standing()?;
         self.check_sender(full.sender, full.epoch)?;
@@ -161,7 +161,7 @@ impl Store {
             return Ok(self.replaced_by(full));
         }
         let mut report = MergeReport::expecting(full.context.excess_over(&self.context));
-        let dead = removed(self);
+        let dead = self.not_listed(full, &self.table, is_omitted);
         self.insert_unseen(&full.live, &mut report);
         self.kill_all(&dead, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
@@ -258,7 +258,12 @@ impl Store {
 
     /// Our live dots that the sender has seen, as its table reads it, and does not list: they are
     /// dead.
-    pub(crate) fn not_listed(&self, full: &FullState, table: &Table) -> Kills {
+    pub(crate) fn not_listed(
+        &self,
+        full: &FullState,
+        table: &Table,
+        is_omitted: &dyn Fn(Dot) -> bool,
+    ) -> Kills {
         let mut listed = full.live.iter().map(|event| event.dot).peekable();
         let mut is_listed = |dot: Dot| {
             while let Some(next) = listed.peek() {
@@ -270,11 +275,10 @@ impl Store {
             }
             false
         };
-        let dead = self
-            .live
-            .by_dot()
-            .map(|live| live.dot)
-            .filter(|&dot| !is_listed(dot) && table.seen(dot, &full.context));
+        let dead =
+            self.live.by_dot().map(|live| live.dot).filter(|&dot| {
+                !is_listed(dot) && !is_omitted(dot) && table.seen(dot, &full.context)
+            });
         dead.collect()
     }
 

@@ -11,7 +11,6 @@
 //! That event's dot is outside the version vector. Code that does not know partial states therefore rejects one,
 //! instead of removing everything that it omits.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::Store;
@@ -39,13 +38,14 @@ impl Store {
     /// Returns the state without the events that a replica at version `since` has seen.
     pub(crate) fn partial_state(&self, since: &VersionVector) -> FullState {
         let mut delta = self.events_since(since);
-        let live = self.live_spans();
-        let mut authors: BTreeSet<ReplicaId> = self.live_replicas().collect();
-        authors.extend(delta.since.iter().map(|(replica, _)| replica));
+        let live = Spans::new(&self.event_spans());
+        // The receiver is in the same epoch, so it also has all events of closed replicas.
+        let mut seen = delta.since.clone();
+        for replica in self.live_replicas() {
+            seen.raise(replica, self.table.seen_upto(replica, &delta.since));
+        }
         let mut payload = Vec::new();
-        for replica in authors {
-            // The receiver is in the same epoch, so it has all events of closed replicas.
-            let last = self.table.seen_upto(replica, &delta.since);
+        for (replica, last) in seen.iter() {
             let spans = live.overlapping(Span {
                 replica,
                 first: 1,
@@ -104,23 +104,7 @@ impl Store {
             return Err(ApplyError::KilledLive { dot });
         }
         self.refuse_text(&state.live)?;
-        self.join_state(state, &|store| {
-            let is_listed = |dot: &Dot| {
-                state
-                    .live
-                    .binary_search_by_key(dot, |event| event.dot)
-                    .is_ok()
-            };
-            store
-                .live_spans()
-                .minus(&omitted)
-                .iter()
-                .flat_map(|span| {
-                    (span.first..=span.last).map(|counter| Dot::new(span.replica, counter))
-                })
-                .filter(|dot| store.table.seen(*dot, &state.context) && !is_listed(dot))
-                .collect()
-        })
+        self.join_state(state, &|dot| omitted.has(dot))
     }
 }
 

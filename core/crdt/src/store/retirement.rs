@@ -298,7 +298,7 @@ impl Store {
         floor.join(&self.table.expand(&self.floor));
 
         let mut report = MergeReport::expecting(joined.excess_over(&ours));
-        let dead = self.not_listed(full, table);
+        let dead = self.not_listed(full, table, &|_| false);
         self.insert_unseen(&full.live, &mut report);
         self.kill_all(&dead, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);

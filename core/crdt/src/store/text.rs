@@ -199,6 +199,15 @@ impl Store {
 
     /// The dots of all live events and characters.
     pub(crate) fn live_spans(&self) -> Spans {
+        let mut spans = self.event_spans();
+        for (_, layers) in self.texts.under(&Path::root()) {
+            spans.extend_from_slice(&layers.spans());
+        }
+        Spans::new(&spans)
+    }
+
+    /// The same without characters.
+    pub(super) fn event_spans(&self) -> Vec<Span> {
         let mut spans = Vec::<Span>::new();
         for Live { dot, .. } in self.iter_by_dot() {
             match spans.last_mut() {
@@ -208,10 +217,7 @@ impl Store {
                 _ => spans.push(Span::of(dot)),
             }
         }
-        for (_, layers) in self.texts.under(&Path::root()) {
-            spans.extend_from_slice(&layers.spans());
-        }
-        Spans::new(&spans)
+        spans
     }
 
     /// The hash and the approximate size of the live events and characters with these dots.

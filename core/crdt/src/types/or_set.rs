@@ -47,11 +47,14 @@ pub struct OrSet<E> {
     store: Store,
     /// Whether the store was handed out to be written to: events may be in it that are no elements.
     is_open: bool,
-    max_tombstones: Option<usize>,
+    /// The limit and the function, so that a program that sets no limit does not contain the code.
+    auto_prune: Option<(usize, Pruner)>,
     /// Where the elements are: the root.
     path: Path,
     element: PhantomData<E>,
 }
+
+type Pruner = fn(&mut Store, usize) -> usize;
 
 /// A read-only view of a set inside a store.
 #[derive(Clone, Debug)]
@@ -108,7 +111,7 @@ impl<E: Element> OrSet<E> {
     /// `None`, the default, turns this off. The setting is not saved with the set. A merge reads no clock, so use
     /// [`prune`](Replicated::prune) to prune by age.
     pub fn set_auto_prune(&mut self, max_tombstones: Option<usize>) {
-        self.max_tombstones = max_tombstones;
+        self.auto_prune = max_tombstones.map(|limit| (limit, prune_above as Pruner));
     }
 
     /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
@@ -172,8 +175,8 @@ impl<E: Element> OrSet<E> {
     /// Returns the number of pruned tombstones.
     #[inline]
     fn auto_prune(&mut self) -> usize {
-        self.max_tombstones
-            .map_or(0, |limit| prune_above(&mut self.store, limit))
+        self.auto_prune
+            .map_or(0, |(limit, prune)| prune(&mut self.store, limit))
     }
 
     fn merged(&mut self, mut report: MergeReport) -> MergeReport {
@@ -185,7 +188,7 @@ impl<E: Element> OrSet<E> {
         Self {
             store,
             is_open: false,
-            max_tombstones: None,
+            auto_prune: None,
             path: Path::root(),
             element: PhantomData,
         }

@@ -14,8 +14,8 @@ use crate::codec::{Reader, put_bytes, put_varint};
 /// A block is split above either limit, and dissolved below a quarter of both.
 const BLOCK_ENTRIES: usize = 64;
 const BLOCK_BYTES: usize = 8_192;
-/// A block grows by this many bytes at a time.
-const SLACK: usize = 32;
+/// A block's capacity is a multiple of this. With few sizes, the allocator reuses freed blocks whole.
+const GRAIN: usize = 64;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ByteSet {
@@ -187,12 +187,14 @@ impl Block {
     /// Edits in place. A vector's usual growth would waste up to half of the memory.
     fn replace(&mut self, range: Range<usize>, entries: &[u8]) {
         let len = self.bytes.len() - range.len() + entries.len();
-        if len > self.bytes.capacity() {
-            self.bytes.reserve_exact(len + SLACK - self.bytes.len());
-        }
-        self.bytes.splice(range, entries.iter().copied());
-        if self.bytes.capacity() > len + len / 8 + 2 * SLACK {
-            self.bytes.shrink_to_fit();
+        if len > self.bytes.capacity() || self.bytes.capacity() > len + len / 4 + 4 * GRAIN {
+            self.bytes = joined(&[
+                &self.bytes[..range.start],
+                entries,
+                &self.bytes[range.end..],
+            ]);
+        } else {
+            self.bytes.splice(range, entries.iter().copied());
         }
     }
 
@@ -208,11 +210,11 @@ impl Block {
         let mut bytes = Vec::new();
         put_entry(&mut bytes, 0, &string);
         let upper = Self {
-            bytes: [&bytes, &self.bytes[end..]].concat(),
+            bytes: joined(&[&bytes, &self.bytes[end..]]),
             len: self.len - kept,
         };
         *self = Self {
-            bytes: self.bytes[..start].into(),
+            bytes: joined(&[&self.bytes[..start]]),
             len: kept,
         };
         (LowerBound::of(&string[..=shared]), upper)
@@ -240,6 +242,15 @@ impl Entry<'_> {
         string.truncate(self.shared);
         string.extend_from_slice(self.suffix);
     }
+}
+
+fn joined(parts: &[&[u8]]) -> Vec<u8> {
+    let len: usize = parts.iter().map(|part| part.len()).sum();
+    let mut bytes = Vec::with_capacity(len.next_multiple_of(GRAIN));
+    for part in parts {
+        bytes.extend_from_slice(part);
+    }
+    bytes
 }
 
 fn put_entry(out: &mut Vec<u8>, shared: usize, suffix: &[u8]) {
