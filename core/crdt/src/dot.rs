@@ -37,7 +37,7 @@ pub struct ReplicaId {
 
 impl ReplicaId {
     /// An ID that writes nothing, and sorts last.
-    pub(crate) const NOBODY: Self = Self {
+    pub(crate) const RESERVED: Self = Self {
         node: NodeId(u64::MAX),
         incarnation: u64::MAX,
     };

@@ -16,7 +16,8 @@ export async function serve(directory) {
 
 /** Returns the part of an element that its ancestors and the window leave visible. Runs in the page. */
 function visiblePart(selector, text) {
-  const element = [...document.querySelectorAll(selector)].find((it) => it.textContent.includes(text));
+  const matches = (it) => it.getClientRects().length > 0 && it.textContent.includes(text);
+  const element = [...document.querySelectorAll(selector)].find(matches);
   element.scrollIntoView({ block: "nearest" });
   return new Promise((resolve) => {
     new IntersectionObserver(([entry]) => resolve(entry.intersectionRect.toJSON())).observe(element);

@@ -201,7 +201,7 @@ fn raft_label(message: &Message) -> String {
 fn sync_label(message: &SyncMessage) -> String {
     match message {
         SyncMessage::Ack { .. } => "version vector".into(),
-        SyncMessage::Digest(_) => "sync request".into(),
+        SyncMessage::Digest(_) => "sync check".into(),
         SyncMessage::Readmit { .. } => "request to rejoin".into(),
         SyncMessage::Delta(delta) => label::of_delta(delta),
         SyncMessage::Full(_) | SyncMessage::Admission { .. } => "full state".into(),

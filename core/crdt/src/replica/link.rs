@@ -1,4 +1,4 @@
-//! What a replica has sent to one peer, and whether any of it was lost.
+//! The state of the link to one peer: events in flight, and loss detection.
 //!
 //! An acknowledgement that lacks an event does not show a loss, because the event may be in flight. A timeout does not
 //! either, because latency has no bound. So the sender pings a round after the event. If the acknowledgement that

@@ -21,7 +21,7 @@ use crate::{
     VersionVector,
 };
 
-const MARKER: Dot = Dot::new(ReplicaId::NOBODY, 1);
+const MARKER: Dot = Dot::new(ReplicaId::RESERVED, 1);
 
 impl FullState {
     /// Removes and returns the event that makes this a partial state.

@@ -26,7 +26,7 @@ impl Store {
         if !self.keeps(Rule::ReadmittedKeepsDots) {
             return replay(self);
         }
-        let session = self.session.replace(ReplicaId::NOBODY);
+        let session = self.session.replace(ReplicaId::RESERVED);
         let result = replay(self);
         self.session = session;
         result

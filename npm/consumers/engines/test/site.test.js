@@ -16,7 +16,7 @@ const TASKS = {
     await page.draws(named("Text on Laptop"), 30);
   },
   async "lab.html#merges"(page) {
-    await page.shows("button", "Resume the run");
+    await page.shows("h1", "survives");
     await page.click(named("Element at n1"));
     await page.type("apple\n");
     await page.shows(named("Elements of n3"), "apple");
