@@ -8,6 +8,7 @@ import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { fileURLToPath } from "node:url";
 
 import { Doc, GCounter, OrSet, init } from "quorate";
 import { storeInDirectory } from "quorate/directory";
@@ -207,7 +208,7 @@ test("what is saved today says what went in", async (t) => {
   addRelease(`${process.env.QUORATE_ROOT}/npm/consumers/stored/releases`, process.env.QUORATE_RELEASE, folder);
 });
 
-const releases = new URL("../releases/", import.meta.url).pathname;
+const releases = fileURLToPath(new URL("../releases/", import.meta.url));
 
 test("each content is stored once", () => assert.ok(pathsByContent(releases).size > 0));
 
