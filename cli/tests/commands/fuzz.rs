@@ -129,7 +129,8 @@ fn a_folder_has_room_for_one_campaign_at_a_time() {
     lock.lock().unwrap();
     let fuzz = ["fuzz", "--seeds", "0..1", "--out", &out];
     assert!(refusal(&fuzz).contains("another `quorate fuzz` is using this folder"));
-    drop(lock);
+    // Closing is not enough: a process that another test is starting can still have a copy of the descriptor.
+    lock.unlock().unwrap();
     assert_eq!(quorate(&fuzz).code, Some(0));
 }
 
