@@ -113,6 +113,10 @@ pub(crate) struct Deadlines {
     tallies: [Tally; ROWS.len()],
     logs: Pursuits<u64>,
     sets: Pursuits<VersionVector>,
+    /// The replicas that were connected at the last check.
+    replicas: Vec<NodeId>,
+    /// Whether one of them has since crashed or been cut off.
+    has_lost_replica: bool,
 }
 
 impl Deadlines {
@@ -123,6 +127,8 @@ impl Deadlines {
             tallies: Default::default(),
             logs: Pursuits::default(),
             sets: Pursuits::default(),
+            replicas: Vec::new(),
+            has_lost_replica: false,
         }
     }
 
@@ -130,6 +136,8 @@ impl Deadlines {
     pub(crate) fn watch_only(&mut self, logs: &[NodeId], sets: &[NodeId]) {
         self.logs.0.retain(|node, _| logs.contains(node));
         self.sets.0.retain(|node, _| sets.contains(node));
+        self.has_lost_replica |= self.replicas.iter().any(|node| !sets.contains(node));
+        sets.clone_into(&mut self.replicas);
     }
 
     /// Checks that a node is getting closer to what the leader has committed.
@@ -172,6 +180,12 @@ impl Deadlines {
         (node, seen): (NodeId, &VersionVector),
         all: &VersionVector,
     ) {
+        if std::mem::take(&mut self.has_lost_replica) {
+            // It may have had the only copy of an event, which nobody can receive until it returns.
+            for pursuit in self.sets.0.values_mut() {
+                pursuit.goal = pursuit.goal.meet(all);
+            }
+        }
         let limit = self.limit;
         let distance_to = |goal: &VersionVector| goal.excess_over(seen);
         let stalled = self
@@ -246,6 +260,36 @@ mod tests {
     fn a_node_that_stops_making_progress_misses_the_deadline() {
         assert_eq!(first_violation(|_| 0), Some(62));
         assert_eq!(first_violation(|second| second.min(100) * 10), Some(162));
+    }
+
+    /// Whether n1 misses its deadline for an event of n3 that it never receives.
+    /// From the tenth second on, the `connected` nodes have `remaining` events of n3.
+    fn misses_an_event(connected: &[NodeId], remaining: u64) -> bool {
+        let (mut deadlines, mut ledger) = (Deadlines::new(CATCH_UP_LIMIT), Ledger::default());
+        let everyone = [1, 2, 3].map(NodeId);
+        for second in 1..=62 {
+            ledger.advance(Micros::from_secs(second));
+            let (nodes, events) = if second < 10 {
+                (&everyone[..], 1)
+            } else {
+                (connected, remaining)
+            };
+            let mut all = VersionVector::new();
+            all.raise(quorate::crdt::ReplicaId::first(NodeId(3)), events);
+            deadlines.watch_only(&[], nodes);
+            deadlines.check_sets(&mut ledger, (NodeId(1), &VersionVector::new()), &all);
+        }
+        ledger.is_violated()
+    }
+
+    #[test]
+    fn an_event_is_owed_unless_its_last_holder_has_gone() {
+        assert!(!misses_an_event(&[1, 2].map(NodeId), 0));
+        assert!(misses_an_event(&[1, 2].map(NodeId), 1), "n2 has a copy");
+        assert!(
+            misses_an_event(&[1, 2, 3].map(NodeId), 0),
+            "n3 lost it while connected"
+        );
     }
 
     #[test]

@@ -35,6 +35,13 @@ fn long_runs_are_clean_and_reach_the_rare_situations() {
     assert!(!is_full() || never.is_empty(), "{never:?}");
 }
 
+/// n4 crashes with the only copy of a write, and returns with it 87 s later.
+#[test]
+fn a_write_on_a_crashed_node_arrives_after_the_restart() {
+    let (outcome, _) = explore(&long_swarm(Model::Inside, 12_543), Mutant::NONE).unwrap();
+    assert_eq!(outcome.violation, None);
+}
+
 /// The mutation suite sees only `Liveness`, which all three deadlines refine.
 #[cfg(feature = "mutants")]
 #[test]
