@@ -37,7 +37,7 @@ async function save(page, name) {
 test("the script plays without the cluster's code, and ends with the rule that decided", BOTH, async ({ page }) => {
   await page.context().route(/quorate-(web|engine|workbench)/, (route) => route.abort());
   await page.goto("/");
-  await expect(page.getByRole("heading", { level: 1 })).toContainText("Quorate is a library");
+  await expect(page.getByRole("heading", { level: 1 })).toContainText(/Quorate is a library.*CRDT/);
   await expect(page.getByText("Tablet holds back pruning.")).toBeVisible();
   await expect(page.getByText("both edits are kept")).toBeVisible();
   await expect(page.getByText("All devices agree")).toBeVisible();

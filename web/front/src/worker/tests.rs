@@ -476,8 +476,9 @@ fn the_code_on_the_page_is_the_code_that_the_manual_runs() {
     let (code, rest) = sample.split_once("</code>\n<samp>").expect("its end");
     let (output, _) = rest.split_once("</samp>").expect("its output");
     let code = code
-        .replace("<i>", "")
-        .replace("</i>", "")
+        .split(['<', '>'])
+        .step_by(2)
+        .collect::<String>()
         .replace("&gt;", ">");
     let block = format!("```js\n{code}\n```\n\n```text output\n{output}\n```");
     assert!(include_str!("../../../../docs/tutorials/laboratory.md").contains(&block));
