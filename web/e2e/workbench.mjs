@@ -44,8 +44,8 @@ function observe(file) {
       const failure = text("[role=alert]") || text("#failure-detail");
       if (failure) reject(new Error(failure));
       if (text(".progress")) progress.add(text(".progress"));
-      if (text(".reading").includes(file)) read ??= elapsed();
-      if (read && text(".command").includes(file) && text(".strip")) requestAnimationFrame(() => setTimeout(finish));
+      if (text(".files summary").includes(file)) read ??= elapsed();
+      if (read && text(".command")?.includes(file) && text(".strip")) requestAnimationFrame(() => setTimeout(finish));
     }).observe(document.body, { subtree: true, childList: true, characterData: true });
   });
 }
@@ -64,6 +64,7 @@ async function cpuTimes() {
 async function measure(path) {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   const bench = new Workbench(page);
+  await bench.advance();
   await page.goto(`http://127.0.0.1:${server.address().port}/workbench.html`);
   await bench.card("Fleet and demand").getByText("peak").waitFor();
   await page.evaluate(observe, basename(path));
@@ -78,6 +79,7 @@ async function measure(path) {
 async function measureAdvice() {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   const bench = new Workbench(page);
+  await bench.advance();
   await page.goto(`http://127.0.0.1:${server.address().port}/workbench.html`);
   await bench.button("Work week").click();
   await bench.card("Recording").getByText("work-week.csv").waitFor();
@@ -86,6 +88,7 @@ async function measureAdvice() {
   writeFileSync(manifest, MANIFEST);
   const start = performance.now();
   await bench.input.setInputFiles([week, manifest]);
+  await bench.guess.click();
   await bench.verdict.getByText(/^(Raise|Lower|Keep|No advice).*shop/).waitFor({ timeout: 120_000 });
   console.log("week.csv and shop.yaml", JSON.stringify({ "advice, ms": Math.round(performance.now() - start) }));
   await page.close();

@@ -25,6 +25,12 @@ pub fn read(fragment: &str) -> Option<Settings> {
         "w2" => json,
         _ => return None,
     };
+    // Earlier releases had another name for Knative's policy.
+    let json = if json.contains(r#""name":"Knative""#) {
+        json
+    } else {
+        json.replace(r#":"KPA""#, r#":"Knative""#)
+    };
     let mut settings: Settings = serde_json::from_str(&json).ok()?;
     settings.repair();
     let names: BTreeSet<_> = settings.policies.iter().map(|it| &it.name).collect();

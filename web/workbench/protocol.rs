@@ -45,7 +45,8 @@ pub enum Request {
         paths: Vec<String>,
     },
     StopSweep,
-    Export(String, Format),
+    /// If the flag is set, any advice for the policy is applied first.
+    Export(String, Format, bool),
     /// Writes the report, under this headline.
     Report(Vec<String>),
 }
@@ -64,6 +65,7 @@ pub enum Reply {
     Tuning(u32, f64),
     Tuned(u32, Tuned),
     Chart(Chart),
+    Overview(Overview),
     Moment(Moment),
     Overload(Option<(usize, Micros)>),
     /// One of `total` combinations has been tried. An invalid combination has no point.
@@ -223,7 +225,7 @@ pub struct Suggestion {
     /// The new settings, and their results on the tested part and on the whole recording.
     pub entry: Entry,
     pub outcomes: [Outcome; 2],
-    /// A unified diff, or a list of changes. Empty for a built-in policy, which has no file.
+    /// A unified diff, or a list of changes.
     pub diff: String,
     /// The name and the bytes of the changed manifest.
     pub file: Option<(String, Vec<u8>)>,
@@ -283,8 +285,18 @@ pub struct Chart {
     pub recorded: String,
     /// The user's autoscaler with the first proposal.
     pub proposed: Option<Line>,
+    /// The areas of the replicas that the proposal saves and adds, for the fill rule `evenodd`.
+    pub difference: Option<[String; 2]>,
     pub lines: Vec<Line>,
     pub columns: Vec<Column>,
+}
+
+/// The user's autoscaler, and the proposal if there is one, in the period that the headline describes.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Overview {
+    pub chart: Chart,
+    /// Today's result, and then the proposal's.
+    pub spots: Vec<Spot>,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -4,18 +4,22 @@ use std::f64::consts::TAU;
 use std::fmt::Write as _;
 
 use quorate::Random;
+use quorate_advisor::study::Capacity;
 use serde::{Deserialize, Serialize};
+
+/// What a replica of the samples' service can serve. With an assumed capacity, no advice could change a minimum.
+pub const CAPACITY: Option<Capacity> = Some(Capacity::RateMilli(110_000));
 
 pub const MANIFEST: &str = "\
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
-  name: sample
+  name: shop
 spec:
   scaleTargetRef:
     apiVersion: apps/v1
     kind: Deployment
-    name: sample
+    name: shop
   minReplicas: 20 # Raised for the last sale.
   maxReplicas: 80
   metrics:

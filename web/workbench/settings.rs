@@ -8,13 +8,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::parameters::MIN_NODES;
-use crate::samples::Sample;
+use crate::samples::{self, Sample};
 
 /// The strategy of each built-in policy, its name, its description, and whether a first visit shows it.
 const BUILT_IN: [(&str, &str, &str, bool); 7] = [
     ("quorate", "Quorate", "Forecasts the load", true),
     ("hpa", "HPA", "Kubernetes", true),
-    ("kpa", "KPA", "Knative", true),
+    ("kpa", "Knative", "Pod autoscaler", true),
     ("threshold", "Threshold", "CPU limits", true),
     ("nomad", "Nomad", "HashiCorp", true),
     ("wpa", "WPA", "Datadog", false),
@@ -147,9 +147,11 @@ impl Default for Settings {
                 ..Entry::new(name, description, Origin::BuiltIn, &policy)
             }
         });
+        let mut inputs = Inputs::default();
+        inputs.capacity = samples::CAPACITY;
         Self {
             recording: Source::Sample(Sample::FlashSale),
-            inputs: Inputs::default(),
+            inputs,
             price: 0.1,
             policies: policies.into(),
             own: "HPA".into(),
@@ -187,6 +189,19 @@ impl Settings {
         if let Some(first) = names.first() {
             self.set_own(first);
         }
+    }
+
+    pub fn set_recording(&mut self, source: Source, is_cpu: bool) {
+        let is_of_sample = matches!(self.recording, Source::Sample(_))
+            && self.inputs.capacity == samples::CAPACITY;
+        match source {
+            _ if source == self.recording => {}
+            Source::Sample(_) => self.inputs.capacity = samples::CAPACITY,
+            // Requests per second would be read as cores, and a sample says nothing about the user's service.
+            Source::File(_) if is_cpu || is_of_sample => self.inputs.capacity = None,
+            Source::File(_) => {}
+        }
+        self.recording = source;
     }
 
     pub fn set_own(&mut self, name: &str) {

@@ -22,6 +22,7 @@ export class Workbench {
     this.page = page;
     this.verdict = this.card("Result").getByRole("status");
     this.chart = page.getByRole("slider", { name: "Moment in the recording" });
+    this.guess = this.button("Advise with the assumed value");
     this.input = page.getByLabel("Drop or choose your files");
   }
 
@@ -30,11 +31,17 @@ export class Workbench {
     await this.settled("flash-sale.csv");
   }
 
+  /** Makes later visits open with "Advanced" on. */
+  advance() {
+    return this.page.addInitScript(() => location.host && localStorage.setItem("quorate.advanced", "on"));
+  }
+
   /** Waits until the results are those of the current settings, and of this file. */
   async settled(file = "") {
     await expect(this.card("Recording")).toContainText(file);
-    await expect(this.card("Fleet and demand")).toContainText("peak");
+    await expect(this.card("Recording")).toContainText(/One replica|A replica/);
     await expect(this.card("Result")).toHaveAttribute("aria-busy", "false");
+    await expect(this.card("Fleet and demand").filter({ hasNotText: "peak" })).toBeHidden();
   }
 
   /** Waits until the headline and the advice are those of the current settings. */
@@ -77,7 +84,7 @@ export class Workbench {
       all.slice(1, -1).map(({ cells }) => [...cells].map(({ textContent }) => textContent.replace(/[$,]/g, ""))),
     );
     return rows.map(([name, ...cells]) => {
-      const [minutes, hours, cost, , flaps, largest] = cells.map(Number);
+      const [minutes, , cost, , flaps, largest, hours] = cells.map(Number);
       return { name, minutes, hours, cost, flaps, largest };
     });
   }

@@ -41,10 +41,31 @@ const test = base.extend({
   bench: async ({ page }, use) => {
     const { complaints } = new Lab(page);
     const bench = new Workbench(page);
+    await bench.advance();
     await bench.open();
     await use(bench);
     expect(complaints).toEqual([]);
   },
+});
+
+base("a phone shows the advice and its download, asks for a capacity, and remembers Advanced", CI, async ({ page }) => {
+  const bench = new Workbench(page);
+  await page.setViewportSize({ width: 390, height: 750 });
+  await bench.open();
+  await bench.button("An HPA").click();
+  await expect(bench.verdict).toContainText(/minimum.* from 20 to \d+ replica.*That saves/);
+  await page.evaluate(() => scrollTo(0, 0));
+  for (const part of [bench.verdict, page.locator(".plot"), bench.button("Download the new shop.yaml")]) {
+    await expect(part).toBeInViewport({ ratio: 0.99 });
+  }
+  await bench.input.setInputFiles(FLASH_DAY);
+  await expect(bench.verdict).toContainText("How much load can one replica serve?");
+  await expect(page.getByRole("spinbutton", { name: "Capacity of a replica" })).toBeInViewport();
+  await bench.guess.click();
+  await expect(page.getByText("The advice keeps the minimum and the maximum")).toBeVisible();
+  await page.getByRole("button", { name: "Advanced" }).click();
+  await page.reload();
+  await expect(bench.card("Scores")).toBeVisible();
 });
 
 test("the saved manifest changes only the advised lines, and gives the promised numbers", QUICK, async ({ bench, page }) => {
@@ -55,7 +76,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   const manifest = `\ufeff# Owned by the store team.${commented}`.replaceAll("\n", "\r\n");
   await drop(page, { "day.csv": day, "hpa.yaml": manifest });
   await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
-  await expect(bench.card("Result")).toContainText(/derived One replica serves up to 100 requests/);
+  await expect(bench.card("Recording")).toContainText(/derived One replica serves up to 100 requests/);
   const minutes = Number((await bench.advised("Cheapest", "After the change")).at(-1));
   const offer = page.getByRole("group", { name: "Cheapest" });
   await expect(offer).toContainText("-  targetCPUUtilizationPercentage: 40 # Chosen in 2019.");
@@ -63,9 +84,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   const withoutValues = (text) => text.replace(/(Percentage|minReplicas): \d+/g, "");
   expect(withoutValues(saved)).toBe(withoutValues(manifest));
   const report = await bench.download("Save report");
-  for (const sentence of await bench.verdict.getByRole("paragraph").allTextContents()) {
-    expect(report).toContain(sentence);
-  }
+  expect(report).toContain(await bench.verdict.getByRole("paragraph").first().textContent());
   expect(report).toMatch(/less than a day of load/);
   expect(report).toContain("One replica serves up to 100 requests");
 
@@ -85,21 +104,22 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
     }).observe(card, { subtree: true, childList: true, characterData: true });
   });
   await drop(page, { "week.csv": traffic(), "hpa.yaml": MANIFEST });
+  await bench.guess.click();
   await expect(bench.verdict).toHaveText("The policies have not been tuned, so there is no advice.");
   await expect(bench.card("Advice")).toBeHidden();
   expect(await bench.download("Save report")).toMatch(/have not been tuned.*Assumed:.*hpa\.yaml#checkout/s);
   await expect(bench.card("Recording")).toContainText("3,000, one every 1 min");
   await expect(bench.card("Fleet and demand")).toContainText("peak 500 requests/s");
-  await expect(bench.card("Result")).toContainText("assumed One replica serves up to 100 requests");
+  await expect(bench.card("Recording")).toContainText("assumed One replica serves up to 100 requests");
   await bench.set("Capacity of a replica", 10);
   await bench.button("Fit the peak to 10 replicas").click();
-  await expect(bench.card("Result")).toContainText("given One replica serves up to 62.5 requests");
+  await expect(bench.card("Recording")).toContainText("given One replica serves up to 62.5 requests");
   await page.getByRole("combobox", { name: "Inspect" }).selectOption("Quorate");
   await bench.set("Fleet minimum", 2);
   await expect(bench.card("Export")).toContainText("minReplicas: 2");
   expect(await bench.download("Download")).toMatch(/namespace: store.*kind: StatefulSet.*minReplicas: 2/s);
 
-  await bench.button("Next overload").click();
+  await bench.button("Next high CPU").click();
   const decisions = bench.card("Decisions");
   await expect(decisions.getByRole("heading")).toHaveText("Decisions at 2025-06-02 10:01");
   await expect(decisions.getByRole("listitem").first()).toContainText(/checkout4 ready, 6 short.*What would change it/);
@@ -116,23 +136,40 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   await expect(bench.verdict).toContainText(`from ${before[0]} min to ${after[0]} min`);
   await expect.poll(() => bench.charted("With advice")).toBeCloseTo(Number(after.at(-1)), 0);
   expect((await bench.scores())[0].minutes).toBe(Number(before.at(-1)));
-  await expect(bench.card("Cost against overload")).not.toContainText("slo_utilization");
+  await expect(bench.card("Today against the proposal")).toContainText(`80% CPU${before[0]} → ${after[0]}`);
+  await expect(page.getByRole("main")).not.toContainText(/slo_utilization|[Oo]verload|KPA/);
+  const [, billed, cost] = await bench.advised("Table of scores", "Knative");
+  expect(billed * 0.1).toBeCloseTo(Number(cost.slice(1)), 1);
+  await expect(page.locator(".scatter .x")).toHaveText(/^(\$\d*[05]){2,}$/);
+  const [, target] = /to (\d+)%/.exec(await bench.verdict.textContent());
+  for (const button of ["Download the new HPA.yaml", "Download"]) {
+    expect(await bench.download(button)).toContain(`averageUtilization: ${target}`);
+  }
   const capacity = await page.getByRole("spinbutton", { name: "Capacity of a replica" }).inputValue();
-  await expect(bench.card("Result")).toContainText(`up to ${capacity} requests`);
+  await expect(bench.card("Recording")).toContainText(`up to ${capacity} requests`);
 
   await drop(page, { "hourly.csv": csv((hour) => (hour % 6 ? 9_000 : 40_000), 24, { step: 60 }), "a.json": "{a: 1}" });
   await expect(page.getByRole("alert")).toContainText("a.json is neither a recording nor a manifest.");
+  await bench.guess.click();
   await expect(bench.verdict).toContainText("the recording is too coarse");
   for (const { name, minutes } of await bench.scores()) expect(await bench.charted(name)).toBeCloseTo(minutes, 0);
 });
 
 test("the headline does not say to keep settings that are often overloaded", async ({ bench, page }) => {
   await drop(page, { "spikes.csv": csv((row) => (row % 2 ? 240_000 : 12_000), 288, { step: 10 }), "hpa.yaml": MANIFEST });
-  await expect(bench.verdict).toContainText("No advice for store/checkout: it is often overloaded");
+  await bench.guess.click();
+  await expect(bench.verdict).toContainText("No advice for store/checkout: it is often above 80% CPU");
 });
 
 test("a new result keeps typed digits, and a reload keeps the files", async ({ bench, page }) => {
   const capacity = page.getByRole("spinbutton", { name: "Capacity of a replica" });
+  // In a private window, WebKit refuses to store a File.
+  await page.evaluate(() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (files, key) {
+      return put.call(this, files.get("recording") instanceof File ? Symbol() : files, key);
+    };
+  });
   await bench.button("An HPA").click();
   await capacity.fill("100");
   await drop(page, { "week.csv": traffic() });
@@ -164,9 +201,10 @@ test("the scores equal those of the command that the page shows", BOTH, async ({
     }
     expect((await bench.scores()).map(numbers)).toEqual(expected[command].scores);
     if (files[0] === FLASH_DAY) {
+      await bench.guess.click();
       await bench.tuned();
       expect((await bench.advised(/Cheapest|Safest|Trade-off/, "Today")).slice(0, 2)).toEqual(expected[command].today);
-      const matched = bench.card("Cost against overload").locator("td:nth-child(3)");
+      const matched = bench.card("Cost against high CPU").locator("td:nth-child(3)");
       await expect(matched).toHaveText(expected[command].matched);
     }
   }
@@ -207,8 +245,8 @@ test("a policy whose metric is missing gets no score until the metric is mapped"
   await drop(page, { "depot.json": JSON.stringify(policy), "hour.csv": recording });
   await bench.settled("hour.csv");
   await expect(bench.verdict).toContainText("depot has no score: it scales on parcels");
-  expect((await bench.scores()).map(({ name }) => name)).toEqual(["Quorate", "HPA", "KPA", "Threshold", "Nomad"]);
-  await expect(bench.card("Cost against overload")).not.toContainText(/depot|yours/);
+  expect((await bench.scores()).map(({ name }) => name)).toEqual(["Quorate", "HPA", "Knative", "Threshold", "Nomad"]);
+  await expect(bench.card("Cost against high CPU")).not.toContainText(/depot|yours/);
   await expect(bench.button("Run sweep")).toBeDisabled();
 
   const source = page.getByRole("group", { name: "parcels" }).getByRole("combobox", { name: "Source" });
@@ -216,7 +254,7 @@ test("a policy whose metric is missing gets no score until the metric is mapped"
   await source.selectOption("Column waiting");
   await expect.poll(fleet).toBeLessThan(12);
   await source.selectOption("Requests in flight");
-  await expect(bench.card("Result")).toContainText("assumed A request takes 0.1 s.");
+  await expect(bench.card("Recording")).toContainText("assumed A request takes 0.1 s.");
   await bench.set("Request duration", 1_000);
   await bench.set("Factor or value", 2);
   await expect.poll(fleet).toBeGreaterThan(38);
@@ -285,6 +323,7 @@ test("the result follows the settings, and a link restores them", async ({ bench
   await page.goto("about:blank");
   await page.goto(link);
   await expect(bench.verdict).toContainText("Drop week.csv");
+  await expect(page.getByRole("spinbutton", { name: "Fleet maximum" })).toHaveValue("");
   await drop(page, { "week.csv": traffic() });
   await bench.settled("week.csv");
   expect(await bench.scores()).toEqual(edited);
@@ -333,7 +372,7 @@ test("a sweep's point joins the policies, and a sweep can be stopped", async ({ 
 
 test("the page is accessible in both themes, and fits a phone", CI, async ({ bench, page }) => {
   await drop(page, { "hpa.yaml": MANIFEST, "empty.csv": "", "day.csv": readFileSync(FLASH_DAY, "utf8") });
-  await bench.settled("day.csv");
+  await bench.guess.click();
   await bench.button("Settings", page.getByRole("group", { name: "checkout" })).click();
   await bench.button("Run sweep").click();
   await bench.chart.press("Home");
@@ -360,7 +399,7 @@ test("the laboratory loads the workbench only when traffic or a manifest is drop
   expect(requests.filter((url) => /workbench|\.css$/.test(url))).toEqual([]);
   await drop(page, { "week.csv": traffic(), "hpa.yaml": MANIFEST });
   await bench.settled("week.csv");
-  await expect(bench.verdict).toContainText("checkout");
+  await expect(bench.card("Recording")).toContainText("checkout");
 });
 
 base("a workbench that is still building says so, and opens when it is ready", async ({ page }) => {

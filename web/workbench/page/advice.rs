@@ -14,53 +14,44 @@ use super::tuning::Phase;
 use crate::protocol::{Advice, Suggestion};
 use crate::text;
 
-pub fn card(state: State) -> impl IntoView {
-    let is_absent = move || {
-        let is_scored = state
-            .scores
-            .read()
-            .as_ref()
-            .is_some_and(|it| it.of(&state.settings.read().own).is_some());
-        let is_empty = state.phase.get() == Phase::Done
-            && state
-                .tuned
-                .read()
-                .advice
-                .as_ref()
-                .is_none_or(|it| it.suggestions.is_empty());
-        is_empty
-            || !is_scored
-            || state.phase.get() == Phase::Stopped
-            || state.error.read().is_some()
-    };
-    let price = state.setting(|it| it.price);
+/// The diff of the advice in the headline, and its download.
+pub fn card(state: State) -> AnyView {
     let content = move || {
         let tuned = state.tuned.read();
         let advice = tuned.advice.as_ref()?;
-        let (first, others) = advice.suggestions.split_first()?;
-        let show = |suggestion| offer(state, advice, suggestion, price.get());
+        let first = advice.suggestions.first()?;
         let view = view! {
-            {show(first)}
+            <h2>"What to change"</h2>
+            {listing(&first.diff)}
+            {download_button(first, "Download the new")}
             <p class="sub">{advice.method.clone()}</p>
-            <details hidden=others.is_empty()>
-                <summary>"Other options"</summary>
-                {others.iter().map(show).collect_view()}
-            </details>
         };
         Some(view.into_any())
     };
-    // Outdated advice is invisible but keeps its space, so that the controls below do not move during a drag.
+    section(state, "card advice", "Advice", live(Box::new(content)))
+}
+
+/// Every proposal, with its figures.
+pub fn options(state: State) -> AnyView {
+    let content = move || {
+        let tuned = state.tuned.read();
+        let advice = tuned.advice.as_ref()?;
+        let offers = advice.suggestions.iter().map(|it| offer(state, advice, it));
+        Some(offers.collect_view().into_any())
+    };
+    section(state, "card offers", "Options", live(Box::new(content)))
+}
+
+/// Outdated advice is invisible but keeps its space, so that the controls below do not move during a drag.
+fn section(state: State, class: &'static str, label: &'static str, content: AnyView) -> AnyView {
     let is_outdated = move || state.phase.get() != Phase::Done;
-    view! {
-        <section class="card advice" aria-label="Advice" hidden=is_absent>
-            <p class="sub waiting" hidden=move || !is_outdated()>"The advice appears here when the tuning ends."</p>
-            <div class="offers" class:outdated=is_outdated>{live(Box::new(content))}</div>
-        </section>
-    }
+    view! { <section class=class class:outdated=is_outdated aria-label=label>{content}</section> }
+        .into_any()
 }
 
 /// The table of today and a proposal. Its last column is the figure that the chart and the scores show.
-fn outcomes(advice: &Advice, suggestion: &Suggestion, price: f64) -> AnyView {
+fn outcomes(state: State, advice: &Advice, suggestion: &Suggestion) -> AnyView {
+    let price = state.settings.read().price;
     let numbers = |class, heading: &str, [tested, whole]: [Outcome; 2]| {
         let cells = [
             text::minutes(tested.under_provisioned_min),
@@ -76,61 +67,52 @@ fn outcomes(advice: &Advice, suggestion: &Suggestion, price: f64) -> AnyView {
         numbers("", "Today", advice.today),
         numbers("better", "After the change", suggestion.outcomes),
     ];
-    let titles = [
+    let titles: [&str; 7] = [
         &advice.period,
-        "Minutes overloaded",
+        &state.measure(),
         "Billed replica-hours",
         "Cost",
         "Flips",
         "Work above capacity",
-        "Whole recording: minutes overloaded",
+        "Minutes in the whole recording",
     ];
     table("Before and after", &titles, rows)
 }
 
-fn offer(state: State, advice: &Advice, suggestion: &Suggestion, price: f64) -> AnyView {
-    let Suggestion {
-        kind,
-        entry,
-        diff,
-        file,
-        ..
-    } = suggestion.clone();
+fn offer(state: State, advice: &Advice, suggestion: &Suggestion) -> AnyView {
+    let Suggestion { kind, entry, .. } = suggestion.clone();
     let title = format!("{kind}: {}", entry.description);
-    let mut buttons = Vec::new();
-    if let Some((name, bytes)) = file {
-        buttons.push(button(IconName::Down, &format!("Save {name}"), move || {
-            save(&name, &bytes);
-        }));
-    }
-    buttons.push(button(IconName::Plus, "Compare", move || {
-        state.adopt(&entry);
-    }));
+    let compare = button(IconName::Plus, "Compare", move || state.adopt(&entry));
     view! {
         <div class="offer" role="group" aria-label=kind>
-            <header><h2>{title}</h2><div class="end">{buttons}</div></header>
-            {outcomes(advice, suggestion, price)}
-            {(!diff.is_empty()).then(|| listing(&diff))}
+            <header><h2>{title}</h2><div class="end">{download_button(suggestion, "Save")}{compare}</div></header>
+            {outcomes(state, advice, suggestion)}
+            {listing(&suggestion.diff)}
         </div>
     }
     .into_any()
 }
 
+fn download_button(suggestion: &Suggestion, verb: &str) -> Option<AnyView> {
+    let (name, bytes) = suggestion.file.clone()?;
+    let label = format!("{verb} {name}");
+    Some(button(IconName::Down, &label, move || save(&name, &bytes)))
+}
+
 /// A unified diff, or a list of changes.
 fn listing(text: &str) -> AnyView {
-    let line = |(index, line): (usize, &str)| {
-        let class = match line.as_bytes().first() {
-            Some(b'+' | b'-') if index < 2 => "sub",
-            Some(b'@') => "sub",
-            Some(b'+') => "added",
-            Some(b'-') => "removed",
-            _ => "",
+    let line = |line: &str| {
+        let (class, line) = match line.as_bytes().first() {
+            Some(b'@') => ("sub", " …"),
+            Some(b'+') => ("added", line),
+            Some(b'-') => ("removed", line),
+            _ => ("", line),
         };
         view! { <span class=class>{format!("{line}\n")}</span> }
     };
-    let lines = text.lines().enumerate().map(line).collect_view();
-    view! { <pre class="mono" tabindex="0" role="group" aria-label="Changes">{lines}</pre> }
-        .into_any()
+    let header = if text.starts_with("---") { 2 } else { 0 };
+    let lines = text.lines().skip(header).map(line).collect_view();
+    view! { <pre class="mono diff" role="group" aria-label="Changes">{lines}</pre> }.into_any()
 }
 
 fn save(name: &str, bytes: &[u8]) {

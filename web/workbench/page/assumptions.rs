@@ -9,6 +9,8 @@ use super::controls::{fact, live, marked, number, select, slider, text_button};
 use super::state::State;
 use crate::parameters::{NODES, PER_MILLE, SECONDS};
 use crate::protocol::{Fact, Scores, Sizes};
+use crate::samples::CAPACITY;
+use crate::settings::Source;
 
 /// The largest fleet that a replay supports.
 const FLEET_LIMIT: u32 = 10_000;
@@ -20,10 +22,11 @@ const TIMINGS: [(Timing, &str); 3] = [
     (Timing::Prompt, "Prompt: sees ahead"),
 ];
 
-/// The sizes on which the result depends most, for the card of the headline.
+/// The sizes on which the result depends most.
 pub fn sizes(state: State) -> AnyView {
     let capacity = state.setting(move |it| match it.inputs.capacity {
         Some(Capacity::RateMilli(rate)) => rate as f64 / 1e3,
+        _ if state.scores.read().is_none() => f64::NAN,
         // Four significant digits, as in the sentence below the field.
         _ => format!("{:.3e}", state.sizes().rate_milli as f64 / 1e3)
             .parse()
@@ -75,7 +78,7 @@ pub fn sizes(state: State) -> AnyView {
     .into_any()
 }
 
-/// A field for millicores. Zero stands for a value that is not set.
+/// A field for millicores. It is blank if the value is not set, and entering zero clears it.
 fn cpu(
     state: State,
     label: &str,
@@ -85,7 +88,7 @@ fn cpu(
     let value = state.setting(move |it| {
         given(&mut it.inputs.clone())
             .or(used(state.sizes()))
-            .unwrap_or(0) as f64
+            .map_or(f64::NAN, |milli| milli as f64)
     });
     let set = move |value: f64| {
         state.edit(|it| *given(&mut it.inputs) = Some(value as u64).filter(|&milli| milli > 0));
@@ -112,7 +115,10 @@ fn origin(
 
 pub fn settings(state: State) -> impl IntoView {
     let field = |label, scale, get: fn(&Inputs, Sizes) -> u32, set: fn(&mut Inputs, u32)| {
-        let value = state.setting(move |it| f64::from(get(&it.inputs, state.sizes())));
+        let value = state.setting(move |it| match get(&it.inputs, state.sizes()) {
+            0 if state.scores.read().is_none() => f64::NAN,
+            value => f64::from(value),
+        });
         let set = move |value: f64| state.edit(|it| set(&mut it.inputs, value.round() as u32));
         slider(label, scale, value, Callback::new(set))
     };
@@ -129,7 +135,7 @@ pub fn settings(state: State) -> impl IntoView {
             },
         ),
         field(
-            "Overloaded above",
+            "High CPU is above",
             PER_MILLE,
             |it, used| {
                 it.slo_utilization
@@ -155,6 +161,7 @@ pub fn settings(state: State) -> impl IntoView {
         state.edit(|it| {
             let mappings = std::mem::take(&mut it.inputs).mappings;
             it.inputs.mappings = mappings;
+            it.inputs.capacity = CAPACITY.filter(|_| matches!(it.recording, Source::Sample(_)));
         });
     };
     view! {
@@ -213,7 +220,8 @@ pub fn model(state: State) -> impl IntoView {
     let interval = move || state.scores.read().as_ref().map(|it| it.interval.clone());
     let exports = move || {
         let names = state.scores.read().as_ref()?.exported.join(", ");
-        (!names.is_empty()).then(|| format!(" First export these as JSON: {names}."))
+        (!names.is_empty())
+            .then(|| format!(" First export these as JSON, without advice: {names}."))
     };
     let command = move || state.scores.read().as_ref().map(|it| it.command.clone());
     view! {
@@ -231,7 +239,7 @@ pub fn model(state: State) -> impl IntoView {
                 </li>
                 <li>
                     <b>"Cost. "</b>"You pay for a replica from the moment it is ordered. A removed replica stops at once. "
-                    "The oracle knows the future, and pays the least that avoids all overload."
+                    "The oracle knows the future, and pays the least that avoids high CPU."
                 </li>
             </ul>
             <p class="sub">

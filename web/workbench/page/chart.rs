@@ -2,18 +2,52 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use quorate_advisor::report::value_marks;
 use quorate_web::icon::IconName;
 use quorate_web::width;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::controls::{button, icon_button, mark, policy_name, selection_menu};
 use super::state::{State, send};
-use crate::protocol::{Chart, Column, EXTENT, Line, Request};
+use crate::protocol::{Chart, Column, EXTENT, Line, Overview, Request, Spot};
 use crate::text;
 
 /// A drag over a smaller share of the width is a click.
 const MIN_DRAG: f64 = 0.01;
 const REM_PER_TIME_MARK: f64 = 4.0;
+
+/// Today against the proposal: three figures and a chart without controls.
+pub fn overview(state: State) -> impl IntoView {
+    let content = move || {
+        let Overview { chart, spots } = &*state.overview.read();
+        let (today, proposal) = (spots.first()?, spots.get(1));
+        let figure = |name: String, show: &dyn Fn(&Spot) -> String| {
+            let after = proposal.map(|it| view! { " → "<b>{show(it)}</b> });
+            view! { <div><dt>{name}</dt><dd>{show(today)}{after}</dd></div> }.into_any()
+        };
+        let view = view! {
+            <header>
+                <h2>{proposal.map_or("Today", |_| "Today against the proposal")}</h2>
+                <span class="sub end">{chart.caption.clone()}</span>
+            </header>
+            <dl>
+                {figure("Cost".into(), &|it| text::cost(it.hours, state.settings.read().price))}
+                {figure("Billed replica-hours".into(), &|it| text::decimal(it.hours, 1))}
+                {figure(state.measure(), &|it| text::minutes(it.minutes))}
+            </dl>
+            <div class="frame">{drawing(state, chart)}</div>
+            <p class="legend">
+                <span><i class="key today"></i>"Today"</span>
+                <span hidden=proposal.is_none()><i class="key proposed"></i>"Proposal"</span>
+                <span hidden=proposal.is_none()><i class="key saved"></i>"Saved"</span>
+                <span hidden=proposal.is_none()><i class="key added"></i>"Added"</span>
+                <span><i class="key demand"></i>"Needed to stay within "{state.sizes().overload_percent}"% CPU"</span>
+            </p>
+        };
+        Some(view.into_any())
+    };
+    view! { <section class="card overview" aria-label="Today against the proposal">{content}</section> }
+}
 
 pub fn card(state: State) -> impl IntoView {
     let next_overload = move || {
@@ -24,26 +58,20 @@ pub fn card(state: State) -> impl IntoView {
         });
     };
     let zoom_at_selection = move |factor| zoom(state, factor, selection(state).unwrap_or(0.5));
-    let times = move || {
-        let marks = state.chart.read().time_marks.clone();
-        marks
-            .into_iter()
-            .map(|(x, label)| mark("left", x as f64 / EXTENT, label))
-            .collect_view()
-    };
-    let values = move |label: fn(&Chart, u64) -> String| {
-        let chart = state.chart.read();
-        chart
-            .node_marks
-            .iter()
-            .map(|&nodes| mark("bottom", height(&chart, nodes), label(&chart, nodes)))
-            .collect_view()
-    };
     let toggle_all = move |event| state.draws_all.set(event_target_checked(&event));
     let lacks_record = move || state.chart.read().recorded.is_empty();
     let limit = move || state.sizes().overload_percent;
-    let nodes = move || values(|_, nodes| nodes.to_string());
-    let rates = move || values(|chart, nodes| text::rate(nodes as f64 * chart.rate_per_node));
+    let rates = move || {
+        let chart = state.chart.read();
+        let top = chart.node_marks.last().map_or(0.0, |&it| it as f64) * chart.rate_per_node;
+        let rates = value_marks((top * 1e3) as u64, 6)
+            .into_iter()
+            .map(|milli| milli as f64 / 1e3);
+        rates
+            .filter(|&it| it < top)
+            .map(|it| mark("bottom", it / top, it.to_string()))
+            .collect_view()
+    };
     view! {
         <section class="card chart" aria-label="Fleet and demand">
             <header>
@@ -54,7 +82,7 @@ pub fn card(state: State) -> impl IntoView {
                         <input type="checkbox" prop:checked=state.draws_all on:change=toggle_all />"All policies"
                     </label>
                     {selection_menu(state, "Inspect")}
-                    {button(IconName::Search, "Next overload", next_overload)}
+                    {button(IconName::Search, "Next high CPU", next_overload)}
                     <div class="group">
                         {icon_button(IconName::Prev, "Earlier", move || pan(state, -0.5))}
                         {icon_button(IconName::Minus, "Zoom out", move || zoom_at_selection(2.0))}
@@ -65,10 +93,8 @@ pub fn card(state: State) -> impl IntoView {
                 </div>
             </header>
             <div class="frame">
-                <div class="axis y" aria-hidden="true"><b>"replicas"</b>{nodes}</div>
-                {move || drawing(state)}
+                {move || drawing(state, &state.chart.read())}
                 <div class="axis y right" aria-hidden="true"><b>{move || state.unit()}</b>{rates}</div>
-                <div class="axis x" aria-hidden="true">{times}</div>
                 {move || strips(state)}
                 {overlay(state)}
             </div>
@@ -76,7 +102,7 @@ pub fn card(state: State) -> impl IntoView {
                 <span><i class="key demand"></i>"Replicas needed"</span>
                 <span>"Lines: replicas ready"</span>
                 <span hidden=lacks_record><i class="key recorded"></i>"Recorded"</span>
-                <span><i class="key overload"></i>"Overloaded: above "{limit}"% utilization"</span>
+                <span><i class="key overload"></i>"High CPU: above "{limit}"%"</span>
                 <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
             </p>
         </section>
@@ -87,12 +113,15 @@ fn height(chart: &Chart, nodes: u64) -> f64 {
     nodes as f64 / chart.node_marks.last().copied().unwrap_or(1) as f64
 }
 
-fn drawing(state: State) -> impl IntoView {
-    let chart = state.chart.read();
+fn drawing(state: State, chart: &Chart) -> AnyView {
+    let count = |&it: &u64| mark("bottom", height(chart, it), it.to_string());
+    let nodes = chart.node_marks.iter().map(count).collect_view();
+    let time = |(x, label): &(u64, String)| mark("left", *x as f64 / EXTENT, label.clone());
+    let [saved, added] = chart.difference.clone().unwrap_or_default();
     let horizontal = chart
         .node_marks
         .iter()
-        .map(|&it| format!("M0 {}H{EXTENT}", height(&chart, it) * EXTENT));
+        .map(|&it| format!("M0 {}H{EXTENT}", height(chart, it) * EXTENT));
     let vertical = chart
         .time_marks
         .iter()
@@ -102,14 +131,17 @@ fn drawing(state: State) -> impl IntoView {
         Some(view! { <path class=state.style(&line.name) d=line.fleet.clone()? /> })
     });
     view! {
+        <div class="axis y" aria-hidden="true"><b>"replicas"</b>{nodes}</div>
         <svg class="plot" viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
             <path class="grid" d=grid />
             <path class="demand" d=chart.demand.clone() />
+            <path class="saved" d=saved /><path class="added" d=added />
             {lines.collect_view()}
             <path class="recorded" d=chart.recorded.clone() />
             <path class="proposed" d=chart.proposed.as_ref().and_then(|it| it.fleet.clone()) />
         </svg>
-    }
+        <div class="axis x" aria-hidden="true">{chart.time_marks.iter().map(time).collect_view()}</div>
+    }.into_any()
 }
 
 /// One strip per policy, which marks its overload. That of the advice follows the user's autoscaler.
@@ -122,7 +154,7 @@ fn strips(state: State) -> impl IntoView {
                 <svg viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
                     <path d=line.overload.clone() />
                 </svg>
-                <span class="sub">{text::duration(line.overloaded)}<span class="sr">" overloaded"</span></span>
+                <span class="sub">{text::duration(line.overloaded)}<span class="sr">" of high CPU"</span></span>
             </div>
         }
     };

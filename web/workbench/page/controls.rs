@@ -60,7 +60,7 @@ pub fn slider(label: &str, scale: Scale, value: Memo<f64>, set: Callback<f64>) -
                 max=scale.max.to_string()
                 step=scale.step.to_string()
                 style=filled
-                prop:value=move || value.get()
+                prop:value=move || value.get().max(scale.min)
                 on:input:target=move |event| set.run(event.target().value_as_number())
             />
         </div>
@@ -68,14 +68,18 @@ pub fn slider(label: &str, scale: Scale, value: Memo<f64>, set: Callback<f64>) -
     .into_any()
 }
 
-/// A labelled number. After an edit it shows the value that took effect.
+/// A labelled number. After an edit it shows the value that took effect. It is blank while the value is NaN.
 pub fn number(label: &str, unit: &'static str, value: Memo<f64>, set: Callback<f64>) -> AnyView {
     // A result that arrives while the user types must not replace the digits.
     let draft = RwSignal::new(false);
     let element = NodeRef::<Input>::new();
     Effect::new(move || {
         if let (Some(input), value, false) = (element.get(), value.get(), draft.get()) {
-            input.set_value_as_number(value);
+            if value.is_nan() {
+                input.set_value("");
+            } else {
+                input.set_value_as_number(value);
+            }
         }
     });
     let change = move |event: Event| {

@@ -20,9 +20,15 @@ pub fn card(state: State) -> impl IntoView {
         state.setting(|it| it.selected.clone()),
         RwSignal::new(Format::Hpa),
     );
+    let is_advised = RwSignal::new(true);
     Effect::new(move || {
         state.scores.track();
-        send(&Request::Export(selected.get(), format.get()));
+        state.tuned.track();
+        send(&Request::Export(
+            selected.get(),
+            format.get(),
+            is_advised.get(),
+        ));
     });
     let choice = move |(own, label): (Format, &'static str)| {
         let is_chosen = move || (format.get() == own).to_string();
@@ -52,6 +58,10 @@ pub fn card(state: State) -> impl IntoView {
             <header>
                 <h2>"Export"</h2>
                 {selection_menu(state, "Policy")}
+                <label class="field" hidden=move || selected.get() != state.settings.read().own>
+                    <input type="checkbox" checked on:change:target=move |it| is_advised.set(it.target().checked()) />
+                    "Apply any advice"
+                </label>
                 <div class="group end" role="group" aria-label="Format">{FORMATS.map(choice).collect_view()}</div>
             </header>
             <pre class="mono" tabindex="0" role="group" aria-label="Manifest">{preview}</pre>

@@ -2,17 +2,75 @@
 
 use leptos::ev;
 use leptos::prelude::*;
+use quorate_advisor::Model;
+use quorate_advisor::report::duration_text;
 use quorate_web::files::carries_file;
 use quorate_web::icon::{Icon, IconName};
 use web_sys::FileList;
 
-use super::controls::{icon_button, notes, text_button, with_code};
+use super::controls::{icon_button, notes, policy_menu, text_button, with_code};
 use super::state::{State, send};
+use super::tuning::Phase;
+use super::{assumptions, metrics};
 use crate::protocol::{Offer, Problem, Request};
 use crate::samples::Sample;
+use crate::settings::Settings;
+
+/// One line on what is replayed, which unfolds to the details. It unfolds by itself if they need the user's attention.
+pub fn card(state: State, starts_open: bool) -> AnyView {
+    let needs_attention = Memo::new(move |_| {
+        let (reading, scores) = (state.reading.read(), state.scores.read());
+        state.phase.get() == Phase::Asking
+            || reading.as_ref().is_some_and(|it| !it.notes.is_empty())
+            || scores.as_ref().is_some_and(|it| !it.unscored.is_empty())
+    });
+    let details = NodeRef::<leptos::html::Details>::new();
+    Effect::new(move || {
+        if let (Some(details), true) = (details.get(), needs_attention.get()) {
+            details.set_open(true);
+        }
+    });
+    view! {
+        <div class="card files" class:asking=move || state.phase.get() == Phase::Asking>
+            <section aria-label="Recording">
+                <details node_ref=details open=starts_open>
+                    <summary>{move || summary(state)}</summary>
+                    <div class="details">
+                        <div>
+                            {assumptions::sizes(state)}
+                            {policy_menu(state, "Your autoscaler", |it| &it.own, Settings::set_own)}
+                        </div>
+                        {reading(state)}
+                        {metrics::card(state)}
+                    </div>
+                </details>
+            </section>
+            {drop_zone(state)}
+        </div>
+    }
+    .into_any()
+}
+
+fn summary(state: State) -> AnyView {
+    let (settings, Some(reading)) = (state.settings.read(), state.reading.get()) else {
+        return "No recording yet".into_any();
+    };
+    let kind = reading.sample.map_or("", |_| "synthetic, ");
+    let start_up = settings
+        .inputs
+        .start_up
+        .unwrap_or(Model::default().start_up);
+    let price = crate::text::decimal(settings.price, if settings.price < 0.1 { 3 } else { 2 });
+    view! {
+        <span><b>{reading.name}</b>" "{kind}{duration_text(reading.duration)}</span>
+        <b>{settings.own.clone()}</b>
+        <span><span class="badge warn">"assumed"</span>" "{start_up.as_secs()}" s to start, $"{price}" an hour"</span>
+    }
+    .into_any()
+}
 
 /// Accepts files that are chosen, or dropped anywhere on the page.
-pub fn drop_zone(state: State) -> impl IntoView {
+fn drop_zone(state: State) -> impl IntoView {
     let is_hovering = RwSignal::new(false);
     let open = move |files: Option<FileList>| {
         if let Some(files) = files {
@@ -34,11 +92,13 @@ pub fn drop_zone(state: State) -> impl IntoView {
         }
     });
     view! {
-        <section class="card drop" class:hovering=move || is_hovering.get() aria-label="Files">
-            <label>
-                <Icon name=IconName::Up />
-                <b>"Drop or "<u>"choose"</u>" your files"</b>
-                <span class="sub">"A recording of CPU usage or requests (CSV, JSON or log), and any manifests. They stay on your machine."</span>
+        <section class="drop row" class:hovering=move || is_hovering.get() aria-label="Files">
+            <span class="sub">"Try"</span>
+            {text_button("Flash sale", || send(&Request::OpenSample(Sample::FlashSale)))}
+            {text_button("Work week", || send(&Request::OpenSample(Sample::WorkWeek)))}
+            {text_button("An HPA", || send(&Request::OpenSampleManifest))}
+            <label class="btn small" title="A recording of CPU usage or requests (CSV, JSON or log), and any manifests">
+                <Icon name=IconName::Up />"Drop or choose your files"
                 <input
                     class="sr"
                     type="file"
@@ -49,18 +109,12 @@ pub fn drop_zone(state: State) -> impl IntoView {
                     }
                 />
             </label>
-            <div class="row" role="group" aria-label="Samples">
-                <span class="sub">"Try"</span>
-                {text_button("Flash sale", || send(&Request::OpenSample(Sample::FlashSale)))}
-                {text_button("Work week", || send(&Request::OpenSample(Sample::WorkWeek)))}
-                {text_button("An HPA", || send(&Request::OpenSampleManifest))}
-            </div>
         </section>
     }
 }
 
 /// How the recording was read.
-pub fn reading(state: State) -> impl IntoView {
+fn reading(state: State) -> impl IntoView {
     move || {
         let reading = state.reading.get()?;
         let facts = reading
@@ -78,15 +132,7 @@ pub fn reading(state: State) -> impl IntoView {
             view! { <div class="row"><span class="sub">{caption}</span>{buttons.collect_view()}</div> }
         });
         Some(view! {
-            <section class="card reading" aria-label="Recording">
-                <header>
-                    <h2>"Recording"</h2>
-                    {reading.sample.map(|_| view! { <span class="badge accent end">"synthetic sample"</span> })}
-                </header>
-                <dl>{facts.collect_view()}</dl>
-                {notes(&reading.notes)}
-                {offers.collect_view()}
-            </section>
+            <div class="reading"><dl>{facts.collect_view()}</dl>{notes(&reading.notes)}{offers.collect_view()}</div>
         })
     }
 }

@@ -1,4 +1,4 @@
-//! The workbench's page: the inputs on the left, and the results on the right.
+//! The workbench's page: the advice, its chart and its diff, and every other tool under "Advanced".
 
 mod advice;
 mod assumptions;
@@ -25,12 +25,51 @@ use quorate_web::url;
 use controls::button;
 use state::State;
 
+/// The key in local storage, which the laboratory shares.
+const ADVANCED: &str = "quorate.advanced";
+
 pub fn start() {
     failure::install_hook(failure::show);
     mount_to_body(|| page(State::start()));
 }
 
 fn page(state: State) -> impl IntoView {
+    let storage = || window().local_storage().ok().flatten();
+    let stored = storage().and_then(|it| it.get_item(ADVANCED).ok()?);
+    let is_advanced = RwSignal::new(stored.as_deref() == Some("on"));
+    let toggle = move |_| {
+        is_advanced.update(|it| *it = !*it);
+        // Without storage, the choice lasts until the page closes.
+        let _ = match storage() {
+            Some(storage) if is_advanced.get() => storage.set_item(ADVANCED, "on"),
+            Some(storage) => storage.remove_item(ADVANCED),
+            None => Ok(()),
+        };
+    };
+    view! {
+        {masthead(None)}
+        <main class="workbench page" class:stale=move || state.error.read().is_some()>
+            <h1 class="sr">"Scaling workbench"</h1>
+            <p class="intro">
+                "Replay your traffic under your autoscaler, and see which settings to change. "
+                "Your files stay on your machine. "<a href="manual/guides/workbench.html">"Read the guide"</a>
+            </p>
+            {files::problems(state)}
+            {verdict::card(state)}
+            {files::card(state, is_advanced.get_untracked())}
+            <div class="answer">{chart::overview(state)}{advice::card(state)}</div>
+            {verdict::caveats(state)}
+            <button class="btn ghost more" type="button" aria-expanded=move || is_advanced.get().to_string()
+                on:click=toggle>
+                "Advanced"<span class="sub">"Assumptions, other policies, report"</span>
+            </button>
+            {move || is_advanced.get().then(|| untrack(|| advanced(state)))}
+        </main>
+        <p class="toast" role="status">{move || state.toast.get()}</p>
+    }
+}
+
+fn advanced(state: State) -> AnyView {
     let has_scores = Memo::new(move |_| {
         state
             .scores
@@ -38,42 +77,7 @@ fn page(state: State) -> impl IntoView {
             .as_ref()
             .is_some_and(|it| !it.policies.is_empty())
     });
-    let is_stale = move || state.error.read().is_some();
     let has_result = Memo::new(move |_| state.scores.read().is_some());
-    view! {
-        {masthead(None)}
-        <main class="workbench">
-            {heading(state)}
-            {files::problems(state)}
-            <div class="inputs">
-                {files::drop_zone(state)}
-                {files::reading(state)}
-                {assumptions::settings(state)}
-                {policies::list(state)}
-            </div>
-            <div class="results" class:stale=is_stale>
-                {verdict::card(state)}
-                {metrics::card(state)}
-                <Show when=move || has_scores.get()>
-                    {advice::card(state)}
-                    {chart::card(state)}
-                    {decisions::card(state)}
-                </Show>
-                {verdict::caveats(state)}
-                <Show when=move || has_scores.get()>
-                    {scores::card(state)}
-                    {scatter::card(state)}
-                    {sweep::card(state)}
-                </Show>
-                {assumptions::model(state)}
-                <Show when=move || has_result.get()>{export::card(state)}</Show>
-            </div>
-        </main>
-        <p class="toast" role="status">{move || state.toast.get()}</p>
-    }
-}
-
-fn heading(state: State) -> impl IntoView {
     let share = move || {
         state.write_link();
         state.copy(
@@ -82,13 +86,28 @@ fn heading(state: State) -> impl IntoView {
         );
     };
     view! {
-        <header class="top">
-            <h1>"Scaling workbench"</h1>
-            <p class="sub">"Replay your traffic under your autoscaler, and see which settings to change."</p>
-            <div class="end">
-                {button(IconName::Share, "Copy link", share)}
-                {button(IconName::Down, "Save report", move || tuning::save_report(state))}
+        <div class="advanced">
+            <div class="inputs">
+                <div class="row">
+                    {button(IconName::Share, "Copy link", share)}
+                    {button(IconName::Down, "Save report", move || tuning::save_report(state))}
+                </div>
+                {assumptions::settings(state)}
+                {policies::list(state)}
             </div>
-        </header>
+            <div class="results">
+                <Show when=move || has_scores.get()>
+                    {chart::card(state)}
+                    {decisions::card(state)}
+                    {scores::card(state)}
+                    {scatter::card(state)}
+                    {sweep::card(state)}
+                    {advice::options(state)}
+                </Show>
+                <Show when=move || has_result.get()>{export::card(state)}</Show>
+                {assumptions::model(state)}
+            </div>
+        </div>
     }
+    .into_any()
 }

@@ -1,6 +1,7 @@
 //! Cost against overload: each policy's frontier, the points of a sweep, and the costs at equal overload.
 
 use leptos::prelude::*;
+use quorate_advisor::report::value_marks;
 use quorate_engine::format::thousands;
 
 use super::controls::{live, mark, policy_name, row, table};
@@ -9,27 +10,25 @@ use super::tuning::Phase;
 use crate::protocol::{Frontier, Point, Scores, Spot, Tuned};
 use crate::text;
 
-const COLUMNS: [&str; 5] = ["Policy", "Cost", "Minutes overloaded", "Flips", "Settings"];
-
 pub fn card(state: State) -> impl IntoView {
     let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
     let caption = move || match state.phase.get() {
         Phase::Done => {
-            "Each policy got the same tuning. The budget is the overload of your autoscaler."
+            "Each policy got the same tuning. The budget is your autoscaler's time at high CPU."
         }
         _ => "The table appears when the policies have been tuned.",
     };
     view! {
-        <section class="card trade-off" aria-label="Cost against overload">
+        <section class="card trade-off" aria-label="Cost against high CPU">
             <div>
-                <header><h2>"Cost against overload"</h2></header>
+                <header><h2>"Cost against high CPU"</h2></header>
                 {live(Box::new(move || plot(state, has_tuned.get())))}
                 <p class="sub">
                     "A line joins a policy's best settings. ◆ is its present one, and ○ its cheapest within the budget."
                 </p>
             </div>
             <div>
-                <header><h2>"Cost at equal overload"</h2></header>
+                <header><h2>"Cost within the budget"</h2></header>
                 <p class:outdated=move || !has_tuned.get()>{move || state.tuned.read().verdict.clone()}</p>
                 <p class="sub">{caption}</p>
                 <div class:outdated=move || !has_tuned.get()>{live(Box::new(move || equal_overload(state)))}</div>
@@ -80,6 +79,19 @@ impl Axes {
         format!("M{}", points.join("L"))
     }
 
+    /// Marks at round amounts of money.
+    fn costs(&self, price: f64) -> Vec<AnyView> {
+        let [from, width] = [self.cheapest, self.spread].map(|hours| hours * price * 100.0);
+        let step = value_marks(width.clamp(1.0, 1e15) as u64, 6)[1] as f64;
+        let places = if step % 100.0 == 0.0 { 0 } else { 2 };
+        let label = |cents: f64| format!("${}", text::decimal(cents / 100.0, places));
+        (0..=6)
+            .map(|index| ((from / step).ceil() + f64::from(index)) * step)
+            .filter(|&cents| cents < from + width)
+            .map(|cents| mark("left", (cents - from) / width, label(cents)))
+            .collect()
+    }
+
     fn level(&self, minutes: f64) -> String {
         format!("M0 {}H100", 100.0 - self.height(minutes) * 100.0)
     }
@@ -127,21 +139,14 @@ fn plot(state: State, has_tuned: bool) -> Option<AnyView> {
         .into_iter()
         .map(|(class, path)| view! { <path class=class d=path /> });
     let minutes = levels().map(|it| mark("bottom", axes.height(it), text::decimal(it, 0)));
-    let costs = [0.05, 0.35, 0.65, 0.95].map(|x| {
-        mark(
-            "left",
-            x,
-            text::cost(axes.cheapest + x * axes.spread, settings.price),
-        )
-    });
     let view = view! {
-        <div class="scatter" role="img" aria-label="Cost against overload. The tables have the numbers.">
-            <div class="axis y"><b>"minutes overloaded (log scale)"</b>{minutes.collect_view()}</div>
+        <div class="scatter" role="img" aria-label="Cost against high CPU. The tables have the numbers.">
+            <div class="axis y"><b>{state.measure()}" (log scale)"</b>{minutes.collect_view()}</div>
             <div class="points">
                 <svg viewBox="0 0 100 100" preserveAspectRatio="none">{paths.collect_view()}</svg>
                 {marks}
             </div>
-            <div class="axis x">{costs.collect_view()}</div>
+            <div class="axis x">{axes.costs(settings.price)}</div>
         </div>
         <p class="legend">{names.collect_view()}</p>
     };
@@ -161,7 +166,7 @@ fn marks(state: State, axes: &Axes, tuned: &Tuned, scores: &Scores) -> Vec<AnyVi
     };
     if !tuned.frontiers.is_empty() {
         let style = format!("bottom:{}%", axes.height(tuned.budget) * 100.0);
-        put("budget".into(), style, "overload budget");
+        put("budget".into(), style, "budget");
     }
     for Frontier { name, matched, .. } in tuned.frontiers.iter().rev() {
         if let Some((_, spot)) = matched {
@@ -217,6 +222,6 @@ fn equal_overload(state: State) -> Option<AnyView> {
                 Some(changes.to_owned().into_any()),
             )
         });
-    (!tuned.frontiers.is_empty())
-        .then(|| table("Table of costs at equal overload", &COLUMNS, rows.collect()))
+    let titles = ["Policy", "Cost", &state.measure(), "Flips", "Settings"];
+    (!tuned.frontiers.is_empty()).then(|| table("Table of costs", &titles, rows.collect()))
 }

@@ -8,29 +8,19 @@ use super::state::State;
 use crate::protocol::Scored;
 use crate::text;
 
-const COLUMNS: [&str; 7] = [
-    "Policy",
-    "Minutes overloaded",
-    "Replica-hours",
-    "Cost",
-    "Cost vs. yours",
-    "Flips",
-    "Most replicas",
-];
-
 pub fn card(state: State) -> impl IntoView {
     view! {
         <section class="card scores" aria-label="Scores">
             <header>
                 <h2>"Scores"</h2><span class="sub">"Each policy as it is set, on the whole recording."</span>
             </header>
-            {live(Box::new(move || Some(table("Table of scores", &COLUMNS, rows(state)?))))}
-            <p class="sub">"Cost includes replicas that are starting. A flip is a change of direction within 15 minutes."</p>
+            {live(Box::new(move || scores(state)))}
+            <p class="sub">"Starting replicas are billed too. A flip is a change of direction within 15 minutes."</p>
         </section>
     }
 }
 
-fn rows(state: State) -> Option<Vec<AnyView>> {
+fn scores(state: State) -> Option<AnyView> {
     let (settings, scores) = (state.settings.read(), state.scores.get()?);
     let own = scores
         .of(&settings.own)
@@ -38,11 +28,12 @@ fn rows(state: State) -> Option<Vec<AnyView>> {
     let cells = |minutes, ready, billed, flaps, largest: u32| {
         [
             minutes,
-            text::decimal(text::hours(ready), 1),
+            text::decimal(text::hours(billed), 1),
             text::cost(text::hours(billed), settings.price),
             text::change(billed as f64, own as f64),
             flaps,
             thousands(largest.into()),
+            text::decimal(text::hours(ready), 1),
         ]
     };
     let mut rows = Vec::new();
@@ -75,5 +66,15 @@ fn rows(state: State) -> Option<Vec<AnyView>> {
         oracle.largest_fleet,
     );
     rows.push(row("oracle", "Oracle (ideal)".into_any(), &cells, None));
-    Some(rows)
+    let titles = [
+        "Policy",
+        &state.measure(),
+        "Billed replica-hours",
+        "Cost",
+        "Cost vs. yours",
+        "Flips",
+        "Most replicas",
+        "Ready replica-hours",
+    ];
+    Some(table("Table of scores", &titles, rows))
 }

@@ -9,8 +9,8 @@ use web_sys::{File, MessageEvent, Worker};
 use super::tuning::{self, Phase};
 use crate::link;
 use crate::protocol::{
-    self, Chart, Export, Job, Moment, Point, Problem, Range, Reading, Reply, Request, Scores,
-    Sizes, Tuned,
+    self, Chart, Export, Job, Moment, Overview, Point, Problem, Range, Reading, Reply, Request,
+    Scores, Sizes, Tuned,
 };
 use crate::settings::{Entry, Settings, Source};
 
@@ -45,6 +45,9 @@ pub struct State {
     pub last_tuning: StoredValue<u32>,
     /// Whether to save the report once the tuning ends.
     pub wants_report: StoredValue<bool>,
+    /// Whether the user wants advice although the capacity of a replica is assumed.
+    pub accepts_guess: StoredValue<bool>,
+    pub overview: RwSignal<Overview>,
     pub range: RwSignal<Range>,
     pub chart: RwSignal<Chart>,
     /// Whether the chart draws every policy, and not only the user's and the selected one.
@@ -139,6 +142,11 @@ impl State {
             .as_ref()
             .map(|it| it.sizes)
             .unwrap_or_default()
+    }
+
+    /// The name of the measure that advice weighs against cost.
+    pub fn measure(self) -> String {
+        format!("Minutes above {}% CPU", self.sizes().overload_percent)
     }
 
     /// Whether the selected policy has a score.
@@ -257,6 +265,8 @@ impl State {
     fn set_reading(self, reading: Option<Reading>) {
         self.reading.set(reading);
         self.scores.set(None);
+        self.accepts_guess.set_value(false);
+        self.overview.set(Overview::default());
         self.chart.set(Chart::default());
         self.tick.set(None);
         self.moment.set(None);
@@ -288,13 +298,7 @@ impl State {
                 let source = reading
                     .sample
                     .map_or_else(|| Source::File(reading.name.clone()), Source::Sample);
-                self.edit(|it| {
-                    // A capacity in requests per second would be read as cores.
-                    if reading.is_cpu && it.recording != source {
-                        it.inputs.capacity = None;
-                    }
-                    it.recording = source;
-                });
+                self.edit(|it| it.set_recording(source, reading.is_cpu));
                 self.set_reading(Some(reading));
             }
             Reply::Policies(entries) => self.import(entries),
@@ -312,11 +316,12 @@ impl State {
                     .set(result.map(|scores| self.scores.set(Some(*scores))).err());
             }
             Reply::Chart(chart) => self.chart.set(chart),
+            Reply::Overview(overview) => self.overview.set(overview),
             Reply::Moment(moment) => self.moment.set(self.tick.get_untracked().map(|_| moment)),
             Reply::Overload(None) => {
                 let name = self.settings.read_untracked().selected.clone();
                 let state = if untrack(|| self.is_selected_scored()) {
-                    "is never overloaded"
+                    "never has high CPU"
                 } else {
                     "has no score"
                 };

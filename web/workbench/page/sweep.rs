@@ -122,13 +122,7 @@ fn best(state: State) -> Option<AnyView> {
                 Some(text_button("Use", move || state.adopt(&entry))),
             )
         });
-    let titles = [
-        "Best trade-offs",
-        "Minutes overloaded",
-        "Cost",
-        "Flips",
-        "Add",
-    ];
+    let titles = ["Best trade-offs", &state.measure(), "Cost", "Flips", "Add"];
     let view = view! {
         {table("Table of trade-offs", &titles, rows.collect())}
         <p class="sub">"These settings fit this recording. Check them on another one before you deploy them."</p>

@@ -2,6 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use quorate_advisor::study::Basis;
 
 use super::state::{State, send};
 use crate::protocol::{Request, Tuned};
@@ -20,6 +21,8 @@ pub enum Phase {
     Waiting,
     /// With the progress from 0 to 1.
     Running(f64),
+    /// The capacity of a replica is assumed, so the user has to enter it or accept the guess.
+    Asking,
     Stopped,
     Done,
 }
@@ -36,7 +39,14 @@ pub fn start_when_settled(state: State) {
         let has_scores = state.scores.read().is_some() && state.error.read().is_none();
         let is_due = state.phase.get() == Phase::Waiting && has_scores && !state.is_busy.get();
         let rows = state.reading.read().as_ref().map_or(0, |it| it.rows);
-        let next = if rows > MAX_AUTOMATIC_ROWS {
+        let is_guess = state
+            .scores
+            .read()
+            .as_ref()
+            .is_some_and(|it| it.capacity.basis == Basis::Assumed);
+        let next = if is_guess && !state.accepts_guess.get_value() {
+            |state| end(state, Phase::Asking, Tuned::default())
+        } else if rows > MAX_AUTOMATIC_ROWS {
             stop
         } else {
             start
@@ -46,6 +56,9 @@ pub fn start_when_settled(state: State) {
 }
 
 pub fn start(state: State) {
+    if state.phase.get_untracked() == Phase::Asking {
+        state.accepts_guess.set_value(true);
+    }
     // The worker would tune the policies of an earlier job.
     if state.is_busy.get_untracked() {
         return state.phase.set(Phase::Waiting);
@@ -120,6 +133,10 @@ pub fn headline(state: State) -> Vec<String> {
                     .map(|it| it.trim_end().to_owned()),
             );
         }
+        Phase::Asking if sentences.is_empty() => sentences.extend([
+            "How much load can one replica serve?".into(),
+            "Your files do not say, and the advice depends on it. Enter it below.".into(),
+        ]),
         Phase::Stopped => {
             sentences.push("The policies have not been tuned, so there is no advice.".into());
         }

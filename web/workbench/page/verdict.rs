@@ -1,14 +1,12 @@
-//! The headline, the sizes that it rests on, and the warnings.
+//! The headline and the warnings.
 
 use leptos::prelude::*;
 use quorate_web::icon::{Icon, IconName};
 
-use super::assumptions;
-use super::controls::{live, policy_menu, text_button, with_code};
+use super::controls::{live, text_button, with_code};
 use super::state::State;
 use super::tuning::{self, Phase};
 use crate::protocol::Warning;
-use crate::settings::Settings;
 
 pub fn card(state: State) -> impl IntoView {
     let headline = Memo::new(move |_| tuning::headline(state));
@@ -20,13 +18,9 @@ pub fn card(state: State) -> impl IntoView {
             .collect_view()
     };
     view! {
-        <section class="card verdict" aria-label="Result" aria-busy=move || state.is_busy.get().to_string()>
+        <section class="verdict" aria-label="Result" aria-busy=move || state.is_busy.get().to_string()>
             <div class="headline" role="status" class:u-bad=move || state.error.read().is_some()>{sentences}</div>
-            <div class="row">
-                {policy_menu(state, "Your autoscaler", |it| &it.own, Settings::set_own)}
-                {progress(state)}
-            </div>
-            {assumptions::sizes(state)}
+            <div class="row">{progress(state)}</div>
         </section>
     }
 }
@@ -48,7 +42,12 @@ fn progress(state: State) -> AnyView {
         let bar = view! { <label class="progress sub">{label}<progress value=share.to_string()></progress></label> };
         Some(bar.into_any())
     };
-    let is_stopped = move || state.phase.get() == Phase::Stopped;
+    let is_stopped = move || !state.phase.get().is_pending();
+    let label = move || match state.phase.get() {
+        Phase::Asking => "Advise with the assumed value",
+        Phase::Stopped => "Tune",
+        _ => "Cancel tuning",
+    };
     let is_idle = move || {
         state.phase.get() == Phase::Done
             || state.error.read().is_some()
@@ -62,9 +61,7 @@ fn progress(state: State) -> AnyView {
         }
     };
     view! {
-        <button class="btn small" type="button" hidden=is_idle on:click=toggle>
-            {move || if is_stopped() { "Tune" } else { "Cancel tuning" }}
-        </button>
+        <button class="btn small" type="button" hidden=is_idle on:click=toggle>{label}</button>
         {live(Box::new(bar))}
     }
     .into_any()

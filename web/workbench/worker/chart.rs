@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use quorate::Micros;
 use quorate_advisor::comparison::Timeline;
-use quorate_advisor::report::{time_marks, value_marks};
+use quorate_advisor::report::{duration_text, time_marks, value_marks};
 use quorate_traces::Trace;
 
 use super::results::{Results, Run};
-use crate::protocol::{Chart, Column, EXTENT, Line, Range};
+use crate::protocol::{Chart, Column, EXTENT, Line, Overview, Range, Spot};
 use crate::text;
 
 const COLUMNS: u64 = 720;
@@ -54,8 +54,16 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[Stri
         overloaded: timeline.overload(rows.clone()),
     };
     let lines = results.runs.iter();
-    let areas =
-        staircases(&buckets, &demand, top).map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"));
+    let area = |values: &[u32]| -> String {
+        staircases(&buckets, values, top)
+            .map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"))
+            .collect()
+    };
+    let difference = proposed.as_ref().zip(results.own()).map(|(new, own)| {
+        let [new, old] = [new, &own.timeline].map(|it| fleet(it, &buckets));
+        let larger: Vec<_> = new.iter().zip(&old).map(|(a, b)| *a.max(b)).collect();
+        [new, old].map(|it| area(&larger) + &area(&it))
+    });
     let start = trace.date_time(Micros(range.from)).to_string();
     Chart {
         range,
@@ -64,7 +72,8 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[Stri
         node_marks,
         rate_per_node: results.capacity() * f64::from(results.setup.study.model().slo_utilization)
             / 1e3,
-        demand: areas.collect(),
+        demand: area(&demand),
+        difference,
         recorded: recorded.as_deref().map(path).unwrap_or_default(),
         proposed: proposed.as_ref().map(|it| line("With advice", it, true)),
         lines: lines
@@ -72,6 +81,18 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[Stri
             .collect(),
         columns,
     }
+}
+
+/// Draws the user's autoscaler from the offset `from` to the end.
+pub fn overview(results: &Results, from: u64, spots: Vec<Spot>) -> Overview {
+    let length = results.recording.trace().duration().0 - from;
+    let own = results.setup.members[0].entry.name.clone();
+    let mut chart = draw(results, Range { from, length }, 6, &[own]);
+    chart.caption = match from {
+        0 => "The whole recording".into(),
+        _ => format!("Last {} of the recording", duration_text(Micros(length))),
+    };
+    Overview { chart, spots }
 }
 
 fn caption(results: &Results, buckets: &[Bucket], columns: &[Column]) -> String {

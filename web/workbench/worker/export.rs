@@ -11,16 +11,29 @@ use quorate_manifests::{Exported, ec2, vmss};
 use serde_json::Value;
 
 use super::results::Results;
+use super::setup::{Member, Setup};
 use super::{Slices, command};
 use crate::parameters::{MAX_NODES, MIN_NODES};
 use crate::protocol::{Export, Format, Problem, Reply};
 
+/// Exports a policy as it was replayed or, if `is_advised` and there is advice for it, as the advice has it.
+pub fn policy(results: &Results, name: &str, format: Format, is_advised: bool) -> Option<Export> {
+    let (member, tuned) = (results.setup.member(name)?, results.tuned.borrow());
+    let advice = tuned.as_ref().and_then(|it| it.advice.as_ref());
+    let proposal = advice
+        .filter(|it| is_advised && it.policy == name)
+        .and_then(|it| it.proposals().next());
+    let policy = match (proposal, results.run(name)) {
+        (Some((_, proposal)), _) => &proposal.policy,
+        (None, Some(run)) => &run.contender.policy,
+        (None, None) => &member.subject.policy,
+    };
+    Some(write(&results.setup, member, policy, format))
+}
+
 /// A policy for another system. It scales the target of its own manifest, or else that of the user's only manifest.
-pub fn policy(results: &Results, name: &str, format: Format) -> Option<Export> {
-    let (setup, member) = (&results.setup, results.setup.member(name)?);
-    let replayed = results
-        .run(name)
-        .map_or(&member.subject.policy, |run| &run.contender.policy);
+pub fn write(setup: &Setup, member: &Member, replayed: &Policy, format: Format) -> Export {
+    let name = &member.entry.name;
     let json = serde_json::to_value(replayed).expect("a policy has a JSON form");
     let policy = &deployed(json.clone(), &setup.inputs).unwrap_or_else(|| replayed.clone());
     let files: Vec<_> = setup
@@ -59,11 +72,11 @@ pub fn policy(results: &Results, name: &str, format: Format) -> Option<Export> {
             },
         ),
     };
-    Some(Export {
+    Export {
         file: format!("{name}.{extension}"),
         text,
         notes: notes.iter().map(ToString::to_string).collect(),
-    })
+    }
 }
 
 /// The policy within the fleet's bounds, if the user has changed those.

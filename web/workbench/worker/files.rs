@@ -142,7 +142,7 @@ impl Files {
 
     /// Opens it as a file, so that it survives a reload as the user's own would.
     pub fn open_sample_manifest(&mut self) {
-        self.open(&Array::of1(&generated("sample.yaml", MANIFEST).file));
+        self.open(&Array::of1(&generated("shop.yaml", MANIFEST).file));
     }
 
     fn position(&self, file: &File) -> Option<usize> {

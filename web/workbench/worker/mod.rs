@@ -124,8 +124,8 @@ impl Worker {
                     async move { sweep::run(&results, &policy, &paths, id, &self.sweep).await },
                 );
             }
-            (Request::Export(policy, format), Some(results)) => {
-                if let Some(export) = export::policy(&results, &policy, format) {
+            (Request::Export(policy, format, is_advised), Some(results)) => {
+                if let Some(export) = export::policy(&results, &policy, format, is_advised) {
                     send(&Reply::Export(export));
                 }
             }
@@ -155,6 +155,9 @@ impl Worker {
             match results {
                 Ok(Some(results)) => {
                     send(&Reply::Compared(id, Ok(Box::new(results.scores()))));
+                    let today = results.own().map(|it| it.timeline.score().into());
+                    let overview = chart::overview(&results, 0, Vec::from_iter(today));
+                    send(&Reply::Overview(overview));
                     self.results.replace(Some(Rc::new(results)));
                 }
                 Ok(None) => {}

@@ -59,7 +59,6 @@ impl Recording {
             form.zone
         };
         let facts = [
-            ("File", trace.name().to_owned()),
             ("Load", format!("{}, {meaning}", form.load)),
             ("Times", format!("{}, {zone}", form.times)),
             (

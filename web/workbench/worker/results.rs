@@ -142,7 +142,7 @@ impl Results {
             metrics: setup.metrics(),
             interval: setup
                 .fact(Topic::Interval)
-                .map(|it| it.text)
+                .map(|it| setup.reworded(&it.text))
                 .unwrap_or_default(),
             warnings: setup.warnings(),
             command: command::of(self),

@@ -154,6 +154,10 @@ impl Setup {
         }
     }
 
+    pub fn reworded(&self, sentence: &str) -> String {
+        crate::text::reworded(sentence, self.sizes().overload_percent)
+    }
+
     pub fn fact(&self, topic: Topic) -> Option<Fact> {
         self.assumptions
             .iter()
@@ -194,7 +198,7 @@ impl Setup {
         warnings
             .filter(|it| !it.policy.as_ref().is_some_and(is_rival))
             .map(|it| Warning {
-                text: it.text.clone(),
+                text: self.reworded(&it.text),
                 remedy: self.remedy(it),
             })
             .collect()

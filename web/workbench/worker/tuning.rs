@@ -5,12 +5,11 @@ use std::cell::Cell;
 use quorate_advisor::comparison::{Contender, Timeline};
 use quorate_advisor::study::{self, Findings, Tuning};
 use quorate_engine::format::sentence;
+use quorate_manifests::edit;
 
 use super::results::Results;
-use super::setup::Member;
-use super::{Slices, pause, send};
-use crate::protocol::{Advice, Frontier, Reply, Suggestion, Tuned};
-use crate::settings::Origin;
+use super::{Slices, chart, export, pause, send};
+use crate::protocol::{Advice, Format, Frontier, Overview, Reply, Suggestion, Tuned};
 
 /// Runs for as long as `active` holds its `id`.
 pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
@@ -37,6 +36,9 @@ pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
     results
         .proposed
         .replace(replay_proposal(results, &findings));
+    if let Some(overview) = overview(results, &findings) {
+        send(&Reply::Overview(overview));
+    }
     send(&Reply::Tuned(id, display(results, &findings)));
     results.tuned.replace(Some(findings));
 }
@@ -60,6 +62,7 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
             .find(|it| it.policy == advice.policy)?
             .current;
         let start = advice.tested_on.start.replace('T', " ");
+        let start = start.strip_suffix(":00").unwrap_or(&start);
         let is_untested = |it: &study::Warning| it.kind == study::WarningKind::Untested;
         let mut method = if findings.warnings.iter().any(is_untested) {
             "The settings were chosen on the whole recording.".to_owned()
@@ -77,17 +80,18 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
             today: [advice.today, whole],
             suggestions: advice
                 .proposals()
-                .map(|(kind, it)| suggestion(own, kind, it))
+                .map(|(kind, it)| suggestion(results, kind, it))
                 .collect(),
         })
     });
+    let reworded = |text: &String| results.setup.reworded(text);
     Tuned {
-        headline: advice.as_ref().and(findings.headline.first()).cloned(),
+        headline: advice.as_ref().and(findings.headline.first()).map(reworded),
         verdict: findings
             .headline
             .get(usize::from(advice.is_some()))
-            .cloned(),
-        warnings: warnings.map(|it| it.text.clone()).collect(),
+            .map(reworded),
+        warnings: warnings.map(|it| reworded(&it.text)).collect(),
         advice,
         budget: findings.overload_budget_min.unwrap_or_default(),
         frontiers: frontiers.collect(),
@@ -108,21 +112,50 @@ fn replay_proposal(results: &Results, findings: &Findings) -> Option<Timeline> {
     Some(timeline)
 }
 
-fn suggestion(own: &Member, kind: &str, proposal: &study::Proposal) -> Suggestion {
-    let changes: Vec<_> = proposal
-        .changes
-        .iter()
-        .filter(|_| own.entry.origin != Origin::BuiltIn)
-        .map(|it| format!("Change {it}."))
-        .collect();
-    let file = own.file.as_ref().zip(proposal.manifest.as_ref());
+fn overview(results: &Results, findings: &Findings) -> Option<Overview> {
+    let advice = findings.advice.as_ref()?;
+    let (_, proposal) = advice.proposals().next()?;
+    let own = results.own()?;
+    // A higher maximum is judged on the whole recording, because the peak may lie before the tested part.
+    if proposal.policy.bounds().max_nodes() > own.contender.policy.bounds().max_nodes() {
+        let spots = vec![own.timeline.score().into(), proposal.whole.into()];
+        return Some(chart::overview(results, 0, spots));
+    }
+    let trace = results.recording.trace();
+    let rows = trace.rows();
+    let first =
+        rows.partition_point(|it| trace.date_time(it.offset).to_string() < advice.tested_on.start);
+    let spots = vec![advice.today.into(), proposal.tested.into()];
+    Some(chart::overview(results, rows.get(first)?.offset.0, spots))
+}
+
+fn suggestion(results: &Results, kind: &str, proposal: &study::Proposal) -> Suggestion {
+    let own = &results.setup.members[0];
+    let edited = || {
+        let file = own.file.as_ref()?;
+        let bytes = file.encode(proposal.manifest.as_ref()?);
+        let name = file.manifest.as_ref()?.path.clone();
+        Some((proposal.diff.clone()?, Some((name, bytes))))
+    };
+    // An export must not stand in for the user's manifest, because it lacks the rest of that file.
+    let exported = || {
+        let run = results.own().filter(|_| !own.entry.is_from_manifest())?;
+        let is_hpa = proposal.policy.strategy().kind() == "hpa" && !own.entry.is_from_file();
+        let format = if is_hpa { Format::Hpa } else { Format::Json };
+        let [old, new] = [&run.contender.policy, &proposal.policy]
+            .map(|it| export::write(&results.setup, own, it, format));
+        let diff = edit::diff(&new.file, &old.text, &new.text);
+        Some((diff, Some((new.file, new.text.into_bytes()))))
+    };
+    let (diff, file) = edited().or_else(exported).unwrap_or_else(|| {
+        let changes = proposal.changes.iter().map(|it| format!("Change {it}."));
+        (changes.collect::<Vec<_>>().join("\n"), None)
+    });
     Suggestion {
         kind: sentence(kind),
         entry: own.entry.tuned(&proposal.summary, &proposal.policy),
         outcomes: [proposal.tested, proposal.whole],
-        diff: proposal.diff.clone().unwrap_or_else(|| changes.join("\n")),
-        file: file.and_then(|(file, text)| {
-            Some((file.manifest.as_ref()?.path.clone(), file.encode(text)))
-        }),
+        diff,
+        file,
     }
 }

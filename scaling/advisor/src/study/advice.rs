@@ -394,14 +394,14 @@ impl<'a> Advising<'a> {
             if let Some(reason) = self.scope.holds_target(dial) {
                 warn(
                     WarningKind::FixedTarget,
-                    &format!("The {} was not tuned, because {reason}.", dial.noun()),
+                    &format!("The advice keeps the {}, because {reason}.", dial.noun()),
                 );
             }
         }
         if let Some(reason) = self.scope.holds_bounds(dials) {
             warn(
                 WarningKind::FixedBounds,
-                &format!("The minimum and the maximum were not tuned, because {reason}."),
+                &format!("The advice keeps the minimum and the maximum, because {reason}."),
             );
         }
         let minimum = subject.policy.bounds().min_nodes();
