@@ -12,7 +12,10 @@ use super::fixed::Decimal;
 use super::policy::StrategyRecord;
 use super::policy::threshold::ThresholdRecord;
 use super::words::{Nodes, Span, Step, StepName, join};
-use super::{Action, BindingRule, Change, Counterfactual, Decision, Level, Resource, SampleCount};
+use super::{
+    Action, BindingRule, Change, Counterfactual, Decision, GuardReason, Level, Resource,
+    SampleCount,
+};
 use crate::Micros;
 
 impl Decision {
@@ -40,9 +43,7 @@ impl Decision {
     /// Returns a sentence that describes a change that would have led to another target size.
     pub fn what_would_change_it(&self) -> String {
         let Some(Counterfactual { change, target }) = self.counterfactual else {
-            return String::from(
-                "No single change to the load or the guards would alter this decision.",
-            );
+            return String::from("No single change was found that would alter this decision.");
         };
         let nodes = Nodes(u64::from(target));
         let outcome = match Action::between(self.current, target) {
@@ -50,13 +51,22 @@ impl Decision {
             Action::Out | Action::In => format!("the fleet would scale to {nodes}"),
         };
         match change {
-            Change::CooldownOver { remaining } => {
-                format!("In {} at the same load, {outcome}.", Span(remaining))
-            }
+            Change::CooldownOver { remaining } => format!(
+                "The cooldown ends in {}. With the same metrics at the next evaluation after that, {outcome}.",
+                Span(remaining)
+            ),
+            // These speak of metrics and not of load: CPU stops at 100%, and falls when more nodes become ready.
             Change::Later { after } => {
-                format!("In {} at the same load, {outcome}.", Span(after))
+                format!(
+                    "If the nodes and their metrics stayed the same for {}, {outcome}.",
+                    Span(after)
+                )
             }
-            Change::Load { permille } => format!("With {}, {outcome}.", other_load(permille)),
+            Change::Load { permille } => {
+                let direction = if permille > 1_000 { "higher" } else { "lower" };
+                let difference = Decimal::new(permille.abs_diff(1_000), 1, 1);
+                format!("If every metric were {difference}% {direction}, {outcome}.")
+            }
             Change::HighOnesFall => {
                 format!(
                     "With {}, {outcome}.",
@@ -174,11 +184,25 @@ impl fmt::Display for Decision {
                 let proposed = Nodes(u64::from(self.chain.proposed()));
                 let clause = guard.clause();
                 write!(f, ". The strategy proposed {proposed}, but {clause}")?;
+                if matches!(guard, GuardReason::MinNodes | GuardReason::MaxNodes) {
+                    write!(f, " ({target})")?;
+                }
             }
-            BindingRule::Strategy(rule) => match rule.clause() {
-                Some(clause) => write!(f, ", because {clause}")?,
-                None => return f.write_str("."),
-            },
+            BindingRule::Strategy(rule) => {
+                let Some(clause) = rule.clause() else {
+                    return f.write_str(".");
+                };
+                // A limit is no reason to change the size, only to change it no further.
+                let lead = if rule.restrains(self.action) {
+                    " and no more"
+                } else {
+                    ""
+                };
+                write!(f, "{lead}, because {clause}")?;
+                if let Some(preposition) = rule.size_preposition() {
+                    write!(f, " {preposition} {}", Nodes(u64::from(target)))?;
+                }
+            }
         }
         // A countdown belongs only to a rule that holds the fleet back.
         let is_held = current == target || matches!(self.binding, BindingRule::Guard(_));
@@ -223,11 +247,4 @@ impl Known {
             Level::Unknown => Self::Nowhere,
         }
     }
-}
-
-/// `12.5 % more load`.
-fn other_load(permille: u32) -> String {
-    let direction = if permille > 1_000 { "more" } else { "less" };
-    let difference = Decimal::new(permille.abs_diff(1_000), 1, 1);
-    format!("{difference}% {direction} load")
 }

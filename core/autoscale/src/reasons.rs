@@ -11,14 +11,14 @@ use super::quorate::QuorateRule;
 use super::step_scaling::StepScalingRule;
 use super::threshold::ThresholdRule;
 use super::wpa::WpaRule;
-use super::{GuardReason, SizeDoubt, StrategyRule};
+use super::{Action, GuardReason, SizeDoubt, StrategyRule};
 
 const COOLDOWN: &str = "the cooldown has not ended";
 const MISSING: &str = "metrics are missing";
 const MINIMUM: &str = "the fleet must not be below its minimum size";
 const MAXIMUM: &str = "the fleet must not be above its maximum size";
-const UP_RATE: &str = "the scale-up rate is limited";
-const DOWN_RATE: &str = "the scale-down rate is limited";
+const UP_RATE: &str = "the scale-up rate limits the fleet";
+const DOWN_RATE: &str = "the scale-down rate keeps the fleet";
 const RECENT_NEED: &str = "the fleet must still cover a recent peak";
 
 impl GuardReason {
@@ -43,6 +43,31 @@ impl GuardReason {
 }
 
 impl StrategyRule {
+    /// Whether the rule made a change in this direction smaller, instead of causing it.
+    pub(super) fn restrains(self, action: Action) -> bool {
+        match (self, action) {
+            (_, Action::None) => false,
+            (
+                Self::Hpa(HpaRule::IncompleteMetric | HpaRule::ScaleUpWindow)
+                | Self::Quorate(QuorateRule::Hysteresis),
+                _,
+            ) => true,
+            (_, Action::Out) => matches!(self.clause(), Some(MAXIMUM | UP_RATE)),
+            (_, Action::In) => matches!(self.clause(), Some(MINIMUM | DOWN_RATE | RECENT_NEED)),
+        }
+    }
+
+    /// The words that join the clause to the chosen size, if that size is the rule's own limit.
+    pub(super) fn size_preposition(self) -> Option<&'static str> {
+        match self.clause()? {
+            MINIMUM | MAXIMUM => Some("of"),
+            UP_RATE => Some("to"),
+            DOWN_RATE => Some("at"),
+            RECENT_NEED => Some("with"),
+            _ => None,
+        }
+    }
+
     /// Why the strategy chose its size; `None` if the measurements already say so.
     pub(super) const fn clause(self) -> Option<&'static str> {
         Some(match self {
@@ -54,7 +79,6 @@ impl StrategyRule {
             | Self::StepScaling(StepScalingRule::Cooldown) => COOLDOWN,
             Self::Quorate(QuorateRule::MissingData)
             | Self::Threshold(ThresholdRule::MissingData)
-            | Self::Hpa(HpaRule::IncompleteMetric)
             | Self::Nomad(NomadRule::FailedCheck)
             | Self::Wpa(WpaRule::MissingData) => MISSING,
             Self::Hpa(HpaRule::Minimum)
@@ -77,6 +101,7 @@ impl StrategyRule {
             Self::Quorate(QuorateRule::Backlog) => "queued work must be cleared",
             Self::Quorate(QuorateRule::OneNode) => "one node always stays",
             Self::Quorate(QuorateRule::Hysteresis) => "fewer nodes would leave too little margin",
+            Self::Hpa(HpaRule::IncompleteMetric) => "nodes without a sample are counted cautiously",
             Self::Hpa(HpaRule::Tolerance) => "the difference is within the tolerance",
             Self::Hpa(HpaRule::ScaleUpWindow) => "fewer nodes were enough recently",
             Self::Kpa(KpaRule::PanicWindow) => "panic mode follows the recent load",

@@ -251,7 +251,7 @@ fn the_cooldown_begins_with_the_execution_and_not_with_the_decision() {
     );
     assert_states(
         &held.what_would_change_it(),
-        &["1 s", "same load", "scale to 6"],
+        &["1 s", "same metrics", "scale to 6"],
     );
     assert_eq!(
         at(&mut state, 75).target,

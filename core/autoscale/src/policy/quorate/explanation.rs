@@ -49,8 +49,14 @@ impl QuorateRecord {
             ),
             None => String::new(),
         };
+        let served = self.served_milli.saturating_mul(1_000);
+        let demand = if self.queue_milli.is_none() && self.demand > served {
+            "the nodes are full, so demand is estimated at 1.5 times their work. That is"
+        } else {
+            "demand is"
+        };
         format!(
-            "demand is {} nodes, or {} with forecast and headroom, which needs {} at {}% \
+            "{demand} {} nodes, or {} with forecast and headroom, which needs {} at {}% \
              utilization{held}",
             work(self.demand),
             work(self.work),

@@ -11,19 +11,19 @@ const EVALUATIONS: u64 = 400;
 
 /// What every platform must come to, in the order of the policies.
 const DIGESTS: [(&str, u64); 13] = [
-    ("quorate", 0xdb80_5b80_800a_76df),
-    ("threshold", 0xeb91_81ff_0d19_c9b3),
-    ("hpa", 0xe823_769b_cf2c_7016),
-    ("kpa", 0x363d_7b4f_ac9e_cbba),
-    ("nomad", 0x017f_c2f7_43b8_a2ae),
-    ("wpa", 0x75d5_421d_1c81_9d80),
-    ("step_scaling", 0x54ef_65cd_fe16_b275),
-    ("hpa with behavior", 0x73fe_3443_0db1_ea51),
-    ("kpa every minute", 0x54ee_8d7f_6331_2ee8),
-    ("nomad without a cooldown", 0xf94f_e5b3_cf96_af03),
-    ("quorate with a season", 0x109e_ec0d_57d4_8b48),
-    ("keda", 0x4bee_fdb3_25d3_ee7c),
-    ("application_scaling", 0xb88c_1d99_c471_1446),
+    ("quorate", 0xc467_a00c_9340_641f),
+    ("threshold", 0x3073_4c9e_67c1_c771),
+    ("hpa", 0xf62c_a22f_f19e_f5e1),
+    ("kpa", 0xf762_860b_5344_51da),
+    ("nomad", 0x322d_4790_e7e4_931b),
+    ("wpa", 0x897f_6ffb_bdd4_9f54),
+    ("step_scaling", 0x6488_2e25_7351_70b9),
+    ("hpa with behavior", 0xfe50_2dda_2653_fc6c),
+    ("kpa every minute", 0x4855_bbcb_ac3e_91dd),
+    ("nomad without a cooldown", 0xf801_e16f_93e9_7244),
+    ("quorate with a season", 0x032c_8a6e_3ed6_e1a2),
+    ("keda", 0x939f_f2d7_41c3_62f8),
+    ("application_scaling", 0x4582_19c0_7acb_0131),
 ];
 
 #[test]

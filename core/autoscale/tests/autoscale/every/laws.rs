@@ -107,6 +107,36 @@ fn decided_after(story: &Story, change: Change) -> Option<u32> {
     }
 }
 
+/// Reads a sentence about other metrics or a later time, makes that change, and returns the policy's answer.
+fn target_as_told(story: &Story, sentence: &str) -> Option<u32> {
+    if let Some(rest) = sentence.strip_prefix("If every metric were ") {
+        let (percent, rest) = rest.split_once("% ").unwrap();
+        let difference: u32 = percent.replace('.', "").parse().unwrap();
+        let permille = if rest.starts_with("higher") {
+            1_000 + difference
+        } else {
+            1_000 - difference
+        };
+        return decided_after(story, Change::Load { permille });
+    }
+    let rest = sentence.strip_prefix("If the nodes and their metrics stayed the same for ")?;
+    let wait = Micros::from_secs(rest.split_once(" s,").unwrap().0.parse().unwrap());
+    let mut state = story.state.clone();
+    let mut waited = Micros::ZERO;
+    loop {
+        let (mut nodes, metrics) = story.observation.clone().into_parts();
+        for node in &mut nodes {
+            node.sampled_at = node.sampled_at.map(|at| at + waited);
+        }
+        let observation = Observation::with_metrics(nodes, metrics).unwrap();
+        let target = evaluate(&story.policy, &mut state, &observation, story.now + waited).target;
+        if waited == wait {
+            return Some(target);
+        }
+        waited = wait.min(waited + story.policy.evaluation_interval());
+    }
+}
+
 fn with_bounds(policy: &Policy, bounds: Bounds) -> Policy {
     let guards: Guards = policy.guards().with_bounds(bounds).unwrap();
     let interval = policy.evaluation_interval();
@@ -254,6 +284,33 @@ proptest! {
         {
             prop_assert_eq!(offered.target, target, "{}: {:?}", name, offered);
             prop_assert_ne!(target, decision.target, "{}: {:?}", name, offered);
+        }
+    }
+
+    #[test]
+    fn doing_what_the_sentence_says_gives_its_result((name, policy) in policy(), seed: u64, evaluations in 0..40u64) {
+        let story = story(policy, seed, evaluations);
+        let sentence = story.decide().what_would_change_it();
+        prop_assert!(!sentence.contains("load"), "a saturated metric does not follow the load: {}", sentence);
+        if let Some(target) = target_as_told(&story, &sentence) {
+            prop_assert!(sentence.contains(&format!(" {target} node")), "{}: {}", name, sentence);
+        }
+    }
+
+    #[test]
+    fn a_bound_that_decided_is_named_with_its_size((name, policy) in policy(), seed: u64, evaluations in 0..60u64) {
+        let story = story(policy, seed, evaluations);
+        let reason = story.decide().to_string();
+        let bounds = story.policy.bounds();
+        for (phrase, size) in [
+            ("maximum size", format!(" of {} node", bounds.max_nodes())),
+            ("minimum size", format!(" of {} node", bounds.min_nodes())),
+            ("max_nodes", format!(" ({})", bounds.max_nodes())),
+            ("min_nodes", format!(" ({})", bounds.min_nodes())),
+        ] {
+            if let Some((_, rest)) = reason.split_once(phrase) {
+                prop_assert!(rest.starts_with(&size), "{}: {}", name, reason);
+            }
         }
     }
 

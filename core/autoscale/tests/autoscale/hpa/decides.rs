@@ -50,8 +50,8 @@ fn a_decision_says_what_bound_it() {
     let decision = step(&mut asked, (5, 1_900), 510);
     assert_eq!(decision.target, 6);
     let line = decision.to_string();
-    let expected = "CPU is at 190%, above the target of 80%: adding 1 node (5 to 6), \
-                    because the scale-up rate is limited";
+    let expected = "CPU is at 190%, above the target of 80%: adding 1 node (5 to 6) and no more, \
+                    because the scale-up rate limits the fleet to 6 nodes";
     assert!(line.starts_with(expected), "{line}");
     let binding = decision.steps().into_iter().find(|step| step.binding);
     assert_eq!(binding.unwrap().name, StepName::RateLimited);

@@ -105,7 +105,7 @@ fn time_alone_orders_nothing() {
     let decision = decide(&policy, &mut state, &fleet(4, 1, 0, 750), at(1_015));
     let words = decision.what_would_change_it();
     assert!(
-        words.starts_with("With ") && words.contains("more load"),
+        words.starts_with("If every metric were ") && words.contains("higher"),
         "{words}"
     );
 }
