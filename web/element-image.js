@@ -1,17 +1,13 @@
-// Turns a part of the page that is made of elements into an image file.
+// Turns a part of the page that is made of elements into a PNG.
 
 /**
  * Draws an element as it looks now, with the page's inline style sheets.
  * @param {HTMLElement} element
- * @param {string} title
- * @param {boolean} isPng Whether to return a PNG instead of an SVG.
  * @returns {Promise<Blob>}
  */
-export async function imageOf(element, title, isPng) {
+export async function imageOf(element) {
   const { width, height } = element.getBoundingClientRect();
-  const svg = new XMLSerializer().serializeToString(framed(element, title, width, height));
-  if (!isPng) return new Blob([svg], { type: "image/svg+xml" });
-
+  const svg = new XMLSerializer().serializeToString(framed(element, width, height));
   // An object URL would taint the canvas.
   const image = new Image();
   image.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
@@ -24,14 +20,12 @@ export async function imageOf(element, title, isPng) {
 /**
  * Returns an SVG document that contains a copy of the element.
  * @param {HTMLElement} element
- * @param {string} title
  * @param {number} width
  * @param {number} height
  */
-function framed(element, title, width, height) {
+function framed(element, width, height) {
   const create = (/** @type {string} */ name) => document.createElementNS("http://www.w3.org/2000/svg", name);
-  const [svg, name, frame] = ["svg", "title", "foreignObject"].map(create);
-  name.textContent = title;
+  const [svg, frame] = ["svg", "foreignObject"].map(create);
   for (const part of [svg, frame]) {
     part.setAttribute("width", String(width));
     part.setAttribute("height", String(height));
@@ -47,6 +41,6 @@ function framed(element, title, width, height) {
   const fields = element.querySelectorAll("input");
   body.querySelectorAll("input").forEach((copy, at) => copy.setAttribute("value", fields[at].value));
   frame.append(body);
-  svg.append(name, frame);
+  svg.append(frame);
   return svg;
 }

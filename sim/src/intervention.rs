@@ -90,6 +90,12 @@ pub struct Write {
     pub changed_at: Micros,
 }
 
+/// Returns the letter that stands for the [`Write`] with this value: A, B and so on, and A again after Z.
+#[doc(hidden)]
+pub fn letter(value: u64) -> char {
+    char::from(b'A' + (value.saturating_sub(1) % 26) as u8)
+}
+
 /// What the fleet has cost since the start of the run, and how long it was too small.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]

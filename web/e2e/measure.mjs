@@ -5,7 +5,7 @@ import { chromium, expect } from "@playwright/test";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";
 import { DIST, serve, serveSlowly } from "./serve.mjs";
-import { Lab, PATH } from "./tests/lab.mjs";
+import { Lab, openAdvanced, PATH } from "./tests/lab.mjs";
 
 const PORT = 4174;
 const SLOW_PORT = 4175;
@@ -23,6 +23,7 @@ const percentile = (sorted, share) => sorted[Math.min(sorted.length - 1, Math.fl
 async function open(width, height, colorScheme) {
   const page = await browser.newPage({ viewport: { width, height }, colorScheme });
   await page.addInitScript(noteLongTasks);
+  await openAdvanced(page);
   await page.goto(`http://127.0.0.1:${PORT}${PATH}`);
   await page.getByRole("button", { name: /^n\d+, leader,/i }).first().waitFor({ timeout: 60_000 });
   return page;

@@ -7,7 +7,7 @@ import { chromium, expect } from "@playwright/test";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { scenario } from "./fleet.mjs";
 import { DIST, serveSlowly } from "./serve.mjs";
-import { Lab, PATH } from "./tests/lab.mjs";
+import { Lab, openAdvanced, PATH } from "./tests/lab.mjs";
 
 const PORT = 4177;
 const ADDRESS = `http://127.0.0.1:${PORT}${PATH}`;
@@ -41,12 +41,13 @@ async function watch(page, run, name, act) {
 async function open(run, text) {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   await atRest(browser);
+  await openAdvanced(page);
   await watch(page, "a first visit", "the start", () => page.goto(ADDRESS));
   const file = { name: "scenario.json", mimeType: "application/json", buffer: Buffer.from(text) };
   await page.getByLabel("Load trace or scenario file").setInputFiles(file);
   await expect(page).toHaveTitle(new RegExp(`^${JSON.parse(text).name}`));
   const click = async (role, name) => {
-    // Looking for it is work on that thread, too. A suggestion such as "Partition n1…" is not meant.
+    // Looking for it is work on that thread, too.
     const target = page.getByRole(role, { name: new RegExp(`^${name}\\b(?! n\\d| the)`) }).first();
     await target.scrollIntoViewIfNeeded();
     const box = await target.boundingBox();
@@ -74,7 +75,7 @@ async function fiftyNodes() {
   await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(50, { timeout: 60_000 });
   const panels = [
     ["Merges", "Replicas"], ["Tombstones", "Pruning"], ["Scaling", "Load and"], ["Scaling", "Invariants"],
-    ["Scaling", "Events"], ["Scaling", "Lessons"], ["Scaling", "Injected bugs"], ["Elections", "Logs"],
+    ["Scaling", "Events"], ["Scaling", "All chapters"], ["Scaling", "Injected bugs"], ["Elections", "Logs"],
   ];
   for (const [subject, panel] of panels) {
     await lab.explain(subject);

@@ -12,7 +12,7 @@ use crate::live::LiveRegion;
 use crate::masthead::masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
-use crate::panel::{Completed, Lesson, Side};
+use crate::panel::{Completed, EmbeddedLogs, Side, Story};
 use crate::protocol::RunSource;
 use crate::share::{Caption, Writing};
 use crate::stage::Stage;
@@ -59,7 +59,7 @@ pub fn App() -> impl IntoView {
     };
     view! {
         <SkipLink />
-        <div class="app" class:embed=is_embedded>
+        <div class="app" class:embed=is_embedded class:plain=move || !state.is_advanced.get()>
             {top}
             <div class="notices">
                 {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
@@ -67,8 +67,8 @@ pub fn App() -> impl IntoView {
             <main class="page lab" id=MAIN_ID tabindex="-1">
                 {Step::Lead.makes(Lead)}
                 {Step::Stage.makes(Stage)}
-                {Step::Side.makes(Lesson)}
-                {(!is_embedded).then(|| Step::Side.makes(Side))}
+                {Step::Side.makes(Story)}
+                {if is_embedded { Step::Side.makes(EmbeddedLogs) } else { Step::Side.makes(Side) }}
                 {Step::Timeline.makes(|| view! { <Tip /> })}
             </main>
             {Step::Timeline.makes(Timeline)}
@@ -81,7 +81,7 @@ pub fn App() -> impl IntoView {
 /// The run that the address bar asks for, and the moment.
 pub fn asked_for() -> (RunSource, Moment) {
     match url::fragment() {
-        Some(fragment) => moment::destination(&fragment),
+        Some(fragment) => moment::resumed(&fragment),
         None => (RunSource::Default, Moment::default()),
     }
 }

@@ -67,7 +67,7 @@ fn sheet(state: LabState, ballot: BallotView) -> AnyView {
         <header>
             <h2>{ballot.title}</h2>
             <span class=format!("term {}", term_class(ballot.term))>{format!("term {}", ballot.term)}</span>
-            <span class="sub">"Log when asked"</span>
+            <span class="sub">"Terms of its last entries"</span>
         </header>
         <ul>{above}</ul>
         <p class=if ballot.is_won { "majority" } else { "majority missed" }>{ballot.majority}</p>
@@ -87,7 +87,7 @@ fn row(row: VoteRow) -> impl IntoView {
     };
     let cell = |(index, term): (u64, u64)| {
         let title = format!("Entry {index}, of term {term}");
-        view! { <span class=term_class(term) title=title>{index.to_string()}</span> }
+        view! { <span class=term_class(term) title=title>{term.to_string()}</span> }
     };
     let log = if row.is_log_decisive {
         "tail decisive"

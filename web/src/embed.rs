@@ -31,7 +31,7 @@ pub fn code(page: &str, fragment: &str, subject: &str) -> String {
     let source = format!("{page}?embed#{fragment}");
     let source = source.replace('&', "&amp;").replace('"', "%22");
     format!(
-        r#"<iframe src="{source}" title="Quorate: {subject}" width="100%" height="560" style="border:0"></iframe>"#
+        r#"<iframe src="{source}" title="Quorate: {subject}" width="100%" height="720" style="border:0"></iframe>"#
     )
 }
 

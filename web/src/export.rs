@@ -67,7 +67,7 @@ fn title(state: LabState) -> String {
 extern "C" {
     /// See `web/element-image.js`.
     #[wasm_bindgen(js_name = quorateImageOf)]
-    fn image_of(element: &Element, title: &str, is_png: bool) -> js_sys::Promise;
+    fn image_of(element: &Element) -> js_sys::Promise;
 }
 
 /// Saves the stage if it is made of elements instead of canvases. Returns whether it is.
@@ -75,8 +75,8 @@ fn save_html(state: LabState, file: &str) -> bool {
     let Ok(Some(element)) = document().query_selector(".stage-html") else {
         return false;
     };
-    let (file, is_png) = (file.to_owned(), file == "stage.png");
-    let image = js_sys::futures::JsFuture::from(image_of(&element, &title(state), is_png));
+    let file = file.to_owned();
+    let image = js_sys::futures::JsFuture::from(image_of(&element));
     spawn_local(async move {
         if let Ok(image) = image.await {
             download::blob(&file, &image.unchecked_into());

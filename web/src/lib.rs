@@ -11,12 +11,12 @@
 //!   [`embed`], [`export`], [`download`]: how they go out.
 //! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`turns`],
 //!   [`seen`], [`paged`]: when its views are made, and how much of them.
-//! - [`panel`]: the card and the disclosures beside the stage.
+//! - [`panel`]: the story, the cards and the disclosures beside the stage.
 //! - [`ballot`]: the card of the subject Elections.
 //! - [`builder`]: the settings form and the seed sweep.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
-//! - [`theme`], [`icon`], [`width`]: the rest.
+//! - [`preferences`], [`theme`], [`icon`], [`width`]: the rest.
 
 #![allow(
     unreachable_pub,
@@ -53,6 +53,7 @@ pub mod paged;
 pub mod panel;
 mod place;
 pub mod play_button;
+pub mod preferences;
 pub mod runbar;
 pub mod save;
 pub mod seen;

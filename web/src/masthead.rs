@@ -40,7 +40,6 @@ pub fn masthead(lab: Option<LabState>) -> impl IntoView {
                 <a class="brand" href="./"><Emblem />"Quorate"</a>
                 <nav aria-label="Laboratory">
                     {Subject::ALL.map(link).collect_view()}
-                    <a href=format!("{page}#lessons")>"Lessons"</a>
                     <a href="workbench.html" aria-current=lab.is_none().then_some("page")>"Workbench"</a>
                 </nav>
                 <div class="end">

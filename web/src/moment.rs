@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 
 use quorate::{Micros, NodeId};
 
+use crate::preferences;
 use crate::protocol::{Link, RunSource};
 use crate::selection::Selection;
 use crate::speed::Speed;
@@ -31,7 +32,7 @@ pub struct Moment {
     pub selection: Selection,
     /// A line about it.
     pub caption: String,
-    /// The reader's answer, if the run is a lesson.
+    /// The reader's answer, if the run is a story.
     pub guess: Option<usize>,
     /// The rule that the nodes of the run break.
     pub rule: Option<String>,
@@ -46,7 +47,7 @@ pub fn destination(fragment: &str) -> (RunSource, Moment) {
     let (link, mut moment) = parse(fragment);
     if let Some(tab) = list_named(fragment) {
         moment.tab = Some(tab);
-        return (RunSource::Default, moment);
+        return (RunSource::Subject(Subject::Merges), moment);
     }
     match Subject::named(&link.scenario) {
         Some(subject) => (RunSource::Subject(subject), moment),
@@ -54,7 +55,21 @@ pub fn destination(fragment: &str) -> (RunSource, Moment) {
     }
 }
 
-/// The list of lessons or of injected bugs, if the fragment is just its name.
+/// The same, but the name of a subject leads to the run that the visitor last had there.
+pub fn resumed(fragment: &str) -> (RunSource, Moment) {
+    let (source, asked) = destination(fragment);
+    let RunSource::Subject(subject) = source else {
+        return (source, asked);
+    };
+    let Some((link, mut moment)) = preferences::last_run(subject).as_deref().map(parse) else {
+        return (source, asked);
+    };
+    moment.subject = Some(subject);
+    moment.tab = asked.tab.or(moment.tab);
+    (RunSource::Resume((subject, link)), moment)
+}
+
+/// The list of chapters or of injected bugs, if the fragment is just its name.
 pub fn list_named(fragment: &str) -> Option<Tab> {
     [Tab::Lessons, Tab::Bugs]
         .into_iter()

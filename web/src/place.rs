@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use quorate::Micros;
 
 use crate::moment::Moment;
+use crate::preferences;
 use crate::protocol::Request;
 use crate::state::LabState;
 use crate::subject::Subject;
@@ -14,6 +15,7 @@ impl LabState {
     /// Opens a panel, and turns to its subject if it has one.
     pub fn show_tab(self, tab: Tab) {
         self.tab.set(Some(tab));
+        self.is_advanced.set(true);
         if let Some(subject) = Subject::of(tab) {
             self.set_subject(subject);
         }
@@ -37,6 +39,9 @@ impl LabState {
     pub fn write_url(self, entry: Entry) {
         if let Some(fragment) = self.fragment() {
             url::write(&fragment, entry);
+            if self.run.read_untracked().is_kept && self.seeking.get_untracked().is_none() {
+                preferences::keep_run(self.subject.get_untracked(), &fragment);
+            }
         }
     }
 

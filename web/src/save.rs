@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::export;
 use crate::protocol::Request;
 use crate::state::LabState;
+use crate::subject::Subject;
 
 /// The menu of what can be saved.
 #[component]
@@ -29,7 +30,10 @@ pub fn SaveMenu() -> impl IntoView {
         >
             <option value="">"Save…"</option>
             <option value="scenario">"Scenario (JSON)"</option>
-            <option value="stage.svg">"Stage (SVG)"</option>
+            // The other stages are made of HTML, which drawing programs do not show.
+            <Show when=move || state.subject.get() == Subject::Elections>
+                <option value="stage.svg">"Stage (SVG)"</option>
+            </Show>
             <option value="stage.png">"Stage (PNG)"</option>
             <option value="timeline.svg">"Timeline (SVG)"</option>
             <option value="timeline.png">"Timeline (PNG)"</option>

@@ -22,7 +22,7 @@ use crate::protocol::bugs::Comparison;
 use crate::protocol::builder::Form;
 use crate::protocol::merges::MergeView;
 use crate::protocol::stage::{Gesture, StageNotes};
-use crate::protocol::suggestion::Suggestion;
+use crate::protocol::stories::{Phase, StoryView};
 use crate::protocol::{
     Cadence, DecisionMark, DecisionWords, Direction, Message, Picture, Reply, Request, Run,
     RunSource,
@@ -30,8 +30,8 @@ use crate::protocol::{
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
-use crate::url::Entry;
-use crate::{keep, lead};
+use crate::url::{self, Entry};
+use crate::{keep, preferences};
 
 pub use crate::selection::Selection;
 
@@ -67,8 +67,8 @@ pub struct Shared {
     pub run: RwSignal<Run>,
     /// The details of `reading`. Both change together, so that no two texts describe different moments.
     pub notes: RwSignal<Notes>,
-    /// The suggested next action.
-    pub suggestion: RwSignal<Option<Suggestion>>,
+    /// The chapter that the run belongs to, and the reader's place in it.
+    pub story: RwSignal<Option<StoryView>>,
     /// What is selected.
     pub selection: RwSignal<Selection>,
     /// Whether the run moves by itself.
@@ -83,8 +83,8 @@ pub struct Shared {
     pub theme_epoch: RwSignal<u32>,
     /// What the page has to say outside the simulation.
     pub notice: RwSignal<Option<Notice>>,
-    /// Whether the page suggests a next action.
-    pub suggests: RwSignal<bool>,
+    /// Whether all tools and panels are offered.
+    pub is_advanced: RwSignal<bool>,
     /// The open panel.
     pub tab: RwSignal<Option<Tab>>,
     /// What the headline, the stage and the card are about.
@@ -93,7 +93,7 @@ pub struct Shared {
     pub pause_on: RwSignal<Vec<MarkKind>>,
     /// A line about what is shown, which travels with the link.
     pub caption: RwSignal<String>,
-    /// The reader's answer to the open lesson, which travels with the link.
+    /// The reader's answer to the open chapter, which travels with the link.
     pub guess: RwSignal<Option<usize>>,
     /// Whether the cluster builder is open.
     pub is_building: RwSignal<bool>,
@@ -154,7 +154,7 @@ impl LabState {
             reading: RwSignal::new(first.snapshot.clone()),
             run: RwSignal::new(Run::default()),
             notes: RwSignal::new(Notes::default()),
-            suggestion: RwSignal::new(None),
+            story: RwSignal::new(None),
             selection: RwSignal::new(Selection::None),
             running: RwSignal::new(false),
             speed: RwSignal::new(Speed::INITIAL),
@@ -162,7 +162,7 @@ impl LabState {
             seeking: RwSignal::new(None),
             theme_epoch: RwSignal::new(0),
             notice: RwSignal::new(None),
-            suggests: RwSignal::new(lead::were_suggestions_on()),
+            is_advanced: RwSignal::new(preferences::is_advanced() && !url::is_embedded()),
             tab: RwSignal::new(None),
             subject: RwSignal::new(Subject::default()),
             pause_on: RwSignal::new(Vec::new()),
@@ -207,9 +207,20 @@ impl LabState {
         Memo::new(move |_| derive(&run.read()))
     }
 
-    /// Whether a lesson is open. Tracks the run.
-    pub fn is_in_lesson(self) -> bool {
-        self.run.read().course.open.is_some()
+    /// Whether a story is leading the run.
+    pub fn is_guided(self) -> bool {
+        self.story
+            .read()
+            .as_ref()
+            .is_some_and(|it| it.phase != Phase::Aside)
+    }
+
+    /// Whether an explanation could give away the answer to the story's question.
+    pub fn keeps_secret(self) -> bool {
+        self.story
+            .read()
+            .as_ref()
+            .is_some_and(StoryView::keeps_secret)
     }
 
     /// Asks the engine for something.
@@ -233,6 +244,16 @@ impl LabState {
         // What a link said that could not be opened is not about this run.
         self.dialogue
             .update_value(|dialogue| dialogue.arriving = None);
+        let asked_after = self
+            .story
+            .read_untracked()
+            .as_ref()
+            .map_or(0, |it| it.asked_after);
+        match source {
+            RunSource::Policy(_) | RunSource::Resume(_) => {}
+            RunSource::Chapter((_, done)) if done > asked_after => {}
+            _ => self.guess.set(None),
+        }
         let pause = |dialogue: &mut Dialogue| dialogue.first_pause.open(&source);
         if let Some(is_on) = self.dialogue.try_update_value(pause).flatten() {
             self.set_pause_on(&DECISIONS, is_on);
@@ -245,7 +266,7 @@ impl LabState {
         if let Some(tab) = moment::list_named(fragment) {
             return self.choose_tab(tab);
         }
-        let (source, moment) = moment::destination(fragment);
+        let (source, moment) = moment::resumed(fragment);
         self.open(source);
         self.expect(moment);
     }
@@ -323,7 +344,15 @@ impl LabState {
     /// Has the run go on for a moment, unless it stands still or the engine has not answered yet.
     pub fn turn(self, cadence: Cadence, wall_ms: f64) {
         let moves = self.running.get_untracked() || self.seeking.get_untracked().is_some();
-        if moves && self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
+        let is_comparing = self
+            .notes
+            .read_untracked()
+            .stage
+            .fleet
+            .scores
+            .iter()
+            .any(|it| it.behind.is_some());
+        if (moves || is_comparing) && self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
             self.ask(&Request::Turn { cadence, wall_ms });
         }
     }
@@ -351,20 +380,21 @@ impl LabState {
             self.tab
                 .update(|tab| *tab = tab.filter(|tab| *tab == Tab::Scenario));
         }
+        // Before the run is taken, so that its address is kept under its own subject and with its own time.
+        if let Some(subject) = reply.subject.or(reply.tab.and_then(Subject::of)) {
+            self.set_subject(subject);
+        }
+        renew(self.seeking, reply.seeking);
         if let Some(run) = reply.run {
             self.take_run(run, reply.wanted.is_some());
         }
         let has_stopped = self.running.get_untracked() && !reply.running;
         renew(self.running, reply.running);
-        renew(self.seeking, reply.seeking);
         // A later request may have set another already, from which the next key goes on.
         if self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
             renew(self.speed, reply.speed);
         }
         renew(self.reached, reply.reached);
-        if let Some(subject) = reply.subject {
-            self.set_subject(subject);
-        }
         if let Some(tab) = reply.tab {
             self.show_tab(tab);
         }
@@ -411,6 +441,15 @@ impl LabState {
         let (number, before) = (run.number, self.run_epoch.get_untracked());
         self.run.set(run);
         if number == before {
+            // This change succeeded, so the refusal of an earlier one is out of date.
+            if self
+                .notice
+                .read_untracked()
+                .as_ref()
+                .is_some_and(Notice::is_refusal)
+            {
+                self.notice.set(None);
+            }
             self.write_url(Entry::Same);
             return;
         }
@@ -426,6 +465,9 @@ impl LabState {
         if arrived.as_ref().is_some_and(|it| it.tab.is_none()) {
             self.tab.set(None);
         }
+        if let Some(moment) = &arrived {
+            self.guess.set(moment.guess);
+        }
         let moment = arrived.unwrap_or_default();
         if stands_in {
             self.expect(moment.clone());
@@ -435,7 +477,6 @@ impl LabState {
         if let Some(subject) = moment.subject {
             self.set_subject(subject);
         }
-        self.guess.set(moment.guess);
         if let Some(tab) = moment.tab {
             self.show_tab(tab);
         }
@@ -459,7 +500,7 @@ impl LabState {
         };
         self.dialogue
             .update_value(|dialogue| dialogue.unread = Some(notes));
-        renew(self.suggestion, picture.suggestion);
+        renew(self.story, picture.story);
         self.frame.set(picture.snapshot);
     }
 

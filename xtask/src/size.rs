@@ -125,14 +125,14 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_600_000,
+        bytes: 1_628_000,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 910_000,
+        bytes: 922_000,
     },
 ];
 

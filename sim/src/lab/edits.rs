@@ -80,6 +80,12 @@ impl Lab {
         self.edits.undone.last().and_then(Edit::action)
     }
 
+    /// Returns the time of the action or intervention that `undo` would revert.
+    #[doc(hidden)]
+    pub fn undoable_at(&self) -> Option<Micros> {
+        self.edits.done.last().map(|edit| edit.at + Micros(1))
+    }
+
     /// Describes what `undo` and `redo` would do, for actions and interventions alike.
     #[doc(hidden)]
     pub fn describe_edits(&self) -> [Option<String>; 2] {

@@ -18,6 +18,8 @@ pub(super) struct Interventions {
     /// The number of the event that carried out the latest one.
     event: u64,
     pub(super) write: Option<Write>,
+    /// The index and the term of each write, in the order of their values.
+    written: Vec<(u64, u64)>,
 }
 
 impl Interventions {
@@ -38,6 +40,18 @@ impl World {
     #[doc(hidden)]
     pub fn latest_write(&self) -> Option<&Write> {
         self.interventions.write.as_ref()
+    }
+
+    /// Returns the log index and the term of each such write, oldest first.
+    #[doc(hidden)]
+    pub fn written_entries(&self) -> &[(u64, u64)] {
+        &self.interventions.written
+    }
+
+    /// Returns the number of ready nodes, from each second in which it changed.
+    #[doc(hidden)]
+    pub fn ready_counts(&self) -> &[(Micros, u32)] {
+        &self.platform.ready_counts
     }
 
     /// Returns the cost and the overload of the fleet so far.
@@ -120,6 +134,7 @@ impl World {
         let raft = node.raft().filter(|it| it.role() == Role::Leader)?;
         let (index, term) = (raft.last_index() + 1, raft.term());
         let value = self.latest_write().map_or(1, |it| it.value + 1);
+        self.interventions.written.push((index, term));
         self.interventions.write = Some(Write {
             value,
             leader,

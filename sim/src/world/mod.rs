@@ -222,7 +222,8 @@ impl World {
     }
 
     /// Forgets what clients have done but for the last operations, also from now on.
-    pub(crate) fn keep_operations(&mut self, most: usize) {
+    #[doc(hidden)]
+    pub fn keep_operations(&mut self, most: usize) {
         self.clients.operations.keep(most);
     }
 
@@ -275,7 +276,8 @@ impl World {
     }
 
     /// Takes over lists of actions and interventions that agree with this run's up to now.
-    pub(crate) fn adopt_actions(&mut self, actions: &[TimedAction], interventions: &[Timed]) {
+    #[doc(hidden)]
+    pub fn adopt_actions(&mut self, actions: &[TimedAction], interventions: &[Timed]) {
         self.actions.all = actions.to_vec();
         self.interventions.all = interventions.to_vec();
     }

@@ -42,6 +42,8 @@ pub(crate) struct Platform {
     pub(crate) decisions: VecDeque<DecisionView>,
     pub(super) scalings: Scalings,
     pub(super) totals: Totals,
+    /// The number of ready nodes, from each second in which it changed.
+    pub(super) ready_counts: Vec<(Micros, u32)>,
     pub(super) orders: Orders,
     /// The highest log index whose order was carried out.
     last_order: u64,
@@ -56,6 +58,7 @@ impl Platform {
             decisions: VecDeque::new(),
             scalings: Scalings::default(),
             totals: Totals::default(),
+            ready_counts: Vec::new(),
             orders: Orders::default(),
             last_order: 0,
         }
@@ -78,6 +81,13 @@ impl Platform {
         let point = measure(env.now, rate_milli, nodes);
         self.totals.node_seconds += u64::from(point.ready + point.starting + point.draining);
         self.totals.overloaded_seconds += u64::from(rate_milli > u64::from(point.ready) * capacity);
+        if self
+            .ready_counts
+            .last()
+            .is_none_or(|(_, ready)| *ready != point.ready)
+        {
+            self.ready_counts.push((env.now, point.ready));
+        }
         self.points.push_back(point);
     }
 

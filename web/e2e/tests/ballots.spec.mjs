@@ -5,7 +5,7 @@ import { test } from "./lab.mjs";
 import { CI } from "./tags.mjs";
 
 test("the ballot explains a refusal, its pre-vote and a split vote", CI, async ({ lab, page }) => {
-  await lab.open("#elections");
+  await lab.visit("refused-vote", /vote/i, 2.315);
   await expect(lab.headline).toContainText("n2 wins term 3 with 3 of 5 votes.");
   await expect(lab.headline).toContainText("n4 refused, because its log is newer.");
   const ballot = page.getByRole("region", { name: "Ballot", exact: true });
@@ -34,10 +34,10 @@ test("the ballot explains a refusal, its pre-vote and a split vote", CI, async (
 
 test("a value is written to the logs, which stay in view", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
-  await lab.navigation.getByRole("link", { name: "Elections" }).click();
+  await lab.visit("refused-vote", /vote/i, 2.315);
   const logs = page.getByRole("region", { name: "Raft logs" });
   await expect(logs).toContainText("Entry 5 on n1 and n4 will be lost.");
   await expect(logs).toBeInViewport({ ratio: 1 });
   await logs.getByRole("button", { name: "Write a value" }).click();
-  await expect(logs).toContainText("Your write x = 1 is committed.");
+  await expect(logs).toContainText("Your write A is committed.");
 });

@@ -18,32 +18,6 @@ test("every scenario opens where it shows what it is named for", async ({ lab, p
   await expect(page).toHaveTitle("A bad network · Quorate");
 });
 
-test("suggestions follow the run, and can be turned off and on", async ({ lab, page }) => {
-  const suggestion = page.getByRole("group", { name: "Try this" });
-  const leader = await lab.leaderName();
-  await lab.faster(3);
-  await suggestion.getByRole("button", { name: `Crash the leader, ${leader}` }).click();
-  await expect(lab.node(leader)).toHaveAccessibleName(/crashed/i);
-  await suggestion.getByRole("button", { name: `Restart ${leader}` }).click();
-  await expect(suggestion).toContainText("into a minority");
-  await lab.pause();
-  await page.reload();
-  for (const name of [/into a minority/, "Heal the network", "Next: Merges"]) {
-    await suggestion.getByRole("button", { name }).click();
-  }
-  await expect(lab.subject).toHaveText("Merges");
-  await lab.tab("Scenario");
-  const suggests = page.getByRole("switch", { name: "Suggest the next action" });
-  await suggests.uncheck();
-  await expect(suggestion).toHaveCount(0);
-  await page.reload();
-  await lab.tab("Scenario");
-  await expect(suggests).not.toBeChecked();
-  await expect(page.getByRole("region", { name: "Selection" })).toContainText("Select a node");
-  await suggests.check();
-  await expect(suggestion).toBeVisible();
-});
-
 test("a recording of less than one request a second has a curve", async ({ lab, page }) => {
   const rows = [6, 12, 30, 12].map((count, minute) => `2020-01-01 00:0${minute}:00,${count}`);
   await lab.give("small.csv", ["period,count", ...rows].join("\n"));

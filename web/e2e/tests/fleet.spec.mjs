@@ -61,9 +61,9 @@ test("a partition of a fleet is told in one line, and in tables that have every 
   await lab.leaderName();
   await lab.pause();
   const stage = page.getByRole("region", { name: "Stage", exact: true });
-  await stage.getByRole("button", { name: "Partition" }).click();
+  await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Partition" }).click();
   await expect(lab.headline).toContainText(/splits into [^|]{0,20}…n50 \| n\d/);
-  await stage.getByRole("button", { name: "Table" }).click();
+  await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Table" }).click();
   const nodes = stage.getByRole("table", { name: "Nodes" }).locator("tbody tr");
   await expect(nodes).toHaveCount(25);
   await stage.getByRole("button", { name: "More nodes" }).click();
@@ -74,7 +74,7 @@ test("a partition of a fleet is told in one line, and in tables that have every 
 test("while the run moves, no event is shown as one of its future", RELEASE, async ({ lab, page }) => {
   await lab.faster(3);
   // These tables have their turns first, and the run goes on meanwhile.
-  await page.getByRole("region", { name: "Stage", exact: true }).getByRole("button", { name: "Table" }).click();
+  await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Table" }).click();
   await lab.tab("Events");
   const table = page.getByRole("region", { name: "Events, newest first" });
   const ahead = await table.evaluate(async (table) => {

@@ -14,13 +14,19 @@ const PANELS = {
   Sets: "Replicas and their sets",
   Tombstones: "Pruning and its cost",
   Scaling: "Load and capacity",
+  Lessons: "All chapters",
   Bugs: "Injected bugs",
 };
 /** The subject that each of the first four panels belongs to. */
 const SUBJECTS = { Raft: "Elections", Sets: "Merges", Tombstones: "Tombstones", Scaling: "Scaling" };
 
+/** Makes the page open as it does for a visitor who has left Advanced open. */
+export const openAdvanced = (page) =>
+  page.addInitScript(() => location.protocol === "http:" && localStorage.setItem("quorate.advanced", "on"));
+
 export class Lab {
-  constructor(page) {
+  constructor(page, { isAdvanced = true } = {}) {
+    this.prepared = isAdvanced && openAdvanced(page);
     this.page = page;
     this.complaints = [];
     page.on("console", (message) => {
@@ -31,6 +37,7 @@ export class Lab {
 
   /** Goes to the laboratory with a query or a fragment, on the tests' server unless there is another `origin`. */
   async goto(fragment = "", { origin = "", ...options } = {}) {
+    await this.prepared;
     await this.page.goto(`${origin}${PATH}${fragment}`, options);
   }
 
@@ -104,6 +111,23 @@ export class Lab {
     await this.setOpen("Scenario", true);
     await this.page.getByRole("combobox", { name: "Scenario" }).selectOption(scenario);
     await this.setOpen("Scenario", false);
+  }
+
+  /** Opens a scenario from the list, paused at a time in seconds. */
+  async visit(scenario, title, seconds) {
+    await this.choose(scenario);
+    await expect(this.page).toHaveTitle(title);
+    await this.pause();
+    await this.page.evaluate((t) => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=${t}`), seconds);
+  }
+
+  get story() {
+    return this.page.getByRole("region", { name: "Story", exact: true });
+  }
+
+  /** Presses these buttons of the story, each once it is offered. */
+  async follow(...labels) {
+    for (const name of labels) await this.story.locator(".actions").getByRole("button", { name, exact: true }).click();
   }
 
   /** Turns to another subject and keeps the run. */

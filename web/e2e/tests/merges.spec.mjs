@@ -55,10 +55,8 @@ test("merges are stepped through until the replicas converge", async ({ lab, pag
 
 test("a conflict made on the cards survives a visit to another subject", QUICK, async ({ lab, page }) => {
   await lab.navigation.getByRole("link", { name: "Merges" }).click();
-  await expect(lab.headline).toContainText("“milk” survives");
-  await lab.faster(2);
-  await page.getByRole("button", { name: "Resume the run" }).click();
-  await expect(lab.time).toContainText("0:21.536");
+  await lab.follow("Explore freely");
+  await lab.faster(3);
   const field = page.getByRole("textbox", { name: "Element at n1" });
   await field.fill("rice");
   await field.press("Enter");

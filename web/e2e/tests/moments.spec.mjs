@@ -167,7 +167,7 @@ test("a page that was there opens without a network", BOTH, async ({ context, la
   await expect(lab.leader).toHaveCount(1);
   // Also with what was never asked for while there was one.
   await lab.tab("Lessons");
-  await expect(page.getByRole("heading", { name: "Lessons", exact: true })).toBeVisible();
+  await expect(lab.panel.getByRole("heading", { name: "Merges" })).toBeVisible();
   await lab.injectBug();
   await expect(lab.panel).toContainText("Without the bug");
 });

@@ -56,6 +56,8 @@ for (const [colorScheme, width, height] of [["light", 1440, 900], ["dark", 2560,
       await page.getByRole("button", { name: "Partition", exact: true }).click();
       await expect(page.getByRole("button", { name: "Heal", exact: true })).toBeEnabled();
       await lab.diagram();
+      // The open panel narrows the stage.
+      await lab.tab("Scenario");
       await expectSamePictures(lab);
     });
   });
@@ -63,7 +65,7 @@ for (const [colorScheme, width, height] of [["light", 1440, 900], ["dark", 2560,
 
 test("a stage that is shown as a table has no picture, and the page says so", async ({ lab, page }) => {
   await lab.leaderName();
-  await page.getByRole("region", { name: "Stage" }).getByRole("button", { name: "Table" }).click();
+  await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Table" }).click();
   await lab.tab("Scenario");
   await page.getByRole("combobox", { name: "Save" }).selectOption({ label: "Stage (SVG)" });
   await expect(page.getByRole("alert")).toContainText("The stage cannot be saved while it shows a table.");

@@ -7,21 +7,13 @@ import { CI, QUICK } from "./tags.mjs";
 const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
 
-/** Opens a preset by its link, paused at a time in seconds. */
-async function visit(lab, preset, title, seconds) {
-  await lab.choose(preset);
-  await expect(lab.page).toHaveTitle(title);
-  await lab.pause();
-  await lab.page.evaluate((t) => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=${t}`), seconds);
-}
-
 test("the first flash crowd pauses at its scale-out, with the whole reason in view", QUICK, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.choose("flash-crowd");
   const decision = decisionOf(page);
   const pauses = decision.getByRole("switch", { name: "Pause at each decision" });
   await expect(pauses).toBeChecked();
-  await expect(decision.getByRole("heading", { name: "Decision at 1:30.000" })).toBeVisible({ timeout: 60_000 });
+  await expect(decision.getByRole("heading", { name: "Decision at 1:30" })).toBeVisible({ timeout: 60_000 });
   await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
   const reason = decision.getByText(/^CPU is at 100%, above the 80% limit: adding 3 nodes/);
   await expect(reason).toBeInViewport({ ratio: 1 });
@@ -45,27 +37,32 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(decision).toContainText("keeping 8 nodes");
 });
 
-test("the load slider overloads the fleet, and another policy replays the same load", CI, async ({ lab, page }) => {
+test("the load slider overloads the fleet, and all policies are scored on that load", CI, async ({ lab, page }) => {
   await lab.navigation.getByRole("link", { name: "Scaling" }).click();
-  await expect(lab.time).toContainText("1:35.500");
+  await expect(lab.time).toContainText("0:34.500");
   const slider = page.getByRole("slider", { name: "Load in requests a second" });
   await slider.fill("1300");
   await expect(page.getByRole("button", { name: "Undo" })).toHaveAttribute("title", /load changes to 1300/);
   await lab.pause();
-  await lab.goto(`${new URL(page.url()).hash.replace(/&t=[\d.]+/, "&t=140")}`);
+  await lab.goto(`${new URL(page.url()).hash.replace(/&t=[\d.]+/, "&t=100")}`);
   await expect(lab.headline).toContainText("8 nodes can serve 800 of 1,300 requests a second.");
-  await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown has 11 s left.");
+  await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown delays the next change by 20 s.");
   await expect(lab.node("n1")).toHaveAccessibleName(/CPU: 100%; own queue: [\d,]{3,}/);
 
-  await page.getByRole("group", { name: "Policy" }).getByRole("button", { name: "HPA" }).click();
-  const scores = page.getByRole("list", { name: "Policies under the same load" });
-  await expect(scores).toHaveText(/until 2:20.*Threshold cost .* overloaded \d+ s.*HPA cost .* overloaded \d+ s/);
+  const policies = page.getByRole("table", { name: "Policies under the same load" });
+  const overloads = policies.locator(".overloaded b");
+  await expect(overloads).toHaveText(["66 s", "66 s", "66 s", "61 s"]);
+  await policies.getByRole("button", { name: "Quorate" }).click();
+  await expect(lab.nodes).toHaveCount(14);
+  await lab.ensureRunning();
+  await expect(overloads.first()).not.toHaveText("66 s");
+  await lab.pause();
   await expect(slider).toHaveValue("1300");
   expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 
 test("a decision that was not carried out says so in the headline, the card, the chart and the timeline", async ({ lab, page }) => {
-  await visit(lab, "diurnal", /Two days/, 280);
+  await lab.visit("diurnal", /Two days/, 280);
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
   const decision = decisionOf(page);
   await expect(decision).toContainText(/Not carried out.*previous order was still in progress/);
@@ -93,7 +90,7 @@ test("the timeline follows the subject", async ({ lab, page }) => {
   await lab.diagram();
   const legend = page.getByRole("note", { name: "Timeline legend" });
   await expect(legend).toContainText("split vote");
-  await visit(lab, "three-carts", /carts/, 15);
+  await lab.visit("three-carts", /carts/, 15);
   await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /^0:15\.000 .* the replicas differ$/);
   await expect(legend).toHaveText(/^merge/);
   await lab.tab("Scaling");

@@ -5,8 +5,6 @@ import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
 import { BOTH, CI } from "./tags.mjs";
 
-const suggestion = (page, name) => page.getByRole("group", { name: "Try this" }).getByRole("button", { name });
-
 /** Opens a page of another origin that contains this HTML. */
 async function visitArticle(page, html) {
   const server = createServer((_, response) => {
@@ -17,11 +15,11 @@ async function visitArticle(page, html) {
   await page.goto(`http://127.0.0.1:${server.address().port}/`).finally(() => server.close());
 }
 
-/** What each subject opens with, and the name of its card. */
+/** The headline that each subject opens with. */
 const OPENINGS = {
-  Merges: ["“milk” survives, although n1 removed it. n3 added it concurrently", "Merge"],
-  Tombstones: ["The tombstone of “milk” is kept for now. n3 is cut off", "Tombstone"],
-  Scaling: ["The fleet grows from 5 to 8 nodes. CPU is at 100%.", "Decision"],
+  Merges: "Three replicas hold eggs and milk.",
+  Tombstones: "Two kinds of set hold eggs and milk.",
+  Scaling: "Four fleets serve 300 requests a second.",
 };
 
 test("each subject opens paused at its story, by a click, by Back and on a fresh load", CI, async ({ lab, page }) => {
@@ -30,28 +28,28 @@ test("each subject opens paused at its story, by a click, by Back and on a fresh
   await lab.tab("Events");
   await page.evaluate(() => (window.wasNotReloaded = true));
   const run = page.getByRole("button", { name: "Run", exact: true });
-  for (const [name, [headline, card]] of Object.entries(OPENINGS)) {
+  for (const [name, headline] of Object.entries(OPENINGS)) {
     await lab.navigation.getByRole("link", { name }).click();
     await expect(lab.headline).toContainText(headline);
     await expect(run).toBeVisible();
     await expect(lab.subject).toHaveText(name);
     await expect(lab.panel).toHaveCount(0);
-    await expect(page.getByRole("region", { name: card, exact: true })).toBeInViewport({ ratio: 1 });
+    await expect(lab.story).toBeInViewport({ ratio: 1 });
     await expect(page).toHaveURL(new RegExp(`#v1\\..*&t=.*&subject=${name.toLowerCase()}$`));
-    if (name === "Tombstones") await expect(page).toHaveURL(/&t=12&/);
+    if (name === "Tombstones") await expect(page).toHaveURL(/&t=2\.25&/);
   }
   await page.goBack();
-  await expect(lab.headline).toContainText(OPENINGS.Tombstones[0]);
+  await expect(lab.headline).toContainText(OPENINGS.Tombstones);
   expect(await page.evaluate(() => window.wasNotReloaded)).toBe(true);
   expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
 
   await page.goto("about:blank");
   await lab.open("#merges");
-  await expect(lab.headline).toContainText(OPENINGS.Merges[0]);
+  await expect(lab.headline).toContainText(OPENINGS.Merges);
 });
 
-test("the lists of lessons and of injected bugs have addresses", async ({ lab, page }) => {
-  await lab.navigation.getByRole("link", { name: "Lessons" }).click();
+test("the lists of chapters and of injected bugs have addresses", async ({ lab, page }) => {
+  await lab.goto("#lessons");
   await expect(lab.panel.getByRole("button", { name: /^Pruned too early/ })).toBeInViewport();
   await page.goto("about:blank");
   await lab.open("#bugs");
@@ -73,26 +71,11 @@ test("a link keeps the subject and the open panel, and one panel is open at a ti
   await expect(page).not.toHaveURL(/panel=/);
 });
 
-test("the suggestion follows the subject, and the headline is never cut off", async ({ lab, page }) => {
-  await page.setViewportSize({ width: 1366, height: 650 });
-  await expect(suggestion(page, /^Crash the leader/)).toBeVisible();
-  await lab.explain("Merges");
-  await expect(suggestion(page, "Partition the network")).toBeVisible();
-  await lab.explain("Tombstones");
-  await suggestion(page, /^Add “nuts”/).click();
-  await expect(suggestion(page, /^Remove “nuts”/)).toBeVisible();
-  await lab.explain("Scaling");
-  await suggestion(page, "Send a traffic spike").click();
-  await expect(lab.headline).toContainText(/requests a second|The fleet/);
-  expect(await lab.headline.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
-  await expect(lab.headline).toBeInViewport({ ratio: 1 });
-});
-
 test("the navigation, the headline and the transport fit on a laptop and on a phone", async ({ lab, page }) => {
   await lab.pause();
   const links = page.getByRole("banner").getByRole("link");
   const subjects = ["Merges", "Tombstones", "Elections", "Scaling"];
-  await expect(links).toHaveText(["Quorate", ...subjects, "Lessons", "Workbench", "Manual"]);
+  await expect(links).toHaveText(["Quorate", ...subjects, "Workbench", "Manual"]);
   for (const [width, height] of [[1366, 650], [1100, 700], [390, 844]]) {
     await page.setViewportSize({ width, height });
     for (const part of [...(await links.all()), lab.headline, lab.time, lab.node("n3")]) {

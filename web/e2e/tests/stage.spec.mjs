@@ -54,7 +54,7 @@ test("replicas show their copies and tombstones, and then converge", BOTH, async
   await visit(page, 9.8, "sets");
   await expect(summary(page)).toContainText("All 3 replicas converged");
   await expect(lab.card("n1")).toContainText("milk survives.");
-  await stage(page).getByRole("button", { name: "Table" }).click();
+  await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Table" }).click();
   await expect(stage(page).getByRole("row", { name: "n1 milk bread" })).toBeVisible();
 });
 

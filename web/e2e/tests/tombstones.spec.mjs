@@ -45,8 +45,8 @@ test("a tombstone is created, spreads, becomes safe and is pruned", QUICK, async
 test("pruning anyway brings milk back in the classic set only, also from the link", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.navigation.getByRole("link", { name: "Tombstones" }).click();
-  await expect(lab.time).toContainText("0:12.000");
-  await page.getByRole("button", { name: "Prune anyway" }).click();
+  await lab.follow("Take n3 offline", "Remove milk on n1");
+  await page.locator(".stage").getByRole("button", { name: "Prune anyway" }).click();
   await page.getByRole("switch", { name: "n3 is online" }).click();
   await expect(lab.card("n3").getByRole("list")).toHaveText(/^eggs[^m]*$/);
   await lab.pause();
@@ -54,8 +54,8 @@ test("pruning anyway brings milk back in the classic set only, also from the lin
   const back = resurrected(page);
   await expect(back).toHaveCount(3);
   await expect(back.last()).toBeInViewport({ ratio: 1 });
-  expect((await lab.save("Stage (SVG)", "stage.svg")).toString()).toContain("milk is back");
   expect((await lab.save("Stage (PNG)", "stage.png")).length).toBeGreaterThan(5_000);
+  await expect(page.getByRole("option", { name: "Stage (SVG)" })).toHaveCount(0);
   expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 

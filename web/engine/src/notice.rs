@@ -106,6 +106,11 @@ impl Notice {
         self.kind == NoticeKind::Busy
     }
 
+    /// Whether it only says that something was refused.
+    pub fn is_refusal(&self) -> bool {
+        self.kind == NoticeKind::Error && self.offers.is_empty()
+    }
+
     /// The same notice with a button.
     #[must_use]
     pub fn offering(mut self, offer: Offer) -> Self {

@@ -7,11 +7,10 @@
 pub mod ballots;
 pub mod bugs;
 pub mod builder;
-pub mod lessons;
 pub mod merges;
 pub mod scaling;
 pub mod stage;
-pub mod suggestion;
+pub mod stories;
 pub mod tombstones;
 
 use std::sync::Arc;
@@ -44,8 +43,10 @@ pub enum Request {
     Act(Action),
     /// Do something on the stage, and show its effect.
     Gesture(stage::Gesture),
-    /// Follow the suggestion with this label.
-    Follow(String),
+    /// Play one step of the story.
+    Continue,
+    /// Put the story aside.
+    Explore,
     /// Take the last action back.
     Undo,
     /// Do it again.
@@ -62,8 +63,6 @@ pub enum Request {
     Step(Direction),
     /// Go to the end of what has happened, or from there to the end of the scenario.
     ToTheEnd,
-    /// Run.
-    Run,
     /// Run or pause.
     ToggleRunning,
     /// Run at another speed.
@@ -97,16 +96,18 @@ pub enum RunSource {
     Link(Link),
     /// From the list of scenarios, by its name there.
     Preset(String),
-    /// The run that was last shown under a subject, or else its introduction.
+    /// The run that was last shown under a subject, or else its story.
     Subject(Subject),
-    /// The scenario that introduces a subject, at the moment that explains it.
-    Introduction(Subject),
+    /// The same after a visit to another page. If the engine no longer has the run, the link restores it.
+    Resume((Subject, Link)),
+    /// A busy cluster with more nodes than the stories have.
+    Larger,
     /// As the present one up to now, under the default policy of this kind.
     Policy(String),
     /// As the present one, with nodes of another size or number.
     Fleet(Fleet),
-    /// That of a lesson, by its name.
-    Lesson(String),
+    /// The chapter with this name, after this number of its steps.
+    Chapter((&'static str, usize)),
     /// The run that shows the bug with this name.
     Bug(String),
     /// As the present one, by another seed.
@@ -243,8 +244,10 @@ pub struct Run {
     pub bugs: Vec<bugs::Bug>,
     /// The name of the bug that the nodes of this run have.
     pub broken: Option<String>,
-    /// The lessons, and the one that this run belongs to.
-    pub course: lessons::Course,
+    /// The chapters of all stories, in order.
+    pub chapters: Vec<stories::Listing>,
+    /// Whether its subject returns to it after a visit to another.
+    pub is_kept: bool,
     /// Its seed.
     pub seed: u64,
     /// When it ends.
@@ -297,8 +300,8 @@ pub struct Picture {
     pub ballot: Option<ballots::BallotView>,
     /// What the page's copy of the history lacks.
     pub history: Update,
-    /// The suggested next action.
-    pub suggestion: Option<suggestion::Suggestion>,
+    /// The chapter that the run belongs to.
+    pub story: Option<stories::StoryView>,
     /// The last decisions to resize the fleet, oldest first.
     pub decisions: Vec<DecisionMark>,
     /// The one that the page looks at.
@@ -323,14 +326,14 @@ wire_enum!(Request {
     2 Answer(number),
     3 Act(action),
     21 Gesture(gesture),
-    70 Follow(label),
+    70 Continue,
+    71 Explore,
     4 Undo,
     5 Redo,
     6 Seek(to),
     7 Visit(at),
     8 Step(direction),
     9 ToTheEnd,
-    10 Run,
     11 ToggleRunning,
     12 SetSpeed(speed),
     13 SetFocus(focus),
@@ -352,10 +355,11 @@ wire_enum!(RunSource {
     3 Seed(seed),
     4 Load(kind),
     5 Trace(play),
-    6 Lesson(slug),
+    6 Chapter(place),
     7 Fleet(fleet),
     8 Subject(subject),
-    9 Introduction(subject),
+    9 Resume(last),
+    11 Larger,
     10 Policy(kind),
     60 Bug(name),
     45 Tombstones(experiment),
@@ -414,7 +418,8 @@ wire_struct!(Run {
     presets,
     bugs,
     broken,
-    course,
+    chapters,
+    is_kept,
     seed,
     end,
     patience,
@@ -432,7 +437,7 @@ wire_struct!(Run {
 });
 wire_struct!(OtherFuture { from, to, leaders });
 wire_struct!(Picture {
-    suggestion,
+    story,
     snapshot,
     merge,
     ballot,

@@ -85,13 +85,13 @@ impl Subject {
         }
     }
 
-    /// The slug of the preset that introduces it.
-    pub const fn preset(self) -> &'static str {
+    /// The address of its guide, relative to the laboratory.
+    pub const fn guide(self) -> &'static str {
         match self {
-            Self::Merges => "three-carts",
-            Self::Tombstones => "tombstones",
-            Self::Elections => "refused-vote",
-            Self::Scaling => "flash-crowd",
+            Self::Merges => "manual/guides/conflicts.html",
+            Self::Tombstones => "manual/guides/tombstones.html",
+            Self::Elections => "manual/guides/raft.html",
+            Self::Scaling => "manual/guides/autoscaling.html",
         }
     }
 

@@ -17,7 +17,7 @@ pub enum Tab {
     Invariants,
     /// What happened.
     Events,
-    /// What can be learned from it.
+    /// The chapters of all stories.
     Lessons,
     /// The gallery of famous bugs.
     Bugs,
@@ -60,7 +60,7 @@ impl Tab {
             Self::Scaling => "Load and capacity",
             Self::Invariants => "Invariants",
             Self::Events => "Events",
-            Self::Lessons => "Lessons",
+            Self::Lessons => "All chapters",
             Self::Bugs => "Injected bugs",
             Self::Scenario => "Scenario",
         }

@@ -67,7 +67,7 @@ pub(super) fn Broken() -> impl IntoView {
 /// A list of steps, each with a link to its time.
 pub(super) fn steps(state: LabState, steps: Vec<Step>) -> AnyView {
     view! {
-        <ol class="story" aria-label="Steps that led here">
+        <ol class="causes" aria-label="Steps that led here">
             {steps.into_iter().map(|step| link(state, step)).collect_view()}
         </ol>
     }

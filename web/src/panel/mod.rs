@@ -8,11 +8,11 @@ mod bugs;
 mod events;
 mod injected;
 mod invariants;
-mod lessons;
 mod raft;
 mod scaling;
 mod scenario;
 mod sets;
+mod story;
 mod tombstones;
 
 use leptos::html::{Div, Section};
@@ -20,22 +20,23 @@ use leptos::prelude::*;
 use quorate_sim::observer::Invariant;
 
 use crate::ballot::BallotCard;
-use crate::format;
+use crate::protocol::stories::Phase;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::tab::Tab;
 use crate::turns::{self, soon};
 use crate::url::Entry;
+use crate::{format, preferences};
 
 use bugs::BugsPanel;
 use events::EventsPanel;
 use invariants::InvariantsPanel;
-use lessons::LessonsPanel;
-pub use lessons::{Completed, Lesson};
 use raft::{LogCard, RaftPanel};
 use scaling::{DecisionCard, ScalingPanel};
 use scenario::ScenarioPanel;
 use sets::{MergeCard, SetsPanel};
+use story::ChaptersPanel;
+pub use story::{Completed, Story};
 use tombstones::{TombstoneCard, TombstonesPanel};
 
 /// The panels that every subject has, after its own.
@@ -57,21 +58,64 @@ pub fn Side() -> impl IntoView {
     let is_closed = Memo::new(move |_| state.tab.get().is_none());
     Effect::new(move |before: Option<u32>| {
         let run = state.run_epoch.get();
-        if (is_closed.get() || before != Some(run) && untrack(|| state.is_in_lesson()))
+        if (is_closed.get() || before != Some(run) && untrack(|| state.is_guided()))
             && let Some(side) = side.get_untracked()
         {
             side.set_scroll_top(0);
         }
         run
     });
+    // A story explains the sets by itself. It shows ballots and decisions too, unless they would answer its question.
+    let has_card = Memo::new(move |_| match subject.get() {
+        Subject::Merges | Subject::Tombstones => !state.is_guided(),
+        Subject::Elections => !state.keeps_secret(),
+        Subject::Scaling => state
+            .story
+            .read()
+            .as_ref()
+            .is_none_or(|it| !it.keeps_secret() || it.done == 0 && it.phase == Phase::Waiting),
+    });
+    // Links of earlier releases open the subject's panel beside the question.
+    let keeps_secret = Memo::new(move |_| state.keeps_secret());
+    Effect::new(move |_| {
+        if keeps_secret.get() && state.tab.get_untracked().and_then(Subject::of).is_some() {
+            state.tab.set(None);
+        }
+    });
+    let toggle = move |_| {
+        let is_on = !state.is_advanced.get_untracked();
+        preferences::set_advanced(is_on);
+        state.is_advanced.set(is_on);
+        state.tab.set(None);
+    };
+    let is_advanced = Memo::new(move |_| state.is_advanced.get());
+    let folds = move || {
+        view! {
+            {move || fold(state, subject.get().tab())}
+            {COMMON.map(|tab| fold(state, tab)).collect_view()}
+        }
+    };
     view! {
         <section class="side" aria-label="Explanation" node_ref=side>
             {move || (subject.get() == Subject::Elections).then(|| view! { <div class="card"><LogCard /></div> })}
-            <div class="card">{move || card(subject.get())}</div>
-            {move || fold(state, subject.get().tab())}
-            {COMMON.map(|tab| fold(state, tab)).collect_view()}
+            {move || has_card.get().then(|| view! { <div class="card">{card(subject.get())}</div> })}
+            <div class="fold">
+                <button type="button" aria-expanded=move || is_advanced.get().to_string() on:click=toggle>
+                    "Advanced "<span class="sub">"faults, speed, events, scenarios"</span>
+                </button>
+            </div>
+            {move || is_advanced.get().then(folds)}
         </section>
     }
+}
+
+/// All that an embed has of the side column: the logs, which the stories of Elections speak of.
+#[component]
+pub fn EmbeddedLogs() -> impl IntoView {
+    let state = expect_context::<LabState>();
+    let is_shown =
+        move || state.subject.get() == Subject::Elections && state.story.read().is_some();
+    view! { <Show when=is_shown><div class="side card"><LogCard /></div></Show> }
 }
 
 fn card(subject: Subject) -> AnyView {
@@ -92,7 +136,7 @@ fn panel(tab: Tab) -> AnyView {
         Tab::Scaling => ScalingPanel().into_any(),
         Tab::Invariants => InvariantsPanel().into_any(),
         Tab::Events => EventsPanel().into_any(),
-        Tab::Lessons => LessonsPanel().into_any(),
+        Tab::Lessons => ChaptersPanel().into_any(),
         Tab::Bugs => BugsPanel().into_any(),
         Tab::Scenario => ScenarioPanel().into_any(),
     })
@@ -109,7 +153,7 @@ fn fold(state: LabState, tab: Tab) -> AnyView {
             fold.inspect(|fold| fold.scroll_into_view()).is_some()
         });
     };
-    // When a link or a lesson opens the subject's own panel, the card above it stays in view.
+    // When a link opens the subject's own panel, the card above it stays in view.
     Effect::new(move |_| {
         if state.tab.get() == Some(tab) && Subject::of(tab).is_none() {
             reveal();

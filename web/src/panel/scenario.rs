@@ -9,7 +9,7 @@ use crate::save::SaveMenu;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::url::Entry;
-use crate::{files, format, lead};
+use crate::{files, format};
 
 /// The Scenario panel.
 #[component]
@@ -27,17 +27,6 @@ pub(super) fn ScenarioPanel() -> impl IntoView {
             <BuildButton />
             <FileButton />
             <SaveMenu />
-        </div>
-        <div class="settings">
-            <label class="field">
-                <input
-                    type="checkbox"
-                    role="switch"
-                    prop:checked=state.suggests
-                    on:change:target=move |event| lead::set_suggestions(state, event.target().checked())
-                />
-                <span>"Suggest the next action"</span>
-            </label>
             <span class="sub" title=move || format!("Digest {:016x}: identical runs have the same digest", digest())>
                 "Digest "<span class="mono">{move || format::digest(digest())}</span>
             </span>

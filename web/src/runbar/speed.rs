@@ -24,7 +24,7 @@ pub(super) fn SpeedScale() -> impl IntoView {
         }
     };
     view! {
-        <label class="field speed">
+        <label class="field speed advanced">
             <span>"Speed"</span>
             <input
                 class="range"

@@ -53,7 +53,7 @@ fn Button(
 ) -> impl IntoView {
     view! {
         <button
-            class="btn ghost icon"
+            class="btn ghost icon advanced"
             type="button"
             aria-label=label
             title=title

@@ -33,7 +33,7 @@ pub(super) fn Edits() -> impl IntoView {
             }
         };
     view! {
-        <div class="group" role="group" aria-label="Your actions">
+        <div class="group advanced" role="group" aria-label="Your actions">
             {button("Undo", "Ctrl Z", IconName::Undo, undo, Request::Undo)}
             {button("Redo", "Ctrl Shift Z", IconName::Redo, redo, Request::Redo)}
             {move || has_other.get().then(|| comparison(state))}

@@ -156,7 +156,12 @@ impl<'a> Cluster<'a> {
         if raft.tail.iter().any(is_lost) {
             return bad("lost a committed entry".into());
         }
-        let doomed = raft.tail.iter().filter(|cell| cell.conflicting).count();
+        // A follower drops everything from its first conflict on.
+        let doomed = raft
+            .tail
+            .iter()
+            .skip_while(|cell| !cell.conflicting)
+            .count();
         if doomed > 0 {
             // Only the end of the log is shown here; there may be more before it.
             let more = if doomed == raft.tail.len() { "+" } else { "" };
@@ -171,10 +176,10 @@ impl<'a> Cluster<'a> {
         }
         match (raft.role, raft.votes) {
             (Role::PreCandidate, Some(votes)) => {
-                return plain(format!("pre-votes: {votes} of {}", self.quorum()));
+                return plain(format!("pre-votes: {votes} of {}", self.voters));
             }
             (Role::Candidate, Some(votes)) => {
-                return plain(format!("votes: {votes} of {}", self.quorum()));
+                return plain(format!("votes: {votes} of {}", self.voters));
             }
             _ => {}
         }
@@ -327,7 +332,7 @@ pub(super) mod tests {
     fn a_conflicting_entry_is_overwritten_only_if_it_is_not_committed() {
         let mut snapshot = fresh();
         for (safety, expected) in [
-            (Safety::Durable, "1 entry will be overwritten"),
+            (Safety::Durable, "2 entries will be overwritten"),
             (Safety::Committed, "lost a committed entry"),
         ] {
             let cell = |index| CellView {
@@ -337,7 +342,7 @@ pub(super) mod tests {
                 safety,
                 conflicting: index == 2,
             };
-            raft(&mut snapshot, 0).tail = vec![cell(1), cell(2)];
+            raft(&mut snapshot, 0).tail = vec![cell(1), cell(2), cell(3)];
             assert_eq!(remark(&snapshot, 0).unwrap(), expected);
         }
     }
@@ -347,7 +352,7 @@ pub(super) mod tests {
         let mut snapshot = fresh();
         raft(&mut snapshot, 1).role = Role::PreCandidate;
         raft(&mut snapshot, 1).votes = Some(2);
-        assert_eq!(remark(&snapshot, 1).unwrap(), "pre-votes: 2 of 3");
+        assert_eq!(remark(&snapshot, 1).unwrap(), "pre-votes: 2 of 5");
         let side = |ids: &[u64]| ids.iter().copied().map(NodeId).collect::<Vec<_>>();
         snapshot.sides = vec![side(&[3, 4, 5]), side(&[1, 2])];
         assert_eq!(remark(&snapshot, 1).unwrap(), "reaches 2 of 5 voters");

@@ -4,29 +4,10 @@ use leptos::prelude::*;
 use quorate_sim::{LinkView, Snapshot};
 
 use super::hover::link_words;
+use super::{figure, motion};
 use crate::canvas::{Glyph, GlyphKind};
 use crate::state::LabState;
 use crate::subject::Subject;
-
-/// Only the first two lines are shown.
-const GLYPHS: [GlyphKind; 16] = [
-    GlyphKind::Leader,
-    GlyphKind::Follower,
-    GlyphKind::Candidate,
-    GlyphKind::Timer,
-    GlyphKind::Vote,
-    GlyphKind::Heartbeat,
-    GlyphKind::Append,
-    GlyphKind::Reply,
-    GlyphKind::Lost,
-    GlyphKind::PreCandidate,
-    GlyphKind::PreVote,
-    GlyphKind::Proposal,
-    GlyphKind::Crashed,
-    GlyphKind::Worker,
-    GlyphKind::CutLink,
-    GlyphKind::LossyLink,
-];
 
 /// The most faulty links that are named.
 const MOST_LINKS: usize = 2;
@@ -46,6 +27,7 @@ fn glyphs(state: LabState) -> AnyView {
         let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
         rafts.map(|raft| raft.term).max().unwrap_or(0)
     });
+    let kinds = state.view(on_stage);
     let entry = move |kind: GlyphKind| {
         let term = if kind == GlyphKind::Worker {
             0.into()
@@ -56,11 +38,50 @@ fn glyphs(state: LabState) -> AnyView {
     };
     view! {
         <div class="key" role="note" aria-label="Stage legend">
-            <span>"Select a node or a link."</span>
-            {GLYPHS.map(entry).collect_view()}
+            <For each=move || kinds.get() key=|kind| kind.name() children=entry />
         </div>
     }
     .into_any()
+}
+
+/// The shapes that the ring shows, with the short-lived ones last.
+fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
+    let nodes = snapshot.nodes.iter().map(figure::kind);
+    let links = snapshot.links.iter().map(|link| {
+        if link.state.is_cut() {
+            GlyphKind::CutLink
+        } else {
+            GlyphKind::LossyLink
+        }
+    });
+    // These would otherwise blink with every heartbeat.
+    let regular = snapshot
+        .leader
+        .iter()
+        .flat_map(|_| [GlyphKind::Heartbeat, GlyphKind::Reply]);
+    let flights = snapshot
+        .flights
+        .iter()
+        .filter(|it| motion::is_of_raft(it.kind));
+    let messages = flights.map(|it| {
+        if it.lost {
+            GlyphKind::Lost
+        } else {
+            motion::glyph(it.kind)
+        }
+    });
+    let mut kinds = Vec::new();
+    for kind in nodes
+        .chain([GlyphKind::Timer])
+        .chain(links)
+        .chain(regular)
+        .chain(messages)
+    {
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
+    }
+    kinds
 }
 
 fn summary(state: LabState, subject: Subject) -> AnyView {
@@ -76,10 +97,24 @@ fn summary(state: LabState, subject: Subject) -> AnyView {
         }
     };
     let links = state.view(link_faults);
+    let has_tombstones = state.view(|snapshot| {
+        snapshot
+            .sets
+            .replicas
+            .iter()
+            .any(|it| !it.tombstones.is_empty())
+    });
+    let hint = move || {
+        if subject.shows_sets() && has_tombstones.get() {
+            "Amber tombstone: some node has not confirmed it. Green: all have."
+        } else {
+            "Select a node to crash or isolate it."
+        }
+    };
     view! {
         <p class="summary" role="note" aria-label="Summary of the stage">
             {subject.shows_sets().then_some(badges)}
-            <span>{move || links.get().unwrap_or_else(|| "Select a node to crash or isolate it.".into())}</span>
+            <span>{move || links.get().unwrap_or_else(|| hint().into())}</span>
         </p>
     }
     .into_any()

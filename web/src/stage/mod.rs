@@ -61,30 +61,45 @@ pub fn Stage() -> impl IntoView {
         Subject::Scaling => Step::Nodes.makes(fleet::Fleet),
         Subject::Merges | Subject::Tombstones => Step::Nodes.makes(replicas::Replicas),
     };
-    let start_over = move |_| state.open(RunSource::Introduction(state.subject.get_untracked()));
+    let start_over = move |_| {
+        let subject = state.subject.get_untracked();
+        let open = state.story.read_untracked().as_ref().map(|it| it.listing);
+        let first = || {
+            state
+                .run
+                .read_untracked()
+                .chapters
+                .iter()
+                .find(|it| it.subject == subject)
+                .copied()
+        };
+        if let Some(chapter) = open.or_else(first) {
+            state.open(RunSource::Chapter((chapter.slug, 0)));
+        }
+    };
     view! {
         <section class="stage" aria-label="Stage">
             <Show when=move || as_table.get() fallback=move || picture>
                 <twin::Twin />
             </Show>
             <strip::Strip />
-            <div class="stage-tools">
-                <tools::Tools />
-                <edits::Edits />
-                <button
-                    class="btn small"
-                    type="button"
-                    aria-pressed=move || as_table.get().to_string()
-                    on:click=move |_| as_table.update(|shown| *shown = !*shown)
-                >
-                    <Icon name=IconName::Table />
-                    "Table"
-                </button>
-                <ShareButton />
-                <button class="btn small" type="button" hidden=move || state.is_in_lesson() on:click=start_over>
-                    "Start over"
-                </button>
-            </div>
         </section>
+        <div class="stage-tools" role="group" aria-label="Tools">
+            <tools::Tools />
+            <edits::Edits />
+            <button
+                class="btn small"
+                class:advanced=move || !as_table.get()
+                type="button"
+                aria-pressed=move || as_table.get().to_string()
+                on:click=move |_| as_table.update(|shown| *shown = !*shown)
+            >
+                <Icon name=IconName::Table />
+                "Table"
+            </button>
+            <button class="btn small" type="button" on:click=move |_| state.open(RunSource::Larger)>"Larger cluster"</button>
+            <button class="btn small" type="button" on:click=start_over>"Start over"</button>
+            <ShareButton />
+        </div>
     }
 }

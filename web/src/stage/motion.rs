@@ -62,7 +62,7 @@ pub(super) fn draw(
     }
 }
 
-const fn is_of_raft(kind: FlightKind) -> bool {
+pub(super) const fn is_of_raft(kind: FlightKind) -> bool {
     !matches!(
         kind,
         FlightKind::SetDelta | FlightKind::SetAck | FlightKind::Control

@@ -188,9 +188,31 @@ fn gates(sided: &[(Point, bool)]) -> Option<(Point, Point)> {
         .then(|| (middle(first), middle(second)))
 }
 
+/// Half the length of a border's caption.
+const HALF_WIDTH: f64 = 84.0;
+
+/// Squares that cover the caption of a partition, if there is one.
+pub(super) fn caption_area(division: &Division) -> Vec<Rect> {
+    let Division::Border(Border {
+        caption: Some(middle),
+        along,
+        ..
+    }) = division
+    else {
+        return Vec::new();
+    };
+    (-4..=4)
+        .map(|step| {
+            Rect::around(
+                middle.moved(*along, HALF_WIDTH * f64::from(step) / 4.0),
+                20.0,
+            )
+        })
+        .collect()
+}
+
 /// Where along the border the caption meets the fewest nodes and labels.
 fn caption(border: &Border, ring: &Ring, extent: Extent) -> Option<Point> {
-    const HALF_WIDTH: f64 = 84.0;
     let obstacles: Vec<Rect> = ring.obstacles().collect();
     let room = |middle: Point| -> f64 {
         let mut room = f64::INFINITY;

@@ -1,4 +1,4 @@
-//! The fault tools below the stage.
+//! The fault tools.
 //!
 //! They act on what is selected. With nothing selected they act on the leader, because that is
 //! the fault a visitor wants to see first; each button's tooltip says whom it will hit.
@@ -11,6 +11,7 @@ use crate::icon::{Icon, IconName};
 use crate::partition;
 use crate::protocol::stage::Gesture;
 use crate::state::{LabState, Selection};
+use crate::subject::Subject;
 
 /// What the tools would act on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +69,7 @@ pub(super) fn Tools() -> impl IntoView {
     let target =
         Memo::new(move |_| target(&state.reading.read(), state.selection.get(), victim.get()));
     view! {
-        <div class="group" role="group" aria-label="Faults">
+        <div class="faults" role="group" aria-label="Faults">
             <PartitionTool state target />
             <HealTool state />
             <CrashTool state target victim />
@@ -114,6 +115,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     view! {
         <button
             class="btn small"
+            class:advanced=move || state.subject.get() != Subject::Elections
             type="button"
             aria-pressed=move || is_cut.get().to_string()
             title=tip
@@ -132,6 +134,7 @@ fn HealTool(state: LabState) -> impl IntoView {
         <button
             class="btn small"
             type="button"
+            class:advanced=move || is_whole.get() || state.is_guided()
             disabled=is_whole
             title="Restore all network links"
             on:click=move |_| heal(state)
@@ -189,7 +192,7 @@ fn LinkTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
     };
     view! {
         <button
-            class="btn small"
+            class="btn small advanced"
             type="button"
             aria-pressed=move || is_chosen.get().to_string()
             title=move || format!("Select one of {}'s links to cut it or make it drop messages", name(target))

@@ -1,6 +1,7 @@
 //! The answers of a ballot on the stage: an arrow from each voter that has replied to the candidate.
 
 use super::scene::Scene;
+use super::side;
 use crate::canvas::{Align, Font, Pen, Point, Rect, Stroke};
 use crate::protocol::ballots::{Answer, BallotView};
 
@@ -13,6 +14,7 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, ballot: &BallotView) {
     let palette = pen.palette();
     let mut taken: Vec<Rect> = ring.obstacles().collect();
     taken.extend(scene.handles.iter().map(|at| Rect::around(*at, 8.0)));
+    taken.extend(side::caption_area(&scene.division));
     for row in ballot.rows.iter().filter(|it| it.node != ballot.candidate) {
         let color = match row.answer {
             Answer::Yes => palette.accent,

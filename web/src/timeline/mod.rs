@@ -61,7 +61,7 @@ pub fn Timeline() -> impl IntoView {
                     <other_branch::OtherBranchLane view />
                     {turns::when(is_expanded.into(), diagram.into())}
                 </div>
-                <div class="extras">
+                <div class="extras" class:advanced=move || !is_expanded.get()>
                     <button
                         class="btn ghost small"
                         type="button"
@@ -106,9 +106,18 @@ impl View {
                 Subject::Elections => scale::horizon_of_terms,
                 _ => scale::horizon,
             };
+            // A story fills the axis, however long its scenario could go on.
+            let story_end = state
+                .story
+                .read()
+                .as_ref()
+                .map(|it| it.end + Micros(it.end.0 / 16));
+            let reached = reached.max(now);
             Present {
                 now,
-                end: horizon(until.get(), reached.max(now)),
+                end: story_end
+                    .filter(|end| reached < *end)
+                    .unwrap_or_else(|| horizon(until.get(), reached)),
             }
         });
         let subject = Memo::new(move |_| state.subject.get());

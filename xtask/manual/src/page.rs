@@ -80,6 +80,18 @@ pub(crate) fn render(checkout: &Path, source: &str, markdown: &str) -> Page {
     }
 }
 
+/// The frame that replaces `<!-- laboratory: merges -->`. Other viewers of Markdown show nothing there.
+fn embedded_run(source: &str, html: &str) -> Option<String> {
+    let subject = html
+        .trim()
+        .strip_prefix("<!-- laboratory: ")?
+        .strip_suffix(" -->")?;
+    let page = relative(&served_at(source), "lab.html");
+    Some(format!(
+        r#"<iframe src="{page}?embed#{subject}" title="The laboratory: {subject}" loading="lazy"></iframe>"#
+    ))
+}
+
 pub(crate) fn escape(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
 }
@@ -120,6 +132,11 @@ impl Writer<'_> {
                     return Event::InlineHtml("".into());
                 };
                 *dest_url = (self.serve(file) + anchor).into();
+            }
+            Event::Html(html) => {
+                if let Some(frame) = embedded_run(self.source, html) {
+                    return Event::Html(frame.into());
+                }
             }
             Event::End(TagEnd::Link) => {
                 if let Some(end) = self.link_end.take() {

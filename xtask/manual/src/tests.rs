@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::paths::{relative, resolve};
 use crate::{checkout, page, site};
 
-/// The addresses outside the manual that the masthead links to. The empty one is the site's root.
-const OTHER_PAGES: [&str; 3] = ["", "lab.html", "workbench.html"];
+/// The addresses outside the manual that its pages link to or embed. The empty one is the site's root.
+const OTHER_PAGES: [&str; 4] = ["", "lab.html", "lab.html?embed", "workbench.html"];
 
 fn manual() -> BTreeMap<String, String> {
     manual_of(None)

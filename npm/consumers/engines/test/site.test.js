@@ -16,31 +16,33 @@ const TASKS = {
     await page.draws(named("Text on Laptop"), 30);
   },
   async "lab.html#merges"(page) {
-    await page.shows("h1", "survives");
+    await page.shows("h1", "eggs and milk");
     await page.click(named("Element at n1"));
     await page.type("apple\n");
     await page.shows(named("Elements of n3"), "apple");
     await page.draws(named("Card of n3"), 150);
   },
   async "lab.html#tombstones"(page) {
-    await page.shows("button", "Resume the run");
-    await page.click("button", "Heal the network");
+    const steps = ["Take n3 offline", "Remove milk on n1", "Prune anyway", "In neither", "Reconnect n3"];
+    for (const step of steps) await page.click(".actions button", step);
+    await page.shows("h1", "it has come back");
     await until(() => page.run((it) => !document.querySelector(it), named("Remove milk at n3")));
     await page.draws(named("Card of n3"), 150);
   },
   async "lab.html#elections"(page) {
-    await page.shows("button", "Resume the run");
+    await page.shows(".actions button", "Write A");
     await page.draws(".stage-canvas", 250);
-    await page.click("button", "Restart n1");
-    await page.shows(named("n1, Follower"));
+    await page.click(".actions button", "Write A");
+    await page.shows("h1", "A is committed");
     await page.draws(".stage-canvas", 250);
     await page.draws(".track canvas", 20);
   },
   async "lab.html#scaling"(page) {
-    await page.shows("button", "Resume the run");
+    for (const step of ["Send a spike", "Knative", "Let the policies react"]) await page.click(".actions button", step);
+    await page.shows("h1", "caught up first");
     await page.click("button", "HPA");
     await page.shows("button[aria-pressed=true]", "HPA");
-    await page.draws(".plot > svg", 60);
+    await page.draws(".plot > svg", 20);
     await page.draws(named("n2, "), 30);
   },
   async "workbench.html"(page) {

@@ -3,13 +3,33 @@
 use quorate::{Micros, NodeId};
 use quorate_sim::{Action, wire_enum, wire_struct};
 
-/// The policies that the stage offers: the kind of each strategy, and its label.
-pub const POLICIES: [(&str, &str); 4] = [
-    ("threshold", "Threshold"),
-    ("hpa", "HPA"),
-    ("kpa", "Knative"),
-    ("quorate", "Quorate"),
+/// The policies that run side by side: the kind of each strategy, its name, and what it does.
+pub const POLICIES: [(&str, &str, &str); 4] = [
+    (
+        "threshold",
+        "Threshold",
+        "Adds 50% more nodes when they are busy.",
+    ),
+    (
+        "hpa",
+        "HPA",
+        "Kubernetes’ autoscaler aims for a CPU target.",
+    ),
+    (
+        "kpa",
+        "Knative",
+        "Averages the load. Here it sees only CPU.",
+    ),
+    ("quorate", "Quorate", "Forecasts demand, and adds headroom."),
 ];
+
+/// The name of the strategy of this kind.
+pub fn policy_name(kind: &'static str) -> &'static str {
+    POLICIES
+        .iter()
+        .find(|(it, ..)| *it == kind)
+        .map_or(kind, |(_, name, _)| name)
+}
 
 /// Something that a visitor does in order to watch its effect. A paused run moves far enough to show that.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,11 +88,13 @@ pub struct ReplicaNote {
 pub struct FleetNote {
     /// The kind of the run's strategy.
     pub policy: &'static str,
-    /// When the cooldown ends, if one is running.
+    /// The first evaluation after the cooldown, while the policy waits for it.
     pub cooldown_until: Option<Micros>,
-    /// The moment up to which `scores` were measured.
-    pub compared_at: Micros,
-    /// The policies that have had the same load. The last is the current one.
+    /// The time at the right edge of the charts.
+    pub span: Micros,
+    /// The load in thousandths of a request per second, from each sample at which it changed.
+    pub load: Vec<(Micros, u64)>,
+    /// How each policy is doing under that load.
     pub scores: Vec<Score>,
 }
 
@@ -85,8 +107,10 @@ pub struct Score {
     pub node_seconds: u64,
     /// The seconds in which the load exceeded the capacity.
     pub overloaded_seconds: u64,
-    /// The number of ready nodes in each of its last seconds.
-    pub ready: Vec<(Micros, u32)>,
+    /// The number of ready nodes, from each sample at which it changed.
+    pub ready: Vec<(Micros, u64)>,
+    /// How far its simulation has come, while that is behind the run.
+    pub behind: Option<Micros>,
 }
 
 /// What the Raft logs mean at this moment.
@@ -96,6 +120,8 @@ pub struct LogNote {
     pub text: String,
     /// The index of the visitor's latest write, while some log has it.
     pub write: Option<u64>,
+    /// The index and the term of each of the visitor's writes, oldest first.
+    pub written: Vec<(u64, u64)>,
 }
 
 wire_enum!(Gesture {
@@ -123,13 +149,19 @@ wire_struct!(ReplicaNote {
 wire_struct!(FleetNote {
     policy,
     cooldown_until,
-    compared_at,
+    span,
+    load,
     scores
 });
 wire_struct!(Score {
     policy,
     node_seconds,
     overloaded_seconds,
-    ready
+    ready,
+    behind
 });
-wire_struct!(LogNote { text, write });
+wire_struct!(LogNote {
+    text,
+    write,
+    written
+});

@@ -41,6 +41,8 @@ pub struct Report {
     pub samples: Vec<Sample>,
     /// The removed elements that the classic set holds again, for each node that has any.
     pub resurrected: Vec<(NodeId, Vec<String>)>,
+    /// The elements that have a tombstone in the classic set, for each node.
+    pub classic_tombstones: Vec<(NodeId, Vec<String>)>,
 }
 
 /// The tombstone of one removal.
@@ -172,7 +174,8 @@ wire_struct!(Report {
     lives,
     fullest,
     samples,
-    resurrected
+    resurrected,
+    classic_tombstones
 });
 wire_struct!(Life {
     element,

@@ -58,11 +58,6 @@ impl Agreement {
             .any(|group| group.contains(&node))
     }
 
-    /// Whether every replica is running, and some hold different sets.
-    pub(super) const fn is_pending(&self) -> bool {
-        self.groups.len() > 1 && !self.is_any_down
-    }
-
     /// One sentence, without its full stop.
     pub(super) fn describe(&self, lab: &Lab) -> String {
         let count: usize = self.groups.iter().map(Vec::len).sum();

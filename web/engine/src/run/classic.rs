@@ -4,6 +4,7 @@
 //! Connected nodes share one [`TombstoneOrSet`], as if they synced instantly. A fault copies it and a repair joins
 //! the copies, so a write costs the same with 50 nodes as with 3.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use quorate::crdt::seed::{Timestamp, TombstoneOrSet, TombstonePruneOptions};
@@ -23,6 +24,8 @@ const MOST_BYTES: u64 = 4 << 20;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Classic {
     sides: Vec<Side>,
+    /// Every element that was ever removed. The set cannot list its tombstones.
+    removed: Arc<BTreeSet<String>>,
     is_dropped: bool,
 }
 
@@ -55,8 +58,12 @@ impl Classic {
                 }
                 removal.remove(&element, now);
                 set.join(&removal);
+                if !self.removed.contains(&element) {
+                    Arc::make_mut(&mut self.removed).insert(element);
+                }
             }
         }
+        let side = self.side_of(change.node);
         if change.effects.pruned.is_some() && side.last_pruned < change.now {
             side.last_pruned = change.now;
             let options = TombstonePruneOptions {
@@ -140,6 +147,17 @@ impl Classic {
             }
         }
         (all, resurrected)
+    }
+
+    /// The elements for which each node has a tombstone.
+    pub(super) fn tombstones(&self) -> Elements {
+        let mut all = Vec::new();
+        for side in &self.sides {
+            let is_buried = |element: &&String| side.set.remove_tags(element).next().is_some();
+            let names: Vec<_> = self.removed.iter().filter(is_buried).cloned().collect();
+            all.extend(side.nodes.iter().map(|node| (*node, names.clone())));
+        }
+        all
     }
 
     fn side_of(&mut self, node: NodeId) -> &mut Side {

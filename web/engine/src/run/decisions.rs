@@ -1,5 +1,7 @@
 //! The autoscaler's decisions and their outcomes, as text.
 
+use quorate::autoscale::kpa::KpaRecord;
+use quorate::autoscale::quorate::QuorateRule;
 use quorate::autoscale::threshold::{Proposal, ThresholdRule, Verdict};
 use quorate::autoscale::{Action, Decision, StrategyRecord};
 use quorate::{Micros, NodeId};
@@ -44,9 +46,27 @@ pub(super) fn describe(
 }
 
 /// `Mean CPU was 91% at 1:30, above the 80% limit.` The stage shows each node's value now, so this says what it is.
-fn cause(view: &DecisionView, end: Micros) -> String {
+pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
     let at = format::tick(view.at, Micros::from_secs(1), end);
-    let reading = decisive(&view.decision).map(ToString::to_string);
+    let reading = match &view.decision.chain.strategy {
+        StrategyRecord::Quorate(record) if record.rule != QuorateRule::NoData => {
+            return format!(
+                "At {at}, the expected demand, with all reserves, needed {}.",
+                nodes(record.need)
+            );
+        }
+        StrategyRecord::Kpa(KpaRecord {
+            reading: Some(reading),
+            ..
+        }) => {
+            let (average, recent) = (nodes(reading.tick.stable_needed), reading.tick.panic_needed);
+            return format!(
+                "At {at}, the average load needed {average}, and the recent load {recent}."
+            );
+        }
+        StrategyRecord::Hpa(record) if record.metrics.len() == 1 => Some(record.evidence()),
+        _ => decisive(&view.decision).map(ToString::to_string),
+    };
     let parts = reading.as_deref().and_then(|reading| {
         let (quantity, rest) = reading.split_once(" is at ")?;
         Some((quantity.trim_start_matches("the "), rest.split_once(", ")?))
@@ -57,6 +77,10 @@ fn cause(view: &DecisionView, end: Micros) -> String {
         }
         None => format!("Reported at {at}: {}", view.decision),
     }
+}
+
+fn nodes(count: u32) -> String {
+    format::count(count as usize, "node", "nodes")
 }
 
 /// The measurement that gave a decision its direction, if a single one did.

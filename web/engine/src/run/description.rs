@@ -57,7 +57,7 @@ impl Engine {
     }
 
     /// The load that the scenario itself has at a moment.
-    pub(super) fn scripted_load(&self, at: Micros) -> u64 {
+    fn scripted_load(&self, at: Micros) -> u64 {
         let curve = LoadCurve::build(&self.driver.lab().scenario().load, self.shown_trace.clone());
         curve.map_or(0, |curve| curve.rate_at(at))
     }

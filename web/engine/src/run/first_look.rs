@@ -1,10 +1,11 @@
 //! Where a run opens, so that what it is named for happens within seconds.
 
 use quorate::Micros;
-use quorate_sim::{Action, presets};
+use quorate_sim::{Mutant, Scenario};
 
-use super::Engine;
 use super::driver::Mode;
+use super::{Engine, load};
+use crate::protocol::Fleet;
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
@@ -44,32 +45,26 @@ impl Opening {
 }
 
 impl Engine {
-    /// Opens a subject's preset at the moment that explains the subject, and leaves it there to be read.
-    pub(super) fn introduce(&mut self, subject: Subject) {
-        let Some(mut preset) = presets::find(subject.preset()) else {
-            return;
+    /// Opens a running cluster of nine voters with background traffic. Under Scaling, it grows to as many as 50.
+    pub(super) fn enter_larger_cluster(&mut self) {
+        let (most, speed_stop) = match self.subject {
+            Subject::Merges | Subject::Tombstones => (9, 4),
+            Subject::Elections => (9, 2),
+            Subject::Scaling => (50, 6),
         };
-        // The visitor needs time to experiment, and decides when the node with the old element returns.
-        let scenario = &mut preset.scenario;
-        scenario.until = match subject {
-            Subject::Merges | Subject::Tombstones => Micros::from_secs(600),
-            Subject::Scaling => Micros::from_secs(2_400),
-            // It plays at a tenth of real time.
-            Subject::Elections => scenario.until,
+        let scenario = Scenario::quiet("A larger cluster", 9);
+        let fleet = Fleet {
+            most,
+            ..load::fleet(&scenario)
         };
-        if subject == Subject::Tombstones {
-            scenario.actions.retain(|it| it.action != Action::Heal);
+        let mut scenario = load::sized(&scenario, fleet).expect("these limits are valid");
+        if self.subject == Subject::Scaling {
+            scenario = load::flash_crowd(&scenario);
         }
-        self.enter_preset(preset);
-        let (at_ms, mode) = match subject {
-            // The network heals, and the preset pauses by itself at the conflict that follows.
-            Subject::Merges => (20_000, Mode::Running),
-            Subject::Tombstones => (12_000, Mode::Paused),
-            Subject::Elections => (2_315, Mode::Paused),
-            Subject::Scaling => (95_500, Mode::Paused),
-        };
-        self.driver.seek(Micros::from_millis(at_ms));
-        self.driver.set_mode(mode);
+        if self.open(scenario, Mutant::NONE) {
+            self.driver.set_speed(Speed::at(speed_stop));
+            self.driver.set_mode(Mode::Running);
+        }
     }
 }
 

@@ -2,13 +2,14 @@
 
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::intervention::{Intervention, load_at};
+use quorate_sim::intervention::Intervention;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
 use super::driver::Mode;
 use super::{Engine, replicas};
 use crate::notice::Notice;
 use crate::protocol::stage::Gesture;
+use crate::protocol::stories::Phase;
 
 impl Engine {
     /// Applies the gesture, and lets a paused run show its effect.
@@ -33,7 +34,7 @@ impl Engine {
             }
             Gesture::Write(node) => self.write_value(&snapshot, node),
             Gesture::SetLoad(rate) => self.intervene(Intervention::SetLoad(rate)),
-            Gesture::Spike => self.spike(&snapshot),
+            Gesture::Spike => self.intervene(Intervention::Spike(self.spike())),
         };
         if is_done {
             self.show_effect();
@@ -42,31 +43,21 @@ impl Engine {
 
     /// Runs on. A paused run about sets pauses again once the replicas have had time to sync.
     pub(super) fn show_effect(&mut self) {
-        if self.subject.shows_sets() && self.driver.is_paused_or_settling() {
+        let is_guided = self.story_phase() == Phase::Playing;
+        if !is_guided && self.subject.shows_sets() && self.driver.is_paused_or_settling() {
             self.driver.settle();
         } else {
             self.driver.set_mode(Mode::Running);
         }
     }
 
-    /// Adds enough load to exceed the capacity of the ready nodes by half, and at least half of that capacity.
-    pub(super) fn spike(&mut self, snapshot: &Snapshot) -> bool {
-        let lab = self.driver.lab();
-        let capacity =
-            u64::from(snapshot.scaling.ready.max(1)) * u64::from(self.run.fleet.capacity);
-        // The new spike replaces one that is still running.
-        let mut steady = lab.interventions().to_vec();
-        steady.retain(|(_, it)| !matches!(it, Intervention::Spike(_)));
-        let load = load_at(&steady, lab.now(), self.scripted_load(lab.now()));
-        let extra = (capacity * 3 / 2)
-            .saturating_sub(load / 1_000)
-            .max(capacity / 2);
-        self.intervene(Intervention::Spike(
-            u32::try_from(extra).unwrap_or(u32::MAX),
-        ))
+    /// The requests per second that a spike adds: a fifth more than the smallest fleet can serve.
+    fn spike(&self) -> u32 {
+        let capacity = self.run.fleet.capacity.saturating_mul(self.run.fleet.least);
+        capacity.saturating_add(capacity / 5)
     }
 
-    pub(super) fn write_value(&mut self, snapshot: &Snapshot, node: Option<NodeId>) -> bool {
+    fn write_value(&mut self, snapshot: &Snapshot, node: Option<NodeId>) -> bool {
         let wanted = node.or(snapshot.leader);
         let target = snapshot.nodes.iter().find(|it| {
             let leads = it
@@ -78,7 +69,7 @@ impl Engine {
         let Some(target) = target else {
             let detail = "In Raft, only a leader accepts writes, and it takes a majority to elect one. \
                           Run until the election ends, or restart nodes and heal the network.";
-            self.notify(Notice::info(
+            self.notify(Notice::error(
                 "The write failed: there is no leader.",
                 detail,
             ));

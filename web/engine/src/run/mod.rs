@@ -17,7 +17,6 @@ mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
 mod gestures;
-mod lessons;
 mod linked_interventions;
 pub mod linked_load;
 mod load;
@@ -28,27 +27,27 @@ mod policies;
 mod replicas;
 mod slow_motion;
 mod status;
-mod suggestion;
+mod stories;
 mod tombstones;
 pub mod worker;
 
 #[cfg(test)]
 mod visits;
 
-use std::fmt::Display;
 use std::sync::Arc;
 
 use quorate::Micros;
 use quorate_sim::intervention::Intervention;
 use quorate_sim::load::Trace;
 use quorate_sim::{
-    Action, ActionError, DecisionView, Focus, Lab, Mutant, NodeView, ProcessState, Scenario,
-    Snapshot, Told, Verdict, presets,
+    Action, DecisionView, Focus, Lab, Mutant, NodeView, ProcessState, Scenario, Snapshot, Told,
+    Verdict, presets,
 };
 
 use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;
 use crate::protocol::stage::StageNotes;
+use crate::protocol::stories::Phase;
 use crate::protocol::{Cadence, Direction, Link, Picture, Reply, Request, Run};
 use crate::speed::Speed;
 use crate::subject::Subject;
@@ -58,7 +57,8 @@ use driver::{COPIES, Driver, Mode, Stop};
 use futures::Other;
 use opening::Asked;
 use parking::Parked;
-use policies::Scores;
+use policies::Rivals;
+use stories::{Change, Pacing};
 
 /// A run, and what was given to it from outside.
 #[derive(Debug)]
@@ -90,8 +90,9 @@ pub struct Engine {
     other: Option<Other>,
     /// The run that each subject last had.
     parked: [Option<Parked>; Subject::ALL.len()],
-    /// How other policies did under the load of this run.
-    scores: Scores,
+    /// This run under the other scaling policies.
+    rivals: Rivals,
+    pacing: Pacing,
     /// What the next reply brings beside the picture.
     news: News,
 }
@@ -136,7 +137,8 @@ impl Default for Engine {
             trial: None,
             other: None,
             parked: Default::default(),
-            scores: Scores::default(),
+            rivals: Rivals::default(),
+            pacing: Pacing::default(),
             news: News::default(),
         };
         engine.describe();
@@ -153,7 +155,14 @@ impl Engine {
             Request::Answer(number) => self.settle(number),
             Request::Act(action) => _ = self.act(&action),
             Request::Gesture(gesture) => self.gesture(gesture),
-            Request::Follow(label) => self.follow_suggestion(&label),
+            Request::Continue => {
+                self.pacing = Pacing::Stepwise;
+                self.driver.set_mode(Mode::Running);
+            }
+            Request::Explore => {
+                self.driver.is_exploring = true;
+                self.driver.look_again();
+            }
             Request::Undo => self.edit(Direction::Back),
             Request::Redo => self.edit(Direction::Forward),
             Request::SwapFutures => self.swap_futures(),
@@ -169,8 +178,10 @@ impl Engine {
                 self.report(stop);
             }
             Request::ToTheEnd => self.driver.seek_end(),
-            Request::Run => self.driver.set_mode(Mode::Running),
-            Request::ToggleRunning => self.driver.toggle(),
+            Request::ToggleRunning => {
+                self.pacing = Pacing::Continuous { not_before_ms: 0.0 };
+                self.driver.toggle();
+            }
             Request::SetSpeed(speed) => self.driver.set_speed(speed),
             Request::SetSubject(subject) => {
                 self.subject = subject;
@@ -199,8 +210,17 @@ impl Engine {
 
     fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
         self.driver.watch(self.subject);
-        let stop = self.driver.turn(cadence, wall_ms, clock);
-        self.report(stop);
+        let started_ms = clock();
+        if !self.waits_for_rivals() && self.lead_story(wall_ms) {
+            let stop = self.driver.turn(cadence, wall_ms, clock);
+            self.report(stop);
+            if stop == Some(Stop::Breakpoint) {
+                self.pass_pause(wall_ms);
+            }
+        }
+        if self.subject == Subject::Scaling {
+            self.advance_rivals(cadence, &|| clock() - started_ms);
+        }
         for gesture in std::mem::take(&mut self.driver.postponed) {
             self.gesture(gesture);
         }
@@ -281,7 +301,7 @@ impl Engine {
             Verdict::Clean | Verdict::Violated { .. } => None,
         };
         Picture {
-            suggestion: self.suggestion(&snapshot),
+            story: self.tell_story(&mut snapshot.status),
             merge: (self.subject == Subject::Merges)
                 .then(|| merges::details(lab))
                 .flatten(),
@@ -308,7 +328,7 @@ impl Engine {
                 notes = replicas::notes(self.driver.lab(), snapshot);
             }
             Subject::Elections => notes.log = status::logs::note(self.driver.lab(), snapshot),
-            Subject::Scaling => notes.fleet = self.fleet_note(snapshot, evaluations),
+            Subject::Scaling => notes.fleet = self.fleet_note(evaluations),
         }
         notes.is_slowed = self.driver.is_slowed();
         notes
@@ -316,35 +336,48 @@ impl Engine {
 
     /// Acts on the cluster by hand, now. Returns whether that was possible.
     fn act(&mut self, action: &Action) -> bool {
-        self.change(action, &|driver| driver.act(action.clone()))
+        self.change(&Change::Action(action.clone()))
     }
 
     /// Intervenes now. Returns whether that was possible.
     fn intervene(&mut self, intervention: Intervention) -> bool {
-        self.change(&intervention, &|driver| driver.intervene(intervention))
+        self.change(&Change::Intervention(intervention))
     }
 
-    /// What is refused is said, and changes nothing.
-    fn change(
-        &mut self,
-        what: &dyn Display,
-        apply: &dyn Fn(&mut Driver) -> Result<(), ActionError>,
-    ) -> bool {
+    /// Makes a change for the visitor. A story follows it or steps aside, and the run shows its effect either way.
+    fn change(&mut self, change: &Change) -> bool {
         if self.driver.lab().seeking().is_some() {
             let detail = "Try again when the clock reaches the time you chose.";
-            self.news.notice = Some(Notice::info("The run is still seeking.", detail));
+            self.notify(Notice::error("The run is still seeking.", detail));
             return false;
         }
+        let was_guided = self.story_phase() != Phase::Aside;
+        self.keep_up_with(change);
+        let is_done = self.apply(change);
+        if is_done && was_guided {
+            self.pacing = Pacing::Stepwise;
+            self.driver.set_mode(Mode::Paused);
+            self.show_effect();
+        }
+        is_done
+    }
+
+    /// A refused change is reported, and has no effect.
+    fn apply(&mut self, change: &Change) -> bool {
         let lab = self.driver.lab();
         let replaced = (lab.now() < lab.history().end()).then(|| lab.fork());
-        if let Err(error) = apply(&mut self.driver) {
-            let title = format!("Action refused: {what}.");
-            self.news.notice = Some(Notice::error(title, error.to_string()));
+        let (what, result) = match change {
+            Change::Action(action) => (action.to_string(), self.driver.act(action.clone())),
+            Change::Intervention(it) => (it.to_string(), self.driver.intervene(*it)),
+        };
+        if let Err(error) = result {
+            self.notify(Notice::error(
+                format!("Action refused: {what}."),
+                error.to_string(),
+            ));
             return false;
         }
         self.news.of_run = true;
-        // The scores no longer describe this run.
-        self.scores = Scores::default();
         if let Some(future) = replaced {
             self.keep_future(future);
         }
@@ -354,7 +387,10 @@ impl Engine {
     /// Takes the last action back, or does it again.
     fn edit(&mut self, direction: Direction) {
         if self.driver.edit(direction) {
-            self.scores = Scores::default();
+            // A story that kept running would take the step again.
+            if self.story_phase() == Phase::Waiting {
+                self.driver.set_mode(Mode::Paused);
+            }
             self.news.of_run = true;
             return;
         }
@@ -365,7 +401,7 @@ impl Engine {
             ),
             Direction::Forward => ("There is nothing to redo.", "Undo an action first."),
         };
-        self.news.notice = Some(Notice::info(title, detail));
+        self.news.notice = Some(Notice::error(title, detail));
     }
 
     /// Says why the run stopped by itself.
@@ -411,7 +447,9 @@ impl Engine {
         [self.run.undo, self.run.redo] = lab.describe_edits();
         self.run.interventions = linked_interventions::write(lab.interventions());
         self.run.curve = self.curve();
-        self.run.course = lessons::follow(self);
+        self.run.chapters = stories::listings();
+        self.run.is_kept = self.is_worth_keeping();
+        self.rivals.are_outdated = true;
         #[cfg(feature = "mutants")]
         {
             self.run.bugs = gallery::bugs();

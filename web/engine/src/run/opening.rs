@@ -18,7 +18,7 @@ use quorate_sim::{Lab, Mutant, Scenario, ScenarioError};
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
-use super::{Engine, lessons, linked_interventions, linked_load, load};
+use super::{Engine, linked_interventions, linked_load, load};
 use crate::format;
 use crate::notice::{Notice, Offer};
 use crate::protocol::{Link, LoadKind, RunSource, TracePlay};
@@ -55,15 +55,11 @@ impl Engine {
                     self.enter_preset(preset);
                 }
             }
-            RunSource::Subject(subject) => self.enter_subject(subject),
-            RunSource::Introduction(subject) => self.introduce(subject),
+            RunSource::Subject(subject) => self.enter_subject(subject, None),
+            RunSource::Resume((subject, link)) => self.enter_subject(subject, Some(&link)),
+            RunSource::Larger => self.enter_larger_cluster(),
             RunSource::Policy(kind) => self.enter_policy(&kind),
-            RunSource::Lesson(slug) => {
-                if let Some((scenario, opening)) = lessons::find(&slug) {
-                    self.enter_at(scenario, &opening);
-                    self.driver.set_mode(Mode::Paused);
-                }
-            }
+            RunSource::Chapter((slug, done)) => self.enter_chapter(slug, done),
             #[cfg(feature = "mutants")]
             RunSource::Bug(name) => self.inject_bug(&name),
             #[cfg(not(feature = "mutants"))]
@@ -116,7 +112,7 @@ impl Engine {
     }
 
     /// A run from a link starts by itself, unless the link names a moment to look at.
-    fn enter_link(&mut self, link: &Link) {
+    pub(super) fn enter_link(&mut self, link: &Link) {
         let scenario = match Scenario::from_fragment(&link.scenario) {
             Ok(scenario) => scenario,
             Err(error) => {
@@ -316,7 +312,12 @@ impl Engine {
         self.open_with(scenario, mutant, Vec::new())
     }
 
-    fn open_with(&mut self, scenario: Scenario, mutant: Mutant, interventions: Vec<Timed>) -> bool {
+    pub(super) fn open_with(
+        &mut self,
+        scenario: Scenario,
+        mutant: Mutant,
+        interventions: Vec<Timed>,
+    ) -> bool {
         let wanted = load::wanted_trace(&scenario);
         let trace = self.trace.as_ref().filter(|_| wanted.is_some());
         match Lab::with_mutant(scenario.clone(), trace, COPIES, mutant) {

@@ -8,6 +8,7 @@ use quorate_sim::load::Trace;
 use super::Engine;
 use super::driver::{Driver, Mode};
 use super::futures::Other;
+use crate::protocol::Link;
 use crate::subject::Subject;
 
 /// A run that is not shown.
@@ -19,15 +20,18 @@ pub(super) struct Parked {
 }
 
 impl Engine {
-    /// Turns to the run that the subject last had, or else to its introduction.
-    pub(super) fn enter_subject(&mut self, subject: Subject) {
+    /// Turns to the run that the subject last had, or else to the `last` link to it, or else to its story.
+    pub(super) fn enter_subject(&mut self, subject: Subject, last: Option<&Link>) {
         if subject == self.subject && self.is_worth_keeping() {
             // The address bar now has only the subject's name, and needs the run again.
             self.news.of_run = true;
             return;
         }
         let Some(mut parked) = self.parked[subject as usize].take() else {
-            return self.introduce(subject);
+            return match last {
+                Some(link) => self.enter_link(link),
+                None => self.introduce(subject),
+            };
         };
         parked.driver.set_mode(Mode::Paused);
         self.replace_driver(parked.driver, Mutant::NONE);
@@ -48,7 +52,6 @@ impl Engine {
         }
         self.told = quorate_sim::Told::default();
         self.decision = None;
-        self.scores = super::policies::Scores::default();
         driver.breakpoints.marks = std::mem::take(&mut self.driver.breakpoints.marks);
         driver.set_focus(self.driver.focus().clone());
         let is_kept = self.is_worth_keeping();
@@ -63,11 +66,11 @@ impl Engine {
         self.mutant = mutant;
     }
 
-    /// Lessons and injected bugs are opened from their lists, and the default run is no subject's introduction.
-    fn is_worth_keeping(&self) -> bool {
+    /// Injected bugs are opened from their list, and the default run belongs to no subject.
+    pub(super) fn is_worth_keeping(&self) -> bool {
         let lab = self.driver.lab();
         let is_untouched = lab.scenario().actions.is_empty() && lab.interventions().is_empty();
         let is_default = Some(self.run.slug) == self.run.presets.first().map(|(slug, _)| *slug);
-        self.run.broken.is_none() && self.run.course.open.is_none() && !(is_default && is_untouched)
+        self.run.broken.is_none() && !(is_default && is_untouched)
     }
 }

@@ -1,96 +1,255 @@
-//! Replays a run under another scaling policy, and keeps the score of each policy for the same load.
+//! Runs the other scaling policies beside the selected one, with the same load and the same faults.
+//!
+//! Their scores depend only on the run, so a link reproduces them, and selecting a policy shows the fleet that its
+//! score describes.
 
 use quorate::Micros;
 use quorate::autoscale::{Policy, Strategy, StrategyRecord};
-use quorate_sim::{DecisionView, Lab, Scenario, Snapshot};
+use quorate_sim::intervention::{Timed, Totals, load_at};
+use quorate_sim::load::LoadCurve;
+use quorate_sim::{DecisionView, Lab, Recording, Scenario, World};
 
 use super::Engine;
 use super::driver::Mode;
 use crate::notice::Notice;
-use crate::protocol::stage::{FleetNote, Score};
+use crate::protocol::Cadence;
+use crate::protocol::stage::{FleetNote, POLICIES, Score};
+use crate::speed::Speed;
+use crate::subject::Subject;
 
-/// The scores of policies, each measured from the start of the run to the same moment.
+/// The charts widen in steps of this many seconds, and have this many samples.
+const CHART_SECONDS: u64 = 240;
+/// The time that the other policies get in a turn even if the run has used all of it, in milliseconds.
+const LEAST_SHARE_MS: f64 = 2.0;
+/// A policy that is further behind is catching up after a seek, which is not worth waiting for.
+const CLOSE_BEHIND: Micros = Micros::from_secs(10);
+
+/// The run under each policy that is not selected.
 #[derive(Debug, Default)]
-pub(super) struct Scores {
-    at: Micros,
-    all: Vec<Score>,
-    /// Whether the current policy is still being replayed to that moment.
-    is_replaying: bool,
+pub(super) struct Rivals {
+    all: Vec<Rival>,
+    /// Whether the run has changed since they were made.
+    pub(super) are_outdated: bool,
 }
 
-impl Scores {
-    /// Whether `now` is their moment. A seek can end one event later than it was asked to.
-    fn cover(&self, now: Micros) -> bool {
-        now >= self.at && now.since(self.at) < Micros::from_millis(100)
+#[derive(Debug)]
+struct Rival {
+    world: World,
+    interventions: Vec<Timed>,
+    /// The name of the run's injected bug.
+    bug: Option<String>,
+    /// The totals at each whole second from zero, so that a rewind needs no simulation.
+    totals: Vec<Totals>,
+}
+
+impl Rival {
+    fn next_second(&self) -> Micros {
+        Micros::from_secs(self.totals.len() as u64)
+    }
+
+    fn advance_one_second(&mut self) {
+        let until = self.next_second();
+        while self.world.next_time().is_some_and(|at| at <= until) {
+            self.world.step();
+        }
+        self.totals.push(self.world.totals());
+    }
+
+    /// Whether what it has simulated so far is also the beginning of this run.
+    fn begins(&self, scenario: &Scenario, interventions: &[Timed]) -> bool {
+        let now = self.world.now();
+        let past = |mut scenario: Scenario, interventions: &[Timed]| {
+            scenario.actions.retain(|it| it.at <= now);
+            let done = interventions.partition_point(|(at, _)| *at <= now);
+            (scenario, interventions[..done].to_vec())
+        };
+        past(self.world.edited_scenario(), &self.interventions)
+            == past(scenario.clone(), interventions)
     }
 }
 
+/// The default policy of this kind, within the scenario's limits.
+pub(super) fn default_of(kind: &str, scenario: &Scenario) -> Option<Policy> {
+    Policy::new(
+        Strategy::of_kind(kind)?,
+        scenario.autoscale.guards().clone(),
+    )
+    .ok()
+}
+
+fn kind_of(world: &World) -> &'static str {
+    world.scenario().autoscale.strategy().kind()
+}
+
 impl Engine {
-    /// Replays the run up to now under the default policy of this kind, and pauses there.
+    /// The scenario's own policy if it is of this kind, or else the default one.
+    fn policy_of(&self, kind: &str) -> Option<Policy> {
+        let own = self
+            .driver
+            .own_policy
+            .clone()
+            .filter(|it| it.strategy().kind() == kind);
+        own.or_else(|| default_of(kind, self.driver.lab().scenario()))
+    }
+
+    /// Replays the run up to now under the policy of this kind.
     pub(super) fn enter_policy(&mut self, kind: &str) {
         let lab = self.driver.lab();
-        let old = &lab.scenario().autoscale;
-        if old.strategy().kind() == kind {
+        if kind_of(lab.world()) == kind {
             return;
         }
-        let policy =
-            Strategy::of_kind(kind).and_then(|it| Policy::new(it, old.guards().clone()).ok());
-        let Some(autoscale) = policy else {
+        let Some(autoscale) = self.policy_of(kind) else {
             let detail = "It does not fit the limits of this fleet.";
             return self.notify(Notice::error("The policy was not changed.", detail));
         };
-        let mut scores = std::mem::take(&mut self.scores);
-        if !scores.is_replaying && (!scores.cover(lab.now()) || scores.all.is_empty()) {
-            scores.at = lab.now();
-            scores.all = vec![score(lab, &lab.snapshot(self.driver.focus()))];
-        }
-        scores.all.retain(|score| score.policy != kind);
-        scores.is_replaying = true;
+        let (now, is_exploring) = (self.driver.destination(), self.driver.is_exploring);
+        let own_policy = self
+            .driver
+            .own_policy
+            .as_ref()
+            .unwrap_or(&lab.scenario().autoscale)
+            .clone();
         self.reopen(|scenario| Scenario {
             autoscale,
             ..scenario.clone()
         });
-        self.driver.set_mode(Mode::Paused);
-        self.driver.seek(scores.at);
-        self.scores = scores;
+        self.driver.seek(now);
+        self.driver.is_exploring = is_exploring;
+        self.driver.own_policy = Some(own_policy);
+    }
+
+    /// Whether the run holds back so that all policies stay level. It does not if the visitor wants to skip ahead.
+    pub(super) fn waits_for_rivals(&self) -> bool {
+        let lab = self.driver.lab();
+        let is_close_behind =
+            |it: &Rival| (it.next_second()..it.next_second() + CLOSE_BEHIND).contains(&lab.now());
+        self.subject == Subject::Scaling
+            && self.driver.mode() == Mode::Running
+            && self.driver.speed() < Speed::FASTEST.slower()
+            && lab.seeking().is_none()
+            && self.rivals.all.iter().any(is_close_behind)
+    }
+
+    /// Simulates the other policies up to now, for what remains of the turn.
+    pub(super) fn advance_rivals(&mut self, cadence: Cadence, spent_ms: &dyn Fn() -> f64) {
+        self.update_rivals();
+        let budget_ms = cadence.budget_ms(self.driver.mode() != Mode::Running) + LEAST_SHARE_MS;
+        let now = self.driver.lab().now();
+        while let Some(last) = self.rivals.all.iter_mut().min_by_key(|it| it.totals.len())
+            && last.next_second() <= now
+            && spent_ms() < budget_ms
+        {
+            last.advance_one_second();
+            self.driver.look_again();
+        }
+    }
+
+    /// Gives the other policies the visitor's changes. One whose past has changed starts again.
+    fn update_rivals(&mut self) {
+        if !std::mem::take(&mut self.rivals.are_outdated) && !self.news.of_run {
+            return;
+        }
+        let lab = self.driver.lab();
+        let mut before = std::mem::take(&mut self.rivals.all);
+        let rival = |kind: &str| {
+            let autoscale = self.policy_of(kind)?;
+            let scenario = Scenario {
+                autoscale,
+                ..lab.scenario().clone()
+            };
+            let is_usable =
+                |it: &Rival| it.bug == self.run.broken && it.begins(&scenario, lab.interventions());
+            let mut rival = match before.iter().position(is_usable) {
+                Some(index) => before.swap_remove(index),
+                None => Rival {
+                    world: World::with_mutant(
+                        scenario,
+                        self.shown_trace.as_ref(),
+                        Recording::Off,
+                        self.mutant,
+                    )
+                    .ok()?,
+                    interventions: Vec::new(),
+                    bug: self.run.broken.clone(),
+                    totals: vec![Totals::default()],
+                },
+            };
+            rival.world.keep_operations(0);
+            rival
+                .world
+                .adopt_actions(&lab.scenario().actions, lab.interventions());
+            rival.interventions = lab.interventions().to_vec();
+            Some(rival)
+        };
+        let mut kinds = POLICIES.map(|(kind, ..)| kind).to_vec();
+        let own = self
+            .driver
+            .own_policy
+            .as_ref()
+            .map(|it| it.strategy().kind());
+        kinds.extend(own.filter(|kind| !kinds.contains(kind)));
+        kinds.retain(|kind| *kind != kind_of(lab.world()));
+        self.rivals.all = kinds.into_iter().filter_map(rival).collect();
     }
 
     /// The notes of the subject Scaling.
-    pub(super) fn fleet_note(
-        &mut self,
-        snapshot: &Snapshot,
-        evaluations: &[DecisionView],
-    ) -> FleetNote {
-        let (lab, scores) = (self.driver.lab(), &mut self.scores);
-        if scores.is_replaying && lab.seeking().is_none() {
-            scores.is_replaying = false;
-            if scores.cover(lab.now()) {
-                scores.all.push(score(lab, snapshot));
-            } else {
-                // The visitor has moved elsewhere, so the scores would cover different loads.
-                scores.all.clear();
+    pub(super) fn fleet_note(&mut self, evaluations: &[DecisionView]) -> FleetNote {
+        self.update_rivals();
+        let lab = self.driver.lab();
+        let now = lab.now().as_secs();
+        let stride = now.div_ceil(CHART_SECONDS).max(1);
+        let score = |world: &World, totals: Totals, until: u64| {
+            let counts = world.ready_counts();
+            let ready_at = |at| {
+                let past = &counts[..counts.partition_point(|(from, _)| *from <= at)];
+                past.last()
+                    .map_or(lab.scenario().voters, |(_, ready)| *ready)
+                    .into()
+            };
+            Score {
+                policy: kind_of(world),
+                node_seconds: totals.node_seconds,
+                overloaded_seconds: totals.overloaded_seconds,
+                ready: sample(until, stride, &ready_at),
+                behind: (until < now).then(|| Micros::from_secs(until)),
             }
+        };
+        let mut scores = vec![score(lab.world(), lab.world().totals(), now)];
+        for rival in &self.rivals.all {
+            let until = usize::try_from(now)
+                .unwrap_or(usize::MAX)
+                .min(rival.totals.len() - 1);
+            scores.push(score(&rival.world, rival.totals[until], until as u64));
         }
+        let curve = LoadCurve::build(&lab.scenario().load, self.shown_trace.clone());
+        let rate_at = |at| {
+            load_at(
+                lab.interventions(),
+                at,
+                curve.as_ref().map_or(0, |it| it.rate_at(at)),
+            )
+        };
         FleetNote {
-            policy: lab.scenario().autoscale.strategy().kind(),
+            policy: kind_of(lab.world()),
             cooldown_until: cooldown_until(lab, evaluations),
-            compared_at: scores.at,
-            scores: scores.all.clone(),
+            span: Micros::from_secs(stride * CHART_SECONDS),
+            load: sample(now, stride, &rate_at),
+            scores,
         }
     }
 }
 
-fn score(lab: &Lab, snapshot: &Snapshot) -> Score {
-    let (totals, points) = (lab.world().totals(), snapshot.scaling.points.iter());
-    Score {
-        policy: lab.scenario().autoscale.strategy().kind(),
-        node_seconds: totals.node_seconds,
-        overloaded_seconds: totals.overloaded_seconds,
-        ready: points.map(|point| (point.at, point.ready)).collect(),
-    }
+/// Samples a value every `stride` seconds up to the second `until`, and keeps the changes.
+fn sample(until: u64, stride: u64, value_at: &dyn Fn(Micros) -> u64) -> Vec<(Micros, u64)> {
+    let mut samples: Vec<_> = (0..=until.div_ceil(stride))
+        .map(|step| Micros::from_secs(until.min(step * stride)))
+        .map(|at| (at, value_at(at)))
+        .collect();
+    samples.dedup_by_key(|(_, value)| *value);
+    samples
 }
 
-/// When the cooldown of a threshold policy ends, if it is running.
+/// The first evaluation after the cooldown of a threshold policy, if that is still to come.
 fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<Micros> {
     let latest = evaluations.last()?;
     let StrategyRecord::Threshold(record) = &latest.decision.chain.strategy else {
@@ -105,5 +264,11 @@ fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<Micros> {
         Some(at) => at + record.cooldown.length,
         None => latest.at + record.cooldown.remaining(),
     };
+    let interval = lab
+        .scenario()
+        .autoscale
+        .evaluation_interval()
+        .max(Micros::from_secs(1));
+    let end = Micros(end.0.next_multiple_of(interval.0));
     (end > lab.now()).then_some(end)
 }

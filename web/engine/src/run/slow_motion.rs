@@ -1,8 +1,9 @@
 //! When time slows down, so that a visitor can follow a message that takes ten milliseconds.
 
 use quorate::Micros;
-use quorate_sim::Lab;
+use quorate_sim::{Action, Lab};
 
+use super::ballots;
 use crate::speed::Speed;
 use crate::subject::Subject;
 
@@ -25,7 +26,13 @@ pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
             Subject::Merges | Subject::Tombstones => {
                 scenario.workload.set_operations_per_second_milli == 0 || has_acted()
             }
-            Subject::Elections => lab.world().latest_write().is_some(),
+            Subject::Elections => {
+                let has_fault = scenario
+                    .actions
+                    .first()
+                    .is_some_and(|it| it.at <= lab.now());
+                lab.world().latest_write().is_some() || has_fault && speed < Speed::REAL_TIME
+            }
             Subject::Scaling => false,
         }
 }
@@ -37,13 +44,25 @@ pub(super) fn is_due(lab: &Lab, subject: Subject) -> bool {
     }
     let (scenario, write) = (lab.scenario(), lab.world().latest_write());
     let hop = scenario.network.latency_max + scenario.disk.sync_max;
-    write.is_some_and(|it| {
-        !it.is_committed && !it.is_superseded && lab.now().since(it.changed_at) <= hop
-    })
+    ballots::is_being_decided(lab, hop)
+        || write.is_some_and(|it| {
+            !it.is_committed && !it.is_superseded && lab.now().since(it.changed_at) <= hop
+        })
 }
 
 /// The simulated time that passes in slow motion during `wall`.
 pub(super) fn simulated(lab: &Lab, wall: Micros) -> Micros {
-    let latency = lab.scenario().network.latency_max;
+    let scenario = lab.scenario();
+    // A message on a link that was just slowed would otherwise take half a minute.
+    let slow_links = scenario
+        .actions
+        .iter()
+        .filter_map(|timed| match &timed.action {
+            Action::Link(change) => change
+                .latency_max
+                .filter(|delay| (timed.at..timed.at + *delay + *delay).contains(&lab.now())),
+            _ => None,
+        });
+    let latency = slow_links.fold(scenario.network.latency_max, Micros::max);
     Micros((wall.0.saturating_mul(latency.0) / TRIP.0).max(1))
 }

@@ -1,22 +1,26 @@
 //! Uses the stage of each subject as a visitor would, and checks what the page would show.
 
-use quorate::{Micros, NodeId};
+use std::collections::BTreeSet;
+
+use quorate::{Micros, NodeId, Random};
 use quorate_sim::Action;
+use quorate_testing::scaled;
 
 use super::Engine;
-use crate::protocol::stage::Gesture;
+use crate::protocol::stage::{Gesture, POLICIES};
 use crate::protocol::{Cadence, Link, LoadKind, Picture, Reply, Request, RunSource};
 use crate::subject::Subject;
 
 const FRAME_MS: f64 = 20.0;
 
-struct Visit {
-    engine: Engine,
+/// A stand-in for the page.
+pub(super) struct Visit {
+    pub(super) engine: Engine,
     wall_ms: f64,
 }
 
 impl Visit {
-    fn of(subject: Subject) -> Self {
+    pub(super) fn of(subject: Subject) -> Self {
         let mut visit = Self {
             engine: Engine::default(),
             wall_ms: 0.0,
@@ -25,8 +29,16 @@ impl Visit {
         visit
     }
 
+    /// Opens a preset, paused at this time.
+    fn at(preset: &str, millis: u64) -> Self {
+        let mut visit = Self::of(Subject::Merges);
+        visit.ask(Request::Open(RunSource::Preset(preset.into())));
+        visit.watch(Request::Visit(Micros::from_millis(millis)));
+        visit
+    }
+
     /// Sends a request, and follows the engine to another subject as the page does.
-    fn ask(&mut self, request: Request) -> Reply {
+    pub(super) fn ask(&mut self, request: Request) -> Reply {
         let reply = self.engine.answer(request, &|| 0.0);
         if let Some(subject) = reply.subject {
             self.engine.answer(Request::SetSubject(subject), &|| 0.0);
@@ -34,42 +46,42 @@ impl Visit {
         reply
     }
 
-    fn frame(&mut self) -> Reply {
+    pub(super) fn frame(&mut self) -> Reply {
         self.wall_ms += FRAME_MS;
         let (cadence, wall_ms) = (Cadence::Frame, self.wall_ms);
         self.ask(Request::Turn { cadence, wall_ms })
     }
 
     /// Sends a request, and returns the pictures until the run stands still.
-    fn watch(&mut self, request: Request) -> Vec<Picture> {
+    pub(super) fn watch(&mut self, request: Request) -> Vec<Picture> {
         let (mut reply, mut pictures) = (self.ask(request), Vec::new());
         while reply.running || reply.seeking.is_some() {
             reply = self.frame();
             pictures.extend(reply.picture.take());
-            assert!(pictures.len() < 2_000, "the run does not pause");
+            assert!(pictures.len() < 5_000, "the run does not pause");
         }
         pictures
     }
 
-    fn open(&mut self, source: RunSource) {
+    pub(super) fn open(&mut self, source: RunSource) {
         self.watch(Request::Open(source));
     }
 
-    fn gesture(&mut self, gesture: Gesture) -> Vec<Picture> {
+    pub(super) fn gesture(&mut self, gesture: Gesture) -> Vec<Picture> {
         self.watch(Request::Gesture(gesture))
     }
 
     /// Pauses this much later.
-    fn skip(&mut self, millis: u64) -> Picture {
+    pub(super) fn skip(&mut self, millis: u64) -> Picture {
         self.watch(Request::Visit(self.now() + Micros::from_millis(millis)));
         self.engine.picture()
     }
 
-    fn now(&self) -> Micros {
+    pub(super) fn now(&self) -> Micros {
         self.engine.driver.lab().now()
     }
 
-    fn headline(&mut self) -> String {
+    pub(super) fn headline(&mut self) -> String {
         self.engine.picture().snapshot.status.clone()
     }
 
@@ -81,7 +93,7 @@ impl Visit {
             .collect()
     }
 
-    fn link(&self) -> Link {
+    pub(super) fn link(&self) -> Link {
         Link {
             scenario: self.engine.run.address.clone(),
             at: Some(self.now()),
@@ -174,6 +186,9 @@ fn each_switch_shows_what_the_visitor_chose() {
 fn a_deleted_element_returns_in_the_classic_set_only_after_pruning_anyway() {
     for is_pruned in [false, true] {
         let mut visit = Visit::of(Subject::Tombstones);
+        visit.gesture(online(3, false));
+        visit.gesture(remove(1, "milk"));
+        visit.ask(Request::Explore);
         if is_pruned {
             visit.gesture(Gesture::PruneAll);
         }
@@ -206,7 +221,7 @@ fn a_deleted_element_returns_in_the_classic_set_only_after_pruning_anyway() {
 
 #[test]
 fn a_write_commits_with_a_majority_and_is_lost_without_one() {
-    let mut visit = Visit::of(Subject::Elections);
+    let mut visit = Visit::at("refused-vote", 2_315);
     let note = visit.engine.picture().stage.log.text;
     assert!(
         note.starts_with("Entry 5 on n1 and n4 will be lost."),
@@ -217,28 +232,26 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
         visit.skip(millis).snapshot.status.clone()
     };
     visit.skip(1_000);
-    assert!(write(&mut visit, 100).starts_with("Your write x = 1 is committed."));
+    assert!(write(&mut visit, 100).starts_with("Your write A is committed."));
     let groups = crate::partition::around(&visit.engine.picture().snapshot, NodeId(2));
     visit.ask(Request::Act(Action::Partition { groups }));
     assert!(
-        write(&mut visit, 50).starts_with("Your write x = 2 cannot commit.\nIt is on 1 of 5 nodes")
+        write(&mut visit, 50).starts_with("Your write B cannot commit.\nIt is on 1 of 5 nodes")
     );
     assert!(
         visit
             .skip(1_500)
             .snapshot
             .status
-            .starts_with("Your write x = 2 is lost.")
+            .starts_with("Your write B is lost.")
     );
 
     // Three nodes remain, and a partition leaves none of them a majority.
     visit.ask(Request::Act(Action::Crash { node: NodeId(2) }));
     visit.ask(Request::Act(Action::Isolate { node: NodeId(3) }));
-    assert_eq!(
-        visit.skip(2_000).suggestion.unwrap().label,
-        "Heal the network"
-    );
+    visit.skip(2_000);
     let notice = visit.ask(Request::Gesture(Gesture::Write(None))).notice;
+    assert!(notice.as_ref().unwrap().is_refusal());
     assert_eq!(
         notice.unwrap().title,
         "The write failed: there is no leader."
@@ -246,35 +259,79 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
 }
 
 #[test]
-fn the_cooldown_of_the_headline_is_the_one_that_the_policy_applies() {
-    let mut visit = Visit::of(Subject::Scaling);
-    let mut waits = 0;
-    for rate in [1_300, 100] {
-        visit.ask(Request::Gesture(Gesture::SetLoad(rate)));
-        for _ in 0..200 {
-            let before = visit.skip(0);
-            let after = visit.skip(1_000);
-            let Some(end) = before.stage.fleet.cooldown_until else {
-                continue;
-            };
-            let latest = after.decisions.last().unwrap().at;
-            assert!(
-                latest <= before.snapshot.now || latest >= end,
-                "{latest} in a cooldown until {end}"
-            );
-            if after.snapshot.status.contains("cooldown") {
-                let left = end.since(after.snapshot.now).0.div_ceil(1_000_000);
-                assert!(
-                    after
-                        .snapshot
-                        .status
-                        .ends_with(&format!("has {left}\u{a0}s left."))
-                );
-                waits += 1;
+fn the_answers_of_a_ballot_leave_the_stage_when_a_write_begins() {
+    let mut visit = Visit::at("refused-vote", 2_315);
+    assert!(visit.engine.picture().ballot.unwrap().is_on_stage);
+    visit.ask(Request::Gesture(Gesture::Write(None)));
+    assert!(!visit.engine.picture().ballot.unwrap().is_on_stage);
+}
+
+#[test]
+fn each_headline_of_an_election_stays_for_a_second() {
+    let mut visit = Visit::of(Subject::Elections);
+    visit.ask(Request::Act(Action::Crash { node: NodeId(1) }));
+    let pictures: Vec<_> = (0..600).filter_map(|_| visit.frame().picture).collect();
+    for phrase in ["crashes", "holds a pre-vote", "asks for votes", "wins term"] {
+        let frames = pictures
+            .iter()
+            .filter(|it| it.snapshot.status.contains(phrase))
+            .count();
+        assert!(frames >= 50, "{phrase}: {frames} frames");
+    }
+}
+
+/// Under seeded loads, the fleet acts exactly when a countdown ends, and each resize names the number that caused it.
+#[test]
+fn the_countdowns_and_the_reasons_of_scaling_come_true() {
+    let (mut kept_promises, mut causes) = (0, BTreeSet::new());
+    for seed in 0..scaled(4) {
+        let mut random = Random::new(seed);
+        let mut visit = Visit::of(Subject::Scaling);
+        let mut before = visit.skip(0);
+        for second in 0..400 {
+            if second % 70 == 0 {
+                visit.ask(Request::Gesture(Gesture::SetLoad(
+                    [[900, 1_500], [0, 100]][second / 140 % 2][random.index(2)],
+                )));
             }
+            let after = visit.skip(1_000);
+            let headline = &after.snapshot.status;
+            let has_decided = after.decisions.last() != before.decisions.last();
+            if let Some((_, left)) = before
+                .snapshot
+                .status
+                .split_once("delays the next change by ")
+            {
+                // The autoscaler sees the nodes' reports, which lag behind a change of load.
+                let is_steady = second % 70 > 10;
+                assert!(
+                    !is_steady || has_decided == (left == "1\u{a0}s."),
+                    "seed {seed}: {left} {headline}"
+                );
+                kept_promises += u32::from(has_decided);
+            }
+            if has_decided && headline.starts_with("The fleet grows") {
+                let (_, cause) = headline.split_once("\nMean ").unwrap();
+                let (quantity, numbers) = cause.split_once(" was ").unwrap();
+                let level: u32 = numbers
+                    .split([' ', '.', '%'])
+                    .next()
+                    .unwrap()
+                    .parse()
+                    .unwrap();
+                assert!(
+                    level >= if quantity == "CPU" { 80 } else { 85 },
+                    "seed {seed}: {headline}"
+                );
+                causes.insert(quantity.to_owned());
+            }
+            before = after;
         }
     }
-    assert!(waits > 30, "{waits}");
+    assert!(
+        kept_promises > 0 && causes.len() > 1,
+        "{kept_promises} {causes:?}"
+    );
 }
 
 #[test]
@@ -291,46 +348,53 @@ fn the_headline_of_scaling_reports_a_takeover() {
 }
 
 #[test]
-fn another_policy_gets_the_same_load_and_both_are_scored() {
-    let mut visit = Visit::of(Subject::Scaling);
-    visit.ask(Request::Gesture(Gesture::SetLoad(1_100)));
-    let first = visit.skip(60_000).snapshot;
-    for kind in ["hpa", "kpa", "quorate", "threshold"] {
-        visit.open(RunSource::Policy(kind.into()));
-        let now = visit.engine.picture().snapshot;
-        let loads = [&first, &now].map(|it| {
-            it.scaling
-                .points
-                .iter()
-                .map(|it| (it.at, it.rate_milli))
-                .collect::<Vec<_>>()
-        });
-        assert_eq!(loads[0], loads[1]);
-        assert!(
-            now.scaling.ready + now.scaling.starting > 5,
-            "{kind} did not scale"
-        );
-    }
-    let picture = visit.engine.picture();
-    assert_eq!(picture.snapshot.digest, first.digest);
-    let scores = picture.stage.fleet.scores;
-    assert!(
+fn each_score_is_that_of_the_fleet_that_selecting_its_policy_shows() {
+    let scores = |visit: &mut Visit| {
+        visit.frame();
+        let mut scores = visit.engine.picture().stage.fleet.scores;
+        scores.sort_by_key(|it| it.policy);
         scores
-            .iter()
-            .map(|it| it.policy)
-            .eq(["hpa", "kpa", "quorate", "threshold"])
-    );
-    let points = || first.scaling.points.iter();
-    let nodes: u32 = points()
-        .map(|it| it.ready + it.starting + it.draining)
-        .sum();
-    let overloaded = points()
-        .filter(|it| it.rate_milli > u64::from(it.ready) * 100_000)
-        .count();
-    assert_eq!(
-        (scores[3].node_seconds, scores[3].overloaded_seconds),
-        (nodes.into(), overloaded as u64)
-    );
+    };
+    for seed in 0..scaled(3) {
+        let mut random = Random::new(seed);
+        let mut visit = Visit::of(Subject::Scaling);
+        for _ in 0..7 {
+            let request = match random.below(5) {
+                0 => Request::Gesture(Gesture::Spike),
+                1 => Request::Act(Action::Crash {
+                    node: NodeId(1 + random.below(2)),
+                }),
+                2 => Request::Undo,
+                3 => Request::Visit(Micros(visit.now().0 / 2)),
+                _ => Request::Gesture(Gesture::SetLoad(1_100)),
+            };
+            visit.ask(request);
+            visit.frame();
+            visit.skip(random.below(28_000));
+        }
+        let compared = scores(&mut visit);
+        let mut linked = Visit::of(Subject::Scaling);
+        linked.open(RunSource::Link(visit.link()));
+        assert_eq!(scores(&mut linked), compared, "seed {seed}");
+        for (kind, ..) in POLICIES {
+            visit.open(RunSource::Policy(kind.into()));
+            assert_eq!(scores(&mut visit), compared, "seed {seed}");
+            let points = visit.engine.picture().snapshot.scaling.points.clone();
+            let nodes: u32 = points
+                .iter()
+                .map(|it| it.ready + it.starting + it.draining)
+                .sum();
+            let overloaded = points
+                .iter()
+                .filter(|it| it.rate_milli > u64::from(it.ready) * 100_000)
+                .count();
+            let score = compared.iter().find(|it| it.policy == kind).unwrap();
+            assert_eq!(
+                (score.node_seconds, score.overloaded_seconds),
+                (nodes.into(), overloaded as u64)
+            );
+        }
+    }
 }
 
 #[test]
@@ -369,17 +433,17 @@ fn each_subject_keeps_its_run_and_its_undo_until_it_is_started_over() {
         )
     };
     let edited = state(&visit);
-    let lesson = RunSource::Lesson("resurrection".into());
+
     for detour in [
         RunSource::Subject(Subject::Tombstones),
         RunSource::Subject(Subject::Merges),
-        lesson,
+        RunSource::Chapter(("resurrection", 0)),
     ] {
         visit.open(detour);
         visit.open(RunSource::Subject(Subject::Merges));
         assert_eq!(state(&visit), edited);
     }
-    visit.open(RunSource::Introduction(Subject::Merges));
+    visit.open(RunSource::Chapter(("merges", 0)));
     assert_eq!(state(&visit).1, None);
 }
 
@@ -400,26 +464,6 @@ fn another_load_pattern_runs_under_its_own_name() {
 fn a_gesture_during_the_opening_seek_is_done_when_it_ends() {
     let mut visit = Visit::of(Subject::Merges);
     visit.ask(Request::Open(RunSource::Subject(Subject::Tombstones)));
-    visit.gesture(Gesture::PruneAll);
-    assert!(
-        visit
-            .headline()
-            .starts_with("The tombstone of “milk” was pruned early.")
-    );
-}
-
-#[test]
-fn policies_are_compared_wherever_the_run_was_paused() {
-    let mut visit = Visit::of(Subject::Scaling);
-    for millis in (2_000..2_400).step_by(7) {
-        visit.watch(Request::Visit(Micros::from_millis(millis)));
-        for kind in ["hpa", "kpa", "threshold"] {
-            visit.open(RunSource::Policy(kind.into()));
-        }
-        assert_eq!(
-            visit.engine.picture().stage.fleet.scores.len(),
-            3,
-            "at {millis} ms"
-        );
-    }
+    visit.gesture(online(2, false));
+    assert_eq!(visit.offline(), [2]);
 }

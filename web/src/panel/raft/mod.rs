@@ -39,7 +39,7 @@ pub(super) fn LogCard() -> impl IntoView {
     let note = Memo::new(move |_| state.notes.read().stage.log.clone());
     let grid = turns::view(state, is_seeking.into(), move |snapshot| {
         let marked = selected.get().or(note.read().write);
-        GridView::new(&snapshot.log, marked, columns.get())
+        GridView::new(&snapshot.log, marked, columns.get()).with_letters(&note.read().written)
     });
     Effect::new(move |_| {
         state.set_focus(Focus {
@@ -49,7 +49,7 @@ pub(super) fn LogCard() -> impl IntoView {
     });
     let caption = move || match selected.get() {
         Some(index) => format!("entry {index} selected"),
-        None => String::from("each cell shows its term; solid means committed"),
+        None => String::from("digit: term · letter: your write · solid: committed"),
     };
     let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
     view! {
@@ -62,7 +62,7 @@ pub(super) fn LogCard() -> impl IntoView {
                         "Write a value"
                     </button>
                     <button
-                        class="btn icon small"
+                        class="btn icon small advanced"
                         type="button"
                         aria-label="Logs as text"
                         aria-pressed=move || in_words.get().to_string()
@@ -75,7 +75,7 @@ pub(super) fn LogCard() -> impl IntoView {
             <Show when=move || in_words.get() fallback=squares>
                 <LogTable grid />
             </Show>
-            <p class="meaning">{move || note.get().text}</p>
+            <p class="meaning" hidden=move || state.is_guided()>{move || note.get().text}</p>
             <EntryDetail selected />
         </section>
     }

@@ -2,6 +2,7 @@
 
 use quorate::raft::{EntryKind, Role};
 use quorate::{Micros, NodeId};
+use quorate_sim::intervention::letter;
 use quorate_sim::{CellView, LeaderTerm, LogRow, LogView, Safety};
 
 use crate::canvas::GlyphKind;
@@ -39,6 +40,8 @@ pub(super) struct Square {
     pub(super) commit: bool,
     /// The leader knows the node's log to match up to here.
     pub(super) matched: bool,
+    /// The entry's name, if the visitor wrote it.
+    letter: Option<char>,
 }
 
 impl GridView {
@@ -59,6 +62,16 @@ impl GridView {
             selected,
             rows,
         }
+    }
+
+    /// Labels the visitor's writes, given the index and the term of each.
+    pub(super) fn with_letters(mut self, written: &[(u64, u64)]) -> Self {
+        for square in self.rows.iter_mut().flat_map(|row| &mut row.squares) {
+            let entry = square.cell.map(|cell| (cell.index, cell.term));
+            let place = written.iter().position(|it| Some(*it) == entry);
+            square.letter = place.map(|place| letter(place as u64 + 1));
+        }
+        self
     }
 
     /// What stands over a column. Numbers of four digits do not fit beside each other: of those,
@@ -87,6 +100,7 @@ impl RowView {
                 cell: cells.next_if(|cell| cell.index == *index).copied(),
                 commit: row.commit_index == *index,
                 matched: row.match_index == Some(*index),
+                letter: None,
             }
         };
         Self {
@@ -136,8 +150,11 @@ impl Square {
         class
     }
 
-    /// What is printed in the cell: the term, or its end if it has more than three digits.
+    /// What is printed in the cell: its letter, or the term, or the end of that if it has more than three digits.
     pub(super) fn digit(&self) -> String {
+        if let Some(letter) = self.letter {
+            return letter.into();
+        }
         self.cell.map_or_else(String::new, |cell| match cell.term {
             ..1_000 => cell.term.to_string(),
             _ => format!("…{:02}", cell.term % 100),
@@ -149,7 +166,10 @@ impl Square {
         let Some(cell) = self.cell else {
             return String::from("–");
         };
-        let mut words = format!("term {}", cell.term);
+        let mut words = match self.letter {
+            Some(letter) => format!("your write {letter}, term {}", cell.term),
+            None => format!("term {}", cell.term),
+        };
         let safety = match cell.safety {
             Safety::Volatile => "in memory only",
             Safety::Durable => "on disk",
@@ -319,6 +339,7 @@ mod tests {
             cell: Some(noop),
             commit: false,
             matched: true,
+            letter: None,
         };
         assert_eq!(
             square.words(),

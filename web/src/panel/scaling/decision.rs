@@ -8,6 +8,7 @@ use crate::first_pause::DECISIONS;
 use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::protocol::scaling::{Status, StepWords};
+use crate::protocol::stage::policy_name;
 use crate::protocol::{DecisionMark, DecisionWords, Request};
 use crate::state::LabState;
 
@@ -16,7 +17,7 @@ use crate::state::LabState;
 pub fn DecisionCard() -> impl IntoView {
     let state = expect_context::<LabState>();
     let words = Memo::new(move |_| state.notes.read().decision.clone());
-    let moment = move |at| format::moment(at, state.run.read().end);
+    let moment = move |at| format::tick(at, Micros::from_secs(1), state.run.read().end);
     let title = move || match words.read().as_ref().map(|words| words.mark) {
         Some(mark) if mark.current == mark.target => format!("Evaluation at {}", moment(mark.at)),
         Some(mark) => format!("Decision at {}", moment(mark.at)),
@@ -39,9 +40,9 @@ pub fn DecisionCard() -> impl IntoView {
         <section class="sect decision" aria-label="Decision">
             <header>
                 <h2>{title}</h2>
-                <span class="sub">"from the means of the nodes' reports"</span>
+                <span class="sub">{move || policy_name(state.notes.read().stage.fleet.policy)}</span>
             </header>
-            <Overview />
+            <div class="advanced"><Overview /></div>
             {body}
             <p class="sub later">
                 {move || later.get().map(|at| format!("Latest evaluation, at {}: no change. ", moment(at)))}
@@ -49,7 +50,7 @@ pub fn DecisionCard() -> impl IntoView {
                     "Show why"
                 </button>
             </p>
-            <div class="controls">
+            <div class="controls advanced">
                 <label class="field">
                     <input
                         type="checkbox"
@@ -81,7 +82,7 @@ fn summary(words: &DecisionWords) -> impl IntoView + use<> {
         <p class="outcome">
             <span class=class><Icon name=icon />{status}</span>
             " "
-            {words.outcome.clone()}
+            <span class:advanced={words.status != Status::NotCarriedOut}>{words.outcome.clone()}</span>
         </p>
         <div class="callout accent">
             <Icon name=IconName::Help />

@@ -1,13 +1,12 @@
-//! The stage of Scaling: the load and its controls, the capacity over time, and the nodes that serve the requests.
+//! The stage of Scaling: the load and its controls, each policy over time, and the nodes of the selected one.
 
-mod chart;
 mod nodes;
+mod policies;
 
 use leptos::prelude::*;
 
 use crate::format;
-use crate::protocol::RunSource;
-use crate::protocol::stage::{Gesture, POLICIES, Score};
+use crate::protocol::stage::Gesture;
 use crate::state::LabState;
 
 /// The picture.
@@ -17,9 +16,8 @@ pub(super) fn Fleet() -> impl IntoView {
     view! {
         <div class="stage-html fleet-stage">
             <section class="load" aria-label="Load and capacity over time">
-                <header>{slider(state)}{policies(state)}</header>
-                {chart::chart(state)}
-                {scores(state)}
+                <header>{slider(state)}</header>
+                {policies::policies(state)}
             </section>
             {nodes::nodes(state)}
         </div>
@@ -64,76 +62,11 @@ fn slider(state: LabState) -> AnyView {
         <button
             class="btn"
             type="button"
-            title="Overload the fleet for two minutes"
+            title="Add more requests than the smallest fleet can serve, for two minutes"
             on:click=move |_| state.gesture(Gesture::Spike)
         >
             "Spike"
         </button>
     }
     .into_any()
-}
-
-fn policies(state: LabState) -> AnyView {
-    let current = Memo::new(move |_| state.notes.read().stage.fleet.policy);
-    let button = move |(kind, label): (&'static str, &'static str)| {
-        view! {
-            <button
-                class="btn small"
-                type="button"
-                title="Replay the same load under this policy"
-                aria-pressed=move || (current.get() == kind).to_string()
-                on:click=move |_| state.open(RunSource::Policy(kind.into()))
-            >
-                {label}
-            </button>
-        }
-    };
-    view! {
-        <div class="field" role="group" aria-label="Policy">
-            <span>"Policy"</span>
-            <div class="group">{POLICIES.map(button).collect_view()}</div>
-        </div>
-    }
-    .into_any()
-}
-
-/// The cost and the overload of each policy that has had this load.
-fn scores(state: LabState) -> AnyView {
-    let scores = Memo::new(move |_| {
-        let fleet = &state.notes.read().stage.fleet;
-        let rows: Vec<_> = fleet.scores.iter().map(score).collect();
-        (fleet.compared_at, rows)
-    });
-    let content = move || {
-        let (at, rows) = scores.get();
-        let until = format::tick(at, quorate::Micros::from_secs(1), state.run.read().end);
-        let row = |(name, text): (&'static str, String)| view! { <li><b>{name}</b>" "{text}</li> };
-        (!rows.is_empty()).then(|| {
-            view! {
-                <ul class="scores" aria-label="Policies under the same load">
-                    <li>{format!("Same load until {until}:")}</li>
-                    {rows.into_iter().map(row).collect_view()}
-                </ul>
-            }
-        })
-    };
-    content.into_any()
-}
-
-fn score(score: &Score) -> (&'static str, String) {
-    let tenths = (score.node_seconds + 3) / 6;
-    let (minutes, overload) = (
-        format::thousands(tenths / 10),
-        format::thousands(score.overloaded_seconds),
-    );
-    let text = format!(
-        "cost {minutes}.{} node-minutes, overloaded {overload} s",
-        tenths % 10
-    );
-    (label(score.policy), text)
-}
-
-fn label(kind: &'static str) -> &'static str {
-    let known = POLICIES.iter().find(|(it, _)| *it == kind);
-    known.map_or(kind, |(_, label)| label)
 }

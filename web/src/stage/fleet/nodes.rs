@@ -1,13 +1,13 @@
-//! Requests flow from the load balancer into the nodes, which boot, serve, queue and drain.
+//! The nodes of the selected policy, which boot, serve, queue and drain.
 
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::{NodeView, ProcessState, Snapshot};
 
 use crate::arrows::move_focus;
-use crate::canvas::real;
 use crate::format::{self, percent};
 use crate::protocol::Run;
+use crate::protocol::stage::policy_name;
 use crate::stage::facts::{self, node_button};
 use crate::state::LabState;
 
@@ -85,20 +85,20 @@ pub(super) fn nodes(state: LabState) -> AnyView {
             .cpu_thresholds
             .map_or(-10, |(up, _)| i64::from(up / 10))
     });
-    let load = state.view(|snapshot| format::exact_rate(snapshot.scaling.rate_milli));
+    let policy = Memo::new(move |_| policy_name(state.notes.read().stage.fleet.policy));
     let each = state.of_run(|run| format::thousands(run.fleet.capacity.into()));
-    let streams = state.view(move |snapshot| streams(snapshot, columns.get()));
-    // The dots are closer together the more requests a node gets.
-    let gap = state.view(move |snapshot| {
-        let capacity =
-            u64::from(snapshot.scaling.ready) * u64::from(state.run.read().fleet.capacity);
-        match snapshot.scaling.rate_milli / capacity.max(1) {
-            0 => "0 9999",
-            1..400 => "0 48",
-            400..800 => "0 24",
-            800..1_200 => "0 16",
-            _ => "0 12",
-        }
+    let cooldown = state.view(move |snapshot| {
+        let until = state
+            .notes
+            .read_untracked()
+            .stage
+            .fleet
+            .cooldown_until
+            .filter(|_| !state.keeps_secret())?;
+        Some(format!(
+            "Can act in {} s",
+            until.since(snapshot.now).0.div_ceil(1_000_000)
+        ))
     });
     view! {
         <div
@@ -107,43 +107,17 @@ pub(super) fn nodes(state: LabState) -> AnyView {
             class:rows=move || nodes.read().len().gt(&MOST_COLUMNS)
             style=move || format!("--columns:{};--limit:{}%", columns.get(), limit.get())
         >
-            <p class="source"><b>{load}" requests a second"</b>" Each node can serve "{each}"."</p>
-            <svg
-                class="streams"
-                class:flows=state.running
-                viewBox="0 0 100 10"
-                preserveAspectRatio="none"
-                aria-hidden="true"
-            >
-                <path d=streams />
-                <path class="requests" d=streams stroke-dasharray=gap />
-            </svg>
+            <header>
+                <h2>{policy}"’s fleet"</h2>
+                <span class="sub">"Queue and CPU"<span>" of each node, which serves up to "{each}" requests/s"</span></span>
+                {move || cooldown.get().map(|text| view! { <b class="badge warn">{text}</b> })}
+            </header>
             <div class="tiles" role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
                 <For each=move || nodes.get() key=|node| *node children=move |node| tile(state, node, nodes) />
             </div>
         </div>
     }
     .into_any()
-}
-
-/// A curve to each column in which a node takes requests.
-fn streams(snapshot: &Snapshot, columns: usize) -> String {
-    // The balancer does not know that a node is paused.
-    let is_served =
-        |node: &NodeView| matches!(node.process, ProcessState::Running | ProcessState::Paused);
-    let served = (0..columns).filter(|column| {
-        snapshot
-            .nodes
-            .iter()
-            .skip(*column)
-            .step_by(columns)
-            .any(is_served)
-    });
-    let curve = |column: usize| {
-        let x = (real(column as u64) + 0.5) * 100.0 / real(columns as u64);
-        format!("M50 0C50 6 {x:.1} 3 {x:.1} 10")
-    };
-    served.map(curve).collect::<Vec<_>>().concat()
 }
 
 fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {

@@ -1,6 +1,6 @@
 //! The card of one replica: its elements, a field to add one, its tombstones, and what its latest merge did.
 
-use leptos::ev::SubmitEvent;
+use leptos::ev::{MouseEvent, SubmitEvent};
 use leptos::html::Input;
 use leptos::prelude::*;
 use quorate::NodeId;
@@ -9,14 +9,15 @@ use quorate_sim::{Action, ProcessState};
 
 use super::{colour, use_note};
 use crate::icon::{Icon, IconName};
+use crate::notice::Notice;
 use crate::protocol::stage::{Gesture, ReplicaNote};
 use crate::stage::facts::{self, node_button};
 use crate::state::LabState;
 
 /// The most elements that a card lists.
-const MOST_ELEMENTS: usize = 40;
+pub(super) const MOST_ELEMENTS: usize = 40;
 /// The most tombstones and version vector entries that it lists.
-const MOST_CHIPS: usize = 5;
+pub(super) const MOST_CHIPS: usize = 3;
 /// The most characters of an element that is typed in.
 const LONGEST_ELEMENT: &str = "40";
 
@@ -44,6 +45,9 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             node_button(node, true.into(), name)
         }
     };
+    let count = state
+        .view(move |snapshot| facts::replica(snapshot, node).map_or(0, |it| it.elements.len()));
+    let input = NodeRef::<Input>::new();
     view! {
         <section
             class="replica-card"
@@ -53,6 +57,7 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
         >
             <header>
                 {badge}
+                <small>{move || total(count.get())}</small>
                 <span aria-hidden="true">{status}</span>
                 <button
                     class="switch"
@@ -63,16 +68,35 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
                     on:click=move |_| state.gesture(Gesture::SetOnline { node, is_online: is_offline.get_untracked() })
                 ></button>
             </header>
-            {elements(state, node, is_running)}
-            {field(state, node, is_running)}
+            {elements(state, node, is_running, input)}
+            {field(state, node, input)}
             {metadata(state, node)}
-            <p class="outcomes" tabindex="0">{move || details.get().map(outcomes)}</p>
+            <p class="outcomes advanced" hidden=move || state.is_guided()>{move || details.get().map(outcomes)}</p>
         </section>
     }
     .into_any()
 }
 
-fn elements(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
+/// The length of a list that may have to scroll. Two rows always fit.
+pub(super) fn total(count: usize) -> Option<String> {
+    (count > 2).then(|| format!("{count} elements"))
+}
+
+/// What follows the chips of a list of this length.
+pub(super) fn more(count: usize) -> String {
+    match count {
+        0 => "none".into(),
+        1..=MOST_CHIPS => String::new(),
+        _ => format!("+{}", count - MOST_CHIPS),
+    }
+}
+
+fn elements(
+    state: LabState,
+    node: NodeId,
+    is_running: Memo<bool>,
+    input: NodeRef<Input>,
+) -> AnyView {
     let all = state.view(move |snapshot| {
         let elements = facts::replica(snapshot, node).map_or(&[][..], |it| &it.elements);
         let listed = elements.iter().take(MOST_ELEMENTS);
@@ -83,7 +107,12 @@ fn elements(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
     });
     let row = move |(name, dots): (String, Vec<Dot>)| {
         let (label, element) = (format!("Remove {name} at {node}"), name.clone());
-        let remove = move |_| {
+        let others = (dots.len() > 2).then(|| format!("+{}", dots.len() - 2));
+        let remove = move |event: MouseEvent| {
+            // This button is about to disappear. A pointer needs no new focus, which would open a phone's keyboard.
+            if let Some(input) = input.get_untracked().filter(|_| event.detail() == 0) {
+                let _ = input.focus();
+            }
             let element = element.clone();
             state.gesture(Gesture::Act(Action::Remove { node, element }));
         };
@@ -91,6 +120,7 @@ fn elements(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
             <li>
                 <span class="name">{name}</span>
                 {dots.into_iter().take(2).map(dot).collect_view()}
+                {others}
                 <button
                     class="btn ghost icon small"
                     type="button"
@@ -125,8 +155,20 @@ fn dot(dot: Dot) -> AnyView {
 }
 
 /// The field is made once for the card, so nothing that happens in the run clears it.
-fn field(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
-    let input = NodeRef::<Input>::new();
+fn field(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
+    // The engine answers with a changed run or with a refusal. After a refusal, the text returns for another try.
+    let sent = StoredValue::new(String::new());
+    Effect::new(move |_| {
+        state.run.track();
+        let is_refused = state.notice.read().as_ref().is_some_and(Notice::is_refusal);
+        let text = std::mem::take(&mut *sent.write_value());
+        if let Some(input) = input
+            .get_untracked()
+            .filter(|it| is_refused && it.value().is_empty())
+        {
+            input.set_value(&text);
+        }
+    });
     let add = move |event: SubmitEvent| {
         event.prevent_default();
         let Some(input) = input.get_untracked() else {
@@ -137,11 +179,9 @@ fn field(state: LabState, node: NodeId, is_running: Memo<bool>) -> AnyView {
             let _ = input.focus();
             return;
         }
+        sent.set_value(element.clone());
+        input.set_value("");
         state.gesture(Gesture::Act(Action::Add { node, element }));
-        // The engine refuses the edit of a stopped node, and says why. The text stays for another try.
-        if is_running.get_untracked() {
-            input.set_value("");
-        }
     };
     view! {
         <form on:submit=add>
@@ -180,11 +220,6 @@ fn metadata(state: LabState, node: NodeId) -> AnyView {
             .map(|(replica, count)| (replica.node, count))
             .collect::<Vec<_>>()
     });
-    let more = |count: usize| match count {
-        0 => "none".into(),
-        _ if count <= MOST_CHIPS => String::new(),
-        _ => format!("+{}", count - MOST_CHIPS),
-    };
     let tombstone = |(name, is_confirmed): (String, bool)| {
         let title = if is_confirmed {
             "Every node has confirmed it"
@@ -204,10 +239,10 @@ fn metadata(state: LabState, node: NodeId) -> AnyView {
                 {move || tombstones.get().0.into_iter().map(tombstone).collect_view()}
                 {move || more(tombstones.read().1)}
             </dd>
-            <dt class="seen" title="The version vector: how many edits of each node this replica has seen">
+            <dt title="The version vector: how many edits of each node this replica has seen">
                 "Has seen"
             </dt>
-            <dd class="seen">
+            <dd>
                 {move || seen.get().into_iter().take(MOST_CHIPS).map(entry).collect_view()}
                 {move || more(seen.read().len())}
             </dd>

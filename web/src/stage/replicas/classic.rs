@@ -4,13 +4,14 @@ use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::BytesView;
 
+use super::card::{MOST_CHIPS, MOST_ELEMENTS, more, total};
+use super::{colour, use_note};
 use crate::format;
 use crate::protocol::stage::Gesture;
-use crate::stage::facts;
 use crate::state::LabState;
 
-/// The comparison for the nodes that have a card.
-pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
+/// The heading above Quorate's cards.
+pub(super) fn heading() -> AnyView {
     let state = expect_context::<LabState>();
     let has_none = state.view(|snapshot| {
         snapshot
@@ -19,6 +20,26 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
             .iter()
             .all(|it| it.tombstones.is_empty())
     });
+    view! {
+        <header>
+            <h2>"Quorate"</h2>
+            <button
+                class="btn small"
+                type="button"
+                title="Make both kinds of set drop all tombstones, even those that a node has not seen"
+                disabled=has_none
+                on:click=move |_| state.gesture(Gesture::PruneAll)
+            >
+                "Prune anyway"
+            </button>
+        </header>
+    }
+    .into_any()
+}
+
+/// The comparison for the nodes that have a card.
+pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
+    let state = expect_context::<LabState>();
     let cost = state.view(move |snapshot| {
         let sample = *state
             .notes
@@ -50,21 +71,13 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
     view! {
         <section class="classic" aria-label="Classic OR-Set">
             <header>
-                <h2>"A classic OR-Set, given the same steps"</h2>
-                <button
-                    class="btn small"
-                    type="button"
-                    title="Make both kinds of set drop all tombstones, even those that a node has not seen"
-                    disabled=has_none
-                    on:click=move |_| state.gesture(Gesture::PruneAll)
-                >
-                    "Prune anyway"
-                </button>
+                <h2>"Classic OR-Set"</h2>
+                <span class="sub">"given the same steps"</span>
             </header>
-            <ul class="per-card">
+            <div class="per-card replica-cards">
                 <For each=move || shown.get() key=|node| *node children=move |node| replica(state, node) />
-            </ul>
-            <p class="sub">{cost}</p>
+            </div>
+            <p class="sub" hidden=move || state.is_guided()>{cost}</p>
         </section>
     }
     .into_any()
@@ -73,27 +86,54 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
 fn replica(state: LabState, node: NodeId) -> AnyView {
     let contents = Memo::new(move |_| {
         let notes = state.notes.read();
-        let (_, all) = notes.classic.iter().find(|(it, _)| *it == node)?;
-        let back = notes
-            .tombstones
-            .as_ref()?
-            .resurrected
-            .iter()
-            .find(|(it, _)| *it == node);
-        let names = |names: &[String]| facts::list(names.iter().map(String::as_str));
-        let back = back.map(|(_, back)| match back.len() {
-            1 => format!("{} is back", names(back)),
-            count => format!("{count} are back"),
-        });
-        Some((names(all), back))
+        let report = notes.tombstones.as_ref()?;
+        let of_node = |all: &[(NodeId, Vec<String>)]| {
+            all.iter()
+                .find(|(it, _)| *it == node)
+                .map(|it| it.1.clone())
+        };
+        let back = of_node(&report.resurrected).unwrap_or_default();
+        Some((
+            of_node(&notes.classic)?,
+            back,
+            of_node(&report.classic_tombstones)?,
+        ))
     });
-    let back = move || Some(view! { <b class="badge bad">{contents.get()?.1?}</b> });
-    view! {
-        <li>
-            <b>{node.to_string()}</b>
-            <span>{move || contents.get().map_or_else(|| "not running".into(), |it| it.0)}</span>
-            {back}
-        </li>
-    }
-    .into_any()
+    let details = use_note(state, node);
+    let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
+    let card = move || {
+        let status = contents
+            .read()
+            .is_none()
+            .then_some("Not running")
+            .or(is_offline.get().then_some("Offline"));
+        let (elements, back, tombstones) = contents.get().unwrap_or_default();
+        let row = |name: &String| {
+            let is_back = back.contains(name);
+            view! { <li class:back=is_back><span class="name">{name.clone()}</span>{is_back.then_some(" is back")}</li> }
+        };
+        let omitted = elements.len().saturating_sub(MOST_ELEMENTS);
+        let chips = tombstones
+            .iter()
+            .take(MOST_CHIPS)
+            .map(|name| view! { <s>{name.clone()}</s> });
+        view! {
+            <header>
+                <b class=format!("avatar {}", colour(node))>{node.to_string()}</b>
+                <small>{total(elements.len())}</small>
+                <span>{status}</span>
+            </header>
+            <ul class="elements" tabindex="0" aria-label=format!("Classic set of {node}")>
+                {elements.iter().take(MOST_ELEMENTS).map(row).collect_view()}
+                {(omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })}
+            </ul>
+            <dl>
+                <dt>"Tombstones"</dt>
+                <dd>{chips.collect_view()}{more(tombstones.len())}</dd>
+                <dt hidden=move || state.keeps_secret()>"Has seen"</dt>
+                <dd hidden=move || state.keeps_secret()>"no record"</dd>
+            </dl>
+        }
+    };
+    view! { <div class="replica-card" class:offline=is_offline>{card}</div> }.into_any()
 }

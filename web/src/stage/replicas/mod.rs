@@ -34,6 +34,7 @@ pub(super) fn Replicas() -> impl IntoView {
     let has_classic = Memo::new(move |_| state.subject.get() == Subject::Tombstones);
     view! {
         <div class="stage-html replica-stage" style=move || format!("--cards:{}", shown.read().len())>
+            {move || has_classic.get().then(classic::heading)}
             <div class="replica-nodes" role="group" aria-label="Nodes">
                 {move || are_many.get().then(|| roster(nodes, shown))}
                 <div class="per-card replica-cards">

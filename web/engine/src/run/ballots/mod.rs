@@ -42,6 +42,15 @@ pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
     })
 }
 
+/// Whether the messages of the shown ballot are in flight, or it was won less than `hold` ago.
+pub(super) fn is_being_decided(lab: &Lab, hold: Micros) -> bool {
+    let is_moving = |vote: &Vote| [vote.request.fate, vote.reply.fate].contains(&Fate::InFlight);
+    shown(lab, None).is_some_and(|(_, ballot)| match ballot.end {
+        Some((at, _)) => ballot.is_won() && lab.now().since(at) < hold,
+        None => ballot.votes.iter().any(is_moving),
+    })
+}
+
 /// The same ballot for the page.
 pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
     let (all, ballot) = shown(lab, chosen)?;
@@ -53,9 +62,21 @@ pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
     } else {
         "Ballot"
     };
-    let is_recent = ballot
-        .end
-        .is_none_or(|(at, _)| lab.now().since(at) < ON_STAGE);
+    // Beside a later write or action, the arrows would look like answers to that.
+    let has_write = lab
+        .world()
+        .latest_write()
+        .is_some_and(|it| it.term >= ballot.term);
+    let has_acted_since = |at| {
+        lab.scenario()
+            .actions
+            .iter()
+            .any(|it| it.at > at && it.at <= lab.now())
+    };
+    let is_recent = !has_write
+        && ballot
+            .end
+            .is_none_or(|(at, _)| lab.now().since(at) < ON_STAGE && !has_acted_since(at));
     // The stage shows the present, where the answers of another term would mislead.
     let is_current = || shown(lab, None).is_some_and(|(_, it)| it.term == ballot.term);
     Some(BallotView {

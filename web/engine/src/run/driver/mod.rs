@@ -10,6 +10,7 @@
 //! It knows no browser: the wall clock comes in as a function, so all of this is tested natively.
 
 use quorate::Micros;
+use quorate::autoscale::Policy;
 use quorate_sim::intervention::Intervention;
 use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
@@ -38,6 +39,12 @@ pub(super) struct Driver {
     pub(super) breakpoints: Breakpoints,
     /// What the visitor did during a seek, to be done when it ends.
     pub(super) postponed: Vec<Gesture>,
+    /// Whether the visitor has put the story aside.
+    pub(super) is_exploring: bool,
+    /// The scenario's own scaling policy, once the visitor has selected another.
+    pub(super) own_policy: Option<Policy>,
+    /// The time that the latest seek was asked to reach.
+    sought: Micros,
     /// When the last turn began; `None` before the first.
     last_turn_ms: Option<f64>,
     /// Something happened that no published snapshot shows yet.
@@ -91,7 +98,7 @@ pub(super) enum Mode {
 impl Cadence {
     /// Wall time one turn may work, in milliseconds: the page draws meanwhile. On the way to a moment, or to the end,
     /// some pictures a second are enough, and waiting for the page would take most of the time.
-    const fn budget_ms(self, is_on_its_way: bool) -> f64 {
+    pub(super) const fn budget_ms(self, is_on_its_way: bool) -> f64 {
         match self {
             Self::Frame if !is_on_its_way => 12.0,
             Self::Frame | Self::Background => 60.0,
@@ -132,6 +139,9 @@ impl Driver {
             focus,
             breakpoints: Breakpoints::default(),
             postponed: Vec::new(),
+            is_exploring: false,
+            own_policy: None,
+            sought: Micros::ZERO,
             last_turn_ms: None,
             unseen: true,
             pace: Pace::default(),
@@ -270,17 +280,41 @@ impl Driver {
     /// Undoes the last action, or redoes it, and starts a seek to that moment. False if there is none.
     pub(super) fn edit(&mut self, direction: Direction) -> bool {
         let found = match direction {
-            Direction::Back => self.lab.undo(),
+            Direction::Back => self.undo(),
             Direction::Forward => self.lab.redo(),
         };
+        if found && direction == Direction::Forward {
+            self.sought = self.lab.undoable_at().unwrap_or(self.sought);
+        }
         self.unseen |= found;
+        found
+    }
+
+    /// Returns to the time of the action instead of the event before it, because a story may be waiting there.
+    fn undo(&mut self) -> bool {
+        let at = self.lab.undoable_at();
+        let found = self.lab.undo();
+        if let Some(at) = at {
+            self.seek(at);
+        }
         found
     }
 
     /// Starts a seek; the following turns carry it out.
     pub(super) fn seek(&mut self, to: Micros) {
         self.lab.seek(to);
+        self.sought = to;
         self.unseen = true;
+    }
+
+    /// The current time, or the one that a seek is heading for.
+    pub(super) fn destination(&self) -> Micros {
+        self.lab.seeking().map_or(self.lab.now(), |_| self.sought)
+    }
+
+    /// Advances at once to a moment in the near future.
+    pub(super) fn skip_to(&mut self, at: Micros) {
+        self.lab.advance(at, u64::MAX);
     }
 
     /// Pauses and processes one event.
@@ -292,6 +326,7 @@ impl Driver {
     /// Pauses and starts a seek to one event back.
     pub(super) fn step_back(&mut self) {
         self.set_mode(Mode::Paused);
+        self.sought = self.destination();
         self.lab.step_back();
     }
 

@@ -107,7 +107,7 @@ mod tests {
 
         let rewound = settle(&mut engine, Request::Seek(Micros::from_millis(1_900)));
         assert!(rewound.harm.is_none() && differences(&rewound).is_empty());
-        assert_eq!(settle(&mut engine, Request::Run), first);
+        assert_eq!(settle(&mut engine, Request::Continue), first);
 
         let link = Link {
             scenario: engine.run.address.clone(),

@@ -18,7 +18,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
                 .is_none_or(|it| it.ended.is_some_and(|at| at < mark.at))
     };
     if chosen.is_none() {
-        if let Some(text) = write(lab, snapshot) {
+        if let Some(text) = write(lab, snapshot, ballot.as_ref()) {
             return text;
         }
         // A lack of progress leaves no mark, so it is checked first.
@@ -38,10 +38,13 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
     ballot.map_or_else(|| waiting.into(), |it| it.text)
 }
 
-/// The visitor's write, while it is undecided or has just changed.
-fn write(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
+/// The visitor's write, while it is undecided or has just changed, unless the `ballot` is newer.
+fn write(lab: &Lab, snapshot: &Snapshot, ballot: Option<&ballots::Headline>) -> Option<String> {
     const READING_TIME: Micros = Micros::from_secs(2);
     let write = lab.world().latest_write()?;
+    if ballot.is_some_and(|it| it.ended.is_none_or(|at| at > write.changed_at)) {
+        return None;
+    }
     let is_recent = lab.now().since(write.changed_at) < READING_TIME;
     let is_news = is_recent && fault_since(lab, Some(write.changed_at)).is_none();
     let (what, why) = logs::fate(write, snapshot);

@@ -1,7 +1,7 @@
 //! Explains the Raft logs: the fate of the visitor's write, and why an entry may be lost.
 
 use quorate::NodeId;
-use quorate_sim::intervention::Write;
+use quorate_sim::intervention::{Write, letter};
 use quorate_sim::{CellView, Lab, LogRow, Safety, Snapshot};
 
 use crate::protocol::stage::LogNote;
@@ -21,6 +21,7 @@ pub(in crate::run) fn note(lab: &Lab, snapshot: &Snapshot) -> LogNote {
             .or_else(|| doomed(snapshot))
             .unwrap_or_else(|| RULE.into()),
         write: write.filter(|it| !it.holders.is_empty()).map(|it| it.index),
+        written: lab.world().written_entries().to_vec(),
     }
 }
 
@@ -75,7 +76,10 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
             format!("{copies} of {all} nodes have it. The leader awaits their replies"),
         )
     };
-    (format!("Your write x = {value} {what}."), format!("{why}."))
+    (
+        format!("Your write {} {what}.", letter(*value)),
+        format!("{why}."),
+    )
 }
 
 fn reaches_majority(snapshot: &Snapshot, leader: NodeId, needed: usize) -> bool {

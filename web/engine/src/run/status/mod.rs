@@ -7,7 +7,7 @@ pub(super) mod logs;
 mod scaling;
 mod sets;
 #[cfg(test)]
-mod stories;
+mod tests;
 
 use quorate::{Micros, NodeId};
 use quorate_sim::{Lab, Mark, MarkKind, Snapshot};

@@ -1,12 +1,16 @@
 //! The headline of the subject Scaling: what the fleet is doing now, and why it is or is not changing.
 
 use quorate::Micros;
-use quorate::autoscale::{BindingRule, GuardReason};
+use quorate::autoscale::hpa::HpaRule;
+use quorate::autoscale::kpa::KpaRule;
+use quorate::autoscale::quorate::QuorateRule;
+use quorate::autoscale::{BindingRule, GuardReason, StrategyRule};
 use quorate_sim::{DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
 
 use super::{elections, event, past_marks};
 use crate::format::{self, count};
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
+use crate::run::decisions;
 
 /// For this long, a fault or a failed decision is the news.
 const READING_TIME: Micros = Micros::from_secs(20);
@@ -107,7 +111,7 @@ fn resizing(snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
                 None if target > current => "The new nodes are joining".into(),
                 None => "A node drains before it stops".into(),
             };
-            format!("{}. {progress}.", level(&snapshot.scaling))
+            format!("{} {progress}.", decision.cause)
         }
     };
     Some(format!("The fleet {verb}s {change}.\n{why}"))
@@ -138,20 +142,17 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
     let Some(point) = fleet.points.last() else {
         return "Their CPU usage has not been measured yet.".into();
     };
-    let at_limit = |limit| format!("{level}, but the fleet is at its {limit}.");
+    let at_limit = |limit, size| format!("{level}, but the fleet is at its {limit} of {size}.");
     let (Some((up, down)), Some((queue_up, queue_down))) =
         (fleet.cpu_thresholds, fleet.queue_thresholds)
     else {
-        let kept = autoscaler
-            .evaluation
-            .map(|it| &it.decision)
-            .filter(|it| it.current == it.target);
-        return match kept.map(|it| it.binding) {
-            Some(BindingRule::Guard(GuardReason::MaxNodes)) => at_limit("maximum"),
-            Some(BindingRule::Guard(GuardReason::MinNodes)) => at_limit("minimum"),
-            Some(rule) => format!("{level}. The size stays because of {rule}."),
-            None => checks_again,
+        let Some(view) = autoscaler.evaluation else {
+            return checks_again;
         };
+        // The reason has its time, because the fleet and the load may have changed since.
+        let limit = restraint(view.decision.binding, fleet.bounds)
+            .unwrap_or_else(|| format!("The next check is in {next}"));
+        return format!("{} {limit}.", decisions::cause(view, lab.end()));
     };
     let is_high = point.cpu_permille >= up || point.queue_per_node >= queue_up;
     let is_low = point.cpu_permille <= down && point.queue_per_node <= queue_down;
@@ -159,9 +160,9 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
         .evaluation
         .map_or(fleet.ready, |it| it.decision.target);
     if is_high && size >= fleet.bounds.1 {
-        at_limit("maximum")
+        at_limit("maximum", fleet.bounds.1)
     } else if is_low && size <= fleet.bounds.0 {
-        at_limit("minimum")
+        at_limit("minimum", fleet.bounds.0)
     } else if !is_high && !is_low {
         format!(
             "{level}, below the {} at which the fleet grows.",
@@ -169,7 +170,7 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
         )
     } else if let Some(end) = autoscaler.cooldown_until {
         format!(
-            "{level}, but the cooldown has {} left.",
+            "{level}, but the cooldown delays the next change by {}.",
             seconds(end.since(now))
         )
     } else {
@@ -177,10 +178,38 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
     }
 }
 
-/// `CPU is at 100%`, the mean that the nodes on the stage have.
+/// The rule that overrode the measurements, if one did.
+fn restraint(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
+    use BindingRule::{Guard, Strategy};
+    use StrategyRule::{Hpa, Kpa, Quorate};
+    Some(match rule {
+        Guard(GuardReason::MaxNodes) | Strategy(Hpa(HpaRule::Maximum)) => {
+            format!("The maximum is {most} nodes")
+        }
+        Guard(GuardReason::MinNodes) | Strategy(Hpa(HpaRule::Minimum)) => {
+            format!("The minimum is {least} nodes")
+        }
+        Strategy(
+            Hpa(HpaRule::ScaleDownWindow)
+            | Kpa(KpaRule::ScaleDownDelay | KpaRule::Panic)
+            | Quorate(QuorateRule::Hold),
+        ) => "It kept spare nodes after a recent peak".into(),
+        _ => return None,
+    })
+}
+
+/// `CPU is at 100%`, the mean of the nodes on the stage, or their queue if only that is above its limit.
 fn level(fleet: &ScalingView) -> String {
-    let cpu = fleet.points.last().map_or(0, |point| point.cpu_permille);
-    format!("CPU is at {}", format::percent(cpu))
+    let (cpu, queue) = fleet
+        .points
+        .last()
+        .map_or((0, 0), |it| (it.cpu_permille, it.queue_per_node));
+    match fleet.cpu_thresholds.zip(fleet.queue_thresholds) {
+        Some(((cpu_up, _), (queue_up, _))) if cpu < cpu_up && queue >= queue_up => {
+            format!("The mean queue has {} requests", format::thousands(queue))
+        }
+        _ => format!("CPU is at {}", format::percent(cpu)),
+    }
 }
 
 fn seconds(span: Micros) -> String {

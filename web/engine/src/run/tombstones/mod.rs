@@ -114,6 +114,7 @@ pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
         fullest: fullest(cluster, prune),
         samples,
         resurrected,
+        classic_tombstones: tracker.classic.tombstones(),
     };
     Some((Arc::new(report), elements))
 }

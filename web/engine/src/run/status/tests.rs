@@ -7,7 +7,7 @@ use quorate_sim::sets::Rule;
 use quorate_sim::{Action, Mutant, ReplicaView, Scenario, TimedAction, presets};
 
 use super::*;
-use crate::protocol::{Cadence, Direction, Picture, Request, RunSource};
+use crate::protocol::{Cadence, Direction, Picture, Request};
 use crate::run::Engine;
 use crate::tombstone::Status;
 
@@ -68,30 +68,6 @@ fn eventful(seed: u64) -> Scenario {
     };
     scenario.actions = script.map(timed).into();
     scenario
-}
-
-#[test]
-fn each_subject_opens_paused_at_a_moment_that_explains_it() {
-    let headline = |subject| {
-        let mut engine = Engine {
-            subject,
-            ..Engine::default()
-        };
-        let picture = settle(&mut engine, Request::Open(RunSource::Subject(subject)));
-        picture.snapshot.status.clone()
-    };
-    assert_eq!(
-        headline(Subject::Merges),
-        "“milk” survives, although n1 removed it.\nn3 added it concurrently, and n1 had not seen that add."
-    );
-    assert_eq!(
-        headline(Subject::Tombstones),
-        "The tombstone of “milk” is kept for now.\nn3 is cut off and has not seen the removal."
-    );
-    assert_eq!(
-        headline(Subject::Scaling),
-        "The fleet grows from 5 to 8 nodes.\nCPU is at 100%. The new nodes are ready in 15\u{a0}s."
-    );
 }
 
 #[test]

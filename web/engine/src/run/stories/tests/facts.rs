@@ -1,4 +1,4 @@
-//! The statements of each lesson, paired with the conditions under which they are true.
+//! The statements of the further chapters, paired with the conditions under which they are true.
 
 use quorate::raft::Role;
 use quorate::{Micros, NodeId};
@@ -8,15 +8,15 @@ use quorate_sim::{
 };
 
 use crate::protocol::Picture;
-use crate::run::lessons::script::{MILK, N1, N2, N3, N4, N5, add, all_hold, remove};
+use crate::run::stories::script::{MILK, N1, N2, N3, N4, N5, add, remove};
 
-/// A phrase of a lesson, and whether it is true now.
+/// A phrase of a chapter, and whether it is true now.
 pub(super) type Fact = (&'static str, bool);
 
 pub(super) struct Facts {
-    /// The phrases of the question. They must be true when the lesson opens.
+    /// The phrases of the question. They must be true when it is asked.
     pub(super) given: Vec<Fact>,
-    /// The phrases of the verdict. They must all be true at the key moment, and no earlier.
+    /// The phrases of the verdict. They must all be true at the end.
     pub(super) shown: Vec<Fact>,
 }
 
@@ -40,7 +40,7 @@ pub(super) fn of(slug: &str, picture: &Picture, lab: &Lab) -> Facts {
         "start-up" => start_up(run),
         "cooldown" => cooldown(run),
         "order-survives" => order_survives(run),
-        _ => panic!("the lesson {slug} has no checks"),
+        _ => panic!("the chapter {slug} has no checks"),
     }
 }
 
@@ -109,7 +109,7 @@ fn tombstone_life(run: &Run<'_>) -> Facts {
     let pruners = run.marks(MarkKind::Prune).filter_map(|mark| mark.node);
     facts! {
         given {
-            "Removing milk" => all_hold(run.snapshot, &["bread", MILK]),
+            "Removing milk" => run.holders(MILK) == [N1, N2, N3],
         }
         shown {
             "Once every node has confirmed it" => run.snapshot.now < sets.stability_threshold,
@@ -187,7 +187,7 @@ fn no_majority(run: &Run<'_>) -> Facts {
     facts! {
         given {
             "n4 and n5 are down" => run.in_state(ProcessState::Crashed) == [N4, N5],
-            "n1 leads the remaining nodes. If n1 crashes" => run.snapshot.leader == Some(N1),
+            "n1 leads the remaining nodes" => run.snapshot.leader == Some(N1),
         }
         shown {
             "After 2 s of trying" => has_waited && (has_tried(N2) || has_tried(N3)),

@@ -1,7 +1,7 @@
-//! Building blocks for the lessons' scenarios and conditions.
+//! Building blocks for the chapters' scenarios.
 
 use quorate::{Micros, NodeId};
-use quorate_sim::{Action, ReplicaView, Scenario, Snapshot, TimedAction};
+use quorate_sim::{Action, Scenario, TimedAction};
 
 pub(super) const N1: NodeId = NodeId(1);
 pub(super) const N2: NodeId = NodeId(2);
@@ -35,6 +35,15 @@ pub(super) fn replicas(actions: Vec<(u64, Action)>) -> Scenario {
     scenario
 }
 
+/// Three replicas that hold eggs and milk. The visitor has ten minutes, in which no tombstone is pruned by age.
+pub(super) fn eggs_and_milk() -> Scenario {
+    let mut scenario = replicas(vec![(1_000, add(N1, "eggs")), (1_200, add(N1, MILK))]);
+    scenario.until = Micros::from_secs(600);
+    scenario.sets.prune.interval = Micros::from_secs(10);
+    scenario.sets.prune.stability_threshold = scenario.until;
+    scenario
+}
+
 pub(super) fn add(node: NodeId, element: &str) -> Action {
     let element = element.into();
     Action::Add { node, element }
@@ -48,13 +57,4 @@ pub(super) fn remove(node: NodeId, element: &str) -> Action {
 pub(super) fn partition(majority: &[NodeId], minority: &[NodeId]) -> Action {
     let groups = vec![majority.to_vec(), minority.to_vec()];
     Action::Partition { groups }
-}
-
-/// Whether every replica holds exactly these elements, given in alphabetical order.
-pub(super) fn all_hold(snapshot: &Snapshot, elements: &[&str]) -> bool {
-    let holds = |replica: &ReplicaView| {
-        let names = replica.elements.iter().map(|element| element.name.as_str());
-        names.eq(elements.iter().copied())
-    };
-    snapshot.sets.replicas.iter().all(holds)
 }

@@ -1,0 +1,94 @@
+//! The stories, as the engine describes them to the page.
+
+use quorate::Micros;
+use quorate_sim::{wire_enum, wire_struct};
+
+use crate::subject::Subject;
+
+/// A chapter's entry in the table of contents.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Listing {
+    /// The name that opens it.
+    pub slug: &'static str,
+    /// Its title.
+    pub title: &'static str,
+    /// Its subject.
+    pub subject: Subject,
+}
+
+/// A chapter, and the reader's place in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StoryView {
+    /// The chapter.
+    pub listing: Listing,
+    /// The label of each step.
+    pub steps: Vec<&'static str>,
+    /// The number of steps that are finished.
+    pub done: usize,
+    /// When the last step ends.
+    pub end: Micros,
+    /// What the run is doing.
+    pub phase: Phase,
+    /// The narration, with a paragraph on each line. `*` surrounds a new term.
+    pub text: &'static str,
+    /// The number of steps before the prediction.
+    pub asked_after: usize,
+    /// The number of steps after which the run shows the answer.
+    pub answered_after: usize,
+    /// What the reader predicts.
+    pub question: &'static str,
+    /// The answers to choose from.
+    pub answers: Vec<&'static str>,
+    /// The position of the right answer.
+    pub right: usize,
+}
+
+/// How a run relates to its chapter.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Phase {
+    /// The next step has not begun.
+    Waiting,
+    /// A step is in progress.
+    Playing,
+    /// The last step is finished.
+    Ended,
+    /// The reader is doing something else, so the narration may not hold.
+    #[default]
+    Aside,
+}
+
+impl StoryView {
+    /// Whether the page must leave out the explanations that would give away the answer.
+    pub fn keeps_secret(&self) -> bool {
+        match self.phase {
+            Phase::Waiting => self.done <= self.asked_after,
+            Phase::Playing => self.done < self.asked_after,
+            Phase::Ended | Phase::Aside => false,
+        }
+    }
+}
+
+wire_struct!(Listing {
+    slug,
+    title,
+    subject
+});
+wire_struct!(StoryView {
+    listing,
+    steps,
+    done,
+    end,
+    phase,
+    text,
+    asked_after,
+    answered_after,
+    question,
+    answers,
+    right
+});
+wire_enum!(Phase {
+    0 Waiting,
+    1 Playing,
+    2 Ended,
+    3 Aside,
+});

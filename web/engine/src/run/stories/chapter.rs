@@ -1,0 +1,182 @@
+//! The definition of a chapter, and a run's place in it.
+
+use quorate::{Micros, NodeId};
+use quorate_sim::intervention::{Intervention, Timed};
+use quorate_sim::{Action, Lab, Scenario, TimedAction};
+
+use super::script::{N1, N2, N3, N4, N5, add, partition, remove};
+use crate::protocol::stories::Phase;
+
+/// An action gets the first free microsecond, so it can be this much later than its step.
+const LEEWAY: Micros = Micros(500);
+
+/// A short run that pauses between its steps, and asks for a prediction at one of those pauses.
+///
+/// Each step has a fixed time. So every reader sees the same run, and the tests can check the text against it.
+#[derive(Debug)]
+pub(super) struct Chapter {
+    pub(super) slug: &'static str,
+    /// Released links identify a chapter by its title and its script, so neither may change.
+    pub(super) title: &'static str,
+    /// The run without the reader's actions.
+    pub(super) script: fn() -> Scenario,
+    /// A position on the scale of speeds.
+    pub(super) speed_stop: usize,
+    /// Whether the text holds whichever scaling policy is selected.
+    pub(super) compares_policies: bool,
+    pub(super) opening: Pause,
+    pub(super) steps: &'static [Step],
+    /// The number of steps before the pause whose headline is the question.
+    pub(super) asked_after: usize,
+    /// The number of steps after which the run shows the answer.
+    pub(super) answered_after: usize,
+    pub(super) answers: &'static [&'static str],
+    pub(super) right: usize,
+}
+
+/// The label of a button, what it does, and the pause that follows.
+pub(super) type Step = (&'static str, Task, Pause);
+
+/// A moment at which the run waits for the reader.
+#[derive(Debug)]
+pub(super) struct Pause {
+    pub(super) at_ms: u64,
+    pub(super) headline: &'static str,
+    pub(super) text: &'static str,
+}
+
+/// What a step does before time moves on.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Task {
+    Watch,
+    TakeN3Offline,
+    CutOffN1AndN2,
+    Heal,
+    Crash(NodeId),
+    Add(NodeId, &'static str),
+    Remove(NodeId, &'static str),
+    Intervene(Intervention),
+}
+
+/// Either kind of change that a visitor can make to a run.
+#[derive(Clone, Debug, PartialEq)]
+pub(in crate::run) enum Change {
+    Action(Action),
+    Intervention(Intervention),
+}
+
+impl Task {
+    pub(super) fn change(self) -> Option<Change> {
+        Some(Change::Action(match self {
+            Self::Watch => return None,
+            Self::Intervene(intervention) => return Some(Change::Intervention(intervention)),
+            Self::TakeN3Offline => partition(&[N1, N2], &[N3]),
+            Self::CutOffN1AndN2 => partition(&[N3, N4, N5], &[N1, N2]),
+            Self::Heal => Action::Heal,
+            Self::Crash(node) => Action::Crash { node },
+            Self::Add(node, element) => add(node, element),
+            Self::Remove(node, element) => remove(node, element),
+        }))
+    }
+}
+
+impl Chapter {
+    /// The pause after `done` steps.
+    pub(super) fn pause(&self, done: usize) -> &Pause {
+        self.steps[..done]
+            .last()
+            .map_or(&self.opening, |(_, _, pause)| pause)
+    }
+
+    pub(super) fn time(&self, done: usize) -> Micros {
+        Micros::from_millis(self.pause(done).at_ms)
+    }
+
+    /// The run with the actions of its first `done` steps.
+    pub(super) fn run(&self, done: usize) -> (Scenario, Vec<Timed>) {
+        let mut scenario = Scenario {
+            name: self.title.into(),
+            ..(self.script)()
+        };
+        let mut interventions = Vec::new();
+        for (step, (_, task, _)) in self.steps[..done].iter().enumerate() {
+            // As for a reader, the events of the pause itself come first.
+            let at = self.time(step) + Micros(1);
+            match task.change() {
+                Some(Change::Action(action)) => scenario.actions.push(TimedAction { at, action }),
+                Some(Change::Intervention(intervention)) => interventions.push((at, intervention)),
+                None => {}
+            }
+        }
+        (scenario, interventions)
+    }
+
+    /// The number of steps that the run has finished at `now`, and what it is doing then.
+    pub(super) fn place(&self, lab: &Lab, now: Micros) -> (usize, Phase) {
+        let Some(changes) = self.changes(lab) else {
+            return (0, Phase::Aside);
+        };
+        let mut changes = changes
+            .into_iter()
+            .filter(|(at, _)| *at <= now + LEEWAY)
+            .peekable();
+        for (done, (_, task, _)) in self.steps.iter().enumerate() {
+            let (start, end) = (self.time(done), self.time(done + 1));
+            let is_on_time = |at: Micros| (start..=start + LEEWAY).contains(&at);
+            let has_begun = match task.change() {
+                Some(wanted) => changes
+                    .next_if(|(at, it)| is_on_time(*at) && *it == wanted)
+                    .is_some(),
+                None => now > start + LEEWAY,
+            };
+            if changes.peek().is_some_and(|(at, _)| *at < end) {
+                return (done, Phase::Aside);
+            }
+            if !has_begun {
+                return (
+                    done,
+                    if is_on_time(now) {
+                        Phase::Waiting
+                    } else {
+                        Phase::Aside
+                    },
+                );
+            }
+            if now < end {
+                return (done, Phase::Playing);
+            }
+        }
+        let done = self.steps.len();
+        let has_moved_on = changes.next().is_some() || now > self.time(done) + LEEWAY;
+        (
+            done,
+            if has_moved_on {
+                Phase::Aside
+            } else {
+                Phase::Ended
+            },
+        )
+    }
+
+    /// What the visitor has added to the script, in order. `None` if the run differs from it in any other way.
+    fn changes(&self, lab: &Lab) -> Option<Vec<(Micros, Change)>> {
+        let (mut script, _) = self.run(0);
+        let mut run = lab.scenario().clone();
+        let mut changes: Vec<_> = run
+            .actions
+            .extract_if(.., |timed| !script.actions.contains(timed))
+            .map(|timed| (timed.at, Change::Action(timed.action)))
+            .collect();
+        for &(at, intervention) in lab.interventions() {
+            let place = changes.partition_point(|(other, _)| *other <= at);
+            changes.insert(place, (at, Change::Intervention(intervention)));
+        }
+        // A link from an earlier release has an earlier version.
+        script.version = run.version;
+        if self.compares_policies {
+            script.autoscale =
+                crate::run::policies::default_of(run.autoscale.strategy().kind(), &script)?;
+        }
+        (run == script).then_some(changes)
+    }
+}

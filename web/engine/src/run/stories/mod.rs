@@ -1,0 +1,195 @@
+//! The stories: each subject has a chapter that introduces it, and further ones.
+//!
+//! The reader's place is not stored. It follows from the run's actions and its clock, so it is still right after a
+//! rewind, an undo or a reload, and a step counts whichever control was used for it.
+
+mod chapter;
+mod elections;
+mod merges;
+mod scaling;
+mod script;
+#[cfg(test)]
+mod tests;
+mod tombstones;
+
+use quorate::Micros;
+use quorate_sim::Mutant;
+
+use super::Engine;
+use super::driver::Mode;
+use crate::protocol::stories::{Listing, Phase, StoryView};
+use crate::speed::Speed;
+use crate::subject::Subject;
+
+pub(super) use chapter::Change;
+use chapter::Chapter;
+
+/// The time that Play leaves to read each character of a pause, in milliseconds.
+const READING_MS: f64 = 30.0;
+/// The time that it adds for the prediction.
+const THINKING_MS: f64 = 4_000.0;
+/// A reader may take the next step this much early.
+const HEAD_START: Micros = Micros::from_secs(2);
+
+/// What a running story does at its next pause.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) enum Pacing {
+    /// It waits for the reader.
+    #[default]
+    Stepwise,
+    /// It continues by itself, but not before this time of the wall clock.
+    Continuous { not_before_ms: f64 },
+}
+
+const fn chapters(subject: Subject) -> &'static [Chapter] {
+    match subject {
+        Subject::Merges => &merges::CHAPTERS,
+        Subject::Tombstones => &tombstones::CHAPTERS,
+        Subject::Elections => &elections::CHAPTERS,
+        Subject::Scaling => &scaling::CHAPTERS,
+    }
+}
+
+fn all() -> impl Iterator<Item = (Subject, &'static Chapter)> {
+    Subject::ALL
+        .into_iter()
+        .flat_map(|subject| chapters(subject).iter().map(move |it| (subject, it)))
+}
+
+const fn listing((subject, chapter): (Subject, &Chapter)) -> Listing {
+    Listing {
+        slug: chapter.slug,
+        title: chapter.title,
+        subject,
+    }
+}
+
+/// The table of contents.
+pub(super) fn listings() -> Vec<Listing> {
+    all().map(listing).collect()
+}
+
+impl Engine {
+    /// Opens the first chapter of a subject.
+    pub(super) fn introduce(&mut self, subject: Subject) {
+        self.enter_chapter(chapters(subject)[0].slug, 0);
+    }
+
+    /// Opens a chapter, paused after `done` of its steps.
+    pub(super) fn enter_chapter(&mut self, slug: &str, done: usize) {
+        let Some((subject, chapter)) = all().find(|(_, it)| it.slug == slug) else {
+            return;
+        };
+        let (scenario, interventions) = chapter.run(done);
+        if self.open_with(scenario, Mutant::NONE, interventions) {
+            self.driver.set_speed(Speed::at(chapter.speed_stop));
+            self.driver.seek(chapter.time(done));
+            self.subject = subject;
+            self.news.subject = Some(subject);
+        }
+    }
+
+    fn place(&self) -> Option<(&'static Chapter, usize, Phase)> {
+        let lab = self.driver.lab();
+        let chapter = chapters(self.subject)
+            .iter()
+            .find(|it| it.title == lab.scenario().name && self.mutant == Mutant::NONE)?;
+        let (done, phase) = chapter.place(lab, self.driver.destination());
+        Some((
+            chapter,
+            done,
+            if self.driver.is_exploring {
+                Phase::Aside
+            } else {
+                phase
+            },
+        ))
+    }
+
+    pub(super) fn story_phase(&self) -> Phase {
+        self.place().map_or(Phase::Aside, |(_, _, phase)| phase)
+    }
+
+    /// Describes the reader's place, and replaces the headline where the story has its own.
+    pub(super) fn tell_story(&self, headline: &mut String) -> Option<StoryView> {
+        let (chapter, done, phase) = self.place()?;
+        let view = StoryView {
+            listing: listing((self.subject, chapter)),
+            steps: chapter.steps.iter().map(|(label, ..)| *label).collect(),
+            done,
+            end: chapter.time(chapter.steps.len()),
+            phase,
+            text: chapter.pause(done).text,
+            asked_after: chapter.asked_after,
+            answered_after: chapter.answered_after,
+            question: chapter
+                .pause(chapter.asked_after)
+                .headline
+                .lines()
+                .next()
+                .unwrap_or_default(),
+            answers: chapter.answers.to_vec(),
+            right: chapter.right,
+        };
+        match phase {
+            _ if self.driver.chosen_ballot().is_some() => {}
+            Phase::Waiting | Phase::Ended => chapter.pause(done).headline.clone_into(headline),
+            Phase::Playing if view.keeps_secret() => *headline = format!("{}…", view.steps[done]),
+            Phase::Playing | Phase::Aside => {}
+        }
+        Some(view)
+    }
+
+    /// Takes the next step of a running story, and sets its pause. Returns whether time may move in this turn.
+    pub(super) fn lead_story(&mut self, wall_ms: f64) -> bool {
+        let Some((chapter, done, phase)) = self.place() else {
+            return true;
+        };
+        let is_running =
+            self.driver.mode() == Mode::Running && self.driver.lab().seeking().is_none();
+        let is_leading = is_running && matches!(phase, Phase::Waiting | Phase::Playing);
+        self.driver.breakpoints.time = is_leading.then(|| chapter.time(done + 1));
+        if is_running && self.driver.lab().now() < chapter.time(0) {
+            // The reader has rewound to before the opening.
+            self.driver.breakpoints.time = Some(chapter.time(0));
+        }
+        if !is_leading || phase == Phase::Playing {
+            return true;
+        }
+        if matches!(self.pacing, Pacing::Continuous { not_before_ms } if wall_ms < not_before_ms) {
+            return false;
+        }
+        let (_, task, _) = chapter.steps[done];
+        task.change().is_none_or(|change| self.apply(&change))
+    }
+
+    /// Lets a story that was started with Play continue, once there has been time to read its pause.
+    pub(super) fn pass_pause(&mut self, wall_ms: f64) {
+        if let Some((chapter, done, Phase::Waiting | Phase::Playing)) = self.place()
+            && self.driver.lab().now() == chapter.time(done)
+            && let Pacing::Continuous { not_before_ms } = &mut self.pacing
+        {
+            let pause = chapter.pause(done);
+            let thinking_ms = if done == chapter.asked_after {
+                THINKING_MS
+            } else {
+                0.0
+            };
+            let characters =
+                u32::try_from(pause.headline.len() + pause.text.len()).unwrap_or(u32::MAX);
+            *not_before_ms = wall_ms + thinking_ms + READING_MS * f64::from(characters);
+            self.driver.set_mode(Mode::Running);
+        }
+    }
+
+    /// Skips the rest of the current step, if `change` is the next one.
+    pub(super) fn keep_up_with(&mut self, change: &Change) {
+        if let Some((chapter, done, Phase::Playing)) = self.place()
+            && let Some((_, task, _)) = chapter.steps.get(done + 1)
+            && task.change().as_ref() == Some(change)
+            && chapter.time(done + 1) <= self.driver.lab().now() + HEAD_START
+        {
+            self.driver.skip_to(chapter.time(done + 1));
+        }
+    }
+}

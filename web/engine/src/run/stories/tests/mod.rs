@@ -1,0 +1,248 @@
+//! Plays every chapter through the engine, as the page does, and checks its text against the run.
+
+mod facts;
+
+use std::fmt::Write as _;
+
+use quorate::Micros;
+use quorate_sim::intervention::letter;
+use quorate_sim::{Action, Mutant, Safety};
+
+use super::chapter::{Change, Chapter};
+use super::script::{MILK, N1, N2, N3, add, remove};
+use super::{all, chapters};
+use crate::protocol::stage::Gesture;
+use crate::protocol::stories::Phase;
+use crate::protocol::{Picture, Request, RunSource};
+use crate::run::visits::Visit;
+use crate::subject::Subject;
+
+fn open(chapter: &Chapter, done: usize) -> Visit {
+    let mut visit = Visit::of(Subject::Merges);
+    visit.open(RunSource::Chapter((chapter.slug, done)));
+    visit
+}
+
+fn place(visit: &mut Visit) -> (usize, Phase) {
+    let story = visit.engine.picture().story.unwrap();
+    (story.done, story.phase)
+}
+
+/// What the stage shows, in the notation of `pauses.txt`.
+fn stage(subject: Subject, picture: &Picture) -> String {
+    let snapshot = &picture.snapshot;
+    let mut parts: Vec<Vec<String>> = Vec::new();
+    for replica in snapshot
+        .sets
+        .replicas
+        .iter()
+        .filter(|_| subject.shows_sets())
+    {
+        let elements = replica
+            .elements
+            .iter()
+            .map(|it| format!("{}@{}", it.name, it.dots[0]));
+        parts.push(
+            elements
+                .chain(replica.tombstones.iter().map(|it| format!("~{}", it.name)))
+                .collect(),
+        );
+    }
+    if let Some(report) = &picture.tombstones {
+        let (_, tombstones) = report
+            .classic_tombstones
+            .iter()
+            .find(|it| it.0 == N1)
+            .unwrap();
+        parts.push(
+            picture.classic[0]
+                .1
+                .iter()
+                .cloned()
+                .chain(tombstones.iter().map(|it| format!("~{it}")))
+                .collect(),
+        );
+    }
+    for row in snapshot
+        .log
+        .rows
+        .iter()
+        .filter(|_| subject == Subject::Elections)
+    {
+        let mut words = vec![row.role.map_or("Down".into(), |role| format!("{role:?}"))];
+        for cell in &row.cells {
+            let write = picture
+                .stage
+                .log
+                .written
+                .iter()
+                .position(|it| *it == (cell.index, cell.term));
+            let name = write.map_or(cell.term.to_string(), |it| letter(it as u64 + 1).into());
+            words.push(
+                name + if cell.safety == Safety::Committed {
+                    ""
+                } else {
+                    "?"
+                },
+            );
+        }
+        parts.push(words);
+    }
+    for it in &picture.stage.fleet.scores {
+        let (_, ready) = it.ready.last().unwrap();
+        parts.push(vec![format!(
+            "{} {ready} {}s {}",
+            it.policy, it.overloaded_seconds, it.node_seconds
+        )]);
+    }
+    parts
+        .iter()
+        .map(|words| words.join(" "))
+        .collect::<Vec<_>>()
+        .join(" | ")
+}
+
+/// If the kernel changes what a pause shows, read that pause's text again before you update the file.
+#[test]
+fn every_pause_shows_the_state_that_its_text_was_written_for() {
+    let mut transcript = String::new();
+    for (subject, chapter) in all() {
+        let mut visit = open(chapter, 0);
+        for done in 0..=chapter.steps.len() {
+            if done > 0 {
+                let frames = visit.watch(Request::Continue).len();
+                assert!(
+                    frames < 750,
+                    "{} {done} takes {frames} frames",
+                    chapter.slug
+                );
+            }
+            assert_eq!(visit.headline(), chapter.pause(done).headline);
+            let shown = stage(subject, &visit.engine.picture());
+            let rewound = stage(subject, &open(chapter, done).engine.picture());
+            assert_eq!(rewound, shown, "{} {done}", chapter.slug);
+            writeln!(
+                transcript,
+                "{}",
+                format!("{} {done}: {shown}", chapter.slug).trim_end()
+            )
+            .unwrap();
+        }
+        assert!(!visit.engine.driver.lab().world().is_violated());
+    }
+    let expected = include_str!("pauses.txt")
+        .lines()
+        .filter(|line| !line.starts_with('#'));
+    assert!(transcript.lines().eq(expected), "\n{transcript}");
+}
+
+/// Links of earlier releases have scenario version 2, and open at the question.
+#[test]
+fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
+    let further = Subject::ALL.iter().flat_map(|it| &chapters(*it)[1..]);
+    for (chapter, version) in further.flat_map(|it| [(it, 2), (it, 3)]) {
+        let mut visit = open(chapter, 0);
+        let (mut scenario, _) = chapter.run(chapter.asked_after);
+        scenario.version = version;
+        assert!(visit.engine.open(scenario, Mutant::NONE));
+        visit.watch(Request::Visit(chapter.time(chapter.asked_after)));
+        assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
+        let facts = |visit: &mut Visit| {
+            facts::of(
+                chapter.slug,
+                &visit.engine.picture(),
+                visit.engine.driver.lab(),
+            )
+        };
+        let before = facts(&mut visit);
+        assert!(
+            before.shown.iter().any(|(_, holds)| !holds),
+            "{} shows its answer",
+            chapter.slug
+        );
+        visit.ask(Request::SetSpeed(crate::speed::Speed::FASTEST));
+        visit.watch(Request::Continue);
+        let pauses = (0..=chapter.steps.len()).map(|done| chapter.pause(done));
+        let text = pauses
+            .flat_map(|it| [it.headline, it.text])
+            .collect::<String>()
+            + chapter.answers[chapter.right];
+        for (phrase, holds) in before.given.into_iter().chain(facts(&mut visit).shown) {
+            assert!(
+                holds && text.contains(phrase),
+                "version {version}: {phrase}"
+            );
+        }
+    }
+}
+
+#[test]
+fn play_alone_tells_a_whole_story_and_leaves_time_to_read() {
+    for subject in Subject::ALL {
+        let chapter = &chapters(subject)[0];
+        let mut visit = Visit::of(subject);
+        let mut frames = vec![0; chapter.steps.len()];
+        visit.ask(Request::ToggleRunning);
+        while visit.frame().running {
+            let (_, done, phase) = visit.engine.place().unwrap();
+            frames[done] += u32::from(phase == Phase::Waiting);
+        }
+        assert_eq!(place(&mut visit), (chapter.steps.len(), Phase::Ended));
+        assert!(frames[1..].iter().all(|it| *it > 50), "{frames:?}");
+    }
+}
+
+#[test]
+fn a_story_follows_the_stage_even_if_the_reader_hurries() {
+    let mut visit = Visit::of(Subject::Merges);
+    let switch = |is_online| Gesture::SetOnline {
+        node: N3,
+        is_online,
+    };
+    for gesture in [
+        switch(false),
+        Gesture::Act(add(N3, MILK)),
+        Gesture::Act(remove(N1, MILK)),
+    ] {
+        visit.ask(Request::Gesture(gesture));
+    }
+    visit.gesture(switch(true));
+    assert_eq!(place(&mut visit), (4, Phase::Ended));
+
+    let mut visit = Visit::of(Subject::Scaling);
+    visit.gesture(Gesture::Spike);
+    visit.open(RunSource::Policy("hpa".into()));
+    assert_eq!(place(&mut visit), (1, Phase::Waiting));
+}
+
+#[test]
+fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_link() {
+    for (_, chapter) in all() {
+        for (done, (_, task, _)) in chapter.steps.iter().enumerate() {
+            let mut visit = open(chapter, done);
+            let link = visit.link();
+            let crash = Action::Crash { node: N2 };
+            assert_ne!(task.change(), Some(Change::Action(crash.clone())));
+            visit.ask(Request::Act(crash));
+            visit.frame();
+            assert_eq!(place(&mut visit), (done, Phase::Aside), "{}", chapter.slug);
+            visit.watch(Request::Undo);
+            assert_eq!(
+                place(&mut visit),
+                (done, Phase::Waiting),
+                "{}",
+                chapter.slug
+            );
+            visit.open(RunSource::Seed(7));
+            visit.watch(Request::Visit(chapter.time(0) + Micros(1)));
+            assert_eq!(place(&mut visit), (0, Phase::Aside), "{}", chapter.slug);
+            visit.open(RunSource::Link(link));
+            assert_eq!(
+                place(&mut visit),
+                (done, Phase::Waiting),
+                "{}",
+                chapter.slug
+            );
+        }
+    }
+}
