@@ -160,5 +160,11 @@ impl Picture {
 
 fn place(element: &Element) -> Rect {
     let place = element.get_bounding_client_rect();
-    Rect::new(place.left(), place.top(), place.width(), place.height())
+    // A canvas has whole pixels.
+    Rect::new(
+        place.left(),
+        place.top(),
+        place.width().round(),
+        place.height().round(),
+    )
 }

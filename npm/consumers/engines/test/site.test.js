@@ -50,6 +50,21 @@ const TASKS = {
     await page.click("button", "Work week");
     await page.shows("main", "work-week.csv");
     await page.draws("svg.plot", 100);
+    await page.run(() => {
+      const rows = Array.from({ length: 120 }, (_, minute) => `${60 * minute},${600 + minute}`);
+      const chosen = new DataTransfer();
+      chosen.items.add(new File([["seconds,requests", ...rows].join("\n")], "mine.csv"));
+      const input = document.querySelector("input[type=file]");
+      input.files = chosen.files;
+      input.dispatchEvent(new Event("change", { bubbles: true }));
+    });
+    await page.shows("main", "mine.csv");
+    await page.draws("svg.plot", 20);
+    const fragment = await page.run(() => location.hash);
+    await page.open("manual/index.html");
+    await page.open(`workbench.html${fragment}`);
+    await page.shows("main", "mine.csv");
+    await page.draws("svg.plot", 20);
   },
   async "manual/index.html"(page) {
     await page.click("button", "Search the manual");
