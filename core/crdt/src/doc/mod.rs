@@ -48,81 +48,54 @@
 //! Methods that end in `_utf8`, such as [`Doc::insert_text_utf8`], count bytes like [`str`]. The other text methods
 //! and [`TextOp`] count UTF-16 code units like JavaScript.
 
-mod adopt;
-mod ancestors;
-mod changes;
+mod api;
 mod check;
-mod counter;
+mod compat;
+mod containers;
 mod error;
-#[cfg(feature = "serde")]
-mod finite;
-mod fraction;
-#[cfg(feature = "serde")]
-mod handles;
+mod format;
+mod history;
 pub(super) mod json;
-mod label;
-mod layout;
-mod levels;
 mod merge;
 mod notes;
-mod order;
-mod packed;
-mod packed_list;
-mod packed_update;
+mod paths;
 mod place;
-mod position;
-mod preview;
-mod read;
-mod register;
-mod repair;
 mod rules;
-mod salvage;
-mod sequence;
 mod shape;
-mod sums;
-mod sweep;
-mod text;
-mod text_diff;
-#[cfg(feature = "serde")]
-mod typed;
-mod undo;
-mod undo_rows;
-mod undone;
-mod utf8;
-mod write;
 
 #[doc(hidden)]
 pub use super::text::StoredCharacter;
-pub use changes::{Change, Patch, Step};
-pub use error::DocError;
 #[cfg(feature = "serde")]
-pub use handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
-pub(crate) use label::Label;
-pub use layout::Held;
-pub(crate) use layout::register_path;
-pub(crate) use levels::{Level, Register};
-pub(crate) use packed::decode_store;
-pub(crate) use packed_update::PackedUpdate;
+pub use api::handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
+pub(crate) use api::levels::{Level, Register};
+pub use api::read::Json;
+#[cfg(feature = "serde")]
+pub use api::typed::{Item, ItemId, List, Map, ReadError};
+pub(crate) use compat::repair::is_repair;
+pub(crate) use containers::counter::label::Label;
+pub use containers::text::text_diff::TextOp;
+pub use containers::text::{Cursor, Stick};
+pub use error::DocError;
+pub(crate) use format::packed::decode_store;
+pub(crate) use format::packed_update::PackedUpdate;
+pub use format::preview::Preview;
+pub use history::changes::{Change, Patch, Step};
+pub use history::undo::Undo;
+pub use paths::layout::Held;
+pub(crate) use paths::layout::register_path;
 pub use place::{Key, Place};
-pub use preview::Preview;
-pub use read::Json;
-pub(crate) use repair::is_repair;
 pub use rules::DocRule;
 pub use shape::Shape;
-pub use text::{Cursor, Stick};
-pub use text_diff::TextOp;
-#[cfg(feature = "serde")]
-pub use typed::{Item, ItemId, List, Map, ReadError};
-pub use undo::Undo;
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use counter::Adder;
+use containers::counter::Adder;
+use containers::list::position::Positions;
+use containers::list::sequence::Sequence;
+use history::undone::Undone;
 use notes::Note;
-use position::Positions;
-use sequence::Sequence;
-use undone::Undone;
+use paths::layout;
 
 use super::by_path::ByPath;
 use super::text::Writer;
@@ -209,7 +182,7 @@ impl Doc {
     /// Fails if the bytes are damaged, in a newer format or not a document, or if the state already knows the ID
     /// `replica`.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, LoadError> {
-        let store = packed::decode_store(bytes);
+        let store = decode_store(bytes);
         Self::checked(store.and_then(|store| store.continued_as(replica)))
     }
 
@@ -222,7 +195,7 @@ impl Doc {
     ///
     /// Fails if the bytes are damaged, in a newer format or not a document.
     pub fn decode(bytes: &[u8]) -> Result<Self, LoadError> {
-        Self::checked(packed::decode_store(bytes))
+        Self::checked(decode_store(bytes))
     }
 
     fn checked(store: Result<Store, EncodingError>) -> Result<Self, LoadError> {

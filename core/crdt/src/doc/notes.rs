@@ -3,10 +3,10 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::label::Label;
-use super::layout::item_entry;
-use super::register::{REGISTER, UNSTAMPED, is_stand_in};
-use super::repair::{is_labelled, is_repair};
+use super::compat::repair::{is_labelled, is_repair};
+use super::containers::counter::label::Label;
+use super::paths::layout::item_entry;
+use super::paths::register::{REGISTER, UNSTAMPED, is_stand_in};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::path_order::order_of;

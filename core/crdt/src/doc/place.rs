@@ -1,7 +1,9 @@
 //! Containers and their addresses.
 
 use super::error::DocError;
-use super::layout::{DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix, shape_of_key};
+use super::paths::layout::{
+    DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix, shape_of_key,
+};
 use super::shape::Shape;
 use crate::{Kind, Path, PathRef};
 

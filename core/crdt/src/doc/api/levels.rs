@@ -1,0 +1,150 @@
+//! The structure of a stored path and the state of a register, for [inspection](crate::inspect).
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::read::{json_key, text};
+use crate::doc::paths::layout::{item_of, prefix, register_path, shape_of_key};
+use crate::doc::paths::register::{REGISTER, Written, value_of};
+use crate::doc::{Doc, Held, Place, Shape};
+use crate::{Live, PathRef, ReplicaId, StoreError};
+
+/// A container that a stored path passes through, with the key at which it leaves it.
+#[derive(Clone, Copy)]
+pub(crate) struct Level<'a> {
+    pub(crate) container: PathRef<'a>,
+    /// `None` for the position of a moved item, which is stored like a key of a map inside the item.
+    pub(crate) shape: Option<Shape>,
+    /// The container followed by the key. Equals `container` if the path has no key.
+    pub(crate) entry: PathRef<'a>,
+}
+
+/// The concurrent values of a map key, a list item or an item's position.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Register<'a> {
+    pub(crate) winner: Option<Live<'a>>,
+    /// A bit for each type of container among the values.
+    shapes: u8,
+}
+
+impl<'a> Level<'a> {
+    /// The levels of the path of an event or a tombstone, from the outermost.
+    pub(crate) fn all(path: PathRef<'a>) -> Vec<Self> {
+        let bytes = path.as_bytes();
+        let upto =
+            |rest: PathRef<'_>| PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()]);
+        let (mut levels, mut rest) = (Vec::new(), path.below(1));
+        while let Some((kind, inside)) = rest.and_then(PathRef::split_escaped) {
+            let (key, below) = match kind {
+                b"M" | b"S" => inside.split_escaped().unwrap_or((&[], inside)),
+                _ => (&[][..], inside),
+            };
+            let shape = match kind {
+                b"R" | b"C" => break,
+                b"M" => shape_of_key(key),
+                b"S" => Some(Shape::Set),
+                b"F" => Some(Shape::Flag),
+                _ => Some(Shape::Text),
+            };
+            levels.push(Self {
+                container: upto(inside),
+                shape,
+                entry: upto(below),
+            });
+            rest = Some(below).filter(|_| kind == b"M");
+        }
+        levels
+    }
+
+    pub(crate) fn has_key(&self) -> bool {
+        self.entry.as_bytes().len() > self.container.as_bytes().len()
+    }
+
+    pub(crate) fn has_register(&self) -> bool {
+        matches!(self.shape, None | Some(Shape::Map | Shape::List)) && self.has_key()
+    }
+
+    pub(crate) fn key(&self) -> Vec<u8> {
+        self.entry.last().unwrap_or_default()
+    }
+
+    pub(crate) fn place(&self) -> Place {
+        Place {
+            path: self.container.to_path(),
+            shape: self.shape.unwrap_or(Shape::Map),
+        }
+    }
+}
+
+impl Register<'_> {
+    /// Whether any of the values is a container of this type.
+    pub(crate) fn has_container(&self, shape: Shape) -> bool {
+        self.shapes & 1 << shape as u8 != 0
+    }
+}
+
+impl<'a> Live<'a> {
+    /// The value that a write to a map key or a list item stores.
+    pub(crate) fn held(&self) -> Option<Held<'a>> {
+        Held::trusted(value_of(self.payload)?)
+    }
+
+    /// Whether two writes to a register store the same value.
+    pub(crate) fn has_value_of(&self, other: Live<'_>) -> bool {
+        value_of(self.payload) == value_of(other.payload)
+    }
+
+    /// Whether two writes to a register have the same time.
+    pub(crate) fn ties_with(&self, other: Live<'_>) -> bool {
+        Written::of(*self).map(|own| own.stamp) == Written::of(other).map(|other| other.stamp)
+    }
+}
+
+impl PathRef<'_> {
+    /// Whether this path, which lies under the entry of a level, is that of the entry's register.
+    pub(crate) fn is_register_of(self, level: &Level<'_>) -> bool {
+        self.after(level.entry).as_bytes() == REGISTER
+    }
+}
+
+impl Doc {
+    /// A copy that shares no session state with this document, and writes under another ID.
+    pub(crate) fn fork(&self, replica: ReplicaId) -> Result<Self, StoreError> {
+        let mut store = self.store.clone();
+        store.reincarnate(replica)?;
+        Ok(Self::of(store))
+    }
+
+    pub(crate) fn register(&self, entry: PathRef<'_>) -> Register<'_> {
+        let (path, mut register, mut best) = (register_path(entry), Register::default(), None);
+        for live in self.store.live_from(&path) {
+            if live.path != path.as_ref() {
+                break;
+            }
+            let written = Written::of(live);
+            if written > best {
+                (best, register.winner) = (written, Some(live));
+            }
+            if let Some(Held::Container(shape)) = live.held() {
+                register.shapes |= 1 << shape as u8;
+            }
+        }
+        register
+    }
+
+    /// The index of the item at a level, even if its list is hidden.
+    pub(crate) fn index_at(&self, level: &Level<'_>) -> Option<usize> {
+        let list = self.lists.get(&level.container.to_path())?;
+        list.find(item_of(&level.key())?)
+    }
+
+    /// The key in [`to_json`](Self::to_json) of the top-level container of a path. `shape` is its type, if known.
+    pub(crate) fn top_key(&self, path: PathRef<'_>, shape: Option<Shape>) -> String {
+        let name = prefix(path, 1).to_path();
+        let first = self.store.live_under(&name).next();
+        let first = first.and_then(|first| Place::outermost(first.path));
+        let is_first = first.is_none_or(|first| shape.is_none_or(|shape| shape == first.shape));
+        let shape = shape.unwrap_or(Shape::Map);
+        json_key(text(&name.last().unwrap_or_default()), shape, is_first)
+    }
+}

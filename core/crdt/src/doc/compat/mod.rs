@@ -1,0 +1,3 @@
+//! Code that exists only for earlier releases.
+
+pub(super) mod repair;

@@ -1,0 +1,210 @@
+//! Events that make releases up to 0.2.0 show the same contents as this one.
+//!
+//! Those releases know neither [markers](crate::doc::history::undone) nor the [versions of
+//! sums](crate::doc::containers::counter::sums). Where they would read the live events differently, a replica adds a
+//! *stand-in* for the container, or a *correction* to the counter. This release ignores both, so it does not matter to
+//! it who writes them, when, or whether anyone does.
+
+use alloc::vec::Vec;
+
+use crate::doc::containers::counter::label::Label;
+use crate::doc::containers::counter::sums::{amount_of, find, is_in_counter, rows, sums, total};
+use crate::doc::notes::NONE;
+use crate::doc::paths::layout::{Held, parent, register_path};
+use crate::doc::paths::register::{LATEST, is_late, is_stand_in, stand_in, value_at};
+use crate::doc::{Doc, DocError, Shape};
+use crate::text::distinct;
+use crate::{Dot, Live, Micros, Path};
+
+/// Under a reused ID, two replicas can hold different events without knowing it. Each would revert the other's repairs
+/// forever.
+const MOST_IN_A_ROW: u8 = 16;
+
+impl Doc {
+    /// Writes the events that releases up to 0.2.0 need to show the same contents as this document. Unless one of them
+    /// has taken part, it never changes what this release shows. You do not need to call it: every merge does.
+    ///
+    /// # Errors
+    ///
+    /// Fails if such an event is needed and the replica ID is in use elsewhere or exhausted.
+    pub fn repair(&mut self, now: Micros) -> Result<(), DocError> {
+        if self.unrepaired.is_empty() {
+            return Ok(());
+        }
+        if self.repairs_in_a_row == MOST_IN_A_ROW {
+            self.unrepaired.clear();
+        }
+        let revision = self.revision;
+        let own = self.store.replica();
+        let made = self.store.context().get(own);
+        for path in distinct(core::mem::take(&mut self.unrepaired)) {
+            // The path of a container ends in its kind, and that of an entry in its key.
+            if path.segments().count().is_multiple_of(2) {
+                self.correct_counter(now, &path)?;
+            } else {
+                self.correct_revival(&path)?;
+                self.stand_in_for(now, &path)?;
+            }
+        }
+        if self.revision != revision {
+            let last = self.store.context().get(own);
+            let has_added =
+                (made..last).any(|counter| self.store.get(Dot::new(own, counter + 1)).is_some());
+            self.repairs_in_a_row += u8::from(has_added);
+            self.last_repair = Some(Dot::new(own, last));
+        }
+        Ok(())
+    }
+
+    /// Repeats the writes whose times every peer would refuse, such as those of a clock in nanoseconds. O(n).
+    pub(crate) fn restamp_late_writes(&mut self) -> Result<(), DocError> {
+        let late = self.store.iter().filter(|&live| is_late(live));
+        for register in distinct(late.map(|live| live.path.to_path()).collect()) {
+            let value = value_at(&self.store, &register)
+                .unwrap_or_default()
+                .to_vec();
+            self.untracked(|doc| doc.write(LATEST, &register, &value))?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn may_need_repair(&self) -> bool {
+        !self.unrepaired.is_empty()
+    }
+
+    /// Whether an older release would overwrite or misread some events if it wrote under this replica's ID. O(n).
+    pub(crate) fn has_labelled_events(&self) -> bool {
+        let own = self.store.replica();
+        self.store.iter().any(|live| {
+            live.dot.replica == own
+                && (is_stand_in(live)
+                    || Label::of(live).is_some_and(|label| label != Label::Unnamed))
+        })
+    }
+
+    /// Notes that a merge or an undo has added or removed an event.
+    pub(in crate::doc) fn follow_up(&mut self, event: Live<'_>) {
+        self.undone.touch_event(event);
+        let Some(label) = Label::of(event).filter(|label| !label.is_legacy()) else {
+            return;
+        };
+        let counter = parent(event.path, 2);
+        if self
+            .unrepaired
+            .last()
+            .is_none_or(|last| last.as_ref() != counter)
+            && !self.is_plain_addition(event, label)
+        {
+            self.unrepaired.push(counter.to_path());
+        }
+    }
+
+    /// Whether all releases count an event alike, so that the other rows of its counter need not be read.
+    fn is_plain_addition(&self, event: Live<'_>, label: Label) -> bool {
+        /// A longer row is not read again for each of its events.
+        const LONGEST_ROW: usize = 16;
+        let (Label::First {
+            name,
+            is_copy: false,
+        }
+        | Label::Rest {
+            name,
+            session: Some(_),
+            ..
+        }) = label
+        else {
+            return false;
+        };
+        let row = event.path.to_path();
+        let events: Vec<Live<'_>> = self.store.live_under(&row).take(LONGEST_ROW).collect();
+        find(&sums(&events), name).is_original
+    }
+
+    /// An older release that has itself undone a container takes a marker in it for a counter's row, and brings the
+    /// entry back as a counter, with the time zero. That would hide every edit in the real container.
+    fn correct_revival(&mut self, entry: &Path) -> Result<(), DocError> {
+        let register = register_path(entry.as_ref());
+        if self.held(entry) != Some(Held::Container(Shape::Counter))
+            || self.store.live_under(&register).any(|live| {
+                live.at != Micros::ZERO || !(live.payload.starts_with(&[0, 0]) || is_stand_in(live))
+            })
+        {
+            return Ok(());
+        }
+        let mut meant = None;
+        for row in rows(&self.store, &entry.child(Shape::Counter.segment())) {
+            match Label::from_time(row.at) {
+                Label::Undone(shape) | Label::Kept(shape) if shape != Shape::Counter => {
+                    meant = Some(shape);
+                }
+                _ => return Ok(()),
+            }
+        }
+        meant.map_or(Ok(()), |shape| {
+            self.untracked(|doc| {
+                doc.write(Micros::ZERO, &register, &Held::Container(shape).to_value())
+            })
+        })
+    }
+
+    fn stand_in_for(&mut self, now: Micros, entry: &Path) -> Result<(), DocError> {
+        let register = register_path(entry.as_ref());
+        let shown = self.undone.shape(entry).map(Held::Container);
+        let is_wrong = |live: Live<'_>| {
+            live.path == register.as_ref() && is_stand_in(live) && live.held() != shown
+        };
+        if self.store.live_under(&register).any(is_wrong) {
+            // An older release would take a tombstone at the register for an undo, and restore the container.
+            self.record(now, entry, None, &is_wrong)?;
+        }
+        if let Some(held) = shown.filter(|_| !self.store.is_live_under(&register)) {
+            let payload = stand_in(self.store.replica(), &held.to_value());
+            self.record(Micros::ZERO, &register, Some(&payload), NONE)?;
+        }
+        Ok(())
+    }
+
+    fn correct_counter(&mut self, now: Micros, counter: &Path) -> Result<(), DocError> {
+        let is_correction = |live: Live<'_>| {
+            is_in_counter(live, counter) && Label::from_time(live.at) == Label::Correction
+        };
+        let mut rows = rows(&self.store, counter);
+        rows.retain(|row| !Label::from_time(row.at).is_legacy());
+        let mut needed = total(counter, &rows).unwrap_or(0);
+        for &row in rows.iter().filter(|&&row| !is_correction(row)) {
+            needed -= i128::from(amount_of(row));
+        }
+        let needed = i64::try_from(needed).unwrap_or(0);
+        // All replicas keep the same one of concurrent corrections. If each wrote another, they would never agree.
+        let right = rows
+            .iter()
+            .find(|&&row| is_correction(row) && amount_of(row) == needed);
+        let right = right.map(|row| row.dot);
+        if rows
+            .iter()
+            .any(|&row| is_correction(row) && Some(row.dot) != right)
+        {
+            self.record(now, counter, None, &|live| {
+                is_correction(live) && Some(live.dot) != right
+            })?;
+        }
+        if needed != 0 && right.is_none() {
+            self.write_row(counter, Label::Correction, needed)?;
+        }
+        Ok(())
+    }
+}
+
+/// Whether an event exists only for older releases.
+pub(crate) fn is_repair(event: Live<'_>) -> bool {
+    is_stand_in(event) || Label::of(event) == Some(Label::Correction)
+}
+
+/// Whether an event is a stand-in, or has a label that older releases do not know.
+pub(in crate::doc) fn is_labelled(event: Live<'_>) -> bool {
+    // Nearly every event has a real time.
+    if (1..1 << 56).contains(&event.at.0) {
+        return false;
+    }
+    is_stand_in(event) || Label::of(event).is_some_and(|label| !label.is_legacy())
+}

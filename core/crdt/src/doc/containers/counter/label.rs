@@ -1,0 +1,169 @@
+//! The kinds of event in the rows of a document.
+//!
+//! A row belongs to one replica, and each of its events has an amount. The time of such an event decides no conflict,
+//! so it carries a label instead. Releases up to 0.2.0 store and forward labels unchanged, and add up the amounts.
+
+use crate::doc::Shape;
+use crate::doc::paths::layout::{ROW, ROW_END};
+use crate::numbers::narrow;
+use crate::{Live, Micros, PathRef};
+
+/// The number of different names of sums.
+pub(in crate::doc) const NAMES: u64 = 1 << 40;
+/// The number of different session tags.
+const TAGS: u64 = 128;
+
+// The highest byte of the time. Real times have zero there until the year 4253.
+const FIRST: u8 = 0x20;
+const FIRST_COPY: u8 = 0x21;
+const REST_COPY: u8 = 0x22;
+const BASELINE: u8 = 0x23;
+const UNDONE: u8 = 0x24;
+const KEPT: u8 = 0x25;
+const CORRECTION: u8 = 0x26;
+const RETRACTION_START: u8 = 0x27;
+const RETRACTION_END: u8 = 0x28;
+const RESTORED: u8 = 0x40;
+const REST: u8 = 0x80;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Label {
+    /// A sum without a name, from a template or from a release up to 0.2.0.
+    Unnamed,
+    /// An unnamed sum that undo restored. The number is a hash of the original's dot.
+    Restored(u64),
+    /// The first addition to a sum. It never changes.
+    First { name: u64, is_copy: bool },
+    /// The total of the `version` additions after the first. `session` is the writer's tag, or `None` in a copy.
+    Rest {
+        name: u64,
+        version: u16,
+        session: Option<u8>,
+    },
+    /// The negated value that a sum had at this version, when it was cleared.
+    Baseline { name: u64, version: u16 },
+    /// One end of a range of versions that undo has taken out of a sum with later versions. The amount is that of
+    /// `Rest` at this version, negated at the end of the range.
+    Retraction {
+        name: u64,
+        version: u16,
+        is_end: bool,
+    },
+    /// Undo has removed the container in this entry. It shows while it has contents.
+    Undone(Shape),
+    /// Counts as contents of such a container, after a user has removed something from it.
+    Kept(Shape),
+    /// What releases up to 0.2.0 have to add to show the right value. This release ignores it.
+    Correction,
+}
+
+impl Label {
+    /// Returns `None` unless the event is in a row.
+    pub(crate) fn of(event: Live<'_>) -> Option<Self> {
+        is_row(event.path).then(|| Self::from_time(event.at))
+    }
+
+    pub(in crate::doc) fn from_time(Micros(bits): Micros) -> Self {
+        let [kind, .., high, low] = bits.to_be_bytes();
+        let name = (bits >> 16) % NAMES;
+        let version = u16::from_be_bytes([high, low]);
+        match (kind, Shape::of_letter(low)) {
+            (FIRST | FIRST_COPY, _) => Self::First {
+                name,
+                is_copy: kind == FIRST_COPY,
+            },
+            (REST_COPY | REST.., _) => Self::Rest {
+                name,
+                version,
+                session: kind.checked_sub(REST),
+            },
+            (BASELINE, _) => Self::Baseline { name, version },
+            (RETRACTION_START | RETRACTION_END, _) => Self::Retraction {
+                name,
+                version,
+                is_end: kind == RETRACTION_END,
+            },
+            (UNDONE, Some(shape)) => Self::Undone(shape),
+            (KEPT, Some(shape)) => Self::Kept(shape),
+            (CORRECTION, _) => Self::Correction,
+            (RESTORED..REST, _) => Self::Restored(bits),
+            _ => Self::Unnamed,
+        }
+    }
+
+    pub(in crate::doc) fn to_time(self) -> Micros {
+        let (kind, name, low) = match self {
+            Self::Unnamed => (0, 0, 0),
+            Self::Restored(bits) => return Micros(bits),
+            Self::First { name, is_copy } => (FIRST + u8::from(is_copy), name, 0),
+            Self::Rest {
+                name,
+                version,
+                session,
+            } => (session.map_or(REST_COPY, |tag| REST + tag), name, version),
+            Self::Baseline { name, version } => (BASELINE, name, version),
+            Self::Retraction {
+                name,
+                version,
+                is_end,
+            } => (RETRACTION_START + u8::from(is_end), name, version),
+            Self::Undone(shape) => (UNDONE, 0, shape.letter().into()),
+            Self::Kept(shape) => (KEPT, 0, shape.letter().into()),
+            Self::Correction => (CORRECTION, 0, 0),
+        };
+        Micros(u64::from(kind) << 56 | name << 16 | u64::from(low))
+    }
+
+    /// The label with which undo writes an event of a row again. All replicas derive the same, so it counts once.
+    pub(in crate::doc) fn of_copy(original: Live<'_>) -> Self {
+        match Self::from_time(original.at) {
+            Self::Unnamed => {
+                let replica = original.dot.replica;
+                let dot = [replica.node.0, replica.incarnation, original.dot.counter];
+                let digest = crate::codec::hash(dot.map(u64::to_le_bytes).as_flattened());
+                let lowest = u64::from(RESTORED) << 56;
+                Self::Restored(lowest + digest % lowest)
+            }
+            Self::First { name, .. } => Self::First {
+                name,
+                is_copy: true,
+            },
+            Self::Rest { name, version, .. } => Self::Rest {
+                name,
+                version,
+                session: None,
+            },
+            other => other,
+        }
+    }
+
+    /// The name of the sum that this is a part of.
+    pub(in crate::doc) fn sum(self) -> Option<u64> {
+        match self {
+            Self::First { name, .. } | Self::Rest { name, .. } => Some(name),
+            _ => None,
+        }
+    }
+
+    /// Whether the event is about a container, and no part of a counter.
+    pub(crate) fn is_marker(self) -> bool {
+        matches!(self, Self::Undone(_) | Self::Kept(_))
+    }
+
+    /// Whether releases up to 0.2.0 write such events too.
+    pub(in crate::doc) fn is_legacy(self) -> bool {
+        matches!(self, Self::Unnamed | Self::Restored(_))
+    }
+}
+
+/// The tag of a session with this random number.
+pub(in crate::doc) fn session_tag(number: u64) -> u8 {
+    narrow(number % TAGS)
+}
+
+/// Whether a valid path of a document is that of a row.
+pub(in crate::doc) fn is_row(path: PathRef<'_>) -> bool {
+    // An element of a set can have the same ending.
+    matches!(path.as_bytes().last_chunk(), Some(&ROW_END))
+        && path.after(path.above(2)).as_bytes().first() == Some(&ROW)
+}

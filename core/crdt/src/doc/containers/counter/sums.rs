@@ -1,0 +1,220 @@
+//! The value of a counter, which follows from its live events alone.
+//!
+//! A counter is a set of named sums. Only the replica that began a sum adds to it, and each addition makes a new
+//! version. Clearing writes a baseline, and undo writes copies. However many of these there are, a sum counts once: its
+//! newest version, less its newest baseline, and less the versions after that baseline that undo has retracted.
+
+use alloc::vec::Vec;
+
+use super::label::Label;
+use crate::doc::paths::layout::{ROW, amount};
+use crate::numbers::{narrow, sort};
+use crate::{Live, Path, Store};
+
+/// The name under which all unnamed sums are added up.
+pub(in crate::doc) const UNNAMED: u64 = u64::MAX;
+
+/// An amount at one version of a sum. The newer is the greater.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::doc) struct Versioned {
+    pub(in crate::doc) version: u16,
+    pub(in crate::doc) amount: i64,
+}
+
+/// What the live events say about one sum.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::doc) struct Sum {
+    pub(in crate::doc) name: u64,
+    /// `None` if the sum was deleted.
+    pub(in crate::doc) first: Option<i128>,
+    /// Whether the first addition is the original event, and no copy.
+    pub(in crate::doc) is_original: bool,
+    pub(in crate::doc) rest: Versioned,
+    /// The tag of the session that wrote `rest`.
+    pub(in crate::doc) session: Option<u8>,
+    /// Whether undo has put an earlier version back. The next number may have been used, so the sum is final.
+    pub(in crate::doc) is_closed: bool,
+    pub(in crate::doc) baseline: Option<Versioned>,
+    /// The total of the retracted additions that still count towards `rest`.
+    retracted: i64,
+    /// The amount of `rest` up to which `retracted` is complete, and whether a range starts there.
+    retracted_to: (i64, bool),
+}
+
+impl Sum {
+    /// Whether the addition with this version was cleared.
+    pub(in crate::doc) fn is_cleared(&self, version: u16) -> bool {
+        self.baseline
+            .is_some_and(|baseline| baseline.version >= version)
+    }
+
+    /// What the sum adds to its counter, or `None` if nothing of it is left.
+    pub(in crate::doc) fn value(&self, counter: &Path) -> Option<i128> {
+        if self.is_cleared(self.rest.version) {
+            return None;
+        }
+        let rest = i128::from(self.rest.amount) - i128::from(self.retracted);
+        let cleared = self.baseline.map_or(0, |baseline| baseline.amount);
+        match (self.first, self.rest.version) {
+            (Some(first), _) => Some(first + rest - i128::from(cleared)),
+            (None, 0) => None,
+            // The sum was deleted while its owner added to it. The deleter cannot have seen any of this amount.
+            (None, 1) => Some(rest),
+            // This one may include deleted additions, so it goes with its container. A top-level counter has none: an
+            // older release has cleared it, and that must not discard an addition.
+            (None, _) => counter.as_ref().below(3).is_none().then_some(rest),
+        }
+    }
+
+    fn include(&mut self, label: Label, amount: i64) {
+        match label {
+            // Two originals are two additions, even if their names collide.
+            Label::Unnamed | Label::First { is_copy: false, .. } => {
+                let others = self.first.filter(|_| self.is_original).unwrap_or(0);
+                self.first = Some(others + i128::from(amount));
+                self.is_original = true;
+            }
+            Label::Restored(_) | Label::First { .. } => _ = self.first.get_or_insert(amount.into()),
+            Label::Rest {
+                version, session, ..
+            } => {
+                let rest = Versioned { version, amount };
+                self.is_closed |= session.is_none();
+                if rest > self.rest {
+                    self.rest = rest;
+                    self.session = session;
+                }
+            }
+            Label::Baseline { version, .. } => {
+                let amount = amount.wrapping_neg();
+                self.baseline = self.baseline.max(Some(Versioned { version, amount }));
+            }
+            Label::Retraction {
+                version, is_end, ..
+            } => self.retract(version, is_end, amount),
+            Label::Undone(_) | Label::Kept(_) | Label::Correction => {}
+        }
+    }
+
+    /// Includes one end of a retracted range. These come after all other events, in the order of their versions.
+    fn retract(&mut self, version: u16, is_end: bool, amount: i64) {
+        let amount = match (self.first, self.baseline) {
+            // A clearing has taken these additions out already.
+            (Some(first), Some(baseline)) if baseline.version >= version => baseline
+                .amount
+                .wrapping_sub(i64::try_from(first).unwrap_or(0)),
+            // So has an undo that put an earlier version back.
+            _ if version > self.rest.version => self.rest.amount,
+            _ if is_end => amount.wrapping_neg(),
+            _ => amount,
+        };
+        // Equal or overlapping ranges count once: from the first of their starts to the last of their ends.
+        let (reached, is_started) = self.retracted_to;
+        if is_end {
+            self.retracted = self.retracted.wrapping_add(amount.wrapping_sub(reached));
+        }
+        if is_end || !is_started {
+            self.retracted_to = (amount, !is_end);
+        }
+    }
+}
+
+/// The events in the rows under a counter's path. A map or a list of the same name lies under that path too.
+pub(in crate::doc) fn rows<'a>(store: &'a Store, counter: &Path) -> Vec<Live<'a>> {
+    let mut rows = Vec::new();
+    for event in store.live_from(&counter.child(&[ROW])) {
+        if !is_in_counter(event, counter) {
+            break;
+        }
+        rows.push(event);
+    }
+    rows
+}
+
+pub(in crate::doc) fn is_in_counter(event: Live<'_>, counter: &Path) -> bool {
+    let key = event.path.relative_to(counter.as_ref());
+    key.is_some_and(|key| key.as_bytes().first() == Some(&ROW))
+}
+
+/// The sums in the events of one counter, sorted by name.
+pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
+    let mut ranks = Vec::new();
+    for (index, row) in rows.iter().enumerate() {
+        let mut order = 0;
+        let name = match Label::from_time(row.at) {
+            Label::Unnamed => UNNAMED,
+            Label::Retraction {
+                name,
+                version,
+                is_end,
+            } => {
+                // A range ends before the next one starts at the same version.
+                order = 2 * u64::from(version) + 2 - u64::from(is_end);
+                name
+            }
+            Label::Restored(name)
+            | Label::First { name, .. }
+            | Label::Rest { name, .. }
+            | Label::Baseline { name, .. } => name,
+            Label::Undone(_) | Label::Kept(_) | Label::Correction => continue,
+        };
+        ranks.push(u128::from(name) << 64 | u128::from(order << 32 | index as u64));
+    }
+    sort(&mut ranks);
+    let mut sums = Vec::new();
+    for same in ranks.chunk_by(|one, next| one >> 64 == next >> 64) {
+        let mut sum = Sum {
+            name: narrow(same[0] >> 64),
+            ..Sum::default()
+        };
+        for rank in same {
+            let row = rows[narrow::<_, usize>(rank & u128::from(u32::MAX))];
+            sum.include(Label::from_time(row.at), amount_of(row));
+        }
+        sums.push(sum);
+    }
+    sums
+}
+
+/// Whether another row knows a later version of a sum than its `own` row does, which a reconciliation can cause. The
+/// next version would then replace that one or be hidden by it, so the counter would not grow by the added amount.
+pub(in crate::doc) fn is_overtaken(store: &Store, counter: &Path, own: &Sum) -> bool {
+    let is_later = |row: &Live<'_>| match Label::from_time(row.at) {
+        Label::Rest { name, version, .. } if name == own.name => {
+            let amount = amount_of(*row);
+            Versioned { version, amount } > own.rest
+        }
+        Label::Baseline { name, version } | Label::Retraction { name, version, .. } => {
+            name == own.name && version > own.rest.version
+        }
+        _ => false,
+    };
+    rows(store, counter).iter().any(is_later)
+}
+
+/// The sum with a name, which is empty if it is not among these.
+pub(in crate::doc) fn find(sums: &[Sum], name: u64) -> Sum {
+    let index = sums.binary_search_by_key(&name, |sum| sum.name);
+    index.map_or(
+        Sum {
+            name,
+            ..Sum::default()
+        },
+        |index| sums[index],
+    )
+}
+
+/// The value of a counter with these events, or `None` if all its sums are cleared.
+pub(in crate::doc) fn total(counter: &Path, rows: &[Live<'_>]) -> Option<i128> {
+    let mut total = None;
+    for sum in sums(rows) {
+        if let Some(value) = sum.value(counter) {
+            *total.get_or_insert(0) += value;
+        }
+    }
+    total
+}
+
+pub(in crate::doc) fn amount_of(row: Live<'_>) -> i64 {
+    amount(row.payload).unwrap_or(0)
+}

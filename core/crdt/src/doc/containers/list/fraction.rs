@@ -1,0 +1,93 @@
+//! Fractions in base 254, for the room between two positions of a list.
+//!
+//! Halving a gap costs a bit each time, which is ideal for scattered insertions but makes repeated insertions at one
+//! spot grow without end. There, one neighbour is much longer than the other. The new fraction then goes directly
+//! beside the longer one, with extra digits to count in. This needs no state, so it also works across sessions.
+
+use alloc::vec::Vec;
+
+/// The byte of the digit zero. A fraction does not end with it.
+pub(in crate::doc) const ZERO: u8 = 2;
+const BASE: i64 = 256 - ZERO as i64;
+
+/// A fraction between two, which stays between them whatever digits are appended. `None` stands for one.
+///
+/// Its last digit is odd.
+pub(in crate::doc) fn between(low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
+    // The difference of both in units of the last of their first `len` digits.
+    let (mut gap, mut len) = (i64::from(high.is_none()), 0);
+    let high = high.unwrap_or_default();
+    let refine = |gap: i64, len: usize| (gap * BASE + digit(high, len) - digit(low, len), len + 1);
+    // Only faulty replicas make neighbours that have no gap.
+    while (0..3).contains(&gap) && len <= low.len().max(high.len()) {
+        (gap, len) = refine(gap, len);
+    }
+    let extra_digits = len.saturating_sub(low.len().min(high.len()) + 2).min(3);
+    for _ in 0..extra_digits {
+        (gap, len) = refine(gap, len);
+    }
+    let mut carry = match extra_digits {
+        0 => gap / 2,
+        _ if low.len() > high.len() => 1,
+        _ => gap - 2,
+    }
+    .max(1);
+    carry += (digit(low, len - 1) + carry + 1) % 2;
+    let mut fraction = alloc::vec![0; len];
+    while len > 0 {
+        len -= 1;
+        carry += digit(low, len);
+        fraction[len] = ZERO + (carry % BASE).to_le_bytes()[0];
+        carry /= BASE;
+    }
+    fraction
+}
+
+/// Appends a number in even digits, so that results of [`between`] with different tags never coincide.
+pub(in crate::doc) fn tagged(mut fraction: Vec<u8>, mut tag: usize) -> Vec<u8> {
+    while tag > 0 {
+        fraction.push(ZERO + 2 * (tag % 127).to_le_bytes()[0]);
+        tag /= 127;
+    }
+    fraction
+}
+
+fn digit(fraction: &[u8], index: usize) -> i64 {
+    fraction.get(index).map_or(0, |byte| (byte - ZERO).into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fraction_halves_an_even_gap_and_goes_beside_a_much_longer_neighbour() {
+        assert_eq!(between(&[], None), [129]);
+        assert_eq!(between(&[10], Some(&[13])), [11]);
+        assert_eq!(between(&[10], Some(&[12])), [11, 3]);
+        assert_eq!(between(&[10], Some(&[11])), [10, 129]);
+        assert_eq!(between(&[10], Some(&[10, 2, 2, 9])), [10, 2, 2, 8, 255]);
+        assert_eq!(
+            between(&[10, 255, 255, 249], Some(&[11])),
+            [10, 255, 255, 249, 3]
+        );
+        let long = [255, 255, 255, 255, 255, 255, 9];
+        assert_eq!(between(&long, None), [&long[..], &[2, 2, 3]].concat());
+        // Only faulty replicas make neighbours without a gap.
+        assert_eq!(between(&[10], Some(&[10])), [10, 3]);
+        assert_eq!(between(&[10, 11, 12], Some(&[10, 11, 12])), [10, 11, 12, 3]);
+    }
+
+    #[test]
+    fn a_tag_is_appended_in_even_digits() {
+        for (tag, expected) in [
+            (0, &[3][..]),
+            (1, &[3, 4]),
+            (126, &[3, 254]),
+            (127, &[3, 2, 4]),
+            (300, &[3, 94, 6]),
+        ] {
+            assert_eq!(tagged(Vec::from([3]), tag), expected);
+        }
+    }
+}

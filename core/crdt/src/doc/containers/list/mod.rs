@@ -1,0 +1,6 @@
+//! Lists.
+
+mod fraction;
+mod order;
+pub(in crate::doc) mod position;
+pub(in crate::doc) mod sequence;

@@ -1,0 +1,535 @@
+//! Places in a list: dense, and never given twice.
+//!
+//! An index says nothing where others insert at the same time, and an item that hangs on its neighbour
+//! needs that neighbour for ever. So an item has a byte string of its own, its position: the list is in the
+//! order of these strings, and between any two of them there is room for another one. Nothing is left of an
+//! item that was deleted.
+//!
+//! If a position were one fraction, what two people type at one place would be mixed letter by letter. So it
+//! is a path of steps, and a step belongs to a *bunch*: items that one replica put in one after the other.
+//!
+//! ```text
+//! step   = rank, tag, bunch, index
+//! rank   : a number and a fraction, with room between any two: bunches side by side
+//! tag    : whose bunch it is; bunch: a number that it gives once
+//! index  : of the item in its bunch, which grows at both ends; between two of them, with a fraction
+//! ```
+//!
+//! Every part is written so that the order of the bytes is the order of the numbers. A new bunch lies beside
+//! the one of its left neighbour, as high up as the right neighbour allows, and below it only where two
+//! bunches have one rank. So positions stay short when replicas take turns.
+//!
+//! A step takes nine bytes, so a position would grow by that much whenever a session splits the bunch of the one
+//! before. Long positions therefore get no further steps. Each item has a rank of its own there, and the ranks of
+//! consecutive insertions stay together because they begin with the same random digits.
+
+use alloc::vec::Vec;
+
+use super::fraction::{self, ZERO};
+use crate::Random;
+use crate::numbers::narrow;
+
+/// Every release refuses a longer position.
+pub(in crate::doc) const LONGEST: usize = 4096;
+/// Beyond this length, each item has a rank of its own.
+const LONG: usize = 128;
+/// Beyond this length, ranks have no random digits, so that the remaining bytes last for thousands of insertions.
+const VERY_LONG: usize = 3072;
+
+/// Ends the digits of a fraction.
+const END: u8 = 1;
+
+/// Stands before the fraction of an index. An index without one is followed by a step that begins with less, or by
+/// nothing: what lies below an item comes before the next index.
+const FRACTION: u8 = 250;
+
+/// Numbers up to here, of either sign, take one byte.
+const SMALL: i64 = 100;
+/// The byte of zero.
+const MIDDLE: i64 = 128;
+/// Numbers of a position stay below, so that counting on from them never overflows.
+const HIGHEST: i64 = 1 << 60;
+/// The widest room that is left between two bunches.
+const GAP: u64 = 8;
+
+const TAG: usize = 5;
+
+/// Makes the positions of one replica.
+#[derive(Clone, Debug)]
+pub(in crate::doc) struct Positions {
+    tag: [u8; TAG],
+    random: Random,
+    bunches: Vec<Bunch>,
+    /// Increases with the first fraction that is given after a position became vacant.
+    era: usize,
+    has_vacancy: bool,
+}
+
+/// What a position is for. A moved item does not extend a bunch of inserted ones: later insertions often go between the
+/// two.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::doc) enum Purpose {
+    Insertion,
+    Move,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Bunch {
+    /// The lowest and the highest index so far. An index is not given again after its item was deleted: a replica that
+    /// has not seen that may still write to it.
+    first: i64,
+    last: i64,
+    purpose: Purpose,
+    /// Set if the bunch is a single item with a [long](LONG) position: how many digits of its rank the next insertion
+    /// shares.
+    shared_digits: Option<usize>,
+}
+
+/// A step of a position.
+#[derive(Clone, Copy, Debug)]
+struct Step<'a> {
+    rank: Rank<'a>,
+    tag: &'a [u8],
+    bunch: i64,
+    index: Rank<'a>,
+    /// Where it starts in the position, where its index does, and where it ends.
+    start: usize,
+    index_start: usize,
+    end: usize,
+}
+
+/// A number with room between any two.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Rank<'a> {
+    whole: i64,
+    fraction: &'a [u8],
+}
+
+impl Rank<'_> {
+    /// The further digits of a rank that begins with this one.
+    fn rest_of(self, other: Option<Rank<'_>>) -> Option<&[u8]> {
+        other
+            .filter(|other| other.whole == self.whole)?
+            .fraction
+            .strip_prefix(self.fraction)
+    }
+}
+
+impl Positions {
+    /// Positions that are told from all others by a number: no two programs, nor two lives of one, may have the
+    /// same.
+    pub(in crate::doc) fn new(number: u64) -> Self {
+        let mut rest = number;
+        let tag = [(); TAG].map(|()| {
+            // No zero byte, which a path would have to escape.
+            let digit = rest % 255 + 1;
+            rest /= 255;
+            narrow::<_, u8>(digit)
+        });
+        Self {
+            tag,
+            random: Random::new(number),
+            bunches: Vec::new(),
+            era: 0,
+            has_vacancy: false,
+        }
+    }
+
+    /// A new position between two neighbours; `None` stands for an end of the list.
+    pub(in crate::doc) fn between(
+        &mut self,
+        left: Option<&[u8]>,
+        right: Option<&[u8]>,
+        purpose: Purpose,
+    ) -> Vec<u8> {
+        let new = self.next_in_bunch(left, right, purpose).unwrap_or_else(|| {
+            self.new_bunch(left.unwrap_or_default(), right.unwrap_or_default(), purpose)
+        });
+        // Only a faulty replica gives two items one position.
+        debug_assert!(
+            left == right || left < Some(&new[..]) && right.is_none_or(|right| new[..] < *right)
+        );
+        new
+    }
+
+    /// One in the own bunch of a neighbour: behind all, before all, or between two of them.
+    fn next_in_bunch(
+        &mut self,
+        left: Option<&[u8]>,
+        right: Option<&[u8]>,
+        purpose: Purpose,
+    ) -> Option<Vec<u8>> {
+        let (before, behind) = (self.own(left), self.own(right));
+        let grows = |bunch: Bunch| bunch.purpose == purpose && bunch.shared_digits.is_none();
+        if let (Some(left), Some((step, bunch))) = (left, before)
+            && grows(self.bunches[bunch])
+        {
+            let index = self.bunches[bunch].last + 1;
+            let next = with_index(left, step, index, &[]);
+            if right.is_none_or(|right| next[..] < *right) {
+                self.bunches[bunch].last = index;
+                return Some(next);
+            }
+        }
+        let (right, (step, bunch)) = (right?, behind?);
+        let index = self.bunches[bunch].first - 1;
+        let next = with_index(right, step, index, &[]);
+        if grows(self.bunches[bunch]) && left.is_none_or(|left| *left < next[..]) {
+            self.bunches[bunch].first = index;
+            return Some(next);
+        }
+        let (left, (low, _)) = (left?, before?);
+        if left[..low.index_start] != right[..step.index_start] {
+            return None;
+        }
+        let high = (low.index.whole == step.index.whole).then_some(step.index.fraction);
+        let fraction = self.new_fraction(low.index.fraction, high);
+        Some(with_index(left, low, low.index.whole, &fraction))
+    }
+
+    /// Notes that a position is no longer in use. It must not be given again.
+    pub(in crate::doc) fn note_vacancy(&mut self) {
+        self.has_vacancy = true;
+    }
+
+    /// A fraction between two that was not given before. Those of one era are all in use, and so differ.
+    fn new_fraction(&mut self, low: &[u8], high: Option<&[u8]>) -> Vec<u8> {
+        self.era += usize::from(core::mem::take(&mut self.has_vacancy));
+        fraction::tagged(fraction::between(low, high), self.era)
+    }
+
+    /// The last step of a position, if its bunch was made here.
+    fn own<'a>(&self, position: Option<&'a [u8]>) -> Option<(Step<'a>, usize)> {
+        let step = steps(position?).last()?;
+        let bunch = usize::try_from(step.bunch).ok()?;
+        (step.tag == self.tag && bunch < self.bunches.len()).then_some((step, bunch))
+    }
+
+    fn new_bunch(&mut self, left: &[u8], right: &[u8], purpose: Purpose) -> Vec<u8> {
+        let (mut lefts, mut rights) = (steps(left), steps(right));
+        let (mut position, low, high) = loop {
+            match (lefts.next(), rights.next()) {
+                (Some(low), Some(high)) => {
+                    if left[low.start..low.end] == right[high.start..high.end] {
+                        continue;
+                    }
+                    if low.rank != high.rank {
+                        break (left[..low.start].to_vec(), Some(low.rank), Some(high.rank));
+                    }
+                    // Two bunches of one rank, or two items of one bunch: below the left one.
+                    let below = lefts.next().map(|step| step.rank);
+                    break (left[..low.end].to_vec(), below, None);
+                }
+                (Some(low), None) => break (left[..low.start].to_vec(), Some(low.rank), None),
+                (None, high) => break (left.to_vec(), None, high.map(|step| step.rank)),
+            }
+        };
+        let (mut whole, mut fraction) = self.rank_between(low, high);
+        let mut shared_digits = None;
+        let length = position.len() + fraction.len();
+        if length > LONG {
+            let own = [left, right].map(|neighbour| {
+                let (step, bunch) = self.own(Some(neighbour))?;
+                let shared = step
+                    .rank
+                    .fraction
+                    .get(..self.bunches[bunch].shared_digits?)?;
+                (step.start == position.len()).then_some((
+                    Rank {
+                        fraction: shared,
+                        ..step.rank
+                    },
+                    bunch,
+                ))
+            });
+            let mut shared = 0;
+            match own {
+                [Some((run, bunch)), None] | [None, Some((run, bunch))]
+                    if !run.fraction.is_empty() && self.bunches[bunch].purpose == purpose =>
+                {
+                    let rest =
+                        fraction::between(run.rest_of(low).unwrap_or_default(), run.rest_of(high));
+                    whole = run.whole;
+                    fraction = [run.fraction, &rest].concat();
+                    shared = run.fraction.len();
+                }
+                [None, None] if length < VERY_LONG => {
+                    fraction
+                        .extend([(); 2].map(|()| ZERO + narrow::<_, u8>(self.random.below(254))));
+                    shared = fraction.len();
+                    fraction.extend(fraction::between(&[], None));
+                }
+                _ => {}
+            }
+            shared_digits = Some(shared);
+        }
+        put_number(&mut position, whole);
+        position.extend_from_slice(&fraction);
+        position.push(END);
+        position.extend_from_slice(&self.tag);
+        let bunch = narrow::<_, i64>(self.bunches.len());
+        put_number(&mut position, bunch);
+        put_number(&mut position, 0);
+        self.bunches.push(Bunch {
+            first: 0,
+            last: 0,
+            purpose,
+            shared_digits,
+        });
+        position
+    }
+
+    fn rank_between(&mut self, low: Option<Rank<'_>>, high: Option<Rank<'_>>) -> (i64, Vec<u8>) {
+        let gap = 1 + self.random.below(GAP).cast_signed();
+        match (low, high) {
+            (None, None) => (0, Vec::new()),
+            (None, Some(high)) => (high.whole - gap, Vec::new()),
+            (Some(low), None) => (low.whole + gap, Vec::new()),
+            (Some(low), Some(high)) => {
+                let room = high.whole - low.whole - 1;
+                if room > 0 {
+                    let step = self.random.below(room.cast_unsigned()).cast_signed();
+                    return (low.whole + 1 + step, Vec::new());
+                }
+                let high = (room < 0).then_some(high.fraction);
+                (low.whole, fraction::between(low.fraction, high))
+            }
+        }
+    }
+}
+
+/// Whether the bytes are a position.
+pub(in crate::doc) fn is_position(bytes: &[u8]) -> bool {
+    let mut end = 0;
+    for step in steps(bytes) {
+        let numbers = [step.rank.whole, step.bunch, step.index.whole];
+        let is_low = |&number: &i64| -HIGHEST < number && number < HIGHEST;
+        let is_short = |rank: Rank<'_>| rank.fraction.last() != Some(&ZERO);
+        if !numbers.iter().all(is_low) || !is_short(step.rank) || !is_short(step.index) {
+            return false;
+        }
+        end = step.end;
+    }
+    0 < end && end == bytes.len() && end <= LONGEST
+}
+
+/// The steps of a position, up to the first that is none.
+fn steps(position: &[u8]) -> impl Iterator<Item = Step<'_>> {
+    let mut start = 0;
+    core::iter::from_fn(move || {
+        let mut at = start;
+        let whole = read_number(position, &mut at)?;
+        let fraction = read_fraction(position, &mut at)?;
+        let rank = Rank { whole, fraction };
+        let tag = position.get(at..at + TAG)?;
+        at += TAG;
+        let bunch = read_number(position, &mut at)?;
+        let index_start = at;
+        let whole = read_number(position, &mut at)?;
+        let fraction = if position.get(at) == Some(&FRACTION) {
+            at += 1;
+            // There is one form of a whole number.
+            read_fraction(position, &mut at).filter(|fraction| !fraction.is_empty())?
+        } else {
+            &[]
+        };
+        let step = Step {
+            rank,
+            tag,
+            bunch,
+            index: Rank { whole, fraction },
+            start,
+            index_start,
+            end: at,
+        };
+        start = at;
+        Some(step)
+    })
+}
+
+/// The digits up to the byte that ends them.
+fn read_fraction<'a>(bytes: &'a [u8], at: &mut usize) -> Option<&'a [u8]> {
+    let rest = bytes.get(*at..)?;
+    let len = rest.iter().position(|&digit| digit < ZERO)?;
+    *at += len + 1;
+    (rest[len] == END).then_some(&rest[..len])
+}
+
+/// The same position with another index in its last step.
+fn with_index(position: &[u8], last: Step<'_>, index: i64, fraction: &[u8]) -> Vec<u8> {
+    let mut next = position[..last.index_start].to_vec();
+    put_number(&mut next, index);
+    if !fraction.is_empty() {
+        next.push(FRACTION);
+        next.extend_from_slice(fraction);
+        next.push(END);
+    }
+    next
+}
+
+/// A number whose bytes are in the order of numbers, and rarely zero.
+fn put_number(out: &mut Vec<u8>, number: i64) {
+    let byte = |number: i64| narrow::<_, u8>(number);
+    if number.unsigned_abs() <= SMALL.unsigned_abs() {
+        return out.push(byte(MIDDLE + number));
+    }
+    let beyond = number.unsigned_abs() - SMALL.unsigned_abs() - 1;
+    let len = 8 - (beyond.leading_zeros() as usize / 8).min(7);
+    let bytes = &beyond.to_be_bytes()[8 - len..];
+    let length = narrow::<_, i64>(len);
+    if number > 0 {
+        out.push(byte(MIDDLE + SMALL + length));
+        out.extend_from_slice(bytes);
+    } else {
+        out.push(byte(MIDDLE - SMALL - length));
+        out.extend(bytes.iter().map(|byte| !byte));
+    }
+}
+
+fn read_number(bytes: &[u8], at: &mut usize) -> Option<i64> {
+    let first = i64::from(*bytes.get(*at)?) - MIDDLE;
+    *at += 1;
+    let len = usize::try_from(first.abs() - SMALL).unwrap_or(0);
+    if len == 0 {
+        return Some(first);
+    }
+    let digits = bytes.get(*at..*at + len).filter(|_| len <= 8)?;
+    *at += len;
+    let flip = if first < 0 { 0xff } else { 0 };
+    let beyond = digits
+        .iter()
+        .fold(0, |number, digit| number << 8 | u64::from(digit ^ flip));
+    // Only the shortest form is one: a position has one form as bytes.
+    let is_short = len == 1 || digits[0] != flip;
+    let number = i64::try_from(beyond).ok()?.checked_add(SMALL + 1)?;
+    is_short.then_some(number * first.signum())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn positions(number: u64) -> Positions {
+        Positions::new(number)
+    }
+
+    #[test]
+    fn numbers_are_in_the_order_of_their_bytes() {
+        let edges = [
+            0,
+            1,
+            99,
+            100,
+            101,
+            356,
+            357,
+            65_636,
+            65_637,
+            HIGHEST,
+            i64::MAX - SMALL,
+        ];
+        let mut numbers: Vec<i64> = edges.iter().flat_map(|&edge| [edge, -edge]).collect();
+        numbers.sort_unstable();
+        numbers.dedup();
+        let written: Vec<Vec<u8>> = numbers
+            .iter()
+            .map(|&number| {
+                let mut bytes = Vec::new();
+                put_number(&mut bytes, number);
+                assert_eq!(read_number(&bytes, &mut 0), Some(number));
+                bytes
+            })
+            .collect();
+        assert!(written.is_sorted_by(|a, b| a < b), "{written:?}");
+    }
+
+    /// Inserts at places that `choose` picks, and checks that each lies between its neighbours.
+    fn grown(
+        authors: &mut [Positions],
+        rounds: usize,
+        choose: impl Fn(usize) -> usize,
+    ) -> Vec<Vec<u8>> {
+        let mut list: Vec<Vec<u8>> = Vec::new();
+        for round in 0..rounds {
+            let at = choose(list.len()).min(list.len());
+            let left = at.checked_sub(1).map(|left| &list[left][..]);
+            let right = list.get(at).map(|right| &right[..]);
+            let author = round % authors.len();
+            let new = authors[author].between(left, right, Purpose::Insertion);
+            assert!(is_position(&new), "{new:?}");
+            assert!(left.is_none_or(|left| left < &new[..]), "{left:?} {new:?}");
+            assert!(
+                right.is_none_or(|right| &new[..] < right),
+                "{new:?} {right:?}"
+            );
+            list.insert(at, new);
+        }
+        list
+    }
+
+    fn longest(list: &[Vec<u8>]) -> usize {
+        list.iter().map(Vec::len).max().unwrap_or_default()
+    }
+
+    #[test]
+    fn there_is_always_room_between_two() {
+        let draws = core::cell::RefCell::new(Random::new(7));
+        for people in 1..4 {
+            let mut authors: Vec<Positions> = (0..people).map(positions).collect();
+            let list = grown(&mut authors, 3_000, |len| draws.borrow_mut().index(len + 1));
+            assert!(longest(&list) < 150, "{}", longest(&list));
+        }
+    }
+
+    #[test]
+    fn positions_stay_short() {
+        let at_the_end = |len| len;
+        let at_the_start = |_| 0;
+        let in_the_middle = |len| len / 2;
+        for (people, place, limit) in [
+            (1, &at_the_end as &dyn Fn(usize) -> usize, 16),
+            (1, &at_the_start, 16),
+            (2, &at_the_end, 16),
+            (2, &at_the_start, 16),
+            (1, &|_| 1, 20),
+            (2, &|_| 1, 32),
+            (1, &|len: usize| len.saturating_sub(1), 20),
+            (2, &|len: usize| len.saturating_sub(1), 32),
+            (1, &in_the_middle, 300),
+            (2, &in_the_middle, 300),
+        ] {
+            let mut authors: Vec<Positions> = (0..people).map(positions).collect();
+            let list = grown(&mut authors, 1_000, place);
+            assert!(longest(&list) <= limit, "{people}: {}", longest(&list));
+        }
+    }
+
+    #[test]
+    fn a_position_is_not_given_again_after_its_item_was_deleted() {
+        let mut author = positions(1);
+        let mut seen = Vec::new();
+        for _ in 0..3 {
+            seen.push(author.between(None, None, Purpose::Insertion));
+        }
+        let last = seen[2].clone();
+        seen.push(author.between(Some(&last), None, Purpose::Insertion));
+        seen.push(author.between(Some(&last), None, Purpose::Insertion));
+        seen.push(author.between(None, Some(&last), Purpose::Insertion));
+        seen.push(author.between(None, Some(&last), Purpose::Insertion));
+        let count = seen.len();
+        seen.sort_unstable();
+        seen.dedup();
+        assert_eq!(seen.len(), count);
+    }
+
+    #[test]
+    fn what_is_no_position_is_told() {
+        let mut author = positions(1);
+        let good = author.between(None, None, Purpose::Insertion);
+        for cut in 0..good.len() {
+            assert!(!is_position(&good[..cut]), "{cut}");
+        }
+        assert!(!is_position(b"milk"));
+        assert!(!is_position(&good.repeat(LONGEST)));
+    }
+}

@@ -1,0 +1,271 @@
+//! Reading and editing text.
+
+pub(in crate::doc) mod text_diff;
+mod utf8;
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::Micros;
+use crate::Path;
+use crate::doc::notes::{Filter, text_listener};
+use crate::doc::{Doc, DocError, DocRule, Place, Shape};
+use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
+
+/// A position in a text that moves with edits. It stays valid after its character was deleted and pruned.
+///
+/// Get one from [`Doc::cursor_utf8`] or [`Doc::cursor`]. Any replica can [resolve](Doc::cursor_index_utf8) it.
+#[derive(Clone, Debug)]
+pub struct Cursor {
+    /// `None` at the start or the end of the text.
+    position: Option<Position>,
+    stick: Stick,
+}
+
+/// The neighbour that a [`Cursor`] stays with when text is inserted at its place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stick {
+    /// The character before the cursor, or the start of the text.
+    Left,
+    /// The character after the cursor, or the end of the text.
+    Right,
+}
+
+impl Cursor {
+    /// Encodes the cursor, to store it or to send it to other replicas.
+    pub fn encode(&self) -> Vec<u8> {
+        let mut bytes = Vec::from([self.stick as u8]);
+        if let Some(position) = &self.position {
+            position.put(&mut bytes);
+        }
+        bytes
+    }
+
+    /// Decodes a cursor from the output of [`encode`](Self::encode). Returns `None` if the bytes are invalid.
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        let (&stick, rest) = bytes.split_first()?;
+        let stick = *[Stick::Left, Stick::Right].get(usize::from(stick))?;
+        let position = if rest.is_empty() {
+            None
+        } else {
+            Some(Position::decode(rest)?)
+        };
+        Some(Self { position, stick })
+    }
+}
+
+impl Doc {
+    /// Inserts a string into a text at a UTF-16 index, as editors on the web count.
+    ///
+    /// For an offset into a Rust string, use [`insert_text_utf8`](Self::insert_text_utf8), which has an example.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, if the index is beyond the end or inside a surrogate pair, or if the container
+    /// [is not writable](Self#write-errors).
+    pub fn insert_text(
+        &mut self,
+        now: Micros,
+        text: &Place,
+        index: usize,
+        string: &str,
+    ) -> Result<(), DocError> {
+        let gap = self.gap(text, index)?;
+        self.store.next_text_dot(string.len())?;
+        // A text with characters exists.
+        if index == 0 {
+            self.ensure(now, text)?;
+        }
+        self.type_text(now, &text.path, gap, string.as_bytes())
+    }
+
+    /// Deletes `length` UTF-16 code units of a text, starting at an index. For bytes, use
+    /// [`delete_text_utf8`](Self::delete_text_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, if the range extends beyond the end or splits a surrogate pair, or if the replica
+    /// ID is in use elsewhere or exhausted.
+    pub fn delete_text(
+        &mut self,
+        now: Micros,
+        text: &Place,
+        index: usize,
+        length: usize,
+    ) -> Result<(), DocError> {
+        let (from, to) = (
+            self.gap(text, index)?,
+            self.gap(text, index.saturating_add(length))?,
+        );
+        if length == 0 {
+            return Ok(());
+        }
+        self.keep(text)?;
+        let mut writer = self.take_writer(now);
+        let sequence = self.store.texts.visible(&text.path);
+        let pieces = sequence.range(from, to);
+        writer.note_deletion(&text.path, &pieces, sequence.after(to));
+        self.writer = Some(writer);
+        self.erase_text(now, &text.path, &pieces)
+    }
+
+    /// Returns the contents of a text. [`text_len_utf8`](Self::text_len_utf8) returns its length in bytes, and
+    /// [`len`](Self::len) in UTF-16 code units.
+    pub fn read_text(&self, text: &Place) -> String {
+        self.characters(text).text()
+    }
+
+    /// Returns a cursor at a UTF-16 index of a text. For bytes, use [`cursor_utf8`](Self::cursor_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is not a text, or if the index is beyond the end or inside a surrogate pair.
+    pub fn cursor(&self, text: &Place, index: usize, stick: Stick) -> Result<Cursor, DocError> {
+        let (gap, sequence) = (self.gap(text, index)?, self.characters(text));
+        let neighbour = match stick {
+            Stick::Left => sequence.before(gap),
+            Stick::Right => sequence.after(gap),
+        };
+        Ok(Cursor {
+            position: neighbour.map(Position::from),
+            stick,
+        })
+    }
+
+    /// Returns the current UTF-16 index of a cursor in the text that it was made for. For bytes, use
+    /// [`cursor_index_utf8`](Self::cursor_index_utf8).
+    pub fn cursor_index(&self, text: &Place, cursor: &Cursor) -> usize {
+        let (sequence, is_left) = (self.characters(text), cursor.stick == Stick::Left);
+        let Some(position) = cursor.position.as_ref().map(Position::at) else {
+            return if is_left { 0 } else { sequence.len() };
+        };
+        let gap = sequence.find(position);
+        let is_after = is_left
+            && sequence
+                .after(gap)
+                .is_some_and(|next| next.compare(position).is_eq());
+        sequence.index(if is_after { sequence.skip(gap, 1) } else { gap })
+    }
+
+    /// The characters of a text; none if its container does not exist.
+    pub(crate) fn characters(&self, text: &Place) -> &Sequence {
+        if self.exists(text) {
+            self.store.texts.visible(&text.path)
+        } else {
+            Sequence::EMPTY
+        }
+    }
+
+    /// Deletes the characters at the positions of these pieces, whatever their dots are now.
+    pub(in crate::doc) fn erase_text(
+        &mut self,
+        at: Micros,
+        path: &Path,
+        pieces: &[Piece],
+    ) -> Result<(), DocError> {
+        let listener = &mut text_listener(&mut self.notes, true);
+        self.revision += u64::from(self.store.delete_text(at, path, pieces, listener)?);
+        Ok(())
+    }
+
+    /// Deletes the selected texts at and under a path.
+    pub(in crate::doc) fn erase_texts(
+        &mut self,
+        at: Micros,
+        under: &Path,
+        selects: Filter<'_>,
+    ) -> Result<(), DocError> {
+        let texts = self
+            .store
+            .texts
+            .placeholders(under)
+            .filter(|text| selects(*text));
+        let paths: Vec<Path> = texts.map(|text| text.path.to_path()).collect();
+        for path in &paths {
+            self.erase_text(at, path, &self.store.texts.visible(path).pieces())?;
+        }
+        Ok(())
+    }
+
+    /// Puts characters back at their positions under new dots, unless they are there.
+    pub(in crate::doc) fn restore_text(
+        &mut self,
+        path: &Path,
+        run: &Run,
+        text: &[u8],
+    ) -> Result<(), DocError> {
+        let mut parts = Parts::of(run, text);
+        while let Some(part) = parts.next_in(self.store.texts.visible(path)) {
+            match part.present {
+                Some(present) if present.text == part.text => {}
+                None if self.keeps(DocRule::TextReturnsToItsPosition) => {
+                    let run = part.run.renumbered(self.store.next_text_dot(text.len())?);
+                    self.put_run(path, part.gap, &run, part.text);
+                }
+                // Two copies of one session gave these positions to different characters.
+                _ => self.type_text(Micros::ZERO, path, part.gap, part.text)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn type_text(
+        &mut self,
+        now: Micros,
+        path: &Path,
+        mut gap: Gap,
+        mut rest: &[u8],
+    ) -> Result<(), DocError> {
+        let mut writer = self.take_writer(now);
+        while !rest.is_empty() {
+            let (dot, sequence) = (
+                self.store.next_text_dot(rest.len())?,
+                self.store.texts.visible(path),
+            );
+            let (run, text) = writer.write(
+                path,
+                (sequence.before(gap), sequence.after(gap)),
+                dot,
+                &mut rest,
+            );
+            self.put_run(path, gap, &run, text);
+            if !rest.is_empty() {
+                let sequence = self.store.texts.visible(path);
+                gap = sequence.skip(sequence.find(run.last()), 1);
+            }
+        }
+        self.writer = Some(writer);
+        Ok(())
+    }
+
+    fn put_run(&mut self, path: &Path, gap: Gap, run: &Run, text: &[u8]) {
+        debug_assert_eq!(Ok(run.span().start()), self.store.next_text_dot(0));
+        let listener = &mut text_listener(&mut self.notes, true);
+        self.store.insert_text(path, gap, run, text, listener);
+        self.revision += 1;
+    }
+
+    /// The writer of the current replica ID. The caller puts it back.
+    fn take_writer(&mut self, now: Micros) -> Writer {
+        let replica = self.store.replica();
+        let current = self
+            .writer
+            .take()
+            .filter(|writer| writer.replica == replica);
+        current.unwrap_or_else(|| {
+            Writer::new(
+                replica,
+                self.store.texts.newest_writer(),
+                self.session_number(now),
+            )
+        })
+    }
+
+    fn gap(&self, text: &Place, index: usize) -> Result<Gap, DocError> {
+        text.expect(Shape::Text)?;
+        let sequence = self.characters(text);
+        sequence
+            .seek(index)
+            .ok_or(DocError::bad_index(index, sequence.len()))
+    }
+}

@@ -1,0 +1,205 @@
+//! Containers whose creation was undone.
+//!
+//! Another replica may write into such a container at the same time, and that edit must not be lost. So undo leaves a
+//! live marker in the entry: while the entry has no value, the container shows if it has contents. A deletion removes
+//! the marker with everything else. No tombstone takes part, and no replica has to write anything to see the result.
+
+use alloc::vec::Vec;
+
+use crate::by_path::ByPath;
+use crate::doc::containers::counter::label::Label;
+use crate::doc::containers::counter::sums::rows;
+use crate::doc::paths::layout::{
+    Held, ITEM, entries_around, parent, part_of, register_path, row_path, shape_of_key,
+};
+use crate::doc::paths::register::{is_register, is_stand_in, payload, value_at};
+use crate::doc::{Doc, DocError, DocRule, Place, Shape};
+use crate::text::distinct;
+use crate::{Dot, Live, Micros, Path, PathRef, ReplicaId};
+
+/// An index of the entries with a marker. It is derived from the store.
+#[derive(Clone, Debug, Default)]
+pub(in crate::doc) struct Undone {
+    /// The container that each shows because of its marker.
+    pub(in crate::doc) shown: ByPath<Option<Shape>>,
+    /// The entries that [`Doc::update_undone`] has to look at.
+    outdated: Vec<Path>,
+}
+
+impl Undone {
+    pub(in crate::doc) fn shape(&self, entry: &Path) -> Option<Shape> {
+        *self.shown.get(entry)?
+    }
+
+    /// Notes that something at this path has changed.
+    pub(in crate::doc) fn touch(&mut self, path: PathRef<'_>) {
+        if self.shown.is_empty() {
+            return;
+        }
+        let own = is_register(path).then(|| parent(path, 1));
+        for entry in entries_around(path).chain(own) {
+            let entry = entry.to_path();
+            if self.shown.get(&entry).is_some() && self.outdated.last() != Some(&entry) {
+                self.outdated.push(entry);
+            }
+        }
+    }
+
+    /// Notes that an event was added or removed.
+    pub(in crate::doc) fn touch_event(&mut self, event: Live<'_>) {
+        self.touch(event.path);
+        if is_stand_in(event) {
+            self.outdated.push(parent(event.path, 1).to_path());
+        } else if Label::of(event).is_some_and(Label::is_marker) {
+            // A faulty replica can put a marker into a top-level counter, which has no entry.
+            self.outdated
+                .extend(entries_around(event.path).last().map(PathRef::to_path));
+        }
+    }
+}
+
+impl Doc {
+    /// What an entry holds: the last write, the winner among concurrent ones, or an undone container with contents.
+    pub(in crate::doc) fn held(&self, entry: &Path) -> Option<Held<'_>> {
+        match value_at(&self.store, &register_path(entry.as_ref())) {
+            Some(value) => Held::trusted(value),
+            None => self.undone.shape(entry).map(Held::Container),
+        }
+    }
+
+    /// Whether a container exists, or would if it had contents.
+    pub(in crate::doc) fn can_show(&self, place: &Place) -> bool {
+        place
+            .enclosing()
+            .all(|(entry, shape)| match self.held(&entry) {
+                Some(held) => held == Held::Container(shape),
+                None => self.markers(&entry).contains(&Label::Undone(shape)),
+            })
+    }
+
+    pub(in crate::doc) fn mark_undone(
+        &mut self,
+        entry: &Path,
+        shape: Shape,
+    ) -> Result<(), DocError> {
+        if self.keeps(DocRule::UndoneContainerReturns) {
+            self.mark(entry, Label::Undone(shape))?;
+        }
+        Ok(())
+    }
+
+    /// Call this before an edit that may empty a container, which must not vanish under its user's hands.
+    pub(in crate::doc) fn keep(&mut self, place: &Place) -> Result<(), DocError> {
+        if !self.undone.shown.is_empty() {
+            let entry = parent(place.path.as_ref(), 1).to_path();
+            if self.undone.shape(&entry) == Some(place.shape) {
+                self.mark(&entry, Label::Kept(place.shape))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a container would show anything if it existed.
+    pub(in crate::doc) fn has_contents(&self, place: &Place) -> bool {
+        match place.shape {
+            Shape::Map => self.has_key(&place.path),
+            Shape::List => self.lists.get(&place.path).is_some(),
+            Shape::Counter => self.total(&place.path).is_some_and(|total| total != 0),
+            Shape::Set | Shape::Flag | Shape::Text => self.contents(&place.path).next().is_some(),
+        }
+    }
+
+    /// Brings the index up to date, and with it the order of lists and the notes for change events.
+    pub(in crate::doc) fn update_undone(&mut self) {
+        if self.undone.outdated.is_empty() {
+            return;
+        }
+        // Inner entries come first, because they are the contents of outer ones.
+        for entry in distinct(core::mem::take(&mut self.undone.outdated))
+            .into_iter()
+            .rev()
+        {
+            let register = register_path(entry.as_ref());
+            let markers = self.markers(&entry);
+            let shows = |&shape: &Shape| {
+                markers.contains(&Label::Undone(shape))
+                    && value_at(&self.store, &register).is_none()
+                    && (markers.contains(&Label::Kept(shape))
+                        || self.has_contents(&Place::in_entry(&entry, shape)))
+            };
+            let new = Shape::ALL.into_iter().find(shows);
+            let old = core::mem::replace(self.undone.shown.make(entry.as_ref()), new);
+            if markers.is_empty() {
+                self.undone.shown.remove(entry.as_ref());
+            }
+            if old != new {
+                self.settle(register.as_ref());
+                self.note_shown(&register, old, false);
+                self.note_shown(&register, new, true);
+            }
+            self.unrepaired.push(entry);
+        }
+    }
+
+    /// Notes a container that appears or disappears as if a write had done it. No real event has the counter zero.
+    pub(in crate::doc) fn note_shown(
+        &mut self,
+        register: &Path,
+        shape: Option<Shape>,
+        is_added: bool,
+    ) {
+        if let Some(shape) = shape {
+            let event = Live {
+                dot: Dot {
+                    replica: ReplicaId::default(),
+                    counter: 0,
+                },
+                at: Micros::ZERO,
+                path: register.as_ref(),
+                payload: &payload(Micros::ZERO, &Held::Container(shape).to_value()),
+            };
+            self.note(event, is_added, false);
+        }
+    }
+
+    fn mark(&mut self, entry: &Path, marker: Label) -> Result<(), DocError> {
+        let rows = entry.child(Shape::Counter.segment());
+        // At the depth limit, a container can have no contents, and peers would refuse the marker.
+        let fits = part_of(row_path(&rows, self.store.replica()).as_ref()).is_some();
+        if fits && !self.markers(entry).contains(&marker) {
+            self.write_row(&rows, marker, 0)?;
+        }
+        Ok(())
+    }
+
+    fn markers(&self, entry: &Path) -> Vec<Label> {
+        let mut markers = Vec::new();
+        for row in rows(&self.store, &entry.child(Shape::Counter.segment())) {
+            let label = Label::from_time(row.at);
+            if label.is_marker() {
+                markers.push(label);
+            }
+        }
+        markers
+    }
+
+    /// Looks for a key with a value, without reading what lies in the keys.
+    fn has_key(&self, map: &Path) -> bool {
+        let mut from = map.clone();
+        while let Some(next) = self.store.live_from(&from).next()
+            && let Some(key) = next
+                .path
+                .relative_to(map.as_ref())
+                .and_then(|rest| rest.segments().next())
+            && shape_of_key(&key) == Some(Shape::Map)
+        {
+            let entry = map.child(&key);
+            if self.held(&entry).is_some() {
+                return true;
+            }
+            // This segment sorts after every kind of container.
+            from = entry.child(&[ITEM]);
+        }
+        false
+    }
+}

@@ -1,0 +1,432 @@
+//! Merging what other replicas send, and the updates that are sent to them.
+
+mod salvage;
+mod sweep;
+
+use alloc::vec::Vec;
+
+use crate::Micros;
+use crate::doc::compat::repair::{is_labelled, is_repair};
+use crate::doc::containers::counter::label::{Label, is_row};
+use crate::doc::notes::text_listener;
+use crate::doc::paths::layout;
+use crate::doc::paths::register::check_times;
+use crate::doc::{Doc, DocRule};
+use crate::path_order::common_prefix;
+use crate::store::Amounts;
+use crate::text::{Listener, Spans, distinct};
+use crate::types::alone::own_store;
+use crate::{
+    Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
+    News, Path, ReconcileError, ReplicaId, Replicated, Store, VersionVector,
+};
+
+type Merge<'a> = &'a dyn Fn(&mut Store, Listener<'_>) -> Result<MergeReport, ApplyError>;
+
+impl Replicated for Doc {
+    own_store!();
+
+    fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
+        self.merge_delta(delta).inspect(|_| self.repair_merge())
+    }
+
+    fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
+        self.merge_full(full).inspect(|_| self.repair_merge())
+    }
+
+    fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
+        self.check_answer(answer)?;
+        Ok(self.join(&answer.news)?)
+    }
+
+    /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
+    fn reconcile(
+        &mut self,
+        now: Micros,
+        replica: ReplicaId,
+        theirs: &FullState,
+    ) -> Result<(), ReconcileError> {
+        self.reconcile_unrepaired(now, replica, theirs)?;
+        // The new ID refuses nothing.
+        let _ = self.untracked(|doc| doc.repair(now));
+        Ok(())
+    }
+}
+
+impl Doc {
+    /// Returns the local revision number, which starts at 1 and grows with every edit and every merge that brings
+    /// something new.
+    pub fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// Returns an update with all changes since this document had the version `earlier`.
+    ///
+    /// Unlike [`delta_since`](Replicated::delta_since), the delta names only the replicas that it depends on: the
+    /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does
+    /// not depend on how many replicas the document has. If the tombstones since `earlier` were pruned, the result
+    /// is the full state.
+    pub fn update_since(&self, earlier: &VersionVector) -> News {
+        let store = &self.store;
+        if !earlier.covers(store.floor()) {
+            return News::Full(store.full_state());
+        }
+        let mut delta = Delta::default();
+        for (replica, known) in store.context().beyond(earlier) {
+            delta.since.raise(replica, known);
+            delta.upto.raise(replica, store.context().get(replica));
+            store.copy_events(replica, known, &mut delta);
+        }
+        if !store.texts.is_empty() {
+            store
+                .texts
+                .export_spans(&Spans::between(&delta.since, &delta.upto), &mut delta.live);
+        }
+        if delta.upto.len() == store.context().len() {
+            return News::Delta(delta);
+        }
+        let mut needed = Vec::new();
+        let mut depend_on = |dot: Dot| {
+            if !delta.upto.contains(dot) {
+                needed.push(dot);
+            }
+        };
+        for record in &delta.records {
+            record.kills.iter().copied().for_each(&mut depend_on);
+        }
+        self.visit_containers(&delta.live, &mut depend_on);
+        // A receiver that lacks the cause of a repair would revert it, and the two would take turns. One that has a
+        // baseline or a copy without its sum would need a repair.
+        if self.last_repair.is_some_and(|dot| !earlier.contains(dot))
+            || delta.live.iter().any(refers_to_sum)
+        {
+            for (replica, last) in store.context().iter() {
+                depend_on(Dot::new(replica, last));
+            }
+        }
+        delta.since.raise_all(&needed);
+        delta.upto.raise_all(&needed);
+        debug_assert!(delta.upto.covers(&delta.since) && store.context().covers(&delta.upto));
+        News::Delta(delta)
+    }
+
+    /// Visits an event of each container around these events. Without its container, an event would look like a
+    /// leftover of a deleted one.
+    fn visit_containers(&self, events: &[LiveEvent], visit: &mut impl FnMut(Dot)) {
+        let mut nested = Vec::new();
+        for event in events {
+            if layout::entries_around(event.path.as_ref()).next().is_some() {
+                nested.push(event.path.clone());
+            }
+        }
+        let mut previous = &[][..];
+        for path in &distinct(nested) {
+            let shared = common_prefix(previous, path.as_bytes());
+            for entry in layout::entries_around(path.as_ref()) {
+                // The previous event was in this container if it shares the entry and the kind that follows.
+                if entry.as_bytes().len() < shared {
+                    continue;
+                }
+                let register = layout::register_path(entry);
+                if let Some(live) = self.store.live_under(&register).next() {
+                    visit(live.dot);
+                }
+            }
+            previous = path.as_bytes();
+        }
+    }
+
+    /// Reconciles without the [repair](Self::repair), for a caller that repairs later or must make none.
+    pub(crate) fn reconcile_unrepaired(
+        &mut self,
+        now: Micros,
+        replica: ReplicaId,
+        theirs: &FullState,
+    ) -> Result<(), ReconcileError> {
+        Self::check_full(theirs).map_err(ApplyError::from)?;
+        check_times(&theirs.live).map_err(ApplyError::from)?;
+        let amounts = Amounts {
+            are_at: is_row,
+            is_left_out: is_labelled,
+            under: layout::row_under,
+            of_others: self.store.news_of_others(&theirs.context),
+        };
+        let mut after = self.store.reconciled(replica, theirs, Some(&amounts))?;
+        let their_texts = after.reconcile_text(&self.store, theirs)?;
+        let before = core::mem::replace(&mut self.store, after);
+        if self.notes.is_some() {
+            let after: Vec<LiveEvent> = self.store.iter().map(LiveEvent::from).collect();
+            before.iter().for_each(|live| self.note(live, false, false));
+            for event in &after {
+                self.note(event.into(), true, false);
+            }
+            let mut note = text_listener(&mut self.notes, false);
+            for (store, is_added) in [(&before, false), (&self.store, true)] {
+                store
+                    .texts
+                    .each(&mut |path, run, text| note(path, run, text, is_added));
+            }
+        }
+        self.revision += 1;
+        self.positions = None;
+        for (entry, shape) in core::mem::take(&mut self.undone.shown).under(&Path::root()) {
+            self.note_shown(&layout::register_path(entry.as_ref()), *shape, false);
+        }
+        self.build_indexes();
+        self.untracked(|doc| {
+            for texts in [&their_texts, &before.texts] {
+                if doc.keeps(DocRule::ReconciliationKeepsText) {
+                    texts.each(&mut |path, run, text| {
+                        _ = doc.restore_text(path, run, text);
+                        doc.undone.touch(path.as_ref());
+                    });
+                }
+            }
+            // The new ID refuses nothing, and a sum less a part of it fits.
+            _ = doc.reconcile_rows(now, &before);
+            doc.update_undone();
+        });
+        self.repairs_in_a_row = 0;
+        Ok(())
+    }
+
+    /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
+    pub(crate) fn join_unrepaired(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
+        match news {
+            News::Delta(delta) => self.merge_delta(delta),
+            News::Full(full) => self.merge_full(full),
+        }
+    }
+
+    /// The same for stored data, which cannot be refused. If one of its dots names another event here, that one stays.
+    pub(crate) fn join_stored(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
+        match news {
+            // As a full state, it would remove a character whose dot it lists as a value, or the reverse.
+            News::Full(full)
+                if !self.context().is_empty() && self.store.clash(&full.live).is_some() =>
+            {
+                self.merge_delta(&Delta {
+                    upto: full.context.clone(),
+                    live: full.live.clone(),
+                    records: full.records.clone(),
+                    ..Delta::default()
+                })
+            }
+            _ => self.join_unrepaired(news),
+        }
+    }
+
+    /// Fails if a sync response shows that two different events have one dot.
+    pub(crate) fn check_answer(&self, answer: &Answer) -> Result<(), AnswerError> {
+        self.store.check_names(answer, Store::foreseen_text)?;
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
+        let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
+        let own = self.store.replica();
+        // Merging reports unknown events of this replica, and stops its writes.
+        if has_text && answer.news.context().get(own) <= self.context().get(own) {
+            self.check_clash(live)?;
+        }
+        Ok(())
+    }
+
+    /// Fails if an event or a character of a message has the dot of a different one here. Merging would skip it as a
+    /// duplicate.
+    pub(crate) fn check_clash(&self, live: &[LiveEvent]) -> Result<(), AnswerError> {
+        match self.store.clash(live) {
+            None => Ok(()),
+            dot => Err(AnswerError::Clash { dot }),
+        }
+    }
+
+    /// Fails if a new tombstone names an event that is live outside the tombstone's path. Its author meant another
+    /// event with the same dot, and merging would remove this one.
+    pub(crate) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
+        let (News::Delta(Delta { records, .. }) | News::Full(FullState { records, .. })) = news;
+        for record in records {
+            if self.context().contains(record.dot) {
+                continue;
+            }
+            for &dot in record.kills.iter() {
+                let live = self.store.get(dot);
+                if live.is_some_and(|live| !live.path.is_under(record.path.as_ref())) {
+                    return Err(AnswerError::Clash { dot: Some(dot) });
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn merge_delta(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
+        Self::check_delta(delta)?;
+        check_times(&delta.live)?;
+        let removed = self.copies(&delta.kills());
+        let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
+        debug_assert!(self.store.table().is_managed() || self.context().covers(&delta.upto));
+        self.merged(&report, &removed);
+        Ok(report)
+    }
+
+    fn merge_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
+        Self::check_full(full)?;
+        check_times(&full.live)?;
+        let kills = self.store.not_listed(full, self.store.table(), &|_| false);
+        let removed = self.copies(&kills);
+        let deletes = self.keeps(DocRule::FullStateDeletesText);
+        let report = self
+            .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
+        self.merged(&report, &removed);
+        Ok(report)
+    }
+
+    fn repair_merge(&mut self) {
+        // The merge stands. A document refuses edits only while its ID is in dispute, and the next edit reports that.
+        let _ = self.repair(Micros::ZERO);
+    }
+
+    /// Runs a merge, and follows up on what it does to texts.
+    fn merge_text(&mut self, merge: Merge<'_>) -> Result<MergeReport, ApplyError> {
+        let (is_local, mut changed) = (!self.keeps(DocRule::TextUndoIsLocal), Vec::new());
+        let report = {
+            let mut note = text_listener(&mut self.notes, is_local);
+            merge(&mut self.store, &mut |path, run, text, is_added| {
+                if changed.last() != Some(path) {
+                    changed.push(path.clone());
+                }
+                note(path, run, text, is_added);
+            })?
+        };
+        if !changed.is_empty() {
+            // Under a reused replica ID, a full state can remove text without bringing any event.
+            self.revision += u64::from(report.is_empty());
+            self.repairs_in_a_row = 0;
+            for path in &changed {
+                self.undone.touch(path.as_ref());
+            }
+        }
+        Ok(report)
+    }
+
+    /// Brings the notes and the order of lists up to date after a merge, and looks for what needs repair.
+    fn merged(&mut self, report: &MergeReport, removed: &[LiveEvent]) {
+        self.revision += u64::from(!report.is_empty());
+        let mut items = Vec::new();
+        let mut repairs = 0;
+        for event in removed {
+            // Under a reused replica ID, its tombstone may have been skipped as a duplicate.
+            if self.store.get(event.dot).is_some() {
+                continue;
+            }
+            let path = event.path.as_ref();
+            if layout::item_entry(path).is_some()
+                && (self.keeps(DocRule::OrderFollowsMerges)
+                    || layout::part_of(path) != Some(layout::Part::Moved))
+            {
+                items.push(event.path.clone());
+            }
+            self.note(event.into(), false, false);
+            repairs += usize::from(is_repair(event.into()));
+            self.follow_up(event.into());
+        }
+        for &dot in &report.inserted {
+            let Some(live) = self.store.get(dot) else {
+                continue;
+            };
+            if layout::item_entry(live.path).is_some() {
+                items.push(live.path.to_path());
+            }
+            self.undone.touch(live.path);
+            if is_labelled(live) {
+                repairs += usize::from(is_repair(live));
+                let event = LiveEvent::from(live);
+                self.note(Live::from(&event), true, false);
+                self.follow_up(Live::from(&event));
+            } else if self.notes.is_some() {
+                let payload = if self.keeps(DocRule::UndoIsLocal) {
+                    &[]
+                } else {
+                    live.payload
+                };
+                let event = LiveEvent::from(Live { payload, ..live });
+                self.note(Live::from(&event), true, false);
+            }
+        }
+        if report.inserted.len() + report.killed.len() > repairs {
+            self.repairs_in_a_row = 0;
+        }
+        self.settle_all(items);
+        self.update_undone();
+    }
+}
+
+fn refers_to_sum(event: &LiveEvent) -> bool {
+    matches!(
+        Label::of(event.into()),
+        Some(
+            Label::Baseline { .. } | Label::Retraction { .. } | Label::First { is_copy: true, .. }
+        )
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::NodeId;
+    use crate::doc::{Place, Shape};
+
+    /// A document of a node that has added these elements to a set.
+    fn with_elements(node: u64, elements: &[&str]) -> (Doc, Place) {
+        let (mut doc, set) = (
+            Doc::new(ReplicaId::first(NodeId(node))),
+            Place::new("set", Shape::Set).unwrap(),
+        );
+        for element in elements {
+            doc.add(Micros(1), &set, element).unwrap();
+        }
+        (doc, set)
+    }
+
+    #[test]
+    fn a_new_tombstone_must_not_name_an_event_outside_its_path() {
+        let (mut remover, set) = with_elements(1, &["a"]);
+        remover.discard(Micros(2), &set, "a").unwrap();
+        let news = News::Full(remover.full_state());
+        let clash = AnswerError::Clash {
+            dot: Some(Dot::new(remover.store.replica(), 1)),
+        };
+        for (elements, expected) in [
+            (&["a"][..], Ok(())),
+            (&["b"], Err(clash)),
+            (&["b", "c"], Ok(())),
+        ] {
+            assert_eq!(with_elements(1, elements).0.check_removals(&news), expected);
+        }
+    }
+
+    #[test]
+    fn a_stored_state_with_a_reused_dot_keeps_the_local_event_and_brings_the_rest() {
+        let (other, set) = with_elements(3, &["removed"]);
+        let (mut stored, _) = with_elements(1, &["reused", "new"]);
+        stored.merge(&other).unwrap();
+        stored.discard(Micros(2), &set, "removed").unwrap();
+        let (mut typist, mut doc) = (with_elements(1, &[]).0, with_elements(2, &[]).0);
+        typist
+            .insert_text(Micros(1), &Place::new("text", Shape::Text).unwrap(), 0, "a")
+            .unwrap();
+        doc.merge(&typist).unwrap();
+        doc.merge(&other).unwrap();
+        doc.join_stored(&News::Full(stored.full_state())).unwrap();
+        assert_eq!(doc.to_json().text, r#"{"set":["new"],"text":"a"}"#);
+    }
+
+    #[test]
+    fn a_stored_state_removes_events_whose_tombstones_were_pruned() {
+        let (mut doc, (author, _)) = (with_elements(2, &[]).0, with_elements(1, &["a"]));
+        doc.merge(&author).unwrap();
+        let mut state = author.full_state();
+        state.live.clear();
+        state.context.raise(author.store.replica(), 2);
+        state.floor = state.context.clone();
+        doc.join_stored(&News::Full(state)).unwrap();
+        assert_eq!(doc.to_json().text, "{}");
+    }
+}

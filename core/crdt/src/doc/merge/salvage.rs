@@ -1,0 +1,198 @@
+//! Taking edits from updates whose predecessors are lost.
+
+use alloc::vec::Vec;
+
+use crate::Micros;
+use crate::doc::compat::repair::is_repair;
+use crate::doc::containers::counter::label::{Label, is_row};
+use crate::doc::containers::counter::sums::find;
+use crate::doc::notes::NONE;
+use crate::doc::paths::layout::{parent, register_path};
+use crate::doc::paths::register::check_times;
+use crate::doc::{Doc, DocError, Held, Place};
+use crate::text::{Deletion, Fragments, Texts};
+use crate::{Delta, Layout as _, Live, LiveEvent, Path, Record, VersionVector};
+
+impl Doc {
+    /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.
+    ///
+    /// Merging them as they are would mark the missing events as seen, and other replicas would never send them.
+    pub(crate) fn salvage(&mut self, updates: &[Delta]) -> Result<(), DocError> {
+        let is_valid =
+            |delta: &&Delta| Self::check_delta(delta).is_ok() && check_times(&delta.live).is_ok();
+        // A row holds a running sum, so only its last event counts.
+        let mut rows: Vec<&LiveEvent> = Vec::new();
+        let mut originals = (self.store.texts.clone(), self.store.context().clone());
+        for delta in updates.iter().filter(is_valid) {
+            self.salvage_text(&mut originals, delta)?;
+            for record in delta.records.iter().filter(|record| !record.deletes_text()) {
+                let levels = if is_row(record.path.as_ref()) { 2 } else { 0 };
+                let under = parent(record.path.as_ref(), levels).to_path();
+                self.record(record.at, &under, None, &|live| supersedes(record, live))?;
+                rows.retain(|row| !supersedes(record, Live::from(*row)));
+            }
+            for event in delta
+                .live
+                .iter()
+                .filter(|&event| !event.is_text() && !is_repair(event.into()))
+            {
+                if is_row(event.path.as_ref()) {
+                    rows.push(event);
+                } else {
+                    self.record(event.at, &event.path, Some(&event.payload), NONE)?;
+                }
+            }
+        }
+        for row in rows {
+            let counter = parent(row.path.as_ref(), 2).to_path();
+            self.copy_rows(&counter, &[Live::from(row)])?;
+            // Without its first addition, a sum would count as deleted.
+            if let Some(name) = Label::from_time(row.at).sum()
+                && find(&self.sums(&counter), name).first.is_none()
+            {
+                self.write_row(
+                    &counter,
+                    Label::First {
+                        name,
+                        is_copy: true,
+                    },
+                    0,
+                )?;
+            }
+        }
+        self.create_lost_containers()?;
+        self.build_indexes();
+        self.repair(Micros::ZERO)
+    }
+
+    /// Merges an update into texts that keep the original dots, which tombstones name, and repeats the effect here.
+    fn salvage_text(
+        &mut self,
+        (texts, seen): &mut (Texts, VersionVector),
+        delta: &Delta,
+    ) -> Result<(), DocError> {
+        let fragments = Fragments::of(&delta.live)
+            .and_then(|fragments| fragments.inside(&|dot| delta.upto.contains(dot)));
+        let deletions: Vec<Deletion> = delta.records.iter().filter_map(Deletion::of).collect();
+        let (at, mut result) = (
+            delta
+                .records
+                .last()
+                .map_or(Micros::ZERO, |record| record.at),
+            Ok(()),
+        );
+        texts.merge(
+            fragments.unwrap_or_default(),
+            seen,
+            deletions,
+            &mut |path, run, text, is_added| {
+                result = result.and(if is_added {
+                    self.restore_text(path, run, text)
+                } else {
+                    self.erase_text(at, path, &[(run.clone(), text).into()])
+                });
+            },
+        );
+        seen.join(&delta.upto);
+        result
+    }
+
+    /// Creates the containers that have contents, are missing, and were not deleted.
+    fn create_lost_containers(&mut self) -> Result<(), DocError> {
+        let root = Path::root();
+        let live = self
+            .contents(&root)
+            .filter(|&live| !Label::of(live).is_some_and(Label::is_marker));
+        let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
+        places.dedup();
+        for (entry, shape) in places.iter().flat_map(Place::enclosing) {
+            let register = register_path(entry.as_ref());
+            let deletes = |record: &Record| register.is_under(&record.path);
+            if !self.store.is_live_under(&register) && !self.store.journal().any(deletes) {
+                // With the earliest time, it loses to any concurrent write.
+                self.write(Micros::ZERO, &register, &Held::Container(shape).to_value())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether a tombstone removes an event, directly or through events that are lost.
+///
+/// The event may also be a copy made here, which no tombstone names. So an overwrite or a deletion covers everything
+/// earlier at its path. A row has only one writer, so its unnamed sums follow each other whatever the clock says.
+fn supersedes(record: &Record, live: Live<'_>) -> bool {
+    let is_earlier = if is_row(record.path.as_ref()) {
+        [live.at, record.at].map(Label::from_time) == [Label::Unnamed; 2]
+            && live.dot.counter < record.dot.counter
+    } else {
+        live.at <= record.at
+    };
+    record.kills.binary_search(&live.dot).is_ok()
+        || (is_earlier && live.path.is_under(record.path.as_ref()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doc::layout::row_path;
+    use crate::doc::{Key, Shape};
+    use crate::{Dot, NodeId, ReplicaId, Replicated as _};
+
+    const AUTHOR: ReplicaId = ReplicaId::first(NodeId(1));
+
+    #[test]
+    fn a_tombstone_supersedes_what_it_names_and_what_came_earlier_at_its_path() {
+        let (key, other) = (
+            Path::of(["a", "M", "b", "R"]),
+            Path::of(["a", "M", "c", "R"]),
+        );
+        let row = row_path(&Path::of(["a", "M"]), AUTHOR);
+        // The tombstone has the counter 5 and the time 50, and names the counter 1.
+        for (tombstone, path, counter, time, expected) in [
+            (&key, &key, 1, 99, true),
+            (&key, &key, 9, 50, true),
+            (&key, &key, 2, 51, false),
+            (&key, &other, 2, 49, false),
+            (&row, &row, 4, 99, true),
+            (&row, &row, 5, 49, false),
+            (&row, &row, 6, 49, false),
+            (&row, &row, 4, 1 << 62, false),
+        ] {
+            let record = Record {
+                dot: Dot::new(AUTHOR, 5),
+                path: tombstone.clone(),
+                kills: [Dot::new(AUTHOR, 1)].into_iter().collect(),
+                at: Micros(50),
+            };
+            let live = Live {
+                dot: Dot::new(AUTHOR, counter),
+                at: Micros(time),
+                path: path.as_ref(),
+                payload: &[],
+            };
+            assert_eq!(
+                supersedes(&record, live),
+                expected,
+                "{path}, {counter}, {time}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_invalid_update_is_not_salvaged() {
+        let (mut author, map) = (Doc::new(AUTHOR), Place::new("a", Shape::Map).unwrap());
+        author
+            .put(Micros(1), &map, Key::Name("b"), Held::Json("1"))
+            .unwrap();
+        let valid = author.delta_since(&VersionVector::default()).unwrap();
+        let (mut late, mut foreign) = (valid.clone(), valid.clone());
+        late.live[0].at = Micros(u64::MAX);
+        foreign.live[0].payload = [0, 0, b'{'].into();
+        for (update, events) in [(valid, 1), (late, 0), (foreign, 0)] {
+            let mut doc = Doc::new(ReplicaId::first(NodeId(2)));
+            doc.salvage(&[update]).unwrap();
+            assert_eq!(doc.store.live_len(), events);
+        }
+    }
+}

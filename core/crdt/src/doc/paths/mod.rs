@@ -1,0 +1,5 @@
+//! Where a document keeps its contents in its store.
+
+pub(super) mod ancestors;
+pub(super) mod layout;
+pub(super) mod register;
