@@ -1,9 +1,9 @@
 // One interface to the default API of each library, for `applications.js`. A field whose value is `{ text }` becomes a
-// collaborative text.
+// collaborative text, and an empty array becomes a list.
 
 import { importQuorate } from "./package-under-test.js";
 
-/** @typedef {Record<string, string | number | boolean | { text: string }>} Fields */
+/** @typedef {Record<string, string | number | boolean | { text: string } | []>} Fields */
 
 /**
  * @typedef {object} Library
@@ -14,13 +14,16 @@ import { importQuorate } from "./package-under-test.js";
  * @property {(from: any, to: any, onBytes: (count: number) => void) => () => void} connect The result delivers updates.
  * @property {(from: any, to: any) => number} catchUp Returns the bytes of the update.
  * @property {(doc: any, edits: () => void) => void} transact
+ * @property {(doc: any, root: any, listener: (change: unknown) => void) => void} listen Reports each path and change.
+ * @property {(doc: any, root: any) => unknown} keepHistory Each step is undone by itself.
  * @property {(doc: any, name: string) => any} map
  * @property {(doc: any, name: string) => any} list
  * @property {(doc: any, name: string) => any} text
  * @property {(parent: any, key: string | number) => any} mapIn
  * @property {(map: any, key: string) => any} textIn
+ * @property {(map: any, key: string) => any} listIn
  * @property {(map: any, key: string, fields: Fields) => void} setMap
- * @property {(list: any, fields: Fields) => void} pushMap
+ * @property {(list: any, fields: Fields) => any} pushMap Returns the map.
  * @property {(list: any, from: number, to: number) => void} move
  */
 
@@ -32,7 +35,10 @@ export const libraries = {
     await init();
     const convert = (/** @type {Fields} */ fields) => {
       const result = { ...fields };
-      for (const key in fields) if (typeof fields[key] === "object") result[key] = shared.text(fields[key].text);
+      for (const key in fields) {
+        const value = fields[key];
+        if (typeof value === "object") result[key] = Array.isArray(value) ? shared.list() : shared.text(value.text);
+      }
       return result;
     };
     return {
@@ -57,11 +63,14 @@ export const libraries = {
         return update.length;
       },
       transact: (doc, edits) => doc.transact(edits),
+      listen: (doc, _, listener) => doc.on("change", (/** @type {unknown[]} */ changes) => changes.forEach(listener)),
+      keepHistory: (doc) => doc.keepHistory(),
       map: (doc, name) => doc.map(name),
       list: (doc, name) => doc.list(name),
       text: (doc, name) => doc.text(name),
       mapIn: (parent, key) => parent.map(key),
       textIn: (map, key) => map.text(key),
+      listIn: (map, key) => map.list(key),
       setMap: (map, key, fields) => map.set(key, shared.map(convert(fields))),
       pushMap: (list, fields) => list.pushMap(convert(fields)),
       move: (list, from, to) => list.move(from, to),
@@ -73,7 +82,9 @@ export const libraries = {
     const convert = (/** @type {Fields} */ fields) => {
       const map = new Y.Map();
       for (const key in fields) {
-        map.set(key, typeof fields[key] === "object" ? new Y.Text(fields[key].text) : fields[key]);
+        const value = fields[key];
+        if (typeof value !== "object") map.set(key, value);
+        else map.set(key, Array.isArray(value) ? new Y.Array() : new Y.Text(value.text));
       }
       return map;
     };
@@ -97,25 +108,39 @@ export const libraries = {
         return update.length;
       },
       transact: (doc, edits) => doc.transact(edits),
+      listen(_, root, listener) {
+        root.observeDeep((/** @type {any[]} */ events) => {
+          for (const event of events) listener([event.path, event.target instanceof Y.Map ? event.keys : event.delta]);
+        });
+      },
+      keepHistory: (_, root) => new Y.UndoManager(root, { captureTimeout: 0 }),
       map: (doc, name) => doc.getMap(name),
       list: (doc, name) => doc.getArray(name),
       text: (doc, name) => doc.getText(name),
       mapIn: (parent, key) => parent.get(key),
       textIn: (map, key) => map.get(key),
+      listIn: (map, key) => map.get(key),
       setMap: (map, key, fields) => map.set(key, convert(fields)),
-      pushMap: (list, fields) => list.push([convert(fields)]),
+      pushMap(list, fields) {
+        const map = convert(fields);
+        list.push([map]);
+        return map;
+      },
       // Yjs has no move, so applications sort by a field.
       move: (list, from, to) => list.get(from).set("order", to + 0.5),
     };
   },
 
   async Loro() {
-    const { LoroDoc, LoroMap, LoroText } = await import("loro-crdt");
+    const { LoroDoc, LoroMap, LoroMovableList, LoroText, UndoManager } = await import("loro-crdt");
     const fill = (/** @type {any} */ map, /** @type {Fields} */ fields) => {
       for (const key in fields) {
-        if (typeof fields[key] === "object") map.setContainer(key, new LoroText()).insert(0, fields[key].text);
-        else map.set(key, fields[key]);
+        const value = fields[key];
+        if (typeof value !== "object") map.set(key, value);
+        else if (Array.isArray(value)) map.setContainer(key, new LoroMovableList());
+        else map.setContainer(key, new LoroText()).insert(0, value.text);
       }
+      return map;
     };
     return {
       create: () => new LoroDoc(),
@@ -136,11 +161,14 @@ export const libraries = {
         edits();
         doc.commit();
       },
+      listen: (doc, _, listener) => doc.subscribe((/** @type {any} */ batch) => batch.events.forEach(listener)),
+      keepHistory: (doc) => new UndoManager(doc, { mergeInterval: 0 }),
       map: (doc, name) => doc.getMap(name),
       list: (doc, name) => (name === "cards" ? doc.getMovableList(name) : doc.getList(name)),
       text: (doc, name) => doc.getText(name),
       mapIn: (parent, key) => parent.get(key),
       textIn: (map, key) => map.get(key),
+      listIn: (map, key) => map.get(key),
       setMap: (map, key, fields) => fill(map.setContainer(key, new LoroMap()), fields),
       pushMap: (list, fields) => fill(list.pushContainer(new LoroMap()), fields),
       move: (list, from, to) => list.move(from, to),

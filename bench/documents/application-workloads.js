@@ -1,4 +1,4 @@
-// Five applications. A seed varies their sizes by a quarter, and their keys, fields and edits.
+// Seven applications. A seed varies their sizes by a quarter, and their depths, keys, fields and edits.
 
 /** @typedef {import("./application-libraries.js").Library} Library */
 /** @typedef {(below: number) => number} Random */
@@ -9,9 +9,11 @@
  *
  * @typedef {object} Application
  * @property {["map" | "list" | "text", string]} root The kind and the name of its top-level container.
- * @property {Step[]} [setup] Steps that are not measured. Another replica goes offline after them.
+ * @property {Step[]} [setup] Steps that are not measured. With `frames`, another replica goes offline after them.
  * @property {Step[]} steps
  * @property {Step[]} [frames] Further steps, of which the slowest is reported.
+ * @property {boolean} [hasListeners] Whether the author and the receiver listen to changes.
+ * @property {boolean} [hasHistory] Whether the author keeps an undo history.
  */
 
 /** @param {Random} random @param {number} usual */
@@ -120,6 +122,68 @@ export const applications = {
           note.insert(index, typed);
         };
       }),
+    };
+  },
+
+  outliner({ listIn, move, pushMap, textIn }, random, scale) {
+    const [count, levels] = [about(random, 600 * scale), 5 + random(3)];
+    const [title, done, children] = times(3, (index) => word(random, 3 + random(8)) + index);
+    // With this many children for each node, the last level is reached.
+    const fanOut = Math.ceil(count ** (1 / levels));
+    /** The containers of each node, as its view would keep them. @type {{ map: any, text: any, list: any }[]} */
+    const nodes = [];
+    /** @type {(index: number) => Step} */
+    const add = (index) => {
+      const fields = { [title]: { text: sentence(random, 2) }, [done]: false, [children]: /** @type {[]} */ ([]) };
+      return (root) => {
+        const map = pushMap(index < fanOut ? root : nodes[Math.floor(index / fanOut) - 1].list, fields);
+        nodes[index] = { map, text: textIn(map, title), list: listIn(map, children) };
+      };
+    };
+    /** @type {() => Step[]} */
+    const change = () => {
+      const [index, parent] = [random(count), random(Math.floor(count / fanOut) - 1)];
+      const [kind, from, to] = [random(4), random(fanOut), random(fanOut)];
+      if (kind === 0) return [() => nodes[index].map.set(done, true)];
+      if (kind === 1) return [() => move(nodes[parent].list, from, to)];
+      const typed = [...` ${word(random, 2 + random(7))}`];
+      return typed.map((character) => () => nodes[index].text.insert(nodes[index].text.length, character));
+    };
+    const steps = [...times(count, add), ...times(count, change).flat()];
+    return { root: ["list", "outline"], steps, hasListeners: true, hasHistory: true };
+  },
+
+  game({ mapIn, setMap }, random, scale) {
+    const keyLength = about(random, 36);
+    const zones = times(random(3), () => word(random, keyLength));
+    const ids = times(about(random, 200 * scale), () => word(random, keyLength));
+    const enter = (/** @type {any} */ world, depth = zones.length) => zones.slice(0, depth).reduce(mapIn, world);
+    /** @type {(id: string) => Step} */
+    const spawn = (id) => {
+      const fields = { x: random(4_000), y: random(4_000), health: 100, kind: word(random, 5) };
+      return (world) => setMap(enter(world), id, fields);
+    };
+    /** @type {() => Step} */
+    const tick = () => {
+      const moves = times(8, () => ({ id: ids[random(ids.length)], x: random(4_000), y: random(4_000) }));
+      const born = word(random, keyLength);
+      const [[dead], add] = [ids.splice(random(ids.length), 1, born), spawn(born)];
+      return (world, doc) => {
+        const entities = enter(world);
+        for (const { id, x, y } of moves) {
+          const entity = mapIn(entities, id);
+          entity.set("x", x);
+          entity.set("y", y);
+        }
+        entities.delete(dead);
+        add(world, doc);
+      };
+    };
+    return {
+      root: ["map", "world"],
+      setup: [...zones.map((zone, depth) => (world) => setMap(enter(world, depth), zone, {})), ...ids.map(spawn)],
+      steps: [spawn("player"), ...times(about(random, 400 * scale), tick)],
+      hasListeners: true,
     };
   },
 };

@@ -1,4 +1,4 @@
-// Runs five applications on the default API of Quorate, Yjs and Loro, and prints a Markdown table.
+// Runs seven applications on the default API of Quorate, Yjs and Loro, and prints a Markdown table.
 //
 //   node applications.js [APPLICATION...] [--seed 1] [--scales 1,10] [--libraries quorate,Yjs,Loro] [--repetitions 3]
 //
@@ -95,7 +95,7 @@ function run(name, scale, library) {
  * @param {import("./application-libraries.js").Library} library
  * @param {import("./application-workloads.js").Application} application
  */
-function edit(library, { root: [kind, name], setup, steps, frames = [] }) {
+function edit(library, { root: [kind, name], setup, steps, frames, hasListeners, hasHistory }) {
   const [author, receiver, offline] = [library.create(), library.create(), library.create()];
   const contents = (/** @type {any} */ doc) => read(library[kind](doc, name), kind);
   let bytes = 0;
@@ -104,21 +104,29 @@ function edit(library, { root: [kind, name], setup, steps, frames = [] }) {
     library.transact(author, () => step(library[kind](author, name), author));
     deliver();
   };
+  let changes = 0;
+  if (hasListeners) {
+    for (const doc of [author, receiver]) library.listen(doc, library[kind](doc, name), () => changes++);
+  }
+  const history = hasHistory && library.keepHistory(author, library[kind](author, name));
   deliver();
   setup?.forEach(perform);
-  if (setup) library.catchUp(author, offline);
+  if (frames) library.catchUp(author, offline);
   bytes = 0;
   /** @type {Figures} */
   const figures = { "editing, ms": elapsed(() => steps.forEach(perform)), "bytes per step": bytes / steps.length };
   const saved = library.save(author);
   writeFileSync(options.file, saved);
   figures["saved, kB"] = saved.length / 1_000;
-  if (setup) {
+  if (frames) {
     figures["catching up, kB"] = library.catchUp(author, offline) / 1_000;
     assert.deepEqual(contents(offline), contents(author));
     figures["slowest frame, ms"] = Math.max(...frames.map((frame) => elapsed(() => perform(frame))));
   }
   assert.deepEqual(contents(receiver), contents(author));
+  assert.ok(!hasListeners || changes > steps.length, "the listeners were called");
+  // This also keeps the history alive.
+  assert.ok(!hasHistory || history);
   return figures;
 }
 
