@@ -90,6 +90,7 @@ pub use shape::Shape;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use compat::repair::Repairs;
 use containers::counter::Adder;
 use containers::list::position::Positions;
 use containers::list::sequence::Sequence;
@@ -100,7 +101,7 @@ use paths::layout;
 use super::by_path::ByPath;
 use super::text::Writer;
 use super::types::layout::check_store;
-use super::{Dot, EncodingError, LoadError, Path, ReplicaId, Store};
+use super::{EncodingError, LoadError, Path, ReplicaId, Store};
 
 /// A replicated document of nested maps, lists, texts, sets, counters and flags.
 ///
@@ -156,11 +157,7 @@ pub struct Doc {
     last_written: Option<(Place, u64)>,
     adder: Adder,
     undone: Undone,
-    /// The entries and counters that [`repair`](Self::repair) has to look at, and the last event that it made.
-    unrepaired: Vec<Path>,
-    last_repair: Option<Dot>,
-    /// How many repairs have added events since the last edit by any user.
-    repairs_in_a_row: u8,
+    repairs: Repairs,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
@@ -222,9 +219,7 @@ impl Doc {
             last_written: None,
             adder: Adder::default(),
             undone: Undone::default(),
-            unrepaired: Vec::new(),
-            last_repair: None,
-            repairs_in_a_row: 0,
+            repairs: Repairs::default(),
             is_template: false,
             #[cfg(feature = "mutants")]
             broken: None,

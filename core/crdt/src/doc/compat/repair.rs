@@ -14,11 +14,39 @@ use crate::doc::paths::layout::{Held, parent, register_path};
 use crate::doc::paths::register::{LATEST, is_late, is_stand_in, stand_in, value_at};
 use crate::doc::{Doc, DocError, Shape};
 use crate::text::distinct;
-use crate::{Dot, Live, Micros, Path};
+use crate::{Dot, Live, Micros, Path, VersionVector};
 
 /// Under a reused ID, two replicas can hold different events without knowing it. Each would revert the other's repairs
 /// forever.
 const MOST_IN_A_ROW: u8 = 16;
+
+/// The state of [`Doc::repair`].
+#[derive(Clone, Debug, Default)]
+pub(in crate::doc) struct Repairs {
+    /// The entries and counters to look at.
+    pending: Vec<Path>,
+    /// The last event that a repair made.
+    last: Option<Dot>,
+    /// How many repairs have added events since the last edit by any user.
+    in_a_row: u8,
+}
+
+impl Repairs {
+    /// Makes the next repair look at an entry or a counter.
+    pub(in crate::doc) fn request(&mut self, path: Path) {
+        self.pending.push(path);
+    }
+
+    /// Notes an edit by any user, which may need new repairs.
+    pub(in crate::doc) fn note_edit(&mut self) {
+        self.in_a_row = 0;
+    }
+
+    /// Whether this replica has made a repair that a version lacks.
+    pub(in crate::doc) fn any_since(&self, version: &VersionVector) -> bool {
+        self.last.is_some_and(|dot| !version.contains(dot))
+    }
+}
 
 impl Doc {
     /// Writes the events that releases up to 0.2.0 need to show the same contents as this document. Unless one of them
@@ -28,16 +56,16 @@ impl Doc {
     ///
     /// Fails if such an event is needed and the replica ID is in use elsewhere or exhausted.
     pub fn repair(&mut self, now: Micros) -> Result<(), DocError> {
-        if self.unrepaired.is_empty() {
+        if self.repairs.pending.is_empty() {
             return Ok(());
         }
-        if self.repairs_in_a_row == MOST_IN_A_ROW {
-            self.unrepaired.clear();
+        if self.repairs.in_a_row == MOST_IN_A_ROW {
+            self.repairs.pending.clear();
         }
         let revision = self.revision;
         let own = self.store.replica();
         let made = self.store.context().get(own);
-        for path in distinct(core::mem::take(&mut self.unrepaired)) {
+        for path in distinct(core::mem::take(&mut self.repairs.pending)) {
             // The path of a container ends in its kind, and that of an entry in its key.
             if path.segments().count().is_multiple_of(2) {
                 self.correct_counter(now, &path)?;
@@ -50,8 +78,8 @@ impl Doc {
             let last = self.store.context().get(own);
             let has_added =
                 (made..last).any(|counter| self.store.get(Dot::new(own, counter + 1)).is_some());
-            self.repairs_in_a_row += u8::from(has_added);
-            self.last_repair = Some(Dot::new(own, last));
+            self.repairs.in_a_row += u8::from(has_added);
+            self.repairs.last = Some(Dot::new(own, last));
         }
         Ok(())
     }
@@ -69,7 +97,7 @@ impl Doc {
     }
 
     pub(crate) fn may_need_repair(&self) -> bool {
-        !self.unrepaired.is_empty()
+        !self.repairs.pending.is_empty()
     }
 
     /// Whether an older release would overwrite or misread some events if it wrote under this replica's ID. O(n).
@@ -90,12 +118,13 @@ impl Doc {
         };
         let counter = parent(event.path, 2);
         if self
-            .unrepaired
+            .repairs
+            .pending
             .last()
             .is_none_or(|last| last.as_ref() != counter)
             && !self.is_plain_addition(event, label)
         {
-            self.unrepaired.push(counter.to_path());
+            self.repairs.pending.push(counter.to_path());
         }
     }
 

@@ -153,11 +153,11 @@ impl Doc {
             let path = notes[0].event.path.as_ref();
             self.undone.touch(path);
             if is_row(path) {
-                self.unrepaired.push(unit_of(&notes[0]).to_path());
+                self.repairs.request(unit_of(&notes[0]).to_path());
             }
         }
         self.update_undone();
-        self.repairs_in_a_row = 0;
+        self.repairs.note_edit();
         self.repair(now)
     }
 

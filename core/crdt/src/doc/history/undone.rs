@@ -137,7 +137,7 @@ impl Doc {
                 self.note_shown(&register, old, false);
                 self.note_shown(&register, new, true);
             }
-            self.unrepaired.push(entry);
+            self.repairs.request(entry);
         }
     }
 

@@ -97,9 +97,7 @@ impl Doc {
         self.visit_containers(&delta.live, &mut depend_on);
         // A receiver that lacks the cause of a repair would revert it, and the two would take turns. One that has a
         // baseline or a copy without its sum would need a repair.
-        if self.last_repair.is_some_and(|dot| !earlier.contains(dot))
-            || delta.live.iter().any(refers_to_sum)
-        {
+        if self.repairs.any_since(earlier) || delta.live.iter().any(refers_to_sum) {
             for (replica, last) in store.context().iter() {
                 depend_on(Dot::new(replica, last));
             }
@@ -186,7 +184,7 @@ impl Doc {
             _ = doc.reconcile_rows(now, &before);
             doc.update_undone();
         });
-        self.repairs_in_a_row = 0;
+        self.repairs.note_edit();
         Ok(())
     }
 
@@ -298,7 +296,7 @@ impl Doc {
         if !changed.is_empty() {
             // Under a reused replica ID, a full state can remove text without bringing any event.
             self.revision += u64::from(report.is_empty());
-            self.repairs_in_a_row = 0;
+            self.repairs.note_edit();
             for path in &changed {
                 self.undone.touch(path.as_ref());
             }
@@ -351,7 +349,7 @@ impl Doc {
             }
         }
         if report.inserted.len() + report.killed.len() > repairs {
-            self.repairs_in_a_row = 0;
+            self.repairs.note_edit();
         }
         self.settle_all(items);
         self.update_undone();

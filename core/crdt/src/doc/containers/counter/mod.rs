@@ -153,8 +153,8 @@ impl Doc {
                 first.wrapping_add(sum.rest.amount).wrapping_neg(),
             )?;
         }
-        self.unrepaired.push(counter.clone());
-        self.repairs_in_a_row = 0;
+        self.repairs.request(counter.clone());
+        self.repairs.note_edit();
         self.repair(now)
     }
 
@@ -264,7 +264,7 @@ impl Doc {
             }
             self.copy_rows(&counter, &copies)?;
             self.undone.touch(events[0].path);
-            self.unrepaired.push(counter);
+            self.repairs.request(counter);
         }
         Ok(())
     }
