@@ -60,9 +60,11 @@ const TASKS = {
     });
     await page.shows("main", "mine.csv");
     await page.draws("svg.plot", 20);
-    const fragment = await page.run(() => location.hash);
-    await page.open("manual/index.html");
-    await page.open(`workbench.html${fragment}`);
+    // Nothing of the old page may be taken for the new one.
+    await page.run(() => {
+      document.querySelector("main").remove();
+      requestAnimationFrame(() => location.reload());
+    });
     await page.shows("main", "mine.csv");
     await page.draws("svg.plot", 20);
   },
