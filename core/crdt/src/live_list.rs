@@ -69,6 +69,25 @@ impl<'a> LiveList<'a> {
         Self { by_path, by_dot }
     }
 
+    /// Removes the text events without sorting again.
+    pub(super) fn drop_text(&mut self) {
+        let mut places = vec![u32::MAX; self.by_path.len()];
+        let mut kept = 0;
+        for (old, new) in places.iter_mut().enumerate() {
+            if !self.by_path[old].is_text() {
+                self.by_path[kept as usize] = self.by_path[old];
+                *new = kept;
+                kept += 1;
+            }
+        }
+        self.by_path.truncate(kept as usize);
+        for &old in &core::mem::take(&mut self.by_dot) {
+            if places[old as usize] < kept {
+                self.by_dot.push(places[old as usize]);
+            }
+        }
+    }
+
     /// Their names, in order.
     pub(super) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         self.by_dot.iter().map(|&at| self.by_path[at as usize].dot)

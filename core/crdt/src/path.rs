@@ -7,7 +7,7 @@ use core::cmp::Ordering;
 use core::fmt;
 use core::hash::{Hash, Hasher};
 
-use super::path_order::{compare, order_of, strip_prefix};
+use super::path_order::{compare, is_equal, order_of, strip_prefix};
 use crate::numbers::narrow;
 
 /// The location of a value in a store, as a list of byte-string segments such as `cart`, `milk`.
@@ -37,7 +37,7 @@ enum Bytes {
 }
 
 /// A borrowed view of a `Path`, the list of segments that locates a value in a CRDT store.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Eq)]
 pub struct PathRef<'a>(&'a [u8]);
 
 /// The error for bytes that are not a valid encoded path.
@@ -110,11 +110,11 @@ impl Path {
     }
 
     fn new(bytes: &[u8]) -> Self {
-        let mut short = [0; IN_PLACE];
-        let Some(place) = short.get_mut(..bytes.len()) else {
+        if bytes.len() > IN_PLACE {
             return Self(Bytes::Long(Arc::from(bytes)));
-        };
-        place.copy_from_slice(bytes);
+        }
+        let mut short = [0; IN_PLACE];
+        short[..bytes.len()].copy_from_slice(bytes);
         let len = narrow::<_, u8>(bytes.len());
         Self(Bytes::Short { len, bytes: short })
     }
@@ -221,12 +221,15 @@ impl<'a> PathRef<'a> {
 
     /// Iterates over the unescaped segments. A segment is copied only if it has a zero byte.
     pub fn segments(self) -> impl Iterator<Item = Cow<'a, [u8]>> + 'a {
-        let mut rest = self.0;
-        core::iter::from_fn(move || {
-            let (segment, after) = split_segment(rest)?;
-            rest = &rest[after..];
-            Some(segment)
-        })
+        let mut rest = self;
+        core::iter::from_fn(move || rest.take_segment())
+    }
+
+    /// Removes the first segment, and returns it unescaped.
+    pub(super) fn take_segment(&mut self) -> Option<Cow<'a, [u8]>> {
+        let (segment, after) = split_segment(self.0)?;
+        self.0 = &self.0[after..];
+        Some(segment)
     }
 
     /// Returns the last segment, unescaped, or `None` for the root path.
@@ -258,6 +261,22 @@ impl<'a> PathRef<'a> {
         let mut bytes = Vec::from(self.0);
         push_segment(&mut bytes, segment);
         Path::new(&bytes)
+    }
+
+    /// The path's bucket in a cache that has `buckets` of them. Collisions are easy to provoke, so they must cost no
+    /// more than a miss.
+    pub(super) fn bucket(self, buckets: usize) -> usize {
+        let mix = |hash: u64, word: u64| {
+            (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+        };
+        let (mut hash, mut rest) = (0, self.0);
+        while let Some((word, after)) = rest.split_first_chunk() {
+            (hash, rest) = (mix(hash, u64::from_le_bytes(*word)), after);
+        }
+        while let [byte, after @ ..] = rest {
+            (hash, rest) = (mix(hash, u64::from(*byte)), after);
+        }
+        (((hash >> 32) * buckets as u64) >> 32) as usize
     }
 
     /// Copies the borrowed path into an owned [`Path`].
@@ -352,7 +371,7 @@ fn unescape(bytes: &[u8]) -> Option<(Vec<u8>, usize)> {
 
 impl PartialEq for Path {
     fn eq(&self, other: &Self) -> bool {
-        self.as_bytes() == other.as_bytes()
+        self.as_ref() == other.as_ref()
     }
 }
 
@@ -373,6 +392,33 @@ impl Ord for Path {
 impl Hash for Path {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.as_bytes().hash(state);
+    }
+}
+
+impl PartialEq for PathRef<'_> {
+    #[inline]
+    fn eq(&self, other: &Self) -> bool {
+        is_equal(self.0, other.0)
+    }
+}
+
+impl PartialOrd for PathRef<'_> {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for PathRef<'_> {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        compare(self.0, other.0)
+    }
+}
+
+impl Hash for PathRef<'_> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.hash(state);
     }
 }
 

@@ -86,6 +86,15 @@ pub(crate) fn compare(a: &[u8], b: &[u8]) -> Ordering {
     }
 }
 
+#[inline]
+pub(crate) fn is_equal(a: &[u8], b: &[u8]) -> bool {
+    if cfg!(target_family = "wasm") {
+        a.len() == b.len() && common_prefix(a, b) == a.len()
+    } else {
+        a == b
+    }
+}
+
 /// Like the method of slices, which is slow in WebAssembly for the same reason.
 #[inline]
 pub(crate) fn strip_prefix<'a>(bytes: &'a [u8], prefix: &[u8]) -> Option<&'a [u8]> {

@@ -52,6 +52,25 @@ impl<T> Sorted<T> {
         self.slots[self.index.slot(spot)?].as_mut()
     }
 
+    /// The slot of the first element at or after a spot. An element keeps its slot until it is removed.
+    pub(super) fn slot(&self, spot: Spot) -> Option<usize> {
+        self.index.slot(spot)
+    }
+
+    /// The slot that the next element will get.
+    pub(super) fn next_slot(&self) -> usize {
+        self.index.free.last().copied().unwrap_or(self.slots.len())
+    }
+
+    pub(super) fn slots(&self) -> &[Option<T>] {
+        &self.slots
+    }
+
+    /// The element in a slot, for a change that keeps the order.
+    pub(super) fn in_slot(&mut self, slot: usize) -> Option<&mut T> {
+        self.slots[slot].as_mut()
+    }
+
     /// The element before the spot of a search that found nothing.
     pub(super) fn before(&self, Spot { page, offset }: Spot) -> Option<&T> {
         let offset = offset.checked_sub(1)?;
@@ -108,6 +127,11 @@ impl Index {
         let [_, later @ ..] = &self.pages[..] else {
             return Err(Spot::default());
         };
+        // Elements often arrive in order.
+        let (page, offset) = (later.len(), self.pages[later.len()].len());
+        if page > 0 && compare(self.pages[page][offset - 1]).is_lt() {
+            return Err(Spot { page, offset });
+        }
         let page = later.partition_point(|page| compare(page[0]).is_le());
         self.pages[page]
             .binary_search_by(|&slot| compare(slot))

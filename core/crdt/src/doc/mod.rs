@@ -96,6 +96,7 @@ use containers::list::position::Positions;
 use containers::list::sequence::Sequence;
 use history::undone::Undone;
 use notes::Note;
+use paths::existing::Existing;
 use paths::layout;
 
 use super::by_path::ByPath;
@@ -153,8 +154,7 @@ pub struct Doc {
     previewed: Vec<(Path, String)>,
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
-    /// The container of the last `put`, and the revision after it.
-    last_written: Option<(Place, u64)>,
+    existing: Existing,
     adder: Adder,
     undone: Undone,
     repairs: Repairs,
@@ -216,7 +216,7 @@ impl Doc {
             lists: ByPath::default(),
             previewed: Vec::new(),
             notes: None,
-            last_written: None,
+            existing: Existing::default(),
             adder: Adder::default(),
             undone: Undone::default(),
             repairs: Repairs::default(),

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::compat::repair::{is_labelled, is_repair};
 use super::containers::counter::label::Label;
-use super::paths::layout::item_entry;
+use super::paths::layout::{is_container, item_entry};
 use super::paths::register::{REGISTER, UNSTAMPED, is_stand_in};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
@@ -26,6 +26,31 @@ pub(super) struct Note {
     pub(super) is_reversal: bool,
     /// Set for characters of a text. The payload of the event is their UTF-8.
     pub(super) run: Option<Run>,
+}
+
+impl Note {
+    /// Whether an event other than a character was removed.
+    pub(super) fn is_removal(&self) -> bool {
+        !self.is_added && self.run.is_none()
+    }
+
+    pub(super) fn of(live: Live<'_>, is_added: bool, is_local: bool) -> Self {
+        // Replicas differ in which repairs they have, so undo must not depend on them.
+        let is_local = is_local && !is_repair(live);
+        // The store has the payload of an added event. Only undo needs it later.
+        let payload = if is_added && !is_local {
+            &[]
+        } else {
+            live.payload
+        };
+        Self {
+            event: Live { payload, ..live }.into(),
+            is_added,
+            is_local,
+            is_reversal: false,
+            run: None,
+        }
+    }
 }
 
 /// Selects the live events that a new event removes.
@@ -62,6 +87,7 @@ impl Doc {
         let live = self.store.live_under(path).filter(|live| selects(*live));
         let kills = live.map(|live| {
             if self.notes.is_some()
+                || is_container(live)
                 || payload.is_none() && (item_entry(live.path).is_some() || is_marker(live))
             {
                 removed.push(LiveEvent::from(live));
@@ -77,6 +103,7 @@ impl Doc {
         self.settle(path.as_ref());
         for event in removed {
             self.settle(event.path.as_ref());
+            self.existing.update(&self.store, Live::from(&event));
             self.note(Live::from(&event), false, true);
             if is_marker((&event).into()) {
                 self.undone.touch_event((&event).into());
@@ -90,6 +117,7 @@ impl Doc {
                 path,
                 payload,
             };
+            self.existing.update(&self.store, added);
             self.note(added, true, true);
             if is_marker(added) {
                 self.undone.touch_event(added);
@@ -169,21 +197,7 @@ impl Doc {
     pub(super) fn note(&mut self, live: Live<'_>, is_added: bool, is_local: bool) {
         let is_local = is_local || !self.keeps(DocRule::UndoIsLocal);
         if let Some(notes) = &mut self.notes {
-            // Replicas differ in which repairs they have, so undo must not depend on them.
-            let is_local = is_local && !is_repair(live);
-            // The store has the payload of an added event. Only undo needs it later.
-            let payload = if is_added && !is_local {
-                &[]
-            } else {
-                live.payload
-            };
-            notes.push(Note {
-                event: Live { payload, ..live }.into(),
-                is_added,
-                is_local,
-                is_reversal: false,
-                run: None,
-            });
+            notes.push(Note::of(live, is_added, is_local));
         }
     }
 
@@ -194,6 +208,7 @@ impl Doc {
             let is_wanted = |live: &Live<'_>| {
                 self.notes.is_some()
                     || item_entry(live.path).is_some()
+                    || is_container(*live)
                     || is_labelled(*live)
                     || !self.undone.shown.is_empty()
             };
@@ -217,11 +232,12 @@ pub(super) fn text_listener(
     move |path, run, payload, is_added| {
         if let Some(notes) = notes {
             notes.push(Note {
-                event: Live {
-                    payload,
-                    ..placeholder(path)
-                }
-                .into(),
+                event: LiveEvent {
+                    dot: placeholder(path).dot,
+                    at: Micros::ZERO,
+                    path: path.clone(),
+                    payload: payload.into(),
+                },
                 is_added,
                 is_local,
                 is_reversal: false,

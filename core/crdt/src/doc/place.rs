@@ -1,11 +1,15 @@
 //! Containers and their addresses.
 
+use alloc::vec::Vec;
+
+use super::containers::list::position::is_position;
 use super::error::DocError;
 use super::paths::layout::{
-    DEPTH_MAX, ITEM, Part, item_segment, parent, part_of, prefix, shape_of_key,
+    DEPTH_MAX, ITEM, Part, item_of, item_segment, outermost_shape, parent, part_of, prefix,
+    shape_of_key,
 };
 use super::shape::Shape;
-use crate::{Kind, Path, PathRef};
+use crate::{Path, PathRef};
 
 /// The address and type of a container in a document, whether or not the container exists yet.
 ///
@@ -57,6 +61,25 @@ impl Place {
             .then_some(Self { path, shape })
     }
 
+    /// The letter of the container's type, followed by its path.
+    #[doc(hidden)]
+    pub fn address(&self) -> Vec<u8> {
+        [&[self.shape.letter()], self.as_bytes()].concat()
+    }
+
+    /// The reverse of [`address`](Self::address), for bindings that never change one. It checks only the last item ID,
+    /// which may come from a user: the others were checked with the containers around this one.
+    #[doc(hidden)]
+    pub fn from_address(address: &[u8]) -> Option<Self> {
+        let (&letter, path) = address.split_first()?;
+        let path = PathRef::trusted(path);
+        let key = path.after(path.above(2)).segments().next()?;
+        item_of(&key).is_none_or(is_position).then_some(Self {
+            path: path.to_path(),
+            shape: Shape::of_letter(letter)?,
+        })
+    }
+
     /// The container that an entry holds.
     pub(crate) fn in_entry(entry: &Path, shape: Shape) -> Self {
         let path = entry.child(shape.segment());
@@ -91,14 +114,7 @@ impl Place {
 
     /// The top-level container that an event belongs to.
     pub(super) fn outermost(event: PathRef<'_>) -> Option<Self> {
-        let path = prefix(event, 2);
-        let shape = match Kind::of_segment(&event.segments().nth(1)?) {
-            Some(Kind::Set) => Shape::Set,
-            Some(Kind::Flag) => Shape::Flag,
-            None => Shape::Text,
-            _ => shape_of_key(event.relative_to(path)?.as_bytes())?,
-        };
-        let path = path.to_path();
+        let (path, shape) = (prefix(event, 2).to_path(), outermost_shape(event)?);
         Some(Self { path, shape })
     }
 

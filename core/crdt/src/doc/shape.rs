@@ -44,7 +44,9 @@ impl Shape {
         }
     }
 
-    pub(super) fn of_letter(letter: u8) -> Option<Self> {
+    /// The type that a letter such as `M` stands for.
+    #[doc(hidden)]
+    pub fn of_letter(letter: u8) -> Option<Self> {
         Self::ALL.into_iter().find(|shape| shape.letter() == letter)
     }
 

@@ -421,6 +421,13 @@ impl Store {
         self.live.from(path.as_ref())
     }
 
+    /// [`live_under`](Self::live_under) for a borrowed path, which the events may outlive.
+    pub(crate) fn live_in<'a>(&'a self, path: PathRef<'_>) -> impl Iterator<Item = Live<'a>> {
+        self.live
+            .from(path)
+            .take_while(move |live| live.path.is_under(path))
+    }
+
     /// Returns whether any event is live at or under a path.
     pub fn is_live_under(&self, path: &Path) -> bool {
         self.live.under(path.as_ref()).next().is_some()

@@ -185,7 +185,7 @@ impl Run {
     /// Computes the head of a slot that is new here.
     pub(super) fn renew_at(&mut self, keys: &impl Keys, at: usize) {
         let entry = &mut self.entries[at];
-        match keys.path(entry.slot).strip_prefix(&*self.prefix) {
+        match strip_prefix(keys.path(entry.slot), &self.prefix) {
             Some(rest) => entry.head = head(rest),
             None => self.renew(keys),
         }

@@ -50,15 +50,16 @@ impl Store {
     ) -> Result<Texts, ApplyError> {
         omitted.append_to(&mut live.by_path);
         let texts = Texts::of(Fragments::among(&live.by_path)?.inside(seen)?);
-        if !texts.is_empty() || !omitted.events.is_empty() {
+        if !omitted.events.is_empty() {
             let dots: Vec<Span> = live.by_path.iter().map(|live| Span::of(live.dot)).collect();
             let mut by_dot = Vec::with_capacity(dots.len());
             for index in order_of(&dots) {
-                if !live.by_path[index].is_text() {
-                    by_dot.push(live.by_path[index]);
-                }
+                by_dot.push(live.by_path[index]);
             }
             *live = LiveList::of_borrowed(&by_dot);
+        }
+        if !texts.is_empty() {
+            live.drop_text();
         }
         Ok(texts)
     }

@@ -7,14 +7,17 @@ use alloc::vec::Vec;
 use crate::doc::compat::repair::is_labelled;
 use crate::doc::containers::list::sequence::Sequence;
 use crate::doc::json::put_string;
-use crate::doc::paths::layout::{Held, item_of, shape_of_key};
-use crate::doc::paths::register::{REGISTER, Written, is_stand_in};
+use crate::doc::paths::layout::{Held, entry_and_outer, item_of, shape_of_key};
+use crate::doc::paths::register::{REGISTER, compete};
 use crate::doc::{Doc, Key, Place, Shape};
 use crate::numbers::decimal;
 use crate::path::END;
 use crate::path_order::order_of;
 use crate::types::ew_flag;
 use crate::{Live, Path, PathRef};
+
+/// Reading this many events takes about as long as a search that skips them.
+const WORTH_A_SEARCH: usize = 8;
 
 /// Document contents as JSON text, with binary values listed separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,9 +52,16 @@ impl Doc {
 
     /// Returns whether a container exists. A top-level container always does.
     pub fn exists(&self, place: &Place) -> bool {
-        place
-            .enclosing()
-            .all(|(entry, shape)| self.held(&entry) == Some(Held::Container(shape)))
+        self.exists_at(place.path.as_ref(), place.shape)
+    }
+
+    pub(in crate::doc) fn exists_at(&self, container: PathRef<'_>, shape: Shape) -> bool {
+        self.existing
+            .contains(&self.store, container.above(1), shape)
+            || entry_and_outer(container).is_none_or(|(entry, outer, outer_shape)| {
+                self.held(&entry.to_path()) == Some(Held::Container(shape))
+                    && self.exists_at(outer, outer_shape)
+            })
     }
 
     /// Returns the number of items in a list. O(1).
@@ -230,9 +240,23 @@ impl Doc {
         keys.filter(|(_, place)| !self.is_blank(place)).collect()
     }
 
-    /// What is in a map or a list, in the order of the store.
+    /// What is in a map or a list, in the order of the store. The containers inside are skipped.
     pub(in crate::doc) fn entries(&self, place: &Place) -> impl Iterator<Item = Entry<'_>> {
-        entries(self, place, &self.events_in(place)).into_iter()
+        let (mut events, mut nested) = (Vec::new(), 0);
+        let mut next = self.store.live_from(&place.path);
+        while let Some(event) = next.next()
+            && let Some(inside) = event.path.relative_to(place.path.as_ref())
+            && let Some(rest @ [kind, ..]) = inside.below(1).map(PathRef::as_bytes)
+        {
+            events.push(event);
+            nested = if *kind == REGISTER[0] { 0 } else { nested + 1 };
+            if nested == WORTH_A_SEARCH {
+                let bytes = event.path.as_bytes();
+                let entry = PathRef::trusted(&bytes[..bytes.len() - rest.len()]);
+                (next, nested) = (self.store.live_from(&entry.child(&[kind + 1])), 0);
+            }
+        }
+        entries(self, place, &events).into_iter()
     }
 
     /// The live events in a map or a list, at any depth.
@@ -391,12 +415,15 @@ pub(in crate::doc) fn json_key(name: &str, shape: Shape, is_first: bool) -> Stri
 /// What is in a map or a list, every key once, given the live events under its entry or its path.
 fn entries<'a>(doc: &Doc, place: &Place, events: &[Live<'a>]) -> Vec<Entry<'a>> {
     let mut entries = Vec::with_capacity(events.len().min(32));
+    // All paths start with the container's entry, which need not be compared.
+    let shared = place.path.as_ref().above(1);
     let mut next = 0;
     while let Some(first) = events.get(next) {
         let start = next;
         let Some((key, rest)) = first
             .path
-            .relative_to(place.path.as_ref())
+            .after(shared)
+            .relative_to(place.path.as_ref().after(shared))
             .and_then(PathRef::split_escaped)
         else {
             next += 1;
@@ -404,15 +431,12 @@ fn entries<'a>(doc: &Doc, place: &Place, events: &[Live<'a>]) -> Vec<Entry<'a>> 
         };
         let bytes = first.path.as_bytes();
         let path = PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()]);
-        let mut best = None::<Live<'_>>;
+        let (own, mut best) = (path.after(shared), None);
         while let Some(&event) = events.get(next)
-            && let Some(rest) = event.path.relative_to(path)
+            && let Some(rest) = event.path.after(shared).relative_to(own)
         {
-            if matches!(rest.as_bytes().try_into(), Ok(REGISTER))
-                && !is_stand_in(event)
-                && best.is_none_or(|best| Written::of(event) > Written::of(best))
-            {
-                best = Some(event);
+            if matches!(rest.as_bytes().try_into(), Ok(REGISTER)) {
+                compete(&mut best, event);
             }
             next += 1;
         }

@@ -44,9 +44,7 @@ impl Doc {
             return Err(DocError::Deleted);
         }
         self.ensure(now, place)?;
-        self.hold(now, &entry, value)?;
-        self.last_written = Some((place.clone(), self.revision));
-        Ok(())
+        self.hold(now, &entry, value)
     }
 
     /// Deletes a map key or a list item with its contents. Returns whether it existed.
@@ -135,6 +133,7 @@ impl Doc {
         to: usize,
     ) -> Result<(), DocError> {
         list.expect(Shape::List)?;
+        self.confirm(list);
         let len = self.length(list);
         for index in [from, to] {
             if index >= len {
@@ -194,7 +193,7 @@ impl Doc {
 
     /// Makes the containers that a place lies in, as far as they are not there.
     pub(in crate::doc) fn ensure(&mut self, now: Micros, place: &Place) -> Result<(), DocError> {
-        if self.was_just_written(place) {
+        if self.confirm(place) {
             return Ok(());
         }
         for (entry, shape) in place.enclosing() {
@@ -211,11 +210,10 @@ impl Doc {
         Ok(())
     }
 
-    /// Whether the last change was a write to this container, so that it still exists.
-    fn was_just_written(&self, place: &Place) -> bool {
-        self.last_written
-            .as_ref()
-            .is_some_and(|(last, revision)| *revision == self.revision && last == place)
+    /// Returns `true` only if a container exists, and makes the next checks of that cheap.
+    pub(in crate::doc) fn confirm(&mut self, place: &Place) -> bool {
+        self.existing
+            .confirm(&self.store, place.path.as_ref(), place.shape)
     }
 
     /// Inserts an item, and returns its ID and its entry.
@@ -228,6 +226,7 @@ impl Doc {
     ) -> Result<(Vec<u8>, Path), DocError> {
         list.expect(Shape::List)?;
         check(value)?;
+        self.confirm(list);
         let len = self.length(list);
         if index > len {
             return Err(DocError::OutOfRange { index, len });

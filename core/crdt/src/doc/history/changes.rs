@@ -3,7 +3,7 @@
 //! The state before the step is the current one, without the events that the step added and with those that it
 //! removed. Each key, item, element and counter that the step touched is compared between the two.
 
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
@@ -13,10 +13,11 @@ use crate::doc::containers::list::sequence::Sequence;
 use crate::doc::containers::text::text_diff::{TextDiff, TextOp, replacement};
 use crate::doc::notes::{Note, net};
 use crate::doc::paths::ancestors::Ancestors;
+use crate::doc::paths::existing::Existing;
 use crate::doc::paths::layout::{
-    self, Held, Part, item_of, moved_path, parent, part_of, register_path,
+    self, Held, Target, item_of, moved_path, outermost_shape, register_path,
 };
-use crate::doc::paths::register::winner;
+use crate::doc::paths::register::{compete, is_stand_in, value_of};
 use crate::doc::{Doc, DocRule, Json, Place, Shape, Undo};
 use crate::encoding::sorted;
 use crate::numbers::decimal;
@@ -89,6 +90,8 @@ struct Diff<'a> {
     notes: Vec<&'a Note>,
     /// The events that the step added, sorted.
     added: Vec<Dot>,
+    /// Whether the step changed anything other than characters.
+    has_events: bool,
 }
 
 /// Which side of a [`Diff`] is read.
@@ -111,12 +114,16 @@ impl Doc {
     /// own non-CRDT copy of the data, such as a UI model. Requires [`watch`](Self::watch).
     pub fn patches(&mut self) -> Vec<Patch> {
         let notes = self.notes.as_mut().map(mem::take).unwrap_or_default();
-        let diff = Diff::of(self, &notes);
-        let mut drafts = Vec::new();
-        let name = |note: &Note| layout::prefix(note.event.path.as_ref(), 1).to_path();
-        for notes in diff.notes.chunk_by(|a, b| b.event.path.is_under(&name(a))) {
-            diff.compare_name(&name(notes[0]), notes, &mut drafts);
+        let mut existing = mem::take(&mut self.existing);
+        let (diff, mut drafts) = (Diff::of(self, &notes), Vec::new());
+        let mut rest = &diff.notes[..];
+        while let [first, ..] = rest {
+            let name = layout::prefix(first.event.path.as_ref(), 1);
+            let notes = diff.notes_under(name);
+            diff.compare_name(&name.to_path(), notes, &mut existing, &mut drafts);
+            rest = &rest[notes.len()..];
         }
+        self.existing = existing;
         self.sequence(drafts)
     }
 
@@ -128,7 +135,7 @@ impl Doc {
         let diff = Diff::of(self, self.notes.as_deref().unwrap_or_default());
         let (mut spots, mut paths) = (Vec::new(), Vec::new());
         for notes in diff.notes.chunk_by(|a, b| a.event.path == b.event.path) {
-            spots.push(spot_of(notes[0].event.path.as_ref()).to_path());
+            spots.push(Target::of(notes[0].event.path.as_ref()).path.to_path());
         }
         for spot in outermost(spots) {
             paths.append(&mut diff.texts_under(&spot));
@@ -232,17 +239,24 @@ impl<'a> Diff<'a> {
             }
         }
         let added = sorted(added);
-        Self { doc, notes, added }
+        let has_events = notes.iter().any(|note| note.run.is_none());
+        Self {
+            doc,
+            notes,
+            added,
+            has_events,
+        }
     }
 
     /// Compares the containers of one top-level name.
-    fn compare_name(&self, name: &Path, notes: &[&Note], drafts: &mut Vec<Draft>) {
-        let first = |side| match self.first(name, side) {
-            Some(first) => Place::outermost(first),
-            None => Some(Place::in_entry(name, Shape::Text))
-                .filter(|text| self.text_len(&text.path, side) > 0),
-        };
-        let (old, new) = (first(Side::Before), first(Side::After));
+    fn compare_name(
+        &self,
+        name: &Path,
+        notes: &[&Note],
+        existing: &mut Existing,
+        drafts: &mut Vec<Draft>,
+    ) {
+        let [old, new] = self.first_shapes(name, notes);
         if old.is_some() && new.is_some() && old != new {
             // Another container has the plain name now.
             for side in [Side::Before, Side::After] {
@@ -265,73 +279,85 @@ impl<'a> Diff<'a> {
             }
             return;
         }
-        let first = new.or(old).map(|place| place.shape);
-        let spots: Vec<PathRef<'_>> = notes
-            .iter()
-            .map(|note| spot_of(note.event.path.as_ref()))
-            .collect();
-        let bytes: Vec<&[u8]> = spots.iter().map(|spot| spot.as_bytes()).collect();
-        let (mut last, mut around) = (None, Default::default());
-        for index in order_of(&bytes) {
-            let (spot, event) = (spots[index], notes[index].event.path.as_ref());
-            let place = Place::around(event).filter(|_| last.replace(spot) != Some(spot));
-            let Some(place) = place else { continue };
-            // What came or went with a container is reported with that container.
-            if self.exists(&place, &mut around) == [true, true] {
-                let is_first = Place::outermost(event).map(|place| place.shape) == first;
-                let path = self.steps(event, spot, is_first);
-                self.compare(&place, &spot.to_path(), &path, drafts);
+        let (mut targets, mut paths) = (Vec::new(), Vec::new());
+        for same in notes.chunk_by(|a, b| a.event.path == b.event.path) {
+            let event = same[0].event.path.as_ref();
+            let target = Target::of(event);
+            targets.push((
+                target,
+                outermost_shape(event).filter(|&shape| Some(shape) != new.or(old)),
+            ));
+            paths.push(target.path.as_bytes());
+        }
+        let (mut last, mut replaced) = (None, None);
+        for index in order_of(&paths) {
+            let (target, suffix) = targets[index];
+            let Target {
+                path,
+                container,
+                shape,
+            } = target;
+            // What came or went with a container is reported with that container, whose entry sorts before it. Any
+            // other container exists on both sides or on neither.
+            let is_reported = last.replace(path) == Some(path)
+                || replaced.is_some_and(|entry| path.is_under(entry));
+            if !is_reported
+                && (existing.confirm(&self.doc.store, container, shape)
+                    || self.doc.exists_at(container, shape))
+                && self.compare(target, suffix, drafts)
+            {
+                replaced = Some(path);
             }
         }
     }
 
-    /// Compares one key, item, element, counter or flag.
-    fn compare(&self, place: &Place, spot: &Path, path: &[Step], drafts: &mut Vec<Draft>) {
-        if place.shape == Shape::Text {
-            let text = self.text_diff(spot).ops(self.doc.store.texts.visible(spot));
-            if !text.is_empty() {
-                let (path, old, new) = (path.to_vec(), None, None);
-                drafts.push(Draft {
-                    change: Change { path, old, new },
-                    order: spot.clone(),
-                    splice: None,
-                    text,
-                });
-            }
-            return;
-        }
-        let mut push = |old, new, order, splice| {
-            let path = path.to_vec();
+    /// Compares one key, item, element, text, counter or flag. Returns whether a key or an item holds something else.
+    ///
+    /// `suffix` is the shape of the top-level container, if another one has the plain name.
+    fn compare(&self, target: Target<'_>, suffix: Option<Shape>, drafts: &mut Vec<Draft>) -> bool {
+        let spot = &target.path.to_path();
+        let mut push = |old, new, order, splice, text| {
+            let path = self.steps(target.path, suffix);
             let change = Change { path, old, new };
             drafts.push(Draft {
                 change,
                 order,
                 splice,
-                text: Vec::new(),
+                text,
             });
         };
-        let sides = [Side::Before, Side::After];
-        if !matches!(place.shape, Shape::Map | Shape::List) {
-            let [old, new] = sides.map(|side| self.scalar(place.shape, spot, side));
-            if old != new {
-                push(old, new, spot.clone(), None);
+        if target.shape == Shape::Text {
+            let text = self.text_diff(spot).ops(self.doc.store.texts.visible(spot));
+            if !text.is_empty() {
+                push(None, None, spot.clone(), None, text);
             }
-            return;
+            return false;
         }
-        let [old, new] = sides.map(|side| self.held(spot, side));
+        if !matches!(target.shape, Shape::Map | Shape::List) {
+            let [old, new] =
+                [Side::Before, Side::After].map(|side| self.scalar(target.shape, spot, side));
+            if old != new {
+                push(old, new, spot.clone(), None, Vec::new());
+            }
+            return false;
+        }
+        let [old, new] = self.held(spot);
         let json = |held: Option<Held<'_>>, side| held.map(|held| self.json(spot, held, side));
-        if let Some(Step::Item { name, .. }) = path.last() {
-            let position = |held: Option<Held<'_>>, side| {
-                let moved = held.map(|_| self.value(&moved_path(spot), side));
-                moved.map(|moved| moved.unwrap_or(name).to_vec())
-            };
-            let (from, to) = (position(old, Side::Before), position(new, Side::After));
+        if let Some(name) = target
+            .path
+            .after(target.container)
+            .only()
+            .as_deref()
+            .and_then(item_of)
+        {
+            let [from, to] = self.values(&moved_path(spot));
+            let (from, to) = (old.and(from.or(Some(name))), new.and(to.or(Some(name))));
             if from != to {
-                let (rank, position) = match (&from, &to) {
-                    (_, Some(to)) => (2, &to[..]),
-                    (from, None) => (1, from.as_deref().unwrap_or_default()),
-                };
-                let order = place.path.child(&[rank]).child(position);
+                let rank = 1 + u8::from(to.is_some());
+                let order = target
+                    .container
+                    .child(&[rank])
+                    .child(to.or(from).unwrap_or_default());
                 let before = json(old, Side::Before);
                 let is_move = old.is_some() && new.is_some();
                 let after = if is_move {
@@ -339,9 +365,14 @@ impl<'a> Diff<'a> {
                 } else {
                     json(new, Side::After)
                 };
-                push(before, after, order, Some((place.path.clone(), from, to)));
+                let splice = (
+                    target.container.to_path(),
+                    from.map(Vec::from),
+                    to.map(Vec::from),
+                );
+                push(before, after, order, Some(splice), Vec::new());
                 if !is_move {
-                    return;
+                    return true;
                 }
             }
         }
@@ -351,15 +382,21 @@ impl<'a> Diff<'a> {
                 json(new, Side::After),
                 spot.clone(),
                 None,
+                Vec::new(),
             );
         }
+        old != new
     }
 
     /// Whether a container exists before and after the step.
     fn exists(&self, place: &Place, [before, after]: &mut [Ancestors; 2]) -> [bool; 2] {
+        if !self.has_events {
+            return [self.doc.exists(place); 2];
+        }
         let exists = |ancestors: &mut Ancestors, side| {
-            let holds =
-                &mut |entry: &Path, shape| self.held(entry, side) == Some(Held::Container(shape));
+            let holds = &mut |entry: &Path, shape| {
+                self.held(entry)[side as usize] == Some(Held::Container(shape))
+            };
             ancestors.first_failing(place, holds).is_none()
         };
         [exists(before, Side::Before), exists(after, Side::After)]
@@ -382,7 +419,13 @@ impl<'a> Diff<'a> {
 
     fn json(&self, entry: &Path, held: Held<'_>, side: Side) -> Json {
         let mut json = Json::default();
-        if side == Side::Before && matches!(held, Held::Container(_)) {
+        let has_changed = || {
+            let moved = moved_path(entry);
+            self.notes_under(entry.as_ref())
+                .iter()
+                .any(|note| note.event.path != moved)
+        };
+        if side == Side::Before && matches!(held, Held::Container(_)) && has_changed() {
             self.part(entry, side)
                 .put_held(&mut json, entry.as_ref(), held);
         } else {
@@ -391,23 +434,46 @@ impl<'a> Diff<'a> {
         json
     }
 
-    fn held(&self, entry: &Path, side: Side) -> Option<Held<'_>> {
+    /// What an entry holds before and after the step.
+    fn held(&self, entry: &Path) -> [Option<Held<'_>>; 2] {
         let register = register_path(entry.as_ref());
-        if let Some(value) = self.value(&register, side) {
-            return Held::trusted(value);
-        }
+        let [old, new] = self.values(&register);
+        let undone = self.doc.undone.shape(entry).map(Held::Container);
         // See `note_shown`.
-        let mut notes = self.notes_under(register.as_ref());
-        let is_new = side == Side::Before && notes.any(|note| note.event.dot.counter == 0);
-        self.doc
-            .undone
-            .shape(entry)
-            .filter(|_| !is_new)
-            .map(Held::Container)
+        let was_shown = |_: &Held<'_>| {
+            self.notes_under(register.as_ref())
+                .iter()
+                .all(|note| note.event.dot.counter > 0)
+        };
+        [
+            old.map_or(undone.filter(was_shown), Held::trusted),
+            new.map_or(undone, Held::trusted),
+        ]
     }
 
-    fn value(&self, register: &Path, side: Side) -> Option<&'a [u8]> {
-        winner(&mut self.live(register, side).into_iter())
+    /// The value of a register before and after the step.
+    fn values(&self, register: &Path) -> [Option<&'a [u8]>; 2] {
+        let (store, register) = (&self.doc.store, register.as_ref());
+        let (mut old, mut new) = (None, None);
+        for note in self.notes_under(register) {
+            if !note.is_added {
+                compete(&mut old, Live::from(&note.event));
+            } else if store.locate(note.event.dot) == Some((register, false)) {
+                // Nothing else is live here, so the store need not be searched.
+                new = store
+                    .get(note.event.dot)
+                    .filter(|&write| !is_stand_in(write));
+            }
+        }
+        if new.is_none() {
+            for write in store.live_in(register) {
+                compete(&mut new, write);
+                if self.is_old(write) {
+                    compete(&mut old, write);
+                }
+            }
+        }
+        [old, new].map(|write| value_of(write?.payload))
     }
 
     /// A document that has only the events under a path.
@@ -445,7 +511,7 @@ impl<'a> Diff<'a> {
     }
 
     fn text_diff(&self, text: &Path) -> TextDiff {
-        TextDiff::of(&mut self.notes_under(text.as_ref()))
+        TextDiff::of(&mut self.notes_under(text.as_ref()).iter().copied())
     }
 
     /// The length of a text on one side, whether its container exists or not.
@@ -453,6 +519,7 @@ impl<'a> Diff<'a> {
         let mut len = self.doc.store.texts.visible(text).len();
         for note in self
             .notes_under(text.as_ref())
+            .iter()
             .take_while(|_| side == Side::Before)
         {
             let units = note.run.as_ref().map_or(0, Run::len);
@@ -467,62 +534,78 @@ impl<'a> Diff<'a> {
 
     /// The live events under a path, in no particular order.
     fn live(&self, under: &Path, side: Side) -> Vec<Live<'a>> {
-        let mut live: Vec<Live<'a>> = self.kept(under, side).collect();
-        live.extend(self.removed(under, side));
+        let mut live = Vec::new();
+        for event in self.doc.store.live_in(under.as_ref()) {
+            if side == Side::After || self.is_old(event) {
+                live.push(event);
+            }
+        }
+        for note in self.notes_under(under.as_ref()) {
+            if side == Side::Before && note.is_removal() {
+                live.push(Live::from(&note.event));
+            }
+        }
         live
     }
 
-    /// The first path under this one at which something is live.
-    fn first(&self, under: &Path, side: Side) -> Option<PathRef<'a>> {
-        let firsts = [
-            self.kept(under, side).next(),
-            self.removed(under, side).next(),
-        ];
-        firsts.into_iter().flatten().map(|live| live.path).min()
+    /// The shape of the container that has a top-level name for itself, before and after the step.
+    fn first_shapes(&self, name: &Path, notes: &[&Note]) -> [Option<Shape>; 2] {
+        let removed = notes.iter().find(|note| note.is_removal());
+        let (mut old, mut new) = (removed.map(|note| note.event.path.as_ref()), None);
+        for event in self.doc.store.live_in(name.as_ref()) {
+            new = new.or(Some(event.path));
+            if self.is_old(event) {
+                old = old.filter(|&old| old < event.path).or(Some(event.path));
+                break;
+            }
+        }
+        let shape = |first, side| match first {
+            Some(first) => outermost_shape(first),
+            None => {
+                (self.text_len(&name.child(Shape::Text.segment()), side) > 0).then_some(Shape::Text)
+            }
+        };
+        [shape(old, Side::Before), shape(new, Side::After)]
     }
 
-    /// The events under a path that are live now and on the given side.
-    fn kept(&self, under: &Path, side: Side) -> impl Iterator<Item = Live<'a>> {
-        let live = self.doc.store.live_from(under);
-        let live = live.take_while(|live| live.path.is_under(under.as_ref()));
-        live.filter(move |live| side == Side::After || self.added.binary_search(&live.dot).is_err())
+    /// Whether a live event was there before the step.
+    fn is_old(&self, event: Live<'_>) -> bool {
+        self.added.binary_search(&event.dot).is_err()
     }
 
-    /// The events under a path that are live only on the given side.
-    fn removed(&self, under: &Path, side: Side) -> impl Iterator<Item = Live<'a>> {
-        let notes = self
-            .notes_under(under.as_ref())
-            .take_while(move |_| side == Side::Before);
-        notes
-            .filter(|note| !note.is_added && note.run.is_none())
-            .map(|note| Live::from(&note.event))
-    }
-
-    fn notes_under(&self, path: PathRef<'_>) -> impl Iterator<Item = &'a Note> {
+    fn notes_under(&self, path: PathRef<'_>) -> &[&'a Note] {
         let start = self
             .notes
             .partition_point(|note| note.event.path.as_ref() < path);
-        let notes = self.notes[start..].iter().copied();
-        notes.take_while(move |note| note.event.path.as_ref().is_under(path))
+        let mut end = start;
+        while end < self.notes.len() && self.notes[end].event.path.as_ref().is_under(path) {
+            end += 1;
+        }
+        &self.notes[start..end]
     }
 
     /// The names on the way to a spot.
-    fn steps(&self, event: PathRef<'_>, spot: PathRef<'_>, is_first: bool) -> Vec<Step> {
-        let (mut steps, top) = (Vec::new(), Place::outermost(event));
-        for (index, segment) in spot.segments().enumerate().step_by(2) {
-            steps.push(match (item_of(&segment), &top) {
-                (None, Some(place)) if index == 0 => {
-                    Step::Name(json_key(text(&segment), place.shape, is_first))
+    fn steps(&self, spot: PathRef<'_>, suffix: Option<Shape>) -> Vec<Step> {
+        let (bytes, mut rest) = (spot.as_bytes(), spot);
+        let mut steps = Vec::with_capacity((bytes.len() / 8 + 1).min(layout::DEPTH_MAX));
+        while let container = PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()])
+            && let Some(key) = rest.take_segment()
+        {
+            steps.push(match (item_of(&key), suffix) {
+                (Some(name), _) => Step::Item {
+                    name: name.to_vec(),
+                    index: self
+                        .doc
+                        .lists
+                        .at(container)
+                        .and_then(|items| items.find(name)),
+                },
+                (None, Some(shape)) if steps.is_empty() => {
+                    Step::Name(json_key(text(&key), shape, false))
                 }
-                (None, _) => Step::Name(text(&segment).to_string()),
-                (Some(name), _) => {
-                    let items = self.doc.lists.get(&layout::prefix(spot, index).to_path());
-                    Step::Item {
-                        name: name.to_vec(),
-                        index: items.and_then(|items| items.find(name)),
-                    }
-                }
+                (None, _) => Step::Name(text(&key).into()),
             });
+            rest.take_segment();
         }
         steps
     }
@@ -542,14 +625,4 @@ fn outermost(paths: Vec<Path>) -> Vec<Path> {
 /// How many of the ascending positions lie below one.
 fn below(positions: &[&[u8]], position: &[u8]) -> usize {
     positions.partition_point(|other| *other < position)
-}
-
-/// The key, item, element, counter or flag that an event belongs to.
-fn spot_of(event: PathRef<'_>) -> PathRef<'_> {
-    match part_of(event) {
-        Some(Part::Held) => parent(event, 1),
-        Some(Part::Row(_)) => parent(event, 2),
-        Some(Part::Moved) => parent(event, 3),
-        _ => event,
-    }
 }

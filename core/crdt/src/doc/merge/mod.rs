@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use crate::Micros;
 use crate::doc::compat::repair::{is_labelled, is_repair};
 use crate::doc::containers::counter::label::{Label, is_row};
-use crate::doc::notes::text_listener;
+use crate::doc::notes::{Note, text_listener};
 use crate::doc::paths::layout;
 use crate::doc::paths::register::check_times;
 use crate::doc::{Doc, DocRule};
@@ -125,8 +125,20 @@ impl Doc {
                 if entry.as_bytes().len() < shared {
                     continue;
                 }
-                let register = layout::register_path(entry);
-                if let Some(live) = self.store.live_under(&register).next() {
+                // Of concurrent writes the first counts, so that an update does not depend on what is cached.
+                let is_alone =
+                    |live: &Live<'_>| matches!(self.store.locate(live.dot), Some((_, false)));
+                let search = || {
+                    self.store
+                        .live_in(layout::register_path(entry).as_ref())
+                        .next()
+                };
+                if let Some(live) = self
+                    .existing
+                    .get(&self.store, entry)
+                    .filter(is_alone)
+                    .or_else(search)
+                {
                     visit(live.dot);
                 }
             }
@@ -321,10 +333,12 @@ impl Doc {
             {
                 items.push(event.path.clone());
             }
+            self.existing.update(&self.store, event.into());
             self.note(event.into(), false, false);
             repairs += usize::from(is_repair(event.into()));
             self.follow_up(event.into());
         }
+        let is_local = !self.keeps(DocRule::UndoIsLocal);
         for &dot in &report.inserted {
             let Some(live) = self.store.get(dot) else {
                 continue;
@@ -332,20 +346,15 @@ impl Doc {
             if layout::item_entry(live.path).is_some() {
                 items.push(live.path.to_path());
             }
+            self.existing.update(&self.store, live);
             self.undone.touch(live.path);
             if is_labelled(live) {
                 repairs += usize::from(is_repair(live));
                 let event = LiveEvent::from(live);
                 self.note(Live::from(&event), true, false);
                 self.follow_up(Live::from(&event));
-            } else if self.notes.is_some() {
-                let payload = if self.keeps(DocRule::UndoIsLocal) {
-                    &[]
-                } else {
-                    live.payload
-                };
-                let event = LiveEvent::from(Live { payload, ..live });
-                self.note(Live::from(&event), true, false);
+            } else if let Some(notes) = &mut self.notes {
+                notes.push(Note::of(live, true, is_local));
             }
         }
         if report.inserted.len() + report.killed.len() > repairs {

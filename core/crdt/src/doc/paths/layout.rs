@@ -26,7 +26,8 @@ use crate::doc::Doc;
 use crate::doc::containers::list::position::is_position;
 use crate::doc::json::is_json;
 use crate::doc::shape::Shape;
-use crate::types::layout::{check, misfit, misplaced};
+use crate::path_order::common_prefix;
+use crate::types::layout::check;
 use crate::{
     Delta, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, text,
@@ -93,15 +94,7 @@ impl Layout for Doc {
     const EVENT: &'static str = "part of a document";
 
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool {
-        let value = || value_of(payload);
-        match part_of(path) {
-            Some(Part::Held) => value().is_some_and(|value| Held::parse(value).is_some()),
-            Some(Part::Moved) => value().is_some_and(is_position),
-            Some(Part::Element | Part::Flag) => payload.is_empty(),
-            Some(Part::Row(_)) => amount(payload).is_some(),
-            // Text events are checked by `check_events`.
-            Some(Part::Around | Part::Text) | None => false,
-        }
+        fits(part_of(path), payload)
     }
 
     fn may_kill(path: PathRef<'_>) -> bool {
@@ -135,45 +128,102 @@ impl Layout for Doc {
 
 /// What lies at a path; `None` if no document has such a path.
 pub(in crate::doc) fn part_of(path: PathRef<'_>) -> Option<Part> {
-    // A keyspace has keys of its own, which begin with a zero byte.
-    if let [0, 0xff, ..] = path.as_bytes() {
-        return None;
-    }
-    let (mut rest, mut outer) = (path, Key::Text);
-    for depth in 0..DEPTH_MAX {
-        if rest.as_bytes().is_empty() {
-            return Some(Part::Around);
-        }
-        let key = Key::take(&mut rest)?;
-        // Only an item is moved.
-        if depth == 0 && key != Key::Text || key == Key::Moved && outer != Key::Item {
-            return None;
-        }
-        let (kind, after) = match rest.as_bytes() {
-            [] => return Some(Part::Around),
-            [kind, 0, 1, after @ ..] => (Kind::of_segment(&[*kind])?, after),
-            _ if matches!(key, Key::Text | Key::Item) => return part_of_text(rest),
-            _ => return None,
-        };
-        (rest, outer) = (PathRef::trusted(after), key);
-        let part = match (kind, key) {
-            (Kind::Register, Key::Text | Key::Item) if depth > 0 => Part::Held,
-            (Kind::Register, Key::Moved) => Part::Moved,
-            (Kind::Counter, Key::Row(owner)) => Part::Row(owner),
-            (Kind::Flag, Key::Text | Key::Item) => Part::Flag,
-            (Kind::Set | Kind::Map, Key::Text | Key::Item) if after.is_empty() => Part::Around,
-            (Kind::Set, Key::Text | Key::Item) if Key::take(&mut rest)? == Key::Text => {
-                Part::Element
-            }
-            (Kind::Map, Key::Text | Key::Item) => continue,
-            _ => return None,
-        };
-        return rest.as_bytes().is_empty().then_some(part);
-    }
-    None
+    Parser::default().part_of(path)
 }
 
-/// The same for the rest of a path, if that is a text or one of its tombstones.
+/// Reads paths one after the other, and skips the containers that each shares with the one before.
+#[derive(Default)]
+struct Parser<'a> {
+    previous: &'a [u8],
+    /// For each map or list in the previous path: where its contents start, and whether it lies in an item.
+    levels: [(usize, bool); DEPTH_MAX],
+    depth: usize,
+}
+
+impl<'a> Parser<'a> {
+    fn accepts(&mut self, event: Live<'a>) -> bool {
+        let part = self.part_of(event.path);
+        is_open_to(part, event.dot.replica) && fits(part, event.payload)
+    }
+
+    fn accepts_record(&mut self, record: &'a Record) -> bool {
+        is_open_to(self.part_of(record.path.as_ref()), record.dot.replica)
+    }
+
+    fn part_of(&mut self, path: PathRef<'a>) -> Option<Part> {
+        // A keyspace has keys of its own, which begin with a zero byte.
+        if let [0, 0xff, ..] = path.as_bytes() {
+            return None;
+        }
+        let bytes = path.as_bytes();
+        let shared = common_prefix(core::mem::replace(&mut self.previous, bytes), bytes);
+        // A path that ends with a container does not lie in it.
+        while self.depth > 0
+            && self.levels[self.depth - 1].0 > shared.min(bytes.len().saturating_sub(1))
+        {
+            self.depth -= 1;
+        }
+        for depth in self.depth..DEPTH_MAX {
+            let (start, is_in_item) = self.levels[..depth].last().copied().unwrap_or_default();
+            let mut rest = PathRef::trusted(&bytes[start..]);
+            if rest.as_bytes().is_empty() {
+                return Some(Part::Around);
+            }
+            let key = Key::take(&mut rest)?;
+            // Only an item is moved.
+            if depth == 0 && key != Key::Text || key == Key::Moved && !is_in_item {
+                return None;
+            }
+            let (kind, after) = match rest.as_bytes() {
+                [] => return Some(Part::Around),
+                [kind, 0, 1, after @ ..] => (Kind::of_segment(&[*kind])?, after),
+                _ if matches!(key, Key::Text | Key::Item) => return part_of_text(rest),
+                _ => return None,
+            };
+            rest = PathRef::trusted(after);
+            let part = match (kind, key) {
+                (Kind::Register, Key::Text | Key::Item) if depth > 0 => Part::Held,
+                (Kind::Register, Key::Moved) => Part::Moved,
+                (Kind::Counter, Key::Row(owner)) => Part::Row(owner),
+                (Kind::Flag, Key::Text | Key::Item) => Part::Flag,
+                (Kind::Set | Kind::Map, Key::Text | Key::Item) if after.is_empty() => Part::Around,
+                (Kind::Set, Key::Text | Key::Item) if Key::take(&mut rest)? == Key::Text => {
+                    Part::Element
+                }
+                (Kind::Map, Key::Text | Key::Item) => {
+                    self.levels[depth] = (bytes.len() - after.len(), key == Key::Item);
+                    self.depth += 1;
+                    continue;
+                }
+                _ => return None,
+            };
+            return rest.as_bytes().is_empty().then_some(part);
+        }
+        None
+    }
+}
+
+fn fits(part: Option<Part>, payload: &[u8]) -> bool {
+    let value = || value_of(payload);
+    match part {
+        Some(Part::Held) => value().is_some_and(|value| Held::parse(value).is_some()),
+        Some(Part::Moved) => value().is_some_and(is_position),
+        Some(Part::Element | Part::Flag) => payload.is_empty(),
+        Some(Part::Row(_)) => amount(payload).is_some(),
+        // Text events are checked by `check_events`.
+        Some(Part::Around | Part::Text) | None => false,
+    }
+}
+
+/// Whether a replica may write here. Only its owner changes the row of a counter.
+fn is_open_to(part: Option<Part>, author: ReplicaId) -> bool {
+    match part {
+        Some(Part::Row(owner)) => owner == author,
+        part => part.is_some(),
+    }
+}
+
+/// What lies at the rest of a path, if that is a text or one of its tombstones.
 fn part_of_text(rest: PathRef<'_>) -> Option<Part> {
     let (_, lengths) = rest
         .split_escaped()
@@ -186,45 +236,31 @@ fn part_of_text(rest: PathRef<'_>) -> Option<Part> {
 
 /// Checks a message. The store checks the payloads of text events when it decodes them.
 fn check_events(live: &[LiveEvent], records: &[Record]) -> Result<(), ForeignEvent> {
-    let is_text =
-        |event: &LiveEvent| event.is_text() && part_of(event.path.as_ref()) == Some(Part::Text);
-    let mut container = None;
+    let mut parser = Parser::default();
     for event in live {
-        if !is_text(event) && !fits_after(&mut container, event.into()) {
+        let is_text = event.is_text() && parser.part_of(event.path.as_ref()) == Some(Part::Text);
+        if !is_text && !parser.accepts(event.into()) {
             check::<Doc>(core::slice::from_ref(event), &[])?;
         }
+    }
+    if records.iter().all(|record| parser.accepts_record(record)) {
+        return Ok(());
     }
     check::<Doc>(&[], records)
 }
 
 /// Whether all live events and tombstones of a store belong to a document.
 pub(in crate::doc) fn is_valid(store: &Store) -> bool {
-    let mut container = None;
-    store.iter().all(|event| fits_after(&mut container, event))
-        && misplaced::<Doc>(store.journal()).is_none()
-}
-
-/// Checks an event. Most lie in the same map as the one before, whose path is `map` and need not be read again.
-fn fits_after<'a>(map: &mut Option<PathRef<'a>>, event: Live<'a>) -> bool {
-    if let Some(mut rest) = map.and_then(|map| event.path.relative_to(map))
-        && Key::take(&mut rest) == Some(Key::Text)
-        && matches!(rest.as_bytes().try_into(), Ok(REGISTER))
-    {
-        return value_of(event.payload).and_then(Held::parse).is_some();
-    }
-    let fits = misfit::<Doc>(event.dot, event.path, event.payload).is_none();
-    // An element of a set can end like a register, but has no payload.
-    let is_value = fits
-        && !event.payload.is_empty()
-        && matches!(event.path.as_bytes().last_chunk(), Some(&REGISTER));
-    *map = is_value.then(|| parent(event.path, 2));
-    fits
+    let mut parser = Parser::default();
+    store.iter().all(|event| parser.accepts(event))
+        && store.journal().all(|record| parser.accepts_record(record))
 }
 
 /// Checks the paths of a store's texts.
 pub(in crate::doc) fn check_texts(store: &Store) -> Result<(), ForeignEvent> {
     let mut texts = store.texts.placeholders(&Path::root());
-    match texts.find(|text| part_of(text.path) != Some(Part::Text)) {
+    let mut parser = Parser::default();
+    match texts.find(|text| parser.part_of(text.path) != Some(Part::Text)) {
         Some(text) => check::<Doc>(&[text.into()], &[]),
         None => Ok(()),
     }
@@ -374,6 +410,53 @@ pub(in crate::doc) fn entries_around(event: PathRef<'_>) -> impl Iterator<Item =
     })
 }
 
+/// The entry that holds a container, and the container around that with its shape. `None` at the top level.
+pub(in crate::doc) fn entry_and_outer(
+    container: PathRef<'_>,
+) -> Option<(PathRef<'_>, PathRef<'_>, Shape)> {
+    let entry = container.above(1);
+    let outer = entry.above(1);
+    let shape = match entry.after(outer).as_bytes() {
+        [ITEM, ..] => Shape::List,
+        _ => Shape::Map,
+    };
+    (!outer.as_bytes().is_empty()).then_some((entry, outer, shape))
+}
+
+/// What a live event changes.
+#[derive(Clone, Copy)]
+pub(in crate::doc) struct Target<'a> {
+    /// A key, an item or an element; or else the whole container.
+    pub(in crate::doc) path: PathRef<'a>,
+    pub(in crate::doc) container: PathRef<'a>,
+    pub(in crate::doc) shape: Shape,
+}
+
+impl<'a> Target<'a> {
+    /// Reads the end of a path that is known to be valid.
+    pub(in crate::doc) fn of(event: PathRef<'a>) -> Self {
+        let entry = event.above(1);
+        // An element may have the name of a kind, and a key the name of the kind of sets.
+        let is_element = matches!(entry.as_bytes(), [.., 0, 1, b'S', 0, 1])
+            && part_of(event) == Some(Part::Element);
+        let (path, container, shape) = match event.after(entry).as_bytes() {
+            _ if is_element => (event, entry, Shape::Set),
+            [b'R', ..] => match list_and_entry(event) {
+                Some((list, item)) => (item, list, Shape::List),
+                None => (entry, entry.above(1), Shape::Map),
+            },
+            [b'C', ..] => (entry.above(1), entry.above(1), Shape::Counter),
+            [b'F', ..] => (event, event, Shape::Flag),
+            _ => (event, event, Shape::Text),
+        };
+        Self {
+            path,
+            container,
+            shape,
+        }
+    }
+}
+
 /// The entry of the item whose value or position lies at this path.
 pub(in crate::doc) fn item_entry(event: PathRef<'_>) -> Option<PathRef<'_>> {
     list_and_entry(event).map(|(_, entry)| entry)
@@ -390,6 +473,17 @@ pub(in crate::doc) fn list_and_entry(event: PathRef<'_>) -> Option<(PathRef<'_>,
         ITEM => Some((list, entry)),
         first if first == MOVED[0] => Some((list.above(2), list.above(1))),
         _ => None,
+    }
+}
+
+/// The shape of the top-level container that an event belongs to.
+pub(in crate::doc) fn outermost_shape(event: PathRef<'_>) -> Option<Shape> {
+    let (kind, rest) = event.below(1)?.split_escaped()?;
+    match Kind::of_segment(kind) {
+        Some(Kind::Set) => Some(Shape::Set),
+        Some(Kind::Flag) => Some(Shape::Flag),
+        None => Some(Shape::Text),
+        _ => shape_of_key(rest.as_bytes()),
     }
 }
 

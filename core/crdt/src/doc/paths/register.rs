@@ -48,21 +48,33 @@ pub(in crate::doc) fn value_of(payload: &[u8]) -> Option<&[u8]> {
 
 /// The value of the register at a path.
 pub(in crate::doc) fn value_at<'a>(store: &'a Store, path: &Path) -> Option<&'a [u8]> {
-    let live = store.live_from(path);
-    winner(&mut live.take_while(|live| live.path == path.as_ref()))
+    value_of(winning(&mut store.live_in(path.as_ref()))?.payload)
 }
 
-/// The value that wins among the live events of a register.
-pub(in crate::doc) fn winner<'a>(live: &mut dyn Iterator<Item = Live<'a>>) -> Option<&'a [u8]> {
-    live.filter(|&live| !is_stand_in(live))
-        .filter_map(Written::of)
-        .max()
-        .map(|written| written.value)
+/// The write that wins among the live events of a register.
+pub(in crate::doc) fn winning<'a>(live: &mut dyn Iterator<Item = Live<'a>>) -> Option<Live<'a>> {
+    let mut best = None;
+    for write in live {
+        compete(&mut best, write);
+    }
+    best
 }
 
+/// Replaces the best write so far if this one wins over it.
+pub(in crate::doc) fn compete<'a>(best: &mut Option<Live<'a>>, write: Live<'a>) {
+    if !is_stand_in(write) && best.is_none_or(|best| Written::of(write) > Written::of(best)) {
+        *best = Some(write);
+    }
+}
+
+/// Whether a valid path is that of a register.
 pub(in crate::doc) fn is_register(path: PathRef<'_>) -> bool {
-    // A key or an element may have the same name as the kind.
-    path.as_bytes().ends_with(&REGISTER) && Kind::of_path(path) == Some(Kind::Register)
+    match path.as_bytes() {
+        // A key or an element may have the same name as the kind.
+        [.., 0, 1, b'M' | b'S', 0, 1, b'R', 0, 1] => Kind::of_path(path) == Some(Kind::Register),
+        [.., 0, 1, b'R', 0, 1] => true,
+        _ => false,
+    }
 }
 
 /// The year 4253. Version 0.1.0 stamps each write above all that it has seen, and would run out of stamps.

@@ -5,35 +5,12 @@ use quorate_crdt::doc::{Key, Place, Shape};
 use quorate_wasm::error::QuorateError;
 
 pub(super) fn shape_of(letter: u8) -> Result<Shape, QuorateError> {
-    Ok(match letter {
-        b'M' => Shape::Map,
-        b'L' => Shape::List,
-        b'S' => Shape::Set,
-        b'C' => Shape::Counter,
-        b'F' => Shape::Flag,
-        b'T' => Shape::Text,
-        _ => return Err(QuorateError::bad_argument("unknown container type")),
-    })
-}
-
-pub(super) fn address(place: &Place) -> Vec<u8> {
-    let letter = match place.shape() {
-        Shape::List => b'L',
-        Shape::Set => b'S',
-        Shape::Counter => b'C',
-        Shape::Flag => b'F',
-        Shape::Text => b'T',
-        _ => b'M',
-    };
-    [&[letter], place.as_bytes()].concat()
+    Shape::of_letter(letter).ok_or_else(|| QuorateError::bad_argument("unknown container type"))
 }
 
 pub(super) fn read_place(address: &[u8]) -> Result<Place, QuorateError> {
-    let read = || {
-        let (&letter, path) = address.split_first()?;
-        Place::from_bytes(path, shape_of(letter).ok()?)
-    };
-    read().ok_or_else(|| QuorateError::bad_argument("invalid container address"))
+    Place::from_address(address)
+        .ok_or_else(|| QuorateError::bad_argument("invalid container address"))
 }
 
 /// What something is called in its container.

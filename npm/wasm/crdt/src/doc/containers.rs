@@ -6,7 +6,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
-use super::address::{Name, address, id, read_id, read_place, shape_of};
+use super::address::{Name, id, read_id, read_place, shape_of};
 use super::json::show;
 use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
@@ -16,7 +16,7 @@ impl DocState {
     /// The address of a container with a name of its own.
     pub fn place(name: &str, shape: u8) -> Result<Vec<u8>, QuorateError> {
         let place = Place::new(name, shape_of(shape)?);
-        Ok(address(&place.ok_or(DocError::BadName)?))
+        Ok(place.ok_or(DocError::BadName)?.address())
     }
 
     /// The address of a container under a key of a map, or in the item of a list that has this id. So it is with
@@ -24,7 +24,7 @@ impl DocState {
     pub fn within(place: &[u8], key: &str, shape: u8) -> Result<Vec<u8>, QuorateError> {
         let (place, key) = (read_place(place)?, Name::parse(place, key)?);
         let inner = place.within(key.key(), shape_of(shape)?);
-        Ok(address(&inner.ok_or(DocError::TooDeep)?))
+        Ok(inner.ok_or(DocError::TooDeep)?.address())
     }
 
     /// What is under a key.
@@ -98,7 +98,9 @@ impl DocState {
     pub fn child(&self, place: &[u8], key: &str) -> Result<Option<Vec<u8>>, QuorateError> {
         let (place, key) = (read_place(place)?, Name::parse(place, key)?);
         Ok(match self.doc().get(&place, key.key()) {
-            Some(Held::Container(shape)) => place.within(key.key(), shape).as_ref().map(address),
+            Some(Held::Container(shape)) => {
+                place.within(key.key(), shape).as_ref().map(Place::address)
+            }
             _ => None,
         })
     }
@@ -108,7 +110,7 @@ impl DocState {
         let places = Array::new();
         for (name, place) in self.doc().places() {
             places.push(&name.into());
-            places.push(&super::to_js(&address(&place)));
+            places.push(&super::to_js(&place.address()));
         }
         places
     }
@@ -123,7 +125,7 @@ impl DocState {
     pub fn put(&mut self, address: &[u8], key: &str, value: &JsValue) -> Result<(), QuorateError> {
         let (key, value) = (Name::parse(address, key)?, Value::parse(value)?);
         let (doc, now, place) = self.edit(address)?;
-        Ok(doc.put(now, place, key.key(), value.held())?)
+        Ok(doc.put(now, &place, key.key(), value.held())?)
     }
 
     /// Inserts a map with its fields into a list, and returns the ID of the item. In `fields`, keys and JSON values
@@ -138,7 +140,7 @@ impl DocState {
         let (doc, now, list) = self.edit(list)?;
         Ok(id(&doc.insert_map(
             now,
-            list,
+            &list,
             index,
             &split_fields(fields),
         )?))
@@ -153,7 +155,7 @@ impl DocState {
     ) -> Result<Option<String>, QuorateError> {
         let value = Value::parse(value)?;
         let (doc, now, list) = self.edit(list)?;
-        let item = doc.insert(now, list, index, value.held())?;
+        let item = doc.insert(now, &list, index, value.held())?;
         Ok(matches!(value, Value::Container(_)).then(|| id(&item)))
     }
 
@@ -161,7 +163,7 @@ impl DocState {
     #[wasm_bindgen(js_name = move)]
     pub fn shift(&mut self, list: &[u8], from: usize, to: usize) -> Result<(), QuorateError> {
         let (doc, now, list) = self.edit(list)?;
-        Ok(doc.shift(now, list, from, to)?)
+        Ok(doc.shift(now, &list, from, to)?)
     }
 
     /// Deletes a key, an item, or an element of a set. Returns whether it was there.
@@ -169,21 +171,21 @@ impl DocState {
         let name = Name::parse(address, key)?;
         let (doc, now, place) = self.edit(address)?;
         Ok(match place.shape() {
-            Shape::Set => doc.discard(now, place, key),
-            _ => doc.remove(now, place, name.key()),
+            Shape::Set => doc.discard(now, &place, key),
+            _ => doc.remove(now, &place, name.key()),
         }?)
     }
 
     /// Takes everything out of a container.
     pub fn clear(&mut self, address: &[u8]) -> Result<(), QuorateError> {
         let (doc, now, place) = self.edit(address)?;
-        Ok(doc.clear(now, place)?)
+        Ok(doc.clear(now, &place)?)
     }
 
     /// Adds an element to a set.
     pub fn add(&mut self, set: &[u8], element: &str) -> Result<(), QuorateError> {
         let (doc, now, set) = self.edit(set)?;
-        Ok(doc.add(now, set, element)?)
+        Ok(doc.add(now, &set, element)?)
     }
 
     /// Adds to a counter.
@@ -193,13 +195,13 @@ impl DocState {
     )]
     pub fn increment(&mut self, counter: &[u8], by: f64) -> Result<(), QuorateError> {
         let (doc, now, counter) = self.edit(counter)?;
-        Ok(doc.increment(now, counter, by as i64)?)
+        Ok(doc.increment(now, &counter, by as i64)?)
     }
 
     /// Raises or lowers a flag.
     pub fn raise(&mut self, flag: &[u8], up: bool) -> Result<(), QuorateError> {
         let (doc, now, flag) = self.edit(flag)?;
-        Ok(doc.raise(now, flag, up)?)
+        Ok(doc.raise(now, &flag, up)?)
     }
 }
 

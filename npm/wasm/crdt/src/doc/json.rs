@@ -4,7 +4,7 @@ use js_sys::{Array, Uint8Array};
 use quorate_crdt::doc::{Json, Patch, Place, Step, TextOp};
 use wasm_bindgen::JsValue;
 
-use super::address::{address, id};
+use super::address::id;
 
 /// Data as text; with bytes in it as an array: the pieces of the text around them, and then the bytes.
 pub(super) fn show(json: &Json) -> JsValue {
@@ -76,7 +76,7 @@ pub(super) fn changes(patches: &[Patch]) -> Json {
 pub(super) fn text_change(place: &Place, ops: &[TextOp]) -> Json {
     let mut json = Json::default();
     json.text.push('[');
-    json.push_text(&id(&address(place)));
+    json.push_text(&id(&place.address()));
     put_delta(&mut json, ",[{", ops);
     json.text.push(']');
     json

@@ -44,8 +44,6 @@ pub struct DocState {
     /// The bytes that the document was read from, until it changes.
     loaded: Option<Vec<u8>>,
     event: f64,
-    /// The container of the last edit, with its address. The next edit is often in the same one.
-    last_place: Option<(Vec<u8>, Place)>,
 }
 
 #[wasm_bindgen]
@@ -267,7 +265,6 @@ impl DocState {
             edited_at: clock() + offset,
             loaded: None,
             event: 0.0,
-            last_place: None,
         }
     }
 
@@ -283,15 +280,10 @@ impl DocState {
     }
 
     /// Edits a container within the open step.
-    fn edit(&mut self, address: &[u8]) -> Result<(&mut Doc, Micros, &Place), QuorateError> {
+    fn edit(&mut self, address: &[u8]) -> Result<(&mut Doc, Micros, Place), QuorateError> {
         self.edited_at = self.now();
         self.loaded = None;
-        let last = self.last_place.take().filter(|last| last.0 == address);
-        let last = match last {
-            Some(last) => last,
-            None => (address.to_vec(), address::read_place(address)?),
-        };
-        let (_, place) = self.last_place.insert(last);
+        let place = address::read_place(address)?;
         Ok((self.synced.begin(), self.edited_at, place))
     }
 }

@@ -24,10 +24,10 @@ impl DocState {
     ) -> Result<(), QuorateError> {
         let (doc, now, text) = self.edit(text)?;
         if length > 0 {
-            doc.delete_text(now, text, index, length)?;
+            doc.delete_text(now, &text, index, length)?;
         }
         if length == 0 || !string.is_empty() {
-            doc.insert_text(now, text, index, string)?;
+            doc.insert_text(now, &text, index, string)?;
         }
         Ok(())
     }

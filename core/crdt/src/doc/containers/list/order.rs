@@ -7,6 +7,7 @@ use crate::by_path::ByPath;
 use crate::doc::Doc;
 use crate::doc::compat::repair::is_labelled;
 use crate::doc::history::undone::Undone;
+use crate::doc::paths::existing::Existing;
 use crate::doc::paths::layout::{self, ITEM, item_of, moved_path};
 use crate::doc::paths::register::{REGISTER, Written, is_stand_in, value_at};
 use crate::path_order::compare;
@@ -73,6 +74,7 @@ impl Doc {
         let mut labelled = Vec::new();
         self.undone = Undone::default();
         self.lists = ByPath::default();
+        self.existing = Existing::default();
         // The store is sorted, so a list ends before the lists around it go on.
         let mut open = Vec::<OpenList<'_>>::new();
         let mut close = |list: OpenList<'_>| {

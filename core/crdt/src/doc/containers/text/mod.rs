@@ -70,6 +70,7 @@ impl Doc {
         index: usize,
         string: &str,
     ) -> Result<(), DocError> {
+        self.confirm(text);
         let gap = self.gap(text, index)?;
         self.store.next_text_dot(string.len())?;
         // A text with characters exists.
@@ -93,6 +94,7 @@ impl Doc {
         index: usize,
         length: usize,
     ) -> Result<(), DocError> {
+        self.confirm(text);
         let (from, to) = (
             self.gap(text, index)?,
             self.gap(text, index.saturating_add(length))?,
