@@ -1,7 +1,6 @@
 // What all containers of a document have in common.
 //
-// A container is a handle: an address, and the session of the document. Two handles of one container are
-// interchangeable.
+// A container is a handle: an address, and the session of the document. It holds no contents.
 
 import { QuorateError } from "../error.js";
 import { DocState } from "../quorate.js";
@@ -54,6 +53,8 @@ export class Container {
   #place;
   #key;
   #parent;
+  /** The address of a container that edits through this handle must not create. @type {Uint8Array | undefined} */
+  #required;
 
   /**
    * @param {Session} session
@@ -66,6 +67,7 @@ export class Container {
     this.#place = address;
     this.#key = key;
     this.#parent = parent;
+    this.#required = parent && parent.#required;
     // A property that can be neither cloned nor forgotten by `JSON.stringify`: a handle is no data.
     /** Returns the contents as plain data. @type {() => Data} */
     this.toJSON = () => session.json(this.#address);
@@ -74,7 +76,7 @@ export class Container {
   /** @returns {Uint8Array} */
   get #address() {
     if (typeof this.#place !== "number") return this.#place;
-    return (this.#place = DocState.within(locate(this.#parent).address, this.#key, this.#place));
+    return (this.#place = within(locate(this.#parent).address, this.#key, this.#place));
   }
 
   /**
@@ -107,6 +109,9 @@ export class Container {
   write(write, element) {
     const session = this.#session;
     const address = this.#address;
+    if (this.#required && !session.state.exists(this.#required)) {
+      throw new QuorateError("deleted", "the container was deleted; discard its handle");
+    }
     /** @type {import("./names.js").Element | undefined} */
     const changed = element === undefined ? undefined : [address, element];
     return session.transact(() => write(session.state, address), undefined, changed);
@@ -146,6 +151,19 @@ export class Container {
     });
   }
 
+  /**
+   * Returns a handle that never creates this container, or `undefined` if the container does not exist. While it is
+   * deleted, edits through that handle, or through one opened from it, throw `deleted`.
+   *
+   * @returns {this | undefined}
+   */
+  existing() {
+    if (!this.#session.state.exists(this.#address)) return undefined;
+    const handle = Reflect.construct(this.constructor, [this.#session, this.#address, this.#key, this.#parent]);
+    handle.#required = this.#address;
+    return handle;
+  }
+
   /** Removes all contents. */
   clear() {
     this.write((state, address) => state.clear(address));
@@ -162,7 +180,7 @@ const recent = new Map();
 const RECENT_AT_MOST = 1_000;
 
 /** @param {Uint8Array} parent @param {string} key @param {number} shape */
-function within(parent, key, shape) {
+export function within(parent, key, shape) {
   const known = recent.get(key);
   if (known?.[0] === parent && known[1][0] === shape) return known[1];
   const address = DocState.within(parent, key, shape);

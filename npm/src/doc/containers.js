@@ -3,8 +3,7 @@
 // Reading returns plain data. To edit something nested in place, open its handle.
 
 import { QuorateError } from "../error.js";
-import { DocState } from "../quorate.js";
-import { Container, SHAPES, pathOf } from "./container.js";
+import { Container, SHAPES, pathOf, within } from "./container.js";
 import { SharedText, checkCount } from "./text.js";
 import {
   NewContainer,
@@ -19,6 +18,7 @@ import {
   unpack,
 } from "./values.js";
 
+/** @import { DocState } from "../quorate.js" */
 /** @import { Change } from "./doc.js" */
 /** @import { Fields, Input, ItemOf, KeyFor, KeyOf, ValueAt, VariantKey } from "./schema-types.js" */
 /** @import { Packed } from "./values.js" */
@@ -310,7 +310,7 @@ export class SharedList extends Container {
     checkDepth(this, joined === undefined ? Object.values(fields) : [], 1);
     return this.write((state, address) => {
       const id = state.insertMap(address, at, joined ?? "");
-      if (joined === undefined) putAll(state, DocState.within(address, id, SHAPES.map), packed);
+      if (joined === undefined) putAll(state, within(address, id, SHAPES.map), packed);
       return /** @type {any} */ (this.open(SharedMap, SHAPES.map, id, true));
     });
   }
@@ -585,7 +585,7 @@ export function insertAll(state, address, index, values) {
   for (const value of values) {
     const isContainer = value instanceof NewContainer;
     const id = state.insert(address, index++, isContainer ? value.shape : value);
-    if (isContainer && id) value.fill(state, DocState.within(address, id, value.shape));
+    if (isContainer && id) value.fill(state, within(address, id, value.shape));
   }
 }
 
@@ -593,7 +593,7 @@ export function insertAll(state, address, index, values) {
 function put(state, address, key, value) {
   if (!(value instanceof NewContainer)) return state.put(address, key, value);
   state.put(address, key, value.shape);
-  value.fill(state, DocState.within(address, key, value.shape));
+  value.fill(state, within(address, key, value.shape));
 }
 
 /**

@@ -127,3 +127,43 @@ test("as a callback, `delete` deletes one item for each call", () => {
     assert.equal(contents(), "bde", String(use));
   }
 });
+
+const EDITS = {
+  map: (map) => map.set("x", 1),
+  list: (list) => list.push(1),
+  text: (text) => text.insert(0, "a"),
+  setOf: (set) => set.add("a"),
+  counter: (counter) => counter.add(),
+  flag: (flag) => flag.set(true),
+};
+
+for (const [kind, edit] of Object.entries(EDITS)) {
+  test(`the handle of an existing container never creates it: ${kind}`, () => {
+    const [doc, other] = replicas(2);
+    const [record, history] = [doc.map("records").map("a"), other.keepHistory()];
+    assert.equal(record.existing(), undefined);
+    edit(record[kind]("old"));
+    assert.equal(record[kind === "map" ? "list" : "map"]("old").existing(), undefined);
+    const handles = [record[kind]("old").existing(), record.existing()[kind]("new")];
+    sync(doc, other);
+    other.map("records").delete("a");
+    sync(doc, other);
+    for (const handle of handles) assert.throws(() => edit(handle), { code: "deleted" });
+    assert.deepEqual(sync(doc, other), {});
+
+    history.undo();
+    sync(doc, other);
+    handles.forEach(edit);
+    assert.deepEqual([...record.keys()], ["new", "old"]);
+  });
+}
+
+test("a listener may change the paths that it receives", () => {
+  const [doc, seen] = [new Doc(), []];
+  const item = doc.list("l").pushMap();
+  doc.on("change", ([{ path, at }]) => seen.push([path.splice(0).length, ...at.splice(0)]));
+  item.set("a", 1).set("b", 1);
+  doc.list("l").insert(0, 0);
+  item.set("a", 2);
+  assert.deepEqual(seen, [[3, "l", 0, "a"], [3, "l", 0, "b"], [2, "l", 0], [3, "l", 1, "a"]]);
+});

@@ -53,17 +53,18 @@ export function deleteCard(id: string) {
 }
 
 export function toggleVote(id: string, user: string) {
-  const votes = cards.map(id).setOf("votes");
-  step(() => (votes.has(user) ? votes.delete(user) : votes.add(user)));
+  const votes = cards.map(id).existing()?.setOf("votes");
+  if (votes) step(() => (votes.has(user) ? votes.delete(user) : votes.add(user)));
 }
 
 export function moveCard(id: string, { column, before }: Slot) {
   // Someone may have deleted either card during the drag.
   const [from, next] = [cards.indexOf(id), before ? cards.indexOf(before) : -1];
-  if (from < 0) return;
+  const card = cards.map(id).existing();
+  if (!card) return;
   const gap = next < 0 ? cards.length : next;
   step(() => {
-    if (cards.map(id).get("column") !== column) cards.map(id).set("column", column);
+    if (card.get("column") !== column) card.set("column", column);
     cards.move(id, gap > from ? gap - 1 : gap);
   });
 }

@@ -64,6 +64,11 @@ impl DocState {
         Ok(self.doc().names(&read_place(place)?))
     }
 
+    /// Whether a container exists.
+    pub fn exists(&self, place: &[u8]) -> Result<bool, QuorateError> {
+        Ok(self.doc().exists(&read_place(place)?))
+    }
+
     /// The length of a list or a text.
     pub fn length(&self, place: &[u8]) -> Result<usize, QuorateError> {
         Ok(self.doc().len(&read_place(place)?))
