@@ -5,6 +5,7 @@ import { QuorateError } from "../error.js";
 import { Deferred } from "./deferred.js";
 import { Names } from "./names.js";
 import { Origins } from "./origins.js";
+import { Paths } from "./paths.js";
 import { unpack } from "./values.js";
 
 /** @typedef {import("../quorate.js").DocState} DocState */
@@ -74,6 +75,7 @@ export class Session {
   /** @type {Set<() => void>} */
   #stores = new Set();
   #names = new Names();
+  #paths = new Paths();
   /** How many steps are open within each other. */
   #depth = 0;
   /** Events that wait for delivery. @type {[kind: number, id: number, data: any][]} */
@@ -291,8 +293,9 @@ export class Session {
       const [kind, id] = [event % 16, Math.floor(event / 16)];
       if (kind === CHANGE || kind === TEXT) {
         data = unpack(data);
+        if (kind === CHANGE) for (const change of data) this.#paths.expand(change);
         if (kind === TEXT) tell(this.#byText.get(`earlyText${data[0]}`) ?? [], data[1], this.origins.get(id));
-        else tell(this.listeners.earlyChange, data, this.origins.get(id));
+        else if (this.listeners.earlyChange.size > 0) tell(this.listeners.earlyChange, data, this.origins.get(id));
       }
       this.#queue.push([kind, id, data]);
     }

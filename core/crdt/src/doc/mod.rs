@@ -94,6 +94,7 @@ use compat::repair::Repairs;
 use containers::counter::Adder;
 use containers::list::position::Positions;
 use containers::list::sequence::Sequence;
+use containers::list::trail::Trail;
 use history::undone::Undone;
 use notes::Note;
 use paths::existing::Existing;
@@ -154,7 +155,7 @@ pub struct Doc {
     previewed: Vec<(Path, String)>,
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
-    existing: Existing,
+    cache: Cache,
     adder: Adder,
     undone: Undone,
     repairs: Repairs,
@@ -162,6 +163,13 @@ pub struct Doc {
     pub(super) is_template: bool,
     #[cfg(feature = "mutants")]
     broken: Option<DocRule>,
+}
+
+/// What saves repeated work. It can be dropped at any time.
+#[derive(Clone, Debug, Default)]
+struct Cache {
+    existing: Existing,
+    trail: Trail,
 }
 
 impl Doc {
@@ -216,7 +224,7 @@ impl Doc {
             lists: ByPath::default(),
             previewed: Vec::new(),
             notes: None,
-            existing: Existing::default(),
+            cache: Cache::default(),
             adder: Adder::default(),
             undone: Undone::default(),
             repairs: Repairs::default(),

@@ -103,7 +103,7 @@ impl Doc {
         self.settle(path.as_ref());
         for event in removed {
             self.settle(event.path.as_ref());
-            self.existing.update(&self.store, Live::from(&event));
+            self.cache.existing.update(&self.store, Live::from(&event));
             self.note(Live::from(&event), false, true);
             if is_marker((&event).into()) {
                 self.undone.touch_event((&event).into());
@@ -117,7 +117,7 @@ impl Doc {
                 path,
                 payload,
             };
-            self.existing.update(&self.store, added);
+            self.cache.existing.update(&self.store, added);
             self.note(added, true, true);
             if is_marker(added) {
                 self.undone.touch_event(added);

@@ -56,7 +56,8 @@ impl Doc {
     }
 
     pub(in crate::doc) fn exists_at(&self, container: PathRef<'_>, shape: Shape) -> bool {
-        self.existing
+        self.cache
+            .existing
             .contains(&self.store, container.above(1), shape)
             || entry_and_outer(container).is_none_or(|(entry, outer, outer_shape)| {
                 self.held(&entry.to_path()) == Some(Held::Container(shape))

@@ -212,7 +212,8 @@ impl Doc {
 
     /// Returns `true` only if a container exists, and makes the next checks of that cheap.
     pub(in crate::doc) fn confirm(&mut self, place: &Place) -> bool {
-        self.existing
+        self.cache
+            .existing
             .confirm(&self.store, place.path.as_ref(), place.shape)
     }
 

@@ -10,15 +10,15 @@ use core::mem;
 use crate::doc::api::read::{json_key, text};
 use crate::doc::containers::counter::sums::{is_in_counter, total};
 use crate::doc::containers::list::sequence::Sequence;
-use crate::doc::containers::text::text_diff::{TextDiff, TextOp, replacement};
+use crate::doc::containers::list::trail::Trail;
+use crate::doc::containers::text::text_diff::{TextDiff, TextOp, replacement, text_ops};
 use crate::doc::notes::{Note, net};
 use crate::doc::paths::ancestors::Ancestors;
-use crate::doc::paths::existing::Existing;
 use crate::doc::paths::layout::{
     self, Held, Target, item_of, moved_path, outermost_shape, register_path,
 };
 use crate::doc::paths::register::{compete, is_stand_in, value_of};
-use crate::doc::{Doc, DocRule, Json, Place, Shape, Undo};
+use crate::doc::{Cache, Doc, DocRule, Json, Place, Shape, Undo};
 use crate::encoding::sorted;
 use crate::numbers::decimal;
 use crate::path_order::order_of;
@@ -114,16 +114,16 @@ impl Doc {
     /// own non-CRDT copy of the data, such as a UI model. Requires [`watch`](Self::watch).
     pub fn patches(&mut self) -> Vec<Patch> {
         let notes = self.notes.as_mut().map(mem::take).unwrap_or_default();
-        let mut existing = mem::take(&mut self.existing);
+        let mut cache = mem::take(&mut self.cache);
         let (diff, mut drafts) = (Diff::of(self, &notes), Vec::new());
         let mut rest = &diff.notes[..];
         while let [first, ..] = rest {
             let name = layout::prefix(first.event.path.as_ref(), 1);
             let notes = diff.notes_under(name);
-            diff.compare_name(&name.to_path(), notes, &mut existing, &mut drafts);
+            diff.compare_name(&name.to_path(), notes, &mut cache, &mut drafts);
             rest = &rest[notes.len()..];
         }
-        self.existing = existing;
+        self.cache = cache;
         self.sequence(drafts)
     }
 
@@ -148,7 +148,7 @@ impl Doc {
             };
             let characters = self.store.texts.visible(&place.path);
             let ops = match diff.exists(&place, &mut around) {
-                [true, true] => diff.text_diff(&place.path).ops(characters),
+                [true, true] => text_ops(diff.notes_under(place.path.as_ref()), characters),
                 [true, false] => {
                     replacement(diff.text_len(&place.path, Side::Before), String::new())
                 }
@@ -253,7 +253,7 @@ impl<'a> Diff<'a> {
         &self,
         name: &Path,
         notes: &[&Note],
-        existing: &mut Existing,
+        cache: &mut Cache,
         drafts: &mut Vec<Draft>,
     ) {
         let [old, new] = self.first_shapes(name, notes);
@@ -302,9 +302,9 @@ impl<'a> Diff<'a> {
             let is_reported = last.replace(path) == Some(path)
                 || replaced.is_some_and(|entry| path.is_under(entry));
             if !is_reported
-                && (existing.confirm(&self.doc.store, container, shape)
+                && (cache.existing.confirm(&self.doc.store, container, shape)
                     || self.doc.exists_at(container, shape))
-                && self.compare(target, suffix, drafts)
+                && self.compare(target, suffix, &mut cache.trail, drafts)
             {
                 replaced = Some(path);
             }
@@ -314,10 +314,16 @@ impl<'a> Diff<'a> {
     /// Compares one key, item, element, text, counter or flag. Returns whether a key or an item holds something else.
     ///
     /// `suffix` is the shape of the top-level container, if another one has the plain name.
-    fn compare(&self, target: Target<'_>, suffix: Option<Shape>, drafts: &mut Vec<Draft>) -> bool {
+    fn compare(
+        &self,
+        target: Target<'_>,
+        suffix: Option<Shape>,
+        trail: &mut Trail,
+        drafts: &mut Vec<Draft>,
+    ) -> bool {
         let spot = &target.path.to_path();
         let mut push = |old, new, order, splice, text| {
-            let path = self.steps(target.path, suffix);
+            let path = self.steps(spot, suffix, trail);
             let change = Change { path, old, new };
             drafts.push(Draft {
                 change,
@@ -327,7 +333,10 @@ impl<'a> Diff<'a> {
             });
         };
         if target.shape == Shape::Text {
-            let text = self.text_diff(spot).ops(self.doc.store.texts.visible(spot));
+            let text = text_ops(
+                self.notes_under(target.path),
+                self.doc.store.texts.visible(spot),
+            );
             if !text.is_empty() {
                 push(None, None, spot.clone(), None, text);
             }
@@ -481,7 +490,7 @@ impl<'a> Diff<'a> {
         let mut store = Store::showing(&self.live(under, side));
         for path in self.texts_under(under) {
             let diff = if side == Side::Before {
-                self.text_diff(&path)
+                TextDiff::of(&mut self.notes_under(path.as_ref()).iter().copied())
             } else {
                 TextDiff::default()
             };
@@ -508,10 +517,6 @@ impl<'a> Diff<'a> {
             }
         }
         distinct(paths)
-    }
-
-    fn text_diff(&self, text: &Path) -> TextDiff {
-        TextDiff::of(&mut self.notes_under(text.as_ref()).iter().copied())
     }
 
     /// The length of a text on one side, whether its container exists or not.
@@ -585,21 +590,29 @@ impl<'a> Diff<'a> {
     }
 
     /// The names on the way to a spot.
-    fn steps(&self, spot: PathRef<'_>, suffix: Option<Shape>) -> Vec<Step> {
-        let (bytes, mut rest) = (spot.as_bytes(), spot);
+    fn steps(&self, spot: &Path, suffix: Option<Shape>, trail: &mut Trail) -> Vec<Step> {
+        trail.turn_to(spot);
+        let (bytes, mut rest, mut items) = (spot.as_bytes(), spot.as_ref(), 0);
         let mut steps = Vec::with_capacity((bytes.len() / 8 + 1).min(layout::DEPTH_MAX));
         while let container = PathRef::trusted(&bytes[..bytes.len() - rest.as_bytes().len()])
             && let Some(key) = rest.take_segment()
         {
             steps.push(match (item_of(&key), suffix) {
-                (Some(name), _) => Step::Item {
-                    name: name.to_vec(),
-                    index: self
-                        .doc
-                        .lists
-                        .at(container)
-                        .and_then(|items| items.find(name)),
-                },
+                (Some(name), _) => {
+                    let find = || self.doc.lists.at(container)?.find(name);
+                    if items == trail.items.len() {
+                        trail
+                            .items
+                            .push((bytes.len() - rest.as_bytes().len(), find()));
+                    }
+                    let index = trail.items[items].1;
+                    debug_assert_eq!(index, find());
+                    items += 1;
+                    Step::Item {
+                        name: name.to_vec(),
+                        index,
+                    }
+                }
                 (None, Some(shape)) if steps.is_empty() => {
                     Step::Name(json_key(text(&key), shape, false))
                 }

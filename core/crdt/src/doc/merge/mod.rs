@@ -134,6 +134,7 @@ impl Doc {
                         .next()
                 };
                 if let Some(live) = self
+                    .cache
                     .existing
                     .get(&self.store, entry)
                     .filter(is_alone)
@@ -333,7 +334,7 @@ impl Doc {
             {
                 items.push(event.path.clone());
             }
-            self.existing.update(&self.store, event.into());
+            self.cache.existing.update(&self.store, event.into());
             self.note(event.into(), false, false);
             repairs += usize::from(is_repair(event.into()));
             self.follow_up(event.into());
@@ -346,7 +347,7 @@ impl Doc {
             if layout::item_entry(live.path).is_some() {
                 items.push(live.path.to_path());
             }
-            self.existing.update(&self.store, live);
+            self.cache.existing.update(&self.store, live);
             self.undone.touch(live.path);
             if is_labelled(live) {
                 repairs += usize::from(is_repair(live));

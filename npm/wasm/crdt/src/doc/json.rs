@@ -6,6 +6,9 @@ use wasm_bindgen::JsValue;
 
 use super::address::id;
 
+/// Most changes take no more as JSON.
+const USUAL_BYTES: usize = 128;
+
 /// Data as text; with bytes in it as an array: the pieces of the text around them, and then the bytes.
 pub(super) fn show(json: &Json) -> JsValue {
     if json.bytes.is_empty() {
@@ -23,8 +26,11 @@ pub(super) fn show(json: &Json) -> JsValue {
 }
 
 /// The changes of a step as one array. `Change` in `doc/doc.js` describes the fields.
-pub(super) fn changes(patches: &[Patch]) -> Json {
+///
+/// Paths are abbreviated, as `doc/paths.js` expects. `previous` leads to the container of the last change.
+pub(super) fn changes(patches: &mut [Patch], previous: &mut Vec<Step>) -> Json {
     let mut json = Json::default();
+    json.text.reserve(USUAL_BYTES * patches.len());
     for Patch {
         change,
         from,
@@ -33,30 +39,28 @@ pub(super) fn changes(patches: &[Patch]) -> Json {
         ..
     } in patches
     {
-        json.text
-            .push_str(if json.text.is_empty() { "[{" } else { ",{" });
-        put_path(&mut json, "\"path\":[", &change.path, &|json, name, _| {
-            json.push_text(&id(name));
-        });
-        if change
-            .path
-            .iter()
-            .any(|step| matches!(step, Step::Item { .. }))
-        {
-            let spliced = to.or(*from);
-            let last = change.path.last();
-            put_path(&mut json, ",\"at\":[", &change.path, &|json, _, step| {
-                let Step::Item { index, .. } = step else {
-                    return;
-                };
-                let is_last = last.is_some_and(|last| std::ptr::eq(last, step));
-                put_number(json, "", spliced.filter(|_| is_last).or(*index));
-            });
-            if let Some(Step::Item { index, .. }) = last {
-                put_number(&mut json, ",\"index\":", *index);
-                put_number(&mut json, ",\"from\":", to.and(*from));
-            }
+        let Some(last) = change.path.pop() else {
+            continue;
+        };
+        let mut shared = 0;
+        while shared < previous.len() && change.path.get(shared) == Some(&previous[shared]) {
+            shared += 1;
         }
+        json.text.push(if json.text.is_empty() { '[' } else { ',' });
+        put_number(&mut json, "{\"path\":[", Some(shared));
+        for step in &change.path[shared..] {
+            put_step(&mut json, step, None);
+        }
+        put_step(&mut json, &last, to.or(*from));
+        let is_item = |step: &Step| matches!(step, Step::Item { .. });
+        let has_items = is_item(&last) || change.path.iter().any(is_item);
+        json.text
+            .push_str(if has_items { "],\"at\":true" } else { "]" });
+        if let Step::Item { index, .. } = last {
+            put_number(&mut json, ",\"index\":", index);
+            put_number(&mut json, ",\"from\":", to.and(*from));
+        }
+        std::mem::swap(previous, &mut change.path);
         for (name, value) in [(",\"old\":", &change.old), (",\"new\":", &change.new)] {
             if let Some(value) = value {
                 json.text.push_str(name);
@@ -97,25 +101,32 @@ fn put_delta(json: &mut Json, start: &str, ops: &[TextOp]) {
     json.text.push_str("}]");
 }
 
-fn put_path(
-    json: &mut Json,
-    start: &str,
-    path: &[Step],
-    put_item: &dyn Fn(&mut Json, &[u8], &Step),
-) {
-    for (depth, step) in path.iter().enumerate() {
-        json.text.push_str(if depth == 0 { start } else { "," });
-        match step {
-            Step::Name(name) => json.push_text(name),
-            Step::Item { name, .. } => put_item(json, name, step),
+/// Writes a key, or the index and the ID of an item.
+fn put_step(json: &mut Json, step: &Step, spliced: Option<usize>) {
+    match step {
+        Step::Name(name) => {
+            json.text.push(',');
+            json.push_text(name);
+        }
+        Step::Item { name, index } => {
+            put_number(json, ",", spliced.or(*index));
+            json.text.push(',');
+            json.push_text(&id(name));
         }
     }
-    json.text.push(']');
 }
 
 fn put_number(json: &mut Json, prefix: &str, number: Option<usize>) {
     if let Some(number) = number {
         json.text.push_str(prefix);
-        json.text.push_str(&number.to_string());
+        put_digits(&mut json.text, number);
     }
+}
+
+/// Unlike `to_string`, this does not allocate.
+fn put_digits(text: &mut String, number: usize) {
+    if number >= 10 {
+        put_digits(text, number / 10);
+    }
+    text.push(b"0123456789"[number % 10].into());
 }

@@ -18,7 +18,7 @@ mod text;
 use js_sys::Uint8Array;
 use quorate_base::codec::{Frame, Kind, compact};
 use quorate_base::{Micros, NodeId};
-use quorate_crdt::doc::{Doc, Place};
+use quorate_crdt::doc::{Doc, Place, Step};
 use quorate_crdt::sync::shared::SharedLog;
 use quorate_crdt::sync::{Event, Origin, SyncedDoc};
 use quorate_crdt::{Greeting, ReplicaId, Replicated};
@@ -44,6 +44,8 @@ pub struct DocState {
     /// The bytes that the document was read from, until it changes.
     loaded: Option<Vec<u8>>,
     event: f64,
+    /// The way to the container of the last change that was reported.
+    last_changed: Vec<Step>,
 }
 
 #[wasm_bindgen]
@@ -122,9 +124,14 @@ impl DocState {
         };
         let (kind, id, data) = match event {
             Event::Update { bytes, origin } => (0, origin.0, to_js(&bytes)),
-            Event::Changes { patches, origin } => {
-                (1, origin.0, json::show(&json::changes(&patches)))
-            }
+            Event::Changes {
+                mut patches,
+                origin,
+            } => (
+                1,
+                origin.0,
+                json::show(&json::changes(&mut patches, &mut self.last_changed)),
+            ),
             Event::Presence {
                 bytes,
                 has_changed,
@@ -265,6 +272,7 @@ impl DocState {
             edited_at: clock() + offset,
             loaded: None,
             event: 0.0,
+            last_changed: Vec::new(),
         }
     }
 

@@ -4,12 +4,11 @@ use alloc::vec::Vec;
 
 use super::sequence::{Item, Sequence};
 use crate::by_path::ByPath;
-use crate::doc::Doc;
 use crate::doc::compat::repair::is_labelled;
 use crate::doc::history::undone::Undone;
-use crate::doc::paths::existing::Existing;
 use crate::doc::paths::layout::{self, ITEM, item_of, moved_path};
 use crate::doc::paths::register::{REGISTER, Written, is_stand_in, value_at};
+use crate::doc::{Cache, Doc};
 use crate::path_order::compare;
 use crate::text::distinct;
 use crate::{Live, LiveEvent, Path, PathRef};
@@ -40,6 +39,7 @@ impl Doc {
             is_held().then_some(())?;
             Some(value_at(&self.store, &moved_path(&entry)).unwrap_or(name))
         });
+        self.cache.trail.forget(list);
         let items = self.lists.make(list);
         if items.place(name, position)
             && let Some(positions) = &mut self.positions
@@ -58,6 +58,7 @@ impl Doc {
         if key.as_bytes().first() == Some(&ITEM)
             && let Some(name) = key.only().as_deref().and_then(item_of)
         {
+            self.cache.trail.forget(list);
             self.lists.make(list).place(name, Some(name));
         }
     }
@@ -74,7 +75,7 @@ impl Doc {
         let mut labelled = Vec::new();
         self.undone = Undone::default();
         self.lists = ByPath::default();
-        self.existing = Existing::default();
+        self.cache = Cache::default();
         // The store is sorted, so a list ends before the lists around it go on.
         let mut open = Vec::<OpenList<'_>>::new();
         let mut close = |list: OpenList<'_>| {

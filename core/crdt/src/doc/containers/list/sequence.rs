@@ -55,7 +55,7 @@ impl Item {
     }
 
     fn compare(&self, (position, name): Key<'_>) -> Ordering {
-        compare(&self.position, position).then_with(|| self.name().cmp(name))
+        compare(&self.position, position).then_with(|| compare(self.name(), name))
     }
 
     fn key(&self) -> Key<'_> {
@@ -235,13 +235,13 @@ impl Sequence {
     }
 
     fn moved(&self, name: &[u8]) -> Result<Spot, Spot> {
-        self.moved.search(|moved| moved.name().cmp(name))
+        self.moved.search(|moved| compare(moved.name(), name))
     }
 
     /// The run that a position belongs to: the last that does not start after it.
     fn run_of(&self, key: Key<'_>) -> usize {
-        let after = self.runs.partition_point(|run| run[0].compare(key).is_le());
-        after.saturating_sub(1)
+        let later = self.runs.get(1..).unwrap_or_default();
+        later.partition_point(|run| run[0].compare(key).is_le())
     }
 
     /// How many items there are before a run.

@@ -55,28 +55,14 @@ impl TextDiff {
     }
 
     /// The operations that turn the text before the step into `after`.
-    pub(in crate::doc) fn ops(&self, after: &Sequence) -> Vec<TextOp> {
-        let (added, removed) = (located(&self.added, after), located(&self.removed, after));
-        let (mut added, mut removed) = (&added[..], &removed[..]);
-        let (mut ops, mut done) = (Vec::new(), 0);
-        let first = |edits: &[Located<'_>]| edits.first().map_or(usize::MAX, |edit| edit.index);
-        while !added.is_empty() || !removed.is_empty() {
-            let start = first(added).min(first(removed));
-            if start > done {
-                ops.push(TextOp::Retain(start - done));
+    fn ops(&self, after: &Sequence) -> Vec<TextOp> {
+        let (mut added, mut removed) = (Vec::new(), Vec::new());
+        for (characters, located) in [(&self.added, &mut added), (&self.removed, &mut removed)] {
+            for (run, text) in characters.iter() {
+                locate(run, text, after, located);
             }
-            done = start;
-            let (mut inserted, mut deleted) = (String::new(), 0);
-            while first(added) == done {
-                inserted.push_str(text(added[0].text));
-                (done, added) = (done + added[0].len, &added[1..]);
-            }
-            while first(removed) <= done {
-                (deleted, removed) = (deleted + removed[0].len, &removed[1..]);
-            }
-            ops.append(&mut replacement(deleted, inserted));
         }
-        ops
+        ops_of(&added, &removed)
     }
 
     fn note(&mut self, run: &Run, text: &[u8], is_added: bool) {
@@ -119,19 +105,51 @@ struct Located<'a> {
     text: &'a [u8],
 }
 
-fn located<'a>(characters: &'a Sequence, within: &Sequence) -> Vec<Located<'a>> {
-    let mut located = Vec::new();
-    for (run, text) in characters.iter() {
-        let mut parts = Parts::of(run, text);
-        while let Some(part) = parts.next_in(within) {
-            located.push(Located {
-                index: within.index(part.gap),
-                len: part.run.len(),
-                text: part.text,
-            });
-        }
+fn locate<'a>(run: &'a Run, text: &'a [u8], within: &Sequence, located: &mut Vec<Located<'a>>) {
+    let mut parts = Parts::of(run, text);
+    while let Some(part) = parts.next_in(within) {
+        located.push(Located {
+            index: within.index(part.gap),
+            len: part.run.len(),
+            text: part.text,
+        });
     }
-    located
+}
+
+/// The operations that turn a text into `after`, given all its notes.
+pub(in crate::doc) fn text_ops(notes: &[&Note], after: &Sequence) -> Vec<TextOp> {
+    // A single note has nothing to be summed up with.
+    if let [note] = notes
+        && let Some(run) = &note.run
+    {
+        let mut located = Vec::new();
+        locate(run, &note.event.payload, after, &mut located);
+        let (added, removed) = located.split_at(if note.is_added { located.len() } else { 0 });
+        return ops_of(added, removed);
+    }
+    TextDiff::of(&mut notes.iter().copied()).ops(after)
+}
+
+fn ops_of(mut added: &[Located<'_>], mut removed: &[Located<'_>]) -> Vec<TextOp> {
+    let (mut ops, mut done) = (Vec::new(), 0);
+    let first = |edits: &[Located<'_>]| edits.first().map_or(usize::MAX, |edit| edit.index);
+    while !added.is_empty() || !removed.is_empty() {
+        let start = first(added).min(first(removed));
+        if start > done {
+            ops.push(TextOp::Retain(start - done));
+        }
+        done = start;
+        let (mut inserted, mut deleted) = (String::new(), 0);
+        while first(added) == done {
+            inserted.push_str(text(added[0].text));
+            (done, added) = (done + added[0].len, &added[1..]);
+        }
+        while first(removed) <= done {
+            (deleted, removed) = (deleted + removed[0].len, &removed[1..]);
+        }
+        ops.append(&mut replacement(deleted, inserted));
+    }
+    ops
 }
 
 /// Adds the characters of a run that a sequence lacks.
