@@ -2,6 +2,9 @@
 //!
 //! Each participant counts its announcements, and the highest count wins. At equal counts "left" wins, so that a
 //! server can report a lost connection. A participant that hears of its own departure announces itself again.
+//!
+//! A browser slows the timers of a hidden tab, but still delivers its messages. So a silent participant is probed
+//! before it is removed.
 
 mod owner;
 mod participant;
@@ -27,6 +30,8 @@ use crate::doc::json::{is_json, put_string};
 
 /// The own state is repeated after this many ticks.
 const REPEAT_TICKS: u8 = 2;
+/// A participant that is silent for this long is probed with every tick.
+const PROBE_TICKS: u8 = 4;
 /// A participant that is silent for longer is gone. A departure is remembered for as long.
 const SILENT_TICKS: u8 = 6;
 /// The most weight of participants that a server holds for one client.
@@ -169,6 +174,7 @@ impl SyncedDoc {
             new.source = source;
             let index = match self.presence.find(new.key) {
                 Ok(index) => index,
+                Err(_) if new.is_probed => continue,
                 Err(rank) => {
                     has_changed |= new.state.is_some();
                     new.put(&mut relayed, true);
@@ -183,6 +189,11 @@ impl SyncedDoc {
             }
             if index == 0 {
                 is_disputed |= self.hear_own_id(&new);
+            } else if new.is_probed {
+                // On a shared channel, the participant has heard the probe itself.
+                if known.source.link != source.link {
+                    self.probe_participant(index);
+                }
             } else if verdict == Verdict::Replace || new.is_newer_than(known) {
                 has_changed |= new.state != known.state;
                 if let (Verdict::Compare, Some(first)) = (verdict, known.claim) {
@@ -233,8 +244,13 @@ impl SyncedDoc {
 
     pub(super) fn tick_presence(&mut self) {
         self.presence.has_answered = false;
-        for participant in &mut self.presence.all {
+        for index in 0..self.presence.all.len() {
+            let participant = &mut self.presence.all[index];
             participant.silence = participant.silence.saturating_add(1);
+            participant.is_probed = false;
+            if (PROBE_TICKS..=SILENT_TICKS).contains(&participant.silence) {
+                self.probe_participant(index);
+            }
         }
         let own = &mut self.presence.all[0];
         if own.silence >= REPEAT_TICKS {
@@ -244,6 +260,25 @@ impl SyncedDoc {
             }
         }
         self.remove_participants(&|participant| participant.silence > SILENT_TICKS, false);
+    }
+
+    /// Sends a probe on the link through which a participant is known.
+    fn probe_participant(&mut self, index: usize) {
+        let link = self.presence.all[index]
+            .source
+            .link
+            .and_then(|link| self.link_index(link));
+        let participant = &mut self.presence.all[index];
+        // A server probes its own clients. The limit of one probe per tick ends any cycle of links.
+        if let Some(link) = link
+            && participant.state.is_some()
+            && !participant.is_echo
+            && !core::mem::replace(&mut participant.is_probed, true)
+        {
+            self.links[link]
+                .outbox
+                .push_presence(participant.probe().into());
+        }
     }
 
     fn announce(&mut self, has_changed: bool) {

@@ -29,6 +29,8 @@ pub(super) struct Participant {
     /// Whether this state has come from a server, directly or through other tabs. A client that passes it on does not
     /// speak for its participant. A space after the entry's bracket says so, which older versions ignore.
     pub(super) is_echo: bool,
+    /// In a message: whether the entry is a [probe](Self::probe). In the table: whether one was sent in this tick.
+    pub(super) is_probed: bool,
 }
 
 impl Participant {
@@ -39,6 +41,20 @@ impl Participant {
 
     pub(super) fn is_newer_than(&self, other: &Self) -> bool {
         (self.clock, self.state.is_none()) > (other.clock, other.state.is_none())
+    }
+
+    /// A message that asks this participant to announce itself. It is a departure, which every release answers in that
+    /// way. A tab character after the entry's bracket tells other replicas to pass it on without believing it.
+    pub(super) fn probe(&self) -> Vec<u8> {
+        let clock = self.clock.to_string();
+        [
+            b"[[\t",
+            self.id.as_bytes(),
+            b",",
+            clock.as_bytes(),
+            b",null]]",
+        ]
+        .concat()
     }
 
     /// Adds this participant to an open JSON array.
@@ -79,6 +95,7 @@ pub(super) fn parse(bytes: &[u8]) -> Option<Vec<Participant>> {
             clock: clock.parse().ok().filter(|clock| *clock < CLOCK_LIMIT)?,
             state: (state != "null").then(|| state.into()),
             is_echo: entry.starts_with("[ "),
+            is_probed: entry.starts_with("[\t") && state == "null",
             ..Participant::default()
         });
     }

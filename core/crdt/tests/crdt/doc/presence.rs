@@ -239,3 +239,31 @@ fn links_share_the_presence_that_waits_for_them() {
     let waiting = links[1..].iter().map(|&link| server.buffered_bytes(link));
     assert!((499_000..501_000).contains(&waiting.sum::<usize>()));
 }
+
+#[test]
+fn a_participant_without_ticks_stays_for_as_long_as_it_answers() {
+    for roles in [[Role::Client, Role::Server], [Role::Peer; 2]] {
+        let [mut far_tab, mut tab, mut watcher] = [1, 2, 3].map(SyncedDoc::new);
+        tab.set_presence(Some("1")).unwrap();
+        far_tab.set_presence(Some("2")).unwrap();
+        let channel = Wire::new(
+            &mut far_tab,
+            &mut tab,
+            [LinkOptions::new(Role::Broadcast); 2],
+        );
+        let socket = Wire::new(&mut tab, &mut watcher, roles.map(LinkOptions::new));
+        channel.run(&mut far_tab, &mut tab).unwrap();
+        for _ in 0..50 {
+            watcher.tick();
+            socket.run(&mut tab, &mut watcher).unwrap();
+            assert_eq!([states(&watcher), states(&tab)], [["1", "2"]; 2]);
+            channel.run(&mut far_tab, &mut tab).unwrap();
+        }
+        // The far tab has crashed, but the connection that it was known through stays open.
+        for _ in 0..8 {
+            watcher.tick();
+            socket.run(&mut tab, &mut watcher).unwrap();
+        }
+        assert_eq!(states(&watcher), ["1"]);
+    }
+}
