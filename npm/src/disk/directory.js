@@ -5,7 +5,7 @@
 
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
-import { mkdir, open, readFile, readdir, rename, rm, truncate } from "node:fs/promises";
+import { mkdir, open, readFile, readdir, rename, rm, stat, truncate } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 import { lock } from "./lock.js";
@@ -78,7 +78,8 @@ export class Directory {
   async continueJournal(whole) {
     const path = join(this.#path, JOURNAL);
     await (await open(path, "a")).close();
-    await truncate(path, whole);
+    // Truncating changes the modification time, by which an unchanged log is recognized.
+    if ((await stat(path)).size !== whole) await truncate(path, whole);
     this.#journal = await open(path, this.#journalFlags);
     await this.#journal.sync();
     await sync(this.#path);

@@ -57,10 +57,7 @@ export async function lock(directory) {
     server.on("error", () => {});
     for (const other of await readdir(directory)) {
       if (!other.startsWith(PREFIX) || other === name) continue;
-      const objection =
-        (await checkSocket(join(short.path, other), join(directory, other))) ??
-        (await checkMachine(other, join(directory, other)));
-      if (objection) throw new QuorateError("directory-in-use", `cannot lock ${directory}: ${objection}`);
+      await requireStale(directory, short.path, other);
       await rm(join(directory, other), { force: true });
     }
     return { release };
@@ -70,6 +67,30 @@ export async function lock(directory) {
   } finally {
     await short.close();
   }
+}
+
+/**
+ * Rejects with `directory-in-use` if a directory is locked. Unlike `lock`, it never keeps another process out.
+ *
+ * @param {string} directory An absolute path.
+ */
+export async function requireUnlocked(directory) {
+  for (const name of await readdir(directory)) {
+    if (!name.startsWith(PREFIX)) continue;
+    const short = await shortPath(directory, SOCKET_PATH_BYTES - name.length - 1);
+    await requireStale(directory, short.path, name).finally(short.close);
+  }
+}
+
+/**
+ * @param {string} directory
+ * @param {string} alias A short path to the directory.
+ * @param {string} name Of a lock.
+ */
+async function requireStale(directory, alias, name) {
+  const file = join(directory, name);
+  const objection = (await checkSocket(join(alias, name), file)) ?? (await checkMachine(name, file));
+  if (objection) throw new QuorateError("directory-in-use", `cannot lock ${directory}: ${objection}`);
 }
 
 /**

@@ -235,19 +235,20 @@ export class Doc {
 
   /**
    * Prunes tombstones now, and returns how many it pruned. Without this call a document keeps its last 5,000.
-   * Offline replicas can still merge. A directory or IndexedDB is rewritten without the deleted contents.
+   * Offline replicas can still merge. Every store of the document is rewritten without the deleted contents.
    *
    * @param {Omit<import("../types.js").PruneOptions, "frontier"> & { frontier?: Uint8Array }} [options] Selects
    *   tombstones as for an `OrSet`, with a `version()` as the frontier. Without options, all are pruned.
    * @returns {number}
    */
   prune(options) {
+    if (options === undefined) this.#session.erasures++;
     return this.#session.run((state) => state.prune(options));
   }
 
   /**
-   * Deletes the edits that are hidden in deleted containers, so that no undo brings them back. Returns whether there
-   * were any.
+   * Deletes the edits that are hidden in deleted containers, so that no undo brings them back, and the keys of empty
+   * containers whose creation was undone. Returns whether there were any.
    *
    * @returns {boolean}
    */

@@ -48,6 +48,8 @@ export function sessionOf(doc) {
 }
 
 export class Session {
+  /** How often all tombstones were pruned. A store then also deletes its other copies of old data. */
+  erasures = 0;
   /**
    * The early listeners keep copies of the contents. They hear of a step as soon as it ends, even while an earlier one
    * is being delivered, so no other listener can find a copy that is out of date. They must not edit.

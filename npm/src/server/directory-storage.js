@@ -5,7 +5,9 @@ import { mkdir, open, readFile, readdir, rm, rmdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 
 import { Directory, JOURNAL } from "../disk/directory.js";
+import { requireUnlocked } from "../disk/lock.js";
 import { DirectoryLog, loadJournal } from "../sync/directory-log.js";
+import { messageOf } from "../sync/failures.js";
 import { Writer } from "../sync/writer.js";
 import { adoptRecord, deletePermanently } from "./deletion-records.js";
 import { removeDocument, settle, statusOf, writeRecords } from "./directory-deletions.js";
@@ -26,15 +28,24 @@ const PROBE_BYTES = 4_096;
  */
 export function directoryStorage(dir, warn) {
   const root = resolve(dir);
+  /** The directories that did not open because another process had them. @type {Set<string>} */
+  const contested = new Set();
   return {
     async open(name, doc, { fill, onError }) {
-      const directory = await Directory.open(await directoryOf(root, name));
+      const path = await directoryOf(root, name);
+      const directory = await Directory.open(path).catch((error) => {
+        if (error.code === "directory-in-use") contested.add(path);
+        throw error;
+      });
+      contested.delete(path);
       const deletions = await prepare(directory, name, fill).catch(async (error) => {
         await directory.close();
         throw error;
       });
       const scheduler = { scheduleLoad, scheduleWrite };
-      const log = await DirectoryLog.open(doc, directory, { onError, lendsIds: true, scheduler });
+      const onPruneError = (/** @type {unknown} */ error) =>
+        warn(`cannot erase deleted data in ${path} (${messageOf(error)}). Check the disk and its free space.`);
+      const log = await DirectoryLog.open(doc, directory, { onError, onPruneError, lendsIds: true, scheduler });
       return storeOf(directory, log, deletions);
     },
     async read(name, doc) {
@@ -49,7 +60,13 @@ export function directoryStorage(dir, warn) {
       return permanent ? (await recordDeletion(path, name, deletePermanently)) === "deleted" : erase(path);
     },
     addDeletion: async (name, version) => recordDeletion(await directoryOf(root, name), name, adoptRecord(version)),
-    check: () => probeWrites(root),
+    async check() {
+      for (const path of contested) {
+        await requireUnlocked(path).catch(ifMissing);
+        contested.delete(path);
+      }
+      await probeWrites(root);
+    },
     async close() {},
   };
 }

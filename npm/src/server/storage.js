@@ -20,7 +20,8 @@
  *   if there is no document. It then rejects and changes nothing if the document cannot be read.
  * @property {(name: string, version: Uint8Array) => Promise<DeletionOutcome>} addDeletion Adds a deletion record of
  *   another storage. If the stored document is a copy of the deleted one, it is deleted atomically.
- * @property {() => Promise<void>} check Rejects if the storage cannot take writes.
+ * @property {() => Promise<void>} check Rejects if the storage cannot take writes, or while another process
+ *   keeps this one from opening a document.
  * @property {() => Promise<void>} close Call it after all stores have closed.
  * @property {Peers} [peers] Present if other processes can use the storage at the same time.
  */

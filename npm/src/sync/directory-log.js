@@ -21,6 +21,14 @@ import { Writer } from "./writer.js";
  * @property {<R>(encode: () => R) => Promise<R>} scheduleWrite
  */
 
+/**
+ * @typedef {object} LogOptions
+ * @property {(error: unknown) => void} onError
+ * @property {(error: unknown) => void} [onPruneError] Called instead if the failed write held no new edit.
+ * @property {boolean} lendsIds
+ * @property {Scheduler} [scheduler]
+ */
+
 /** @type {Scheduler} */
 const AT_ONCE = { scheduleLoad: async (_, load) => load(), scheduleWrite: async (encode) => encode() };
 
@@ -31,7 +39,8 @@ const MOST_EXPANSION = 32;
 const TORN_FILE = `${JOURNAL}.torn`;
 /**
  * Holds the length of the log if its last writer ended with everything stored. This file needs no fsync: after a power
- * failure, whatever can be read of the log is on the disk.
+ * failure, whatever can be read of the log is on the disk. It stays until the log changes, because a full disk could
+ * not take it again.
  */
 const CLOSED_FILE = "closed";
 
@@ -39,6 +48,7 @@ export class DirectoryLog {
   #doc;
   #directory;
   #onError;
+  #onPruneError;
   #scheduler;
   #writer;
   #backoff = new Backoff(100, 10_000);
@@ -46,6 +56,10 @@ export class DirectoryLog {
   #state = "loading";
   /** Whether the document has edits that no successful or running write holds. */
   #isBehind = false;
+  /** Whether the directory has a `CLOSED_FILE` that describes the log. */
+  #isMarkedClosed = false;
+  /** The session's count of erasures at the last successful write. */
+  #erasures;
   /** @type {Promise<void> | undefined} */
   #writing;
   /** @type {Promise<void> | undefined} */
@@ -55,14 +69,15 @@ export class DirectoryLog {
    * @param {Doc} doc
    * @param {Directory} directory
    * @param {Ids} ids
-   * @param {(error: unknown) => void} onError
-   * @param {Scheduler} scheduler
+   * @param {LogOptions} options
    */
-  constructor(doc, directory, ids, onError, scheduler) {
+  constructor(doc, directory, ids, { onError, onPruneError = onError, scheduler = AT_ONCE }) {
     this.#scheduler = scheduler;
     this.#doc = doc;
     this.#directory = directory;
     this.#onError = onError;
+    this.#onPruneError = onPruneError;
+    this.#erasures = sessionOf(doc).erasures;
     this.#writer = new Writer(doc, { layout: "log", onPending: () => this.#schedule() });
     /** The replica IDs of ended sessions. */
     this.ids = ids;
@@ -73,15 +88,15 @@ export class DirectoryLog {
    *
    * @param {Doc} doc
    * @param {Directory} directory
-   * @param {{ onError: (error: unknown) => void, lendsIds: boolean, scheduler?: Scheduler }} options
+   * @param {LogOptions} options
    */
-  static async open(doc, directory, { onError, lendsIds, scheduler = AT_ONCE }) {
+  static async open(doc, directory, options) {
     let log;
     try {
       const bytes = (await directory.readJournal()) ?? new Uint8Array();
-      log = new DirectoryLog(doc, directory, new Ids(directory.path), onError, scheduler);
+      log = new DirectoryLog(doc, directory, new Ids(directory.path), options);
       await log.#load(bytes);
-      const last = lendsIds ? undefined : await log.ids.take();
+      const last = options.lendsIds ? undefined : await log.ids.take();
       if (last && !doc.takeOver(last)) await log.ids.give(last);
     } catch (error) {
       if (log) log.#writer.close();
@@ -116,7 +131,7 @@ export class DirectoryLog {
   /** @param {Uint8Array} bytes */
   async #load(bytes) {
     const { path } = this.#directory;
-    const wasClosed = `${await this.#directory.read(CLOSED_FILE)}` === `${bytes.length}`;
+    const wasClosed = await isMarkedClosed(this.#directory, bytes.length);
     const load = () => loadJournal(this.#writer, path, bytes, wasClosed);
     const intact = await this.#scheduler.scheduleLoad(bytes.length * MOST_EXPANSION, load);
     const torn = bytes.subarray(intact);
@@ -124,8 +139,15 @@ export class DirectoryLog {
       const earlier = (await this.#directory.read(TORN_FILE)) ?? new Uint8Array();
       await this.#directory.replace(TORN_FILE, Buffer.concat([earlier, torn]));
     }
-    await Promise.all([CLOSED_FILE, IDS_FILE].map((file) => rm(join(path, file), { force: true })));
+    this.#isMarkedClosed = wasClosed && torn.length === 0;
+    if (!this.#isMarkedClosed) await this.#unmarkClosed();
+    await rm(join(path, IDS_FILE), { force: true });
     await this.#directory.continueJournal(intact);
+  }
+
+  async #unmarkClosed() {
+    await rm(join(this.#directory.path, CLOSED_FILE), { force: true });
+    this.#isMarkedClosed = false;
   }
 
   #schedule() {
@@ -150,17 +172,21 @@ export class DirectoryLog {
       const write = await this.#scheduler.scheduleWrite(() => {
         const next = this.#writer.next();
         if (next) this.#isBehind = false;
-        return next;
+        return next && { ...next, erasures: sessionOf(this.#doc).erasures };
       });
       if (!write) return undefined;
-      await (write.replaces ? directory.replaceJournal(write.bytes) : directory.appendJournal(write.bytes));
+      // An append whose fsync fails stays readable, so the mark must be gone by then. A replacement is atomic.
+      if (write.replaces) await directory.replaceJournal(write.bytes);
+      if (this.#isMarkedClosed) await this.#unmarkClosed();
+      if (!write.replaces) await directory.appendJournal(write.bytes);
+      if (write.erasures > this.#erasures) await directory.remove(TORN_FILE);
+      this.#erasures = write.erasures;
     } catch (cause) {
       const what = `cannot write ${join(directory.path, JOURNAL)} (${messageOf(cause)})`;
       const failure = causedBy("storage-failed", `${what}. Check the disk and its free space.`, cause);
-      this.#isBehind = true;
-      this.#writer.fail(failure);
+      this.#isBehind = !this.#writer.fail(failure);
       // This runs before anyone sees `saved` reject. After `close`, its promise reports the failure.
-      if (this.#state === "open") notify(this.#onError, cause);
+      if (this.#state === "open") notify(this.#isBehind ? this.#onError : this.#onPruneError, cause);
       return failure;
     }
     this.#writer.finish();
@@ -179,16 +205,29 @@ export class DirectoryLog {
         throw new QuorateError("freed", `${what}. Await close() before you call free().`);
       }
       const failure = await this.#writeNext();
-      if (failure) throw failure;
+      if (failure && this.#isBehind) throw failure;
       if (last) await this.ids.give(last);
-      // Without the file, the next start only takes longer.
-      await markClosed(this.#directory.path).catch(() => {});
+      // Without the file, the next start rewrites the log.
+      if (!this.#isMarkedClosed) await markClosed(this.#directory.path).catch(() => {});
+      if (failure) throw failure;
     } finally {
       this.#writer.close();
       await this.ids.close();
       await this.#directory.close();
     }
   }
+}
+
+/**
+ * @param {Directory} directory
+ * @param {number} length Of the log.
+ */
+async function isMarkedClosed(directory, length) {
+  const mark = await directory.read(CLOSED_FILE);
+  if (mark?.length !== 0 || length === 0) return `${mark}` === `${length}`;
+  // A full disk took the file, but not its contents. Its time shows that no older release has written since.
+  const timeOf = async (/** @type {string} */ file) => (await stat(join(directory.path, file))).mtimeMs;
+  return (await timeOf(CLOSED_FILE)) >= (await timeOf(JOURNAL));
 }
 
 /** @param {string} dir */

@@ -41,6 +41,10 @@ class BrowserStore {
   #reopening;
   /** Resolves when the writer knows the outcome of every write so far. */
   #reported = Promise.resolve();
+  /** The transactions that merge records. @type {Set<IDBTransaction>} */
+  #merges = new Set();
+  /** Set by `pagehide`. It resolves only if the page lives on. @type {Promise<void> | undefined} */
+  #hiding;
   #records = 0;
   /** About the size of the records that this store knows of. */
   #bytes = 0;
@@ -75,7 +79,7 @@ class BrowserStore {
       store.#disconnect();
       throw error;
     }
-    globalThis.addEventListener?.("pagehide", store.#flush);
+    globalThis.addEventListener?.("pagehide", store.#onPageHide);
     globalThis.document?.addEventListener?.("visibilitychange", store.#flush);
     store.#flush();
     return store;
@@ -127,7 +131,7 @@ class BrowserStore {
   }
 
   async #close() {
-    globalThis.removeEventListener?.("pagehide", this.#flush);
+    globalThis.removeEventListener?.("pagehide", this.#onPageHide);
     globalThis.document?.removeEventListener?.("visibilitychange", this.#flush);
     // `close` may be called inside a step, whose edits are pending only when it ends.
     await Promise.resolve();
@@ -147,6 +151,24 @@ class BrowserStore {
       this.#isScheduled = false;
       this.#flush();
     });
+  }
+
+  #onPageHide = () => {
+    this.#hiding = new Promise((resolve) => setTimeout(resolve)).then(() => (this.#hiding = undefined));
+    this.#interruptMerges();
+    this.#flush();
+  };
+
+  /** A merge waits for a read, which a closing page never receives. The writes behind it would be lost with it. */
+  #interruptMerges() {
+    for (const transaction of this.#merges) {
+      try {
+        transaction.abort();
+        this.#merges.delete(transaction);
+      } catch {
+        // It is committing, and no longer needs the page.
+      }
+    }
   }
 
   #flush = () => {
@@ -177,19 +199,39 @@ class BrowserStore {
     const write = this.#writer.next();
     if (!write) return;
     this.#records = write.replaces ? 1 : this.#records + 1;
-    this.#report((write.replaces ? mergeRecords : addRecord)(transaction, this.#name, write.bytes));
+    if (write.replaces) this.#report(this.#merge(transaction, write.bytes));
+    else this.#report(addRecord(transaction, this.#name, write.bytes));
     this.#bytes = (write.replaces ? 0 : this.#bytes) + write.bytes.length;
+    // After `prune()`, the new edits have gone first, and the write that replaces the records follows.
+    if (this.#writer.isPending) return void this.#write(beginWrite(transaction.db));
     const { documentBytes } = this.#writer;
     if (this.#records <= MOST_RECORDS && this.#bytes <= Math.max(SMALL_BYTES, 2 * documentBytes)) return;
     this.#records = 1;
     this.#bytes = Math.min(this.#bytes, documentBytes);
     // The merge has its own transaction, so that neither its failure nor a closing page takes the write with it.
-    handled(this.#merge(transaction.db));
+    handled(this.#merge(beginWrite(transaction.db)));
   }
 
-  /** @param {IDBDatabase} database */
-  async #merge(database) {
-    await mergeRecords(beginWrite(database), this.#name);
+  /**
+   * Merges the records, and starts again if `pagehide` interrupts that.
+   *
+   * @param {IDBTransaction} transaction
+   * @param {Uint8Array[]} added
+   * @returns {Promise<void>}
+   */
+  async #merge(transaction, ...added) {
+    const merged = mergeRecords(transaction, this.#name, ...added);
+    this.#merges.add(transaction);
+    if (this.#hiding) this.#interruptMerges();
+    try {
+      await merged;
+    } catch (error) {
+      if (this.#merges.has(transaction)) throw error;
+      await this.#hiding;
+      await this.#merge(beginWrite(transaction.db), ...added);
+    } finally {
+      this.#merges.delete(transaction);
+    }
   }
 
   /**

@@ -102,11 +102,13 @@ export class Writer {
    * a server refuses edits.
    *
    * @param {unknown} error What `saved` rejects with.
+   * @returns {boolean} Whether the store lacks nothing, because the write only removed deleted contents.
    */
   fail(error) {
-    if (this.#isOpen) this.#session.state.finishWrite(this.#id, false);
+    const isIntact = this.#isOpen && this.#session.state.finishWrite(this.#id, false);
     this.#failure = { error };
     for (const { reject } of this.#waiting.splice(0)) reject(error);
+    return isIntact;
   }
 
   /** Reports that the stored data may be gone, as after a database was closed. The next write replaces everything. */

@@ -276,7 +276,8 @@ impl SyncedDoc {
 
     /// Prunes all tombstones now, and returns how many there were. Offline replicas can still merge.
     ///
-    /// The next write to each store replaces it, which removes the deleted contents from there too.
+    /// Every store is then rewritten without the deleted contents, and [`is_stored`](Self::is_stored) is `false`
+    /// until that is done. To erase hidden edits too, commit a [`Doc::sweep`] first.
     pub fn prune_all(&mut self) -> usize {
         let all = PruneOptions {
             stability_threshold: Micros::ZERO,
@@ -285,7 +286,8 @@ impl SyncedDoc {
         self.prune_with(Micros::ZERO, &all)
     }
 
-    /// Prunes the tombstones that `options` selects, and otherwise works like [`prune_all`](Self::prune_all).
+    /// Prunes the tombstones that `options` selects, and otherwise works like [`prune_all`](Self::prune_all). If it
+    /// selects none of the existing tombstones, the stores are not rewritten.
     pub fn prune_with(&mut self, now: Micros, options: &PruneOptions) -> usize {
         let selected = self
             .doc
@@ -294,8 +296,11 @@ impl SyncedDoc {
         // The tombstones of an open step have not been sent yet.
         let floor = selected.meet(&self.published.0);
         let count = self.doc.store_mut().raise_floor(&floor);
-        if count > 0 {
-            self.writers.iter_mut().for_each(Writer::purge);
+        // A store can hold a value whose tombstone was pruned automatically, or by another replica.
+        if count > 0 || self.doc.store().journal_len() == 0 {
+            for writer in &mut self.writers {
+                writer.purge(self.doc.revision());
+            }
         }
         count
     }

@@ -13,6 +13,9 @@
 //!   the log if a replica ID is used twice.
 //! - A [`Cursor`] includes a random stamp. A database that loses rows in a failover reuses their numbers, but not
 //!   their stamps. The process then reads the whole log, and appends what is missing.
+//!
+//! [`SyncedDoc::prune_all`] removes the deleted contents from the log with two or three appends. The other processes
+//! prune the same tombstones when they read those rows.
 
 use alloc::vec::Vec;
 use core::mem;
@@ -126,6 +129,19 @@ pub struct SharedLog {
     slack: usize,
     /// About the largest size of the document since this process last compacted the log.
     peak: usize,
+    purge: Option<Purge>,
+}
+
+/// The next append of a purge, which removes deleted contents from the log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Purge {
+    /// A row with the full state. It has the pruning horizon, so a process that reads it forgets the same data.
+    Announce,
+    /// A compaction. It deletes the cursor's row of every process that has not read the announcement, so none of them
+    /// can append the deleted contents again.
+    Compact,
+    /// Another compaction, if such a process may have appended just before the first.
+    CompactAgain,
 }
 
 #[derive(Debug)]
@@ -153,6 +169,7 @@ impl SharedLog {
             state: State::Behind,
             wants_refresh: false,
             peak: 0,
+            purge: None,
             slack: 64 << 10,
         }
     }
@@ -191,9 +208,15 @@ impl SharedLog {
     /// with [`finish`](Self::finish).
     pub fn next_request(&mut self, doc: &mut SyncedDoc) -> Option<Request> {
         let is_stored = self.release_if_stored(doc);
+        // An append in flight was encoded before the pruning, so it must not count as the announcement.
+        if self.is_current() && self.purge.is_none() && doc.begin_purge(self.store) {
+            self.purge = Some(Purge::Announce);
+        }
         let request = match self.state {
             // The number of the new row shows whether there is anything to read.
-            State::Current if !is_stored => Request::Append(self.start_append(doc)),
+            State::Current if !is_stored || self.purge.is_some() => {
+                Request::Append(self.start_append(doc))
+            }
             State::Current if !self.wants_refresh => return None,
             State::Current | State::Behind => {
                 self.state = State::Reading;
@@ -241,7 +264,9 @@ impl SharedLog {
                 Reply::Appended(number),
             ) => {
                 doc.set_stored(self.store, revision);
-                if number == self.cursor.number + 1 || !doc.doc.keeps(DocRule::NoRowIsSkipped) {
+                let is_next = number == self.cursor.number + 1;
+                self.advance_purge(doc, is_next);
+                if is_next || !doc.doc.keeps(DocRule::NoRowIsSkipped) {
                     (self.cursor, self.version) = (Cursor { number, stamp }, version);
                     self.state = State::Current;
                 }
@@ -254,6 +279,19 @@ impl SharedLog {
         Ok(())
     }
 
+    /// Notes a committed append. `is_next` says that no unread row precedes it.
+    fn advance_purge(&mut self, doc: &mut SyncedDoc, is_next: bool) {
+        self.purge = match self.purge {
+            None => None,
+            Some(Purge::Announce) => Some(Purge::Compact),
+            Some(Purge::Compact) if !is_next => Some(Purge::CompactAgain),
+            Some(Purge::Compact | Purge::CompactAgain) => {
+                doc.finish_write(self.store, true);
+                None
+            }
+        };
+    }
+
     /// Releases the waiting messages if the rows read so far hold every event, and returns whether they do.
     fn release_if_stored(&self, doc: &mut SyncedDoc) -> bool {
         let is_stored = self.is_current() && self.version.covers(doc.doc.context());
@@ -264,8 +302,12 @@ impl SharedLog {
     }
 
     fn start_append(&mut self, synced: &mut SyncedDoc) -> Append {
+        let bytes = if self.purge == Some(Purge::Announce) {
+            synced.full_update()
+        } else {
+            encode_update(&synced.doc.update_since(&self.version))
+        };
         let SyncedDoc { doc, random, .. } = synced;
-        let bytes = encode_update(&doc.update_since(&self.version));
         let mut authors = Vec::new();
         if doc.keeps(DocRule::AuthorsConflict) {
             let new = doc.context().beyond(&self.version);
@@ -273,9 +315,10 @@ impl SharedLog {
         }
         // Each append compacts with a probability in proportion to its size, so processes need no shared counter.
         let interval = doc.store().size().total().saturating_add(self.slack);
-        let compacts = random.index(interval.max(1)) < bytes.len() + ROW_OVERHEAD
+        let is_due = random.index(interval.max(1)) < bytes.len() + ROW_OVERHEAD
             // A deletion is a short row, however much it frees.
             || self.peak / 2 > interval;
+        let compacts = self.purge.map_or(is_due, |purge| purge != Purge::Announce);
         self.peak = if compacts { 0 } else { self.peak.max(interval) };
         let stamp = random.next_u64() >> 11;
         self.state = State::Appending {

@@ -2,6 +2,8 @@
 //!
 //! Each write holds everything since the one before. After a failed write nothing is known about the store, so the
 //! next write replaces its contents, and nothing counts as stored until that succeeds.
+//!
+//! A *purge* rewrites a store without its deleted contents. The application waits for it, but links do not.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -15,6 +17,8 @@ use crate::{ApplyError, News, Replicated, VersionVector};
 /// A log is rewritten when it is this many times as large as its snapshot or its document, and at least this large.
 const GROWTH: usize = 4;
 const SMALL_LOG: usize = 256 << 10;
+/// Later than every revision.
+const NO_PURGE: u64 = u64::MAX;
 
 /// The storage format of a document: one log file or separate records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,12 +53,21 @@ pub(super) struct Writer {
     /// The revision of the last write, and of the last that is durable.
     written: u64,
     pub(super) stored: u64,
-    /// The revision of each write in flight, and whether it replaces everything.
-    in_flight: VecDeque<(u64, bool)>,
+    in_flight: VecDeque<InFlight>,
+    /// The earliest revision at which a purge was requested that has not begun.
+    purge: u64,
     pub(super) has_failed: bool,
     /// The size of the log, and of its snapshot.
     size: usize,
     snapshot_size: usize,
+}
+
+#[derive(Debug)]
+struct InFlight {
+    revision: u64,
+    replaces: bool,
+    /// The [`Writer::purge`] that this write performs.
+    purge: u64,
 }
 
 impl Writer {
@@ -63,12 +76,31 @@ impl Writer {
         (self.version, self.written) = (None, 0);
     }
 
-    /// The same, and nothing counts as stored until then.
-    pub(super) fn purge(&mut self) {
-        if !self.is_shared {
-            self.rewrite();
-            self.stored = 0;
+    /// Requests a purge at the document's current revision.
+    pub(super) fn purge(&mut self, revision: u64) {
+        self.purge = self.purge.min(revision);
+    }
+
+    /// The last revision that is durable, and whose purge is complete if it has one.
+    fn completed(&self) -> u64 {
+        let mut purge = self.purge;
+        for write in &self.in_flight {
+            purge = purge.min(write.purge);
         }
+        self.stored.min(purge - 1)
+    }
+
+    fn begin_write(&mut self, revision: u64, replaces: bool) {
+        let purge = if replaces {
+            core::mem::replace(&mut self.purge, NO_PURGE)
+        } else {
+            NO_PURGE
+        };
+        self.in_flight.push_back(InFlight {
+            revision,
+            replaces,
+            purge,
+        });
     }
 
     pub(super) fn check_invariants(&self, doc: &Doc) {
@@ -81,9 +113,9 @@ impl Writer {
         assert!(
             self.in_flight
                 .iter()
-                .is_sorted_by_key(|(revision, _)| revision)
+                .is_sorted_by_key(|write| write.revision)
         );
-        assert!(self.is_loaded || self.in_flight.is_empty());
+        assert!(self.is_loaded || self.is_shared || self.in_flight.is_empty());
     }
 }
 
@@ -102,6 +134,7 @@ impl SyncedDoc {
             written: 0,
             stored: 0,
             in_flight: VecDeque::new(),
+            purge: NO_PURGE,
             has_failed: false,
             size: 0,
             snapshot_size: 0,
@@ -209,7 +242,8 @@ impl SyncedDoc {
     pub fn has_write(&self, store: StoreId) -> bool {
         let mut writers = self.writers.iter();
         writers.any(|writer| {
-            writer.id == store && writer.is_loaded && writer.written < self.doc.revision()
+            let is_due = writer.written < self.doc.revision() || writer.purge != NO_PURGE;
+            writer.id == store && writer.is_loaded && is_due
         })
     }
 
@@ -220,6 +254,10 @@ impl SyncedDoc {
         let doc = &self.doc;
         let writer = self.writers.iter_mut().find(|writer| writer.id == store)?;
         let is_log = writer.layout == StoreLayout::Log;
+        // Replacing records starts with a read, which a closing page cannot wait for. So new edits are added first.
+        if writer.purge != NO_PURGE && (is_log || writer.written == doc.revision()) {
+            writer.rewrite();
+        }
         let update = writer
             .version
             .as_ref()
@@ -245,24 +283,37 @@ impl SyncedDoc {
         }
         (writer.version, writer.written) = (Some(doc.context().clone()), doc.revision());
         debug_assert!(!is_log || writer.snapshot_size <= writer.size);
-        writer.in_flight.push_back((doc.revision(), replaces));
+        writer.begin_write(doc.revision(), replaces);
+        // Further edits must not postpone the purge again.
+        if writer.purge != NO_PURGE {
+            writer.rewrite();
+        }
         Some(StoreWrite { bytes, replaces })
     }
 
     /// Tells the document whether its oldest pending write to a storage backend became durable or failed. Returns
     /// `false` from a failure until a write that replaces everything has succeeded. Wait a while before you retry.
+    ///
+    /// A failed rewrite after [`prune_all`](Self::prune_all) that held no new edit is retried too, but does not count
+    /// as a failure here: a server keeps serving the document.
     pub fn finish_write(&mut self, store: StoreId, is_durable: bool) -> bool {
         let rewrites = self.doc.keeps(DocRule::RewriteAfterFailure);
         let Some(writer) = self.writer(store) else {
             return false;
         };
-        let (revision, replaces) = writer.in_flight.pop_front().unwrap_or_default();
+        let write = writer.in_flight.pop_front().unwrap_or(InFlight {
+            revision: 0,
+            replaces: false,
+            purge: NO_PURGE,
+        });
         if !is_durable && rewrites {
-            writer.has_failed = true;
+            // A replacement is atomic, so the store has every edit whether or not it took effect.
+            writer.has_failed |= !write.replaces || write.revision > writer.stored;
+            writer.purge(write.purge);
             writer.rewrite();
-        } else if replaces || !writer.has_failed {
+        } else if write.replaces || !writer.has_failed {
             writer.has_failed = false;
-            writer.stored = writer.stored.max(revision);
+            writer.stored = writer.stored.max(write.revision);
         }
         !writer.has_failed
     }
@@ -276,20 +327,21 @@ impl SyncedDoc {
             writer
                 .in_flight
                 .iter_mut()
-                .for_each(|write| write.1 = false);
+                .for_each(|write| write.replaces = false);
         }
     }
 
-    /// Returns the [revision](crate::doc::Doc::revision) up to which the document is durable in a store.
+    /// Returns the [revision](crate::doc::Doc::revision) up to which the document is durable in a store. A
+    /// revision at which you [pruned](Self::prune_all) counts only when the store has been rewritten.
     pub fn stored_revision(&self, store: StoreId) -> u64 {
         let writer = self.writers.iter().find(|writer| writer.id == store);
-        writer.map_or(0, |writer| writer.stored)
+        writer.map_or(0, Writer::completed)
     }
 
     /// Returns whether every edit is durable in every store.
     pub fn is_stored(&self) -> bool {
         let mut writers = self.writers.iter();
-        writers.all(|writer| writer.stored >= self.doc.revision())
+        writers.all(|writer| writer.completed() >= self.doc.revision())
     }
 
     /// Attaches a store that plans its own reads and writes.
@@ -312,6 +364,13 @@ impl SyncedDoc {
         if let Some(writer) = self.writer(store) {
             writer.stored = revision;
         }
+    }
+
+    /// For a store that plans its own writes: begins a purge if one was requested, and returns whether it did. Report
+    /// its end with [`finish_write`](Self::finish_write).
+    pub(super) fn begin_purge(&mut self, store: StoreId) -> bool {
+        let writer = self.writer(store).filter(|writer| writer.purge != NO_PURGE);
+        writer.map(|writer| writer.begin_write(0, true)).is_some()
     }
 
     fn writer(&mut self, store: StoreId) -> Option<&mut Writer> {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { constants } from "node:fs";
+import { constants, truncateSync } from "node:fs";
 import { appendFile, cp, mkdir, readFile, readdir, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { before, test } from "node:test";
@@ -211,4 +211,21 @@ test("a failure while opening releases the lock", async (t) => {
   await mkdir(join(dir, "new-0"));
   await assert.rejects(read(dir), { code: "ERR_FS_EISDIR" });
   assert.deepEqual(await readdir(dir), ["new-0"]);
+});
+
+test("an unchanged document opens again and again on a full disk", async (t) => {
+  const dir = await scratch(t);
+  await write(dir, ["a"]);
+  await fillDisk(t);
+  // The second mark is what a disk that was full at `close()` leaves.
+  for (const mark of [await readFile(join(dir, "closed"), "utf8"), ""]) {
+    truncateSync(join(dir, "closed"), mark.length);
+    for (let reader = 0; reader < 2; reader++) {
+      const log = await storeInDirectory(new Doc(), dir);
+      assert.equal(await readFile(join(dir, "closed"), "utf8"), mark);
+      await log.close();
+    }
+  }
+  await utimes(join(dir, "closed"), 0, 0);
+  await assert.rejects(read(dir), { code: "storage-failed" });
 });

@@ -132,3 +132,25 @@ test("the records that version 0.2.0 wrote open", async () => {
   }
   assert.deepEqual(await read("released"), { notes: "crème", todos: ["tent"] });
 });
+
+for (const order of ["edit prune hide", "prune await edit hide", "hide prune await edit", "hide edit prune"]) {
+  test(`no edit waits for a read as the page closes: ${order}`, async (t) => {
+    const [fire, doc] = [fakePage(t), new Doc()];
+    const store = await storeInBrowser(doc, order);
+    await writeRecords(doc, store, 2);
+    const [adds, reads] = ["add", "getAll"].map((name) => t.mock.method(IDBObjectStore.prototype, name).mock);
+    const aborts = t.mock.method(IDBTransaction.prototype, "abort").mock;
+    for (const action of `${order} await`.split(" ")) {
+      if (action === "edit") doc.map("m").set("0", "last");
+      if (action === "prune") doc.prune();
+      if (action === "hide") fire("pagehide");
+      if (action === "await") await undefined;
+    }
+    assert.deepEqual([adds.callCount(), aborts.callCount()], [1, reads.callCount()]);
+    // The page comes back from the browser's cache.
+    await store.close();
+    await store.saved;
+    assert.equal((await recordsOf(order)).length, 1);
+    assert.deepEqual(await read(order), doc.toJSON());
+  });
+}

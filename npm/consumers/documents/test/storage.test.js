@@ -174,3 +174,16 @@ testEach("a live export can be imported twice, and offline clients still merge",
   await enter(t, moved, "/team/Trip", { doc: client.doc });
   assert.equal((await contentsOf(moved, "Trip")).c, 2);
 });
+
+test("a server is unhealthy while another keeps it from opening a document", async (t) => {
+  const first = await serve(t);
+  const second = await serve(t, { dir: first.dir });
+  const health = () => Promise.all([first, second].map(healthOf));
+  const { release } = await first.open("trip");
+  await second.open("other");
+  assert.deepEqual(await health(), [200, 200]);
+  await assert.rejects(second.open("trip"), { code: "directory-in-use" });
+  assert.deepEqual(await health(), [200, 503]);
+  await release();
+  assert.deepEqual(await health(), [200, 200]);
+});

@@ -31,6 +31,8 @@ export class PostgresLog {
   #wantsRefresh = false;
   /** The latest revision that a caller waits for. */
   #awaited = 0;
+  /** The latest revision that was stored. Unlike `storedRevision`, it does not fall while `prune()` takes effect. */
+  #durable = 0;
   /** How many requests were started. */
   #requests = 0;
   /** @type {number | undefined} */
@@ -191,6 +193,7 @@ export class PostgresLog {
   }
 
   #settle() {
+    this.#durable = Math.max(this.#durable, this.#session.state.storedRevision(this.#store));
     this.#waiters = this.#waiters.filter(({ isDone, resolve }) => !isDone() || resolve());
   }
 
@@ -204,7 +207,7 @@ export class PostgresLog {
     this.#backoff.schedule(() => this.#run());
     if (ms < GRACE_MS) return;
     for (const { reject } of this.#waiters.splice(0)) reject(error);
-    if (!this.#isStored()) this.#events.onError(error);
+    if (this.#durable < this.#session.state.revision) this.#events.onError(error);
   }
 
   /** @param {Error} error */

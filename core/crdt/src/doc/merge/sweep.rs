@@ -2,44 +2,76 @@
 
 use alloc::vec::Vec;
 
-use crate::doc::notes::ALL;
+use crate::doc::containers::counter::label::Label;
 use crate::doc::paths::ancestors::Ancestors;
-use crate::doc::{Doc, DocError, Place};
-use crate::text::distinct;
-use crate::{Micros, Path};
+use crate::doc::paths::layout::{MOVE, item_entry, parent, register_path};
+use crate::doc::{Doc, DocError, Held, Place, Shape};
+use crate::{Live, Micros, Path, PathRef};
 
 impl Doc {
-    /// Deletes the hidden edits that were made inside containers while another replica deleted those containers.
-    /// Returns whether there were any. O(n).
+    /// Deletes what is left of deleted containers: the edits that were made inside them while another replica deleted
+    /// or replaced them, and the keys of empty containers whose creation was undone. Returns whether there was
+    /// anything. O(n).
     ///
-    /// This is an edit, like emptying the trash: undoing such a deletion no longer brings those edits back. Pruning
-    /// therefore never does it for you.
+    /// This is an edit, like emptying the trash: undoing such a deletion no longer brings those edits back, and an
+    /// undone container counts as deleted. Pruning therefore never does it for you.
     ///
     /// # Errors
     ///
     /// Fails if there is something to delete and the replica ID is in use elsewhere or exhausted.
     pub fn sweep(&mut self, now: Micros) -> Result<bool, DocError> {
-        let root = Path::root();
-        let mut ancestors = Ancestors::default();
-        let mut deleted = Vec::new();
-        for place in self
-            .contents(&root)
-            .filter_map(|live| Place::around(live.path))
-        {
-            // An undone container can still receive edits, and one that lost a conflict can still be uncovered.
-            let is_kept = &mut |entry: &Path, _| {
-                self.held(entry).is_some() || self.undone.shown.get(entry).is_some()
+        let revision = self.revision;
+        for place in self.deleted_places() {
+            let entry = parent(place.path.as_ref(), 1).to_path();
+            let is_vacant = self.held(&entry).is_none();
+            // Markers lie among the rows of a counter, but may be what shows the entry's container.
+            let is_hidden = |live: Live<'_>| {
+                is_vacant
+                    || place.holds(live.path)
+                        && !(place.shape == Shape::Counter
+                            && Label::of(live).is_some_and(Label::is_marker))
             };
-            if let Some(entry) = ancestors.first_failing(&place, is_kept)
-                && deleted.last() != Some(entry)
-            {
-                deleted.push(entry.clone());
+            if self.contents(&entry).any(is_hidden) {
+                self.untracked(|doc| doc.record(now, &entry, None, &is_hidden))?;
             }
         }
-        let revision = self.revision;
-        for entry in distinct(deleted) {
-            self.untracked(|doc| doc.record(now, &entry, None, ALL))?;
-        }
         Ok(self.revision != revision)
+    }
+
+    /// The outermost containers that have events, but that their entries no longer name.
+    fn deleted_places(&self) -> Vec<Place> {
+        let mut ancestors = Ancestors::default();
+        let mut deleted = Vec::new();
+        for live in self.contents(&Path::root()) {
+            let Some(place) = Place::around(live.path) else {
+                continue;
+            };
+            ancestors.first_failing(&place, &mut |entry, shape| {
+                let is_named = self.names_container(entry, shape);
+                if !is_named {
+                    deleted.push(Place::in_entry(entry, shape));
+                }
+                is_named
+            });
+            // The position of an item that was moved while another replica deleted it.
+            if live.path.as_bytes().ends_with(&MOVE)
+                && let Some(entry) = item_entry(live.path).map(PathRef::to_path)
+                && self.held(&entry).is_none()
+            {
+                deleted.push(Place::in_entry(&entry, Shape::Map));
+            }
+        }
+        deleted
+    }
+
+    /// A container that lost a conflict counts too: nobody has deleted it, and it can still be uncovered.
+    fn names_container(&self, entry: &Path, shape: Shape) -> bool {
+        let container = Some(Held::Container(shape));
+        let (held, register) = (self.held(entry), register_path(entry.as_ref()));
+        held == container
+            || held.is_some()
+                && self
+                    .contents(&register)
+                    .any(|live| live.held() == container)
     }
 }

@@ -12,8 +12,10 @@ use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError};
 use quorate::crdt::{Dot, News, ReplicaId, Replicated, VersionVector};
 use quorate::{Micros, Random};
 
+use super::super::peers::Steps;
 use super::bulk::{Bulk, Theme};
 use super::database::Database;
+use super::erasure;
 use super::oracle::{Call, Losses, Oracle, Property, Verdict, View};
 use super::release::Release;
 use super::session::Session;
@@ -122,6 +124,11 @@ impl Cluster {
                 12..14 => self.clients[client]
                     .session
                     .undo_or_redo(&mut self.oracle, self.now)?,
+                14 if self.prunes => {
+                    let session = &mut self.servers[server].session;
+                    session.doc.prune_all();
+                    session.observe(&mut self.oracle, Call::Other)?;
+                }
                 14..20 => self.poll(server),
                 20..56 => drop(self.advance_request(server)?),
                 56..92 => {
@@ -133,7 +140,12 @@ impl Cluster {
                 _ => self.fault(server, client)?,
             }
         }
-        self.recover()
+        let losses = self.recover()?;
+        // Under a reused ID, deleted data can come back.
+        if !self.oracle.reuses_ids {
+            self.check_erasure()?;
+        }
+        Ok(losses)
     }
 
     fn fault(&mut self, server: usize, client: usize) -> Verdict {
@@ -238,6 +250,82 @@ impl Cluster {
             if !is_busy {
                 return Ok(());
             }
+        }
+        Property::Liveness.require(false, || "the requests never end".into())
+    }
+
+    /// Erases marked data at the first server, while the others still have it and keep writing.
+    fn check_erasure(&mut self) -> Verdict {
+        let [written, deleted] = erasure::marked_updates(&mut self.random);
+        self.servers[1]
+            .session
+            .doc
+            .apply(self.now, &written, Origin::REMOTE)
+            .expect("an update");
+        self.race_until(Self::is_idle)?;
+        erasure::check_stored(&self.database.updates(), true)?;
+        self.servers[0]
+            .session
+            .doc
+            .apply(self.now, &deleted, Origin::REMOTE)
+            .expect("an update");
+        if self.random.chance(500) {
+            self.race_until(Self::is_idle)?;
+        }
+        for Server { session, .. } in &mut self.servers[1..] {
+            // Without its tombstones, a server appends its full state.
+            session
+                .doc
+                .keep_tombstones([0, 5_000][self.random.index(2)]);
+            for _ in 0..self.random.below(4) {
+                session.doc.set(0, "busy", "true");
+            }
+        }
+        erasure::erase(&mut self.servers[0].session.doc, self.now)?;
+        self.race_until(|cluster| cluster.servers[0].session.doc.is_stored())?;
+        erasure::check_stored(&self.database.updates(), false)?;
+        for request in &self.strays {
+            self.database.perform(request);
+        }
+        self.race_until(Self::is_idle)?;
+        erasure::check_stored(&self.database.updates(), false)?;
+        let mut servers = self.servers.iter_mut();
+        servers.try_for_each(|server| erasure::check_new_client(&mut server.session.doc))
+    }
+
+    fn is_idle(&self) -> bool {
+        let mut servers = self.servers.iter();
+        servers.all(|server| {
+            server.session.doc.is_stored() && server.log.cursor() == self.database.head()
+        })
+    }
+
+    /// Interleaves the servers' requests, of which some time out, without the oracle.
+    fn race_until(&mut self, is_done: fn(&Self) -> bool) -> Verdict {
+        for _ in 0..5_000 {
+            if is_done(self) {
+                return Ok(());
+            }
+            let index = self.random.index(SERVERS);
+            self.poll(index);
+            let Server {
+                session,
+                log,
+                request,
+                ..
+            } = &mut self.servers[index];
+            let Some(sent) = request.take() else {
+                *request = log.next_request(&mut session.doc);
+                continue;
+            };
+            let reply = if self.random.chance(100) {
+                self.strays.push(sent);
+                Reply::Retry
+            } else {
+                self.database.perform(&sent)
+            };
+            log.finish(&mut session.doc, self.now, reply, Origin::REMOTE)
+                .expect("a readable log");
         }
         Property::Liveness.require(false, || "the requests never end".into())
     }

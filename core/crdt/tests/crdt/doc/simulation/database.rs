@@ -51,6 +51,10 @@ impl Database {
         Ok(doc)
     }
 
+    pub(super) fn updates(&self) -> Vec<&[u8]> {
+        self.0.iter().map(|(row, _)| &row.bytes[..]).collect()
+    }
+
     fn find(&self, cursor: Cursor) -> Option<usize> {
         self.0.iter().position(|(row, _)| row.cursor == cursor)
     }

@@ -11,6 +11,7 @@
 mod bulk;
 mod cluster;
 mod database;
+mod erasure;
 mod mirror;
 mod network;
 mod oracle;

@@ -110,6 +110,18 @@ impl Store {
         })
     }
 
+    /// The records, or the updates in an intact log.
+    pub(super) fn updates(&self) -> Vec<&[u8]> {
+        let (mut updates, mut rest) = (self.slices(), &self.log[..]);
+        while let Some((length, after)) = rest.split_first_chunk() {
+            let record;
+            (record, rest) = after.split_at(u32::from_le_bytes(*length) as usize);
+            updates.push(&record[5..record.len() - 1]);
+        }
+        updates.retain(|update| !update.is_empty());
+        updates
+    }
+
     fn is_log(&self) -> bool {
         self.layout == StoreLayout::Log
     }

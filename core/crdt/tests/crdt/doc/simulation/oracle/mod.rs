@@ -49,6 +49,8 @@ pub(super) enum Property {
     Access,
     /// A session of an older release is sent nothing that it cannot read.
     Compatibility,
+    /// After an erasure, no deleted key, value or text is in a store or is sent to a new client.
+    Erasure,
     /// No assertion fails.
     Invariants,
 }

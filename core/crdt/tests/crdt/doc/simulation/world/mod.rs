@@ -163,7 +163,12 @@ impl World {
             }
             self.serve()?;
         }
-        self.recover()
+        let losses = self.recover()?;
+        // Under a reused ID, deleted data can come back.
+        if !self.oracle.reuses_ids {
+            self.check_erasure()?;
+        }
+        Ok(losses)
     }
 
     fn step(&mut self, process: usize) -> Verdict {

@@ -2,6 +2,7 @@
 
 use quorate::crdt::sync::{Origin, StoreId};
 
+use super::super::erasure;
 use super::super::oracle::{Call, Property, Verdict};
 use super::{SERVER, World, device};
 
@@ -172,6 +173,52 @@ impl World {
             }
         }
         Ok(())
+    }
+
+    /// Erases marked data at the server and in a tab, while writes are in flight and fail.
+    pub(super) fn check_erasure(&mut self) -> Verdict {
+        let [written, deleted] = erasure::marked_updates(&mut self.random);
+        for process in [SERVER, 1] {
+            let now = self.now(process);
+            self.session(process)
+                .doc
+                .apply(now, &written, Origin::REMOTE)
+                .expect("an update");
+            self.store_and_search(process, true)?;
+            self.session(process)
+                .doc
+                .apply(now, &deleted, Origin::REMOTE)
+                .expect("an update");
+            if self.random.chance(500) {
+                self.begin_writes(process);
+            }
+            erasure::erase(&mut self.session(process).doc, now)?;
+            self.store_and_search(process, false)?;
+        }
+        erasure::check_new_client(&mut self.session(SERVER).doc)
+    }
+
+    /// Searches the stores of a process at the moment when it is told that everything is stored.
+    fn store_and_search(&mut self, index: usize, has_mark: bool) -> Verdict {
+        for _ in 0..1_000 {
+            if self.session(index).doc.is_stored() {
+                let mut stores = self.stores_of(index).into_iter();
+                return stores.try_for_each(|store| {
+                    erasure::check_stored(&self.stores[store].updates(), has_mark)
+                });
+            }
+            self.begin_writes(index);
+            let process = self.processes[index].as_mut().expect("it runs");
+            for attachment in &process.stores {
+                let store = &mut self.stores[attachment.store];
+                if let Some((_, write)) = store.in_flight.pop_front() {
+                    store.is_full = self.random.chance(100);
+                    let is_durable = store.write(&write, &mut self.random);
+                    process.session.doc.finish_write(attachment.id, is_durable);
+                }
+            }
+        }
+        Property::Liveness.require(false, || "the writes never end".into())
     }
 
     pub(super) fn check_store(&mut self, store: usize) -> Verdict {
