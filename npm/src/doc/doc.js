@@ -44,6 +44,12 @@ import { bytesOf, checkFunction, checkText } from "./values.js";
  */
 export class Doc {
   #session;
+  /**
+   * The results of `version()`. Their bytes cannot say whose they are, because equal replicas have equal versions.
+   *
+   * @type {WeakSet<Uint8Array> | undefined}
+   */
+  #ownVersions;
 
   /** @param {{ node?: number }} [options] `node` identifies this user or device. It is random by default. */
   constructor(options) {
@@ -185,7 +191,9 @@ export class Doc {
    * @returns {Bytes}
    */
   version() {
-    return /** @type {Bytes} */ (this.#session.state.version());
+    const version = /** @type {Bytes} */ (this.#session.state.version());
+    (this.#ownVersions ??= new WeakSet()).add(version);
+    return version;
   }
 
   /**
@@ -196,7 +204,8 @@ export class Doc {
    * @returns {Bytes | undefined}
    */
   deltaSince(version) {
-    return /** @type {Bytes | undefined} */ (this.#session.state.answer(version));
+    const isOwn = version !== undefined && this.#ownVersions?.has(version) === true;
+    return /** @type {Bytes | undefined} */ (this.#session.state.answer(version, isOwn));
   }
 
   /**

@@ -17,6 +17,7 @@ impl Doc {
         self.store.texts.check_invariants();
         check_dot_invariants(&self.store);
         self.cache.existing.check_invariants(&self.store);
+        self.counters.check_invariants(&self.store);
         let (rebuilt, root) = (Self::of(self.store.clone()), Path::root());
         let mut expected = rebuilt.lists.under(&root);
         for (path, list) in self.lists.under(&root) {

@@ -92,6 +92,7 @@ use alloc::vec::Vec;
 
 use compat::repair::Repairs;
 use containers::counter::Adder;
+use containers::counter::index::CounterIndex;
 use containers::list::position::Positions;
 use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
@@ -157,6 +158,7 @@ pub struct Doc {
     notes: Option<Vec<Note>>,
     cache: Cache,
     adder: Adder,
+    counters: CounterIndex,
     undone: Undone,
     repairs: Repairs,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
@@ -226,6 +228,7 @@ impl Doc {
             notes: None,
             cache: Cache::default(),
             adder: Adder::default(),
+            counters: CounterIndex::default(),
             undone: Undone::default(),
             repairs: Repairs::default(),
             is_template: false,

@@ -4,7 +4,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::compat::repair::{is_labelled, is_repair};
-use super::containers::counter::label::Label;
+use super::containers::counter::label::is_row;
 use super::paths::layout::{is_container, item_entry};
 use super::paths::register::{REGISTER, UNSTAMPED, is_stand_in};
 use super::{Doc, DocError, DocRule};
@@ -71,7 +71,7 @@ impl Doc {
     }
 
     /// Makes one event, which removes the selected events under `path` and leaves `payload` at it. Every local
-    /// event outside texts is made here or in `record_if_alone`. Without a payload and anything to remove,
+    /// event outside texts and rows is made here or in `record_if_alone`. Without a payload and anything to remove,
     /// nothing happens.
     pub(super) fn record(
         &mut self,
@@ -88,7 +88,8 @@ impl Doc {
         let kills = live.map(|live| {
             if self.notes.is_some()
                 || is_container(live)
-                || payload.is_none() && (item_entry(live.path).is_some() || is_marker(live))
+                || payload.is_none() && item_entry(live.path).is_some()
+                || is_row(live.path)
             {
                 removed.push(LiveEvent::from(live));
             }
@@ -105,9 +106,7 @@ impl Doc {
             self.settle(event.path.as_ref());
             self.cache.existing.update(&self.store, Live::from(&event));
             self.note(Live::from(&event), false, true);
-            if is_marker((&event).into()) {
-                self.undone.touch_event((&event).into());
-            }
+            self.touch_row((&event).into());
         }
         if let Some(payload) = payload {
             let path = path.as_ref();
@@ -119,9 +118,7 @@ impl Doc {
             };
             self.cache.existing.update(&self.store, added);
             self.note(added, true, true);
-            if is_marker(added) {
-                self.undone.touch_event(added);
-            }
+            self.touch_row(added);
         }
         self.update_undone();
         Ok(())
@@ -210,6 +207,7 @@ impl Doc {
                     || item_entry(live.path).is_some()
                     || is_container(*live)
                     || is_labelled(*live)
+                    || is_row(live.path)
                     || !self.undone.shown.is_empty()
             };
             if let Some(live) = self.store.get(dot).filter(is_wanted) {
@@ -218,10 +216,6 @@ impl Doc {
         }
         copies
     }
-}
-
-fn is_marker(event: Live<'_>) -> bool {
-    Label::of(event).is_some_and(Label::is_marker)
 }
 
 /// Notes the characters that appear and disappear, if the document is watched.

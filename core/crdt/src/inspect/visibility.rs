@@ -92,7 +92,7 @@ fn rule_between(winner: Live<'_>, event: Live<'_>, is_move: bool) -> Option<Conf
 
 /// Whether an event holds nothing that a user wrote.
 pub(super) fn is_bookkeeping(event: Live<'_>) -> bool {
-    is_repair(event) || Label::of(event).is_some_and(Label::is_marker)
+    is_repair(event) || Label::of(event).is_some_and(|label| label.is_marker() || label.is_cutoff())
 }
 
 /// Whether an event clears a sum of a counter.

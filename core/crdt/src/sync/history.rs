@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use super::{Event, HistoryId, Origin, SyncedDoc};
+use crate::Micros;
 use crate::doc::{DocError, Place, Undo};
-use crate::{Micros, ReplicaId};
 
 /// The options of an undo history: which steps (transactions) it records, and how it groups them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -156,13 +156,6 @@ impl SyncedDoc {
 }
 
 impl History {
-    /// Whether an undo needs to be the only writer under a replica ID.
-    pub(super) fn needs(&self, replica: ReplicaId) -> bool {
-        self.stacks[UNDO]
-            .iter()
-            .any(|group| group.iter().any(|step| step.rolls_back_sum_of(replica)))
-    }
-
     fn can(&self) -> [bool; 2] {
         [UNDO, REDO].map(|stack| !self.stacks[stack].is_empty())
     }

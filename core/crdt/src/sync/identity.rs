@@ -37,17 +37,12 @@ impl SyncedDoc {
     /// Releases this document's replica ID so that one other instance of the document can write under it, and returns
     /// a value for [`take_over`](Self::take_over), which identifies the ID's last event.
     ///
-    /// Later edits use a new ID. Returns `None` if there is no ID to hand over, or if an undo history needs it for a
-    /// counter.
+    /// Later edits use a new ID. Returns `None` if there is no ID to hand over.
     pub fn hand_over(&mut self) -> Option<Dot> {
         self.unused?;
         let replica = self.doc.store().replica();
         let mut last = Dot::new(replica, self.doc.context().get(replica));
         if last.counter == 0 {
-            return None;
-        }
-        // Undo would have to subtract instead, and with a concurrent clearing the amount would go twice.
-        if self.histories.iter().any(|history| history.needs(replica)) {
             return None;
         }
         if self.doc.has_labelled_events() {

@@ -57,7 +57,7 @@ impl Doc {
             return Ok(false);
         }
         self.keep(place)?;
-        self.record(now, &place.entry(key), None, ALL)?;
+        self.delete_under(now, place.path.as_ref(), &place.entry(key), ALL)?;
         Ok(true)
     }
 
@@ -74,7 +74,9 @@ impl Doc {
         if place.shape == Shape::Counter {
             return self.clear_counter(now, &place.path);
         }
-        self.record(now, &place.path, None, &|live| place.holds(live.path))
+        self.delete_under(now, place.path.as_ref(), &place.path, &|live| {
+            place.holds(live.path)
+        })
     }
 
     /// Inserts a value into a list and returns the new item's ID. O(log n).
@@ -253,10 +255,10 @@ impl Doc {
         };
         if self.contents(entry).any(is_content) {
             if self.held(entry).is_some() {
-                self.record(now, entry, None, &is_content)?;
+                self.delete_under(now, entry.as_ref(), entry, &is_content)?;
             } else {
                 // Leftovers of a deleted container, which undo must not bring back.
-                self.untracked(|doc| doc.record(now, entry, None, &is_content))?;
+                self.untracked(|doc| doc.delete_under(now, entry.as_ref(), entry, &is_content))?;
             }
         }
         self.write(now, &register, &value)?;

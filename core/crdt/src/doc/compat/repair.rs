@@ -4,6 +4,8 @@
 //! sums](crate::doc::containers::counter::sums). Where they would read the live events differently, a replica adds a
 //! *stand-in* for the container, or a *correction* to the counter. This release ignores both, so it does not matter to
 //! it who writes them, when, or whether anyone does.
+//!
+//! Release 0.3.0 does not know the cutoffs of deleted sums. It gets a *supplement* in the same way.
 
 use alloc::vec::Vec;
 
@@ -130,7 +132,7 @@ impl Doc {
 
     /// Whether all releases count an event alike, so that the other rows of its counter need not be read.
     fn is_plain_addition(&self, event: Live<'_>, label: Label) -> bool {
-        /// A longer row is not read again for each of its events.
+        /// A longer row or sum is not read again for each of its events.
         const LONGEST_ROW: usize = 16;
         let (Label::First {
             name,
@@ -144,8 +146,12 @@ impl Doc {
         else {
             return false;
         };
-        let row = event.path.to_path();
-        let events: Vec<Live<'_>> = self.store.live_under(&row).take(LONGEST_ROW).collect();
+        let (row, counter) = (event.path.to_path(), parent(event.path, 2).to_path());
+        let events = if self.counters.has(&counter) {
+            self.start_of_group(&counter, name, LONGEST_ROW)
+        } else {
+            self.store.live_under(&row).take(LONGEST_ROW).collect()
+        };
         find(&sums(&events), name).is_original
     }
 
@@ -166,6 +172,7 @@ impl Doc {
                 Label::Undone(shape) | Label::Kept(shape) if shape != Shape::Counter => {
                     meant = Some(shape);
                 }
+                Label::Cutoff { .. } => {}
                 _ => return Ok(()),
             }
         }
@@ -194,31 +201,59 @@ impl Doc {
     }
 
     fn correct_counter(&mut self, now: Micros, counter: &Path) -> Result<(), DocError> {
-        let is_correction = |live: Live<'_>| {
-            is_in_counter(live, counter) && Label::from_time(live.at) == Label::Correction
-        };
         let mut rows = rows(&self.store, counter);
-        rows.retain(|row| !Label::from_time(row.at).is_legacy());
-        let mut needed = total(counter, &rows).unwrap_or(0);
-        for &row in rows.iter().filter(|&&row| !is_correction(row)) {
-            needed -= i128::from(amount_of(row));
-        }
-        let needed = i64::try_from(needed).unwrap_or(0);
-        // All replicas keep the same one of concurrent corrections. If each wrote another, they would never agree.
-        let right = rows
+        rows.retain(|row| {
+            let label = Label::from_time(row.at);
+            !label.is_legacy() && !label.is_repair()
+        });
+        let value = total(counter, &rows).unwrap_or(0);
+        // Release 0.3.0 writes corrections too. It has to arrive at the same amount, or the two would take turns.
+        let mut known = Vec::new();
+        let mut plain_total = 0;
+        for &row in rows
             .iter()
-            .find(|&&row| is_correction(row) && amount_of(row) == needed);
-        let right = right.map(|row| row.dot);
-        if rows
-            .iter()
-            .any(|&row| is_correction(row) && Some(row.dot) != right)
+            .filter(|row| !Label::from_time(row.at).is_cutoff())
         {
+            known.push(row);
+            plain_total += i128::from(amount_of(row));
+        }
+        let without_cutoffs = total(counter, &known).unwrap_or(0);
+        self.keep_one(now, counter, Label::Supplement, value - without_cutoffs)?;
+        self.keep_one(
+            now,
+            counter,
+            Label::Correction,
+            without_cutoffs - plain_total,
+        )
+    }
+
+    /// Leaves one event with this label and amount in a counter, or none for the amount zero.
+    fn keep_one(
+        &mut self,
+        now: Micros,
+        counter: &Path,
+        label: Label,
+        amount: i128,
+    ) -> Result<(), DocError> {
+        let amount = i64::try_from(amount).unwrap_or(0);
+        let (mut right, mut has_wrong) = (None, false);
+        // All replicas keep the same one of concurrent repairs. If each wrote another, they would never agree.
+        for row in rows(&self.store, counter) {
+            if right.is_none() && row.at == label.to_time() && amount_of(row) == amount {
+                right = Some(row.dot);
+            } else {
+                has_wrong |= Label::from_time(row.at) == label;
+            }
+        }
+        if has_wrong {
             self.record(now, counter, None, &|live| {
-                is_correction(live) && Some(live.dot) != right
+                is_in_counter(live, counter)
+                    && Label::from_time(live.at) == label
+                    && Some(live.dot) != right
             })?;
         }
-        if needed != 0 && right.is_none() {
-            self.write_row(counter, Label::Correction, needed)?;
+        if amount != 0 && right.is_none() {
+            self.write_row(counter, label, amount)?;
         }
         Ok(())
     }
@@ -226,7 +261,7 @@ impl Doc {
 
 /// Whether an event exists only for older releases.
 pub(crate) fn is_repair(event: Live<'_>) -> bool {
-    is_stand_in(event) || Label::of(event) == Some(Label::Correction)
+    is_stand_in(event) || Label::of(event).is_some_and(Label::is_repair)
 }
 
 /// Whether an event is a stand-in, or has a label that older releases do not know.

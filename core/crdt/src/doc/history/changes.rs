@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use core::mem;
 
 use crate::doc::api::read::{json_key, text};
-use crate::doc::containers::counter::sums::{is_in_counter, total};
 use crate::doc::containers::list::sequence::Sequence;
 use crate::doc::containers::list::trail::Trail;
 use crate::doc::containers::text::text_diff::{TextDiff, TextOp, replacement, text_ops};
@@ -413,14 +412,12 @@ impl<'a> Diff<'a> {
 
     /// The value of an element, a counter or a flag.
     fn scalar(&self, shape: Shape, spot: &Path, side: Side) -> Option<Json> {
-        let mut live = self.live(spot, side);
+        let is_empty = || self.live(spot, side).is_empty();
         let text = match shape {
-            Shape::Counter => {
-                live.retain(|&event| is_in_counter(event, spot));
-                decimal(total(spot, &live).unwrap_or(0))
-            }
-            Shape::Set if live.is_empty() => return None,
-            _ => String::from(if live.is_empty() { "false" } else { "true" }),
+            Shape::Counter if side == Side::After => decimal(self.doc.total(spot).unwrap_or(0)),
+            Shape::Counter => decimal(self.doc.total_before(spot, self.notes_under(spot.as_ref()))),
+            Shape::Set if is_empty() => return None,
+            _ => String::from(if is_empty() { "false" } else { "true" }),
         };
         let bytes = Vec::new();
         Some(Json { text, bytes })

@@ -10,10 +10,10 @@ use crate::doc::containers::counter::label::{Label, is_row};
 use crate::doc::containers::counter::sums::amount_of;
 use crate::doc::containers::text::text_diff::TextDiff;
 use crate::doc::notes::{ALL, NONE, Note, net};
-use crate::doc::paths::layout::{self, Held, is_container, moved_path};
-use crate::doc::paths::register::{is_stand_in, value_at};
+use crate::doc::paths::layout::{self, Held, is_container};
+use crate::doc::paths::register::{Written, is_stand_in, value_at, value_of};
 use crate::doc::{Doc, DocError, DocRule, Place};
-use crate::{Dot, Live, Path, PathRef, ReplicaId};
+use crate::{Dot, Live, Path, PathRef};
 
 /// The data needed to revert the local edits of one step (transaction). See [`Doc::undo`].
 #[derive(Clone, Debug, Default)]
@@ -28,20 +28,6 @@ impl Undo {
     /// Returns whether there are no edits to revert.
     pub fn is_empty(&self) -> bool {
         self.notes.is_empty()
-    }
-
-    /// Whether reverting the step puts back an earlier version of one of this replica's sums.
-    pub(crate) fn rolls_back_sum_of(&self, replica: ReplicaId) -> bool {
-        events(&self.notes, true).any(|added| {
-            added.dot.replica == replica
-                && matches!(
-                    Label::of(added),
-                    Some(Label::Rest {
-                        session: Some(_),
-                        ..
-                    })
-                )
-        })
     }
 
     /// Whether the step only wrote values that were there already.
@@ -113,6 +99,14 @@ impl Doc {
             undo.notes
                 .chunk_by(|one, next| unit_of(one) == unit_of(next))
         };
+        // The removed containers that show again because of a marker. Redo must not delete what they hold now.
+        let mut marked = Vec::new();
+        for removed in events(&undo.notes, false).filter(|&event| is_container(event)) {
+            let entry = layout::parent(removed.path, 1).to_path();
+            if self.undone.shape(&entry).map(Held::Container) == removed.held() {
+                marked.push(removed.dot);
+            }
+        }
         // Paths at which the removed events may come back.
         let mut free = Vec::new();
         for notes in paths().rev() {
@@ -137,7 +131,7 @@ impl Doc {
             let revision = self.revision;
             let mut blocked = Vec::new();
             for &notes in &waiting {
-                if !self.restore(notes, &undo.bystanders)? {
+                if !self.restore(now, notes, &undo.bystanders, &marked)? {
                     blocked.push(notes);
                 }
             }
@@ -206,7 +200,7 @@ impl Doc {
             let added = Live::from(&note.event);
             let entry = layout::parent(added.path, 1).to_path();
             let shape = match added.held().filter(|_| is_container(added)) {
-                Some(Held::Container(shape)) if !replaces_its_like(notes, added) => shape,
+                Some(Held::Container(shape)) if shows_new_container(notes, added) => shape,
                 _ => {
                     // With a tombstone at the register, an older release would restore a container for the marker.
                     let under = if self.undone.shown.get(&entry).is_some() {
@@ -253,21 +247,37 @@ impl Doc {
     fn delete_again(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         let is_restored = |note: &Note| {
-            note.is_added && note.is_reversal && !replaces_its_like(notes, Live::from(&note.event))
+            note.is_added && note.is_reversal && shows_new_container(notes, Live::from(&note.event))
         };
         // A value that another user has written since is not this step's to delete.
         let is_own = |live: Live<'_>| {
             is_stand_in(live) || events(notes, true).any(|added| is_copy(live, added))
         };
-        let deletes = notes.iter().any(is_restored)
-            && value_at(&self.store, path).is_some()
-            && self.store.live_under(path).all(is_own);
-        if deletes {
-            let entry = layout::parent(path.as_ref(), 1).to_path();
-            let moved = moved_path(&entry);
-            self.record(now, &entry, None, &|live| live.path != moved.as_ref())?;
+        let restored = notes.iter().find(|note| is_restored(note));
+        let Some(Held::Container(shape)) = restored.and_then(|note| Live::from(&note.event).held())
+        else {
+            return Ok(false);
+        };
+        if value_at(&self.store, path).is_none() || !self.store.live_under(path).all(is_own) {
+            return Ok(false);
         }
-        Ok(deletes)
+        let entry = layout::parent(path.as_ref(), 1).to_path();
+        let container = Place::in_entry(&entry, shape);
+        // A container of another kind may come back in its place, and needs the edits that are hidden in it.
+        self.delete_under(
+            now,
+            entry.as_ref().above(1),
+            &entry,
+            &|live| match Label::of(live) {
+                Some(Label::Undone(marked) | Label::Kept(marked))
+                    if live.path.above(3) == entry.as_ref() =>
+                {
+                    marked == shape
+                }
+                _ => live.path == path.as_ref() || container.holds(live.path),
+            },
+        )?;
+        Ok(true)
     }
 
     /// Flags the note of the event that was just made at a register.
@@ -297,10 +307,16 @@ impl Doc {
     }
 
     /// Makes the events again that a step removed at one path. Returns `false` if their container is missing.
-    fn restore(&mut self, notes: &[Note], bystanders: &[Dot]) -> Result<bool, DocError> {
+    fn restore(
+        &mut self,
+        now: Micros,
+        notes: &[Note],
+        bystanders: &[Dot],
+        marked: &[Dot],
+    ) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         if is_row(path.as_ref()) {
-            return self.restore_rows(notes);
+            return self.restore_rows(now, notes);
         }
         if !Place::around(path.as_ref()).is_some_and(|place| self.can_show(&place)) {
             return Ok(false);
@@ -317,7 +333,7 @@ impl Doc {
             let was_undone = notes.iter().any(|note| !note.is_added && note.is_reversal);
             for event in events(notes, false) {
                 self.record(event.at, path, Some(event.payload), NONE)?;
-                if is_container(event) && !was_undone {
+                if is_container(event) && !was_undone && !marked.contains(&event.dot) {
                     self.note_reversal(path);
                 }
             }
@@ -338,7 +354,18 @@ fn unit_of(note: &Note) -> PathRef<'_> {
 
 /// Whether a step replaced a container by one of the same kind, so that undo leaves one in any case.
 fn replaces_its_like(notes: &[Note], added: Live<'_>) -> bool {
-    events(notes, false).any(|old| old.has_value_of(added))
+    wins_among(notes, false, added)
+}
+
+/// Whether a step made a container appear by adding this event. Undo also restores the hidden losers of conflicts.
+fn shows_new_container(notes: &[Note], added: Live<'_>) -> bool {
+    wins_among(notes, true, added) && !replaces_its_like(notes, added)
+}
+
+/// Whether an event has the value that wins among those that a step added to a register, or among those it removed.
+fn wins_among(notes: &[Note], added: bool, event: Live<'_>) -> bool {
+    let winner = events(notes, added).filter_map(Written::of).max();
+    winner.map(|written| written.value) == value_of(event.payload)
 }
 
 fn is_copy(one: Live<'_>, other: Live<'_>) -> bool {

@@ -7,8 +7,8 @@
 use alloc::vec::Vec;
 
 use crate::by_path::ByPath;
+use crate::doc::containers::counter::index::MARKERS;
 use crate::doc::containers::counter::label::Label;
-use crate::doc::containers::counter::sums::rows;
 use crate::doc::paths::layout::{
     Held, ITEM, entries_around, parent, part_of, register_path, row_path, shape_of_key,
 };
@@ -111,6 +111,8 @@ impl Doc {
 
     /// Brings the index up to date, and with it the order of lists and the notes for change events.
     pub(in crate::doc) fn update_undone(&mut self) {
+        // The value of a counter decides whether it has contents.
+        self.counters.update(&self.store);
         if self.undone.outdated.is_empty() {
             return;
         }
@@ -174,7 +176,7 @@ impl Doc {
 
     fn markers(&self, entry: &Path) -> Vec<Label> {
         let mut markers = Vec::new();
-        for row in rows(&self.store, &entry.child(Shape::Counter.segment())) {
+        for row in self.group(&entry.child(Shape::Counter.segment()), MARKERS) {
             let label = Label::from_time(row.at);
             if label.is_marker() {
                 markers.push(label);

@@ -337,6 +337,7 @@ impl Doc {
             self.cache.existing.update(&self.store, event.into());
             self.note(event.into(), false, false);
             repairs += usize::from(is_repair(event.into()));
+            self.counters.touch(event.into());
             self.follow_up(event.into());
         }
         let is_local = !self.keeps(DocRule::UndoIsLocal);
@@ -349,6 +350,7 @@ impl Doc {
             }
             self.cache.existing.update(&self.store, live);
             self.undone.touch(live.path);
+            self.counters.touch(live);
             if is_labelled(live) {
                 repairs += usize::from(is_repair(live));
                 let event = LiveEvent::from(live);

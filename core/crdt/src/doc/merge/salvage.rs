@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 use crate::Micros;
 use crate::doc::compat::repair::is_repair;
 use crate::doc::containers::counter::label::{Label, is_row};
-use crate::doc::containers::counter::sums::find;
 use crate::doc::notes::NONE;
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::paths::register::check_times;
@@ -48,7 +47,7 @@ impl Doc {
             self.copy_rows(&counter, &[Live::from(row)])?;
             // Without its first addition, a sum would count as deleted.
             if let Some(name) = Label::from_time(row.at).sum()
-                && find(&self.sums(&counter), name).first.is_none()
+                && self.sum(&counter, name).first.is_none()
             {
                 self.write_row(
                     &counter,
@@ -100,9 +99,9 @@ impl Doc {
     /// Creates the containers that have contents, are missing, and were not deleted.
     fn create_lost_containers(&mut self) -> Result<(), DocError> {
         let root = Path::root();
-        let live = self
-            .contents(&root)
-            .filter(|&live| !Label::of(live).is_some_and(Label::is_marker));
+        let live = self.contents(&root).filter(|&live| {
+            !Label::of(live).is_some_and(|label| label.is_marker() || label.is_cutoff())
+        });
         let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
         places.dedup();
         for (entry, shape) in places.iter().flat_map(Place::enclosing) {

@@ -231,6 +231,15 @@ fn clearing_undoing_and_handing_over_count_each_amount_once() {
             "a 7, sync, a hands over, b takes over, a undo, b 1, b 1, b reload",
             2,
         ),
+        ("a 7, a 2, sync, a hands over, b takes over, a undo, b 1", 8),
+        (
+            "a 7, a 2, sync, a hands over, b takes over, a undo, c clear, b 1",
+            1,
+        ),
+        (
+            "a 7, a 2, sync, a hands over, b takes over, a undo, b 1, sync, a redo",
+            10,
+        ),
         ("a 7, a 2, sync, a hands over, a undo, b clear, b 1", 1),
         (
             "a 7, sync, a hands over, b takes over, a undo, c clear, b 1",
@@ -256,7 +265,22 @@ fn deleting_and_restoring_count_each_amount_once() {
         ("a 7, a 2, sync, b delete, b undo, a undo, sync, a redo", 9),
         ("a 7, sync, b delete, b undo, c clear", 0),
         ("a 7, sync, b delete, b 100, a 1", 101),
-        ("a 3, a 4, sync, b delete, b 100, a 1", 100),
+        ("a 3, a 4, sync, b delete, b 100, a 1", 101),
+        ("a 7, sync, b delete, b 100, a 1, a 1", 102),
+        (
+            "a 3, a 4, sync, b delete, b reload, b 100, a 1, a 1, a reload",
+            102,
+        ),
+        (
+            "a 3, a 4, sync, b delete, b 100, a 1, a 2, sync, a undo",
+            101,
+        ),
+        ("a 3, a 4, a 5, sync, b delete, b 100, a undo", 100),
+        (
+            "a 3, a 4, sync, b delete, b 100, a 1, a meets c, c clear, a 2",
+            102,
+        ),
+        ("a 3, a 4, sync, b delete, c delete, b undo", 7),
         ("a 7, sync, b delete, b 100, c clear", 100),
         ("a 7, a 2, sync, b delete, sync, a undo, a 1", 1),
         ("a 7, a 2, sync, b delete, b undo, sync, a undo", 7),

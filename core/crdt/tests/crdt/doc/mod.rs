@@ -7,6 +7,7 @@ mod admission;
 mod bare;
 #[cfg(not(target_family = "wasm"))]
 mod cost;
+mod counter_histories;
 mod counters;
 mod histories;
 mod link_limits;
@@ -27,6 +28,7 @@ mod peers;
 mod positions;
 mod presence;
 mod pruning;
+mod redo;
 mod references;
 mod repairs;
 mod requests;

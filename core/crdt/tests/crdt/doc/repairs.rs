@@ -264,8 +264,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (641_776, 0x4e45_5810_48a0_cbdf),
-            (9_507, 0x4cfb_a435_bb2a_d6f5)
+            (670_160, 0x3723_9453_bdba_af65),
+            (9_514, 0x86f2_39b7_c227_dba0)
         ]
     );
 }

@@ -194,13 +194,16 @@ impl DocState {
     }
 
     /// What a replica with this version lacks; `undefined` if nothing. Everything, if it is left out.
-    pub fn answer(&self, version: &JsValue) -> Result<Option<Vec<u8>>, QuorateError> {
+    pub fn answer(&self, version: &JsValue, is_own: bool) -> Result<Option<Vec<u8>>, QuorateError> {
         if version.is_undefined() {
             return Ok(Some(self.synced.full_update()));
         }
-        Ok(self
-            .synced
-            .update_for(&argument::bytes(version, "version")?)?)
+        let mut version = argument::bytes(version, "version")?;
+        // This replica's own version says nothing about what the receiver can read, so drop its capabilities.
+        if is_own && let Ok(plain) = Greeting::decode(&version) {
+            version = plain.encode();
+        }
+        Ok(self.synced.update_for(&version)?)
     }
 
     /// Merges an update, or keeps it until it fits.

@@ -3,6 +3,7 @@
 //! A row belongs to one replica, and each of its events has an amount. The time of such an event decides no conflict,
 //! so it carries a label instead. Releases up to 0.2.0 store and forward labels unchanged, and add up the amounts.
 
+use super::sums::UNNAMED;
 use crate::doc::Shape;
 use crate::doc::paths::layout::{ROW, ROW_END};
 use crate::numbers::narrow;
@@ -23,6 +24,8 @@ const KEPT: u8 = 0x25;
 const CORRECTION: u8 = 0x26;
 const RETRACTION_START: u8 = 0x27;
 const RETRACTION_END: u8 = 0x28;
+const CUTOFF: u8 = 0x29;
+const LAST_CUTOFF: u8 = CUTOFF + CutoffPart::Rest as u8;
 const RESTORED: u8 = 0x40;
 const REST: u8 = 0x80;
 
@@ -49,12 +52,29 @@ pub(crate) enum Label {
         version: u16,
         is_end: bool,
     },
+    /// A part of what a [deletion](super::deletion) has seen of a sum.
+    Cutoff {
+        name: u64,
+        version: u16,
+        part: CutoffPart,
+    },
     /// Undo has removed the container in this entry. It shows while it has contents.
     Undone(Shape),
     /// Counts as contents of such a container, after a user has removed something from it.
     Kept(Shape),
     /// What releases up to 0.2.0 have to add to show the right value. This release ignores it.
     Correction,
+    /// The same for release 0.3.0, which takes it for the sum with the name zero.
+    Supplement,
+}
+
+/// Releases up to 0.3.0 take each part for an unnamed sum, so the parts of a cutoff add up to zero.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CutoffPart {
+    /// Negated, as in a baseline.
+    Total,
+    First,
+    Rest,
 }
 
 impl Label {
@@ -68,6 +88,7 @@ impl Label {
         let name = (bits >> 16) % NAMES;
         let version = u16::from_be_bytes([high, low]);
         match (kind, Shape::of_letter(low)) {
+            (FIRST_COPY | BASELINE, _) if name == 0 => Self::Supplement,
             (FIRST | FIRST_COPY, _) => Self::First {
                 name,
                 is_copy: kind == FIRST_COPY,
@@ -82,6 +103,15 @@ impl Label {
                 name,
                 version,
                 is_end: kind == RETRACTION_END,
+            },
+            (CUTOFF..=LAST_CUTOFF, _) => Self::Cutoff {
+                name,
+                version,
+                part: match kind {
+                    CUTOFF => CutoffPart::Total,
+                    LAST_CUTOFF => CutoffPart::Rest,
+                    _ => CutoffPart::First,
+                },
             },
             (UNDONE, Some(shape)) => Self::Undone(shape),
             (KEPT, Some(shape)) => Self::Kept(shape),
@@ -107,9 +137,15 @@ impl Label {
                 version,
                 is_end,
             } => (RETRACTION_START + u8::from(is_end), name, version),
+            Self::Cutoff {
+                name,
+                version,
+                part,
+            } => (CUTOFF + part as u8, name, version),
             Self::Undone(shape) => (UNDONE, 0, shape.letter().into()),
             Self::Kept(shape) => (KEPT, 0, shape.letter().into()),
             Self::Correction => (CORRECTION, 0, 0),
+            Self::Supplement => (FIRST_COPY, 0, 0),
         };
         Micros(u64::from(kind) << 56 | name << 16 | u64::from(low))
     }
@@ -143,6 +179,29 @@ impl Label {
             Self::First { name, .. } | Self::Rest { name, .. } => Some(name),
             _ => None,
         }
+    }
+
+    /// The name of the sum whose value depends on this event.
+    pub(super) fn name(self) -> Option<u64> {
+        match self {
+            Self::Unnamed => Some(UNNAMED),
+            Self::Restored(name)
+            | Self::First { name, .. }
+            | Self::Rest { name, .. }
+            | Self::Baseline { name, .. }
+            | Self::Retraction { name, .. }
+            | Self::Cutoff { name, .. } => Some(name),
+            Self::Undone(_) | Self::Kept(_) | Self::Correction | Self::Supplement => None,
+        }
+    }
+
+    pub(crate) fn is_cutoff(self) -> bool {
+        matches!(self, Self::Cutoff { .. })
+    }
+
+    /// Whether the event exists only for older releases.
+    pub(in crate::doc) fn is_repair(self) -> bool {
+        matches!(self, Self::Correction | Self::Supplement)
     }
 
     /// Whether the event is about a container, and no part of a counter.

@@ -1,5 +1,7 @@
 //! Editing counters. [`sums`](self::sums) explains their events.
 
+mod deletion;
+pub(in crate::doc) mod index;
 pub(in crate::doc) mod label;
 pub(in crate::doc) mod sums;
 mod undo_rows;
@@ -8,14 +10,14 @@ use alloc::vec::Vec;
 
 use self::label::{Label, NAMES, session_tag};
 use self::sums::{
-    Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums, total,
+    Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums,
 };
 use crate::by_path::ByPath;
-use crate::doc::notes::{ALL, NONE};
+use crate::doc::notes::ALL;
 use crate::doc::paths::layout::{parent, row_path};
 use crate::doc::{Doc, DocError, Place, Shape};
 use crate::numbers::sort;
-use crate::{Live, Micros, Path, Store};
+use crate::{Live, LiveEvent, Micros, Path, Store};
 
 /// What tells this session's additions from those of another session with the same replica ID. Only a reconciliation
 /// reads it.
@@ -48,8 +50,9 @@ impl Doc {
         self.total(&counter.path).unwrap_or(0)
     }
 
-    pub(in crate::doc) fn total(&self, counter: &Path) -> Option<i128> {
-        total(counter, &rows(&self.store, counter))
+    /// One named sum of a counter.
+    pub(in crate::doc) fn sum(&self, counter: &Path, name: u64) -> Sum {
+        find(&sums(&self.group(counter, name)), name)
     }
 
     pub(in crate::doc) fn sums(&self, counter: &Path) -> Vec<Sum> {
@@ -65,34 +68,27 @@ impl Doc {
         if by == 0 {
             return Ok(());
         }
+        // A row that has cleared the counter has an event for each writer, so it is read only if necessary.
+        if let Some(name) = self.counters.own_sum(counter)
+            && self.continue_sum(now, counter, name, by)?
+        {
+            return Ok(());
+        }
         let row = row_path(counter, self.store.replica());
         let own = sums(&self.store.live_under(&row).collect::<Vec<_>>());
-        let plus =
-            |amount: i128| i64::try_from(amount + i128::from(by)).map_err(|_| DocError::Overflow);
         if self.is_template {
             // Every release has to derive the same events from a template. Its ID never adds to the sum again.
-            let amount = plus(find(&own, UNNAMED).first.unwrap_or(0))?;
+            let amount = plus(find(&own, UNNAMED).first.unwrap_or(0), by)?;
             return self.record(now, &row, Some(&amount.to_le_bytes()), ALL);
         }
-        let is_open = |sum: &&Sum| {
-            sum.name < NAMES && sum.is_original && !sum.is_closed && sum.rest.version < u16::MAX
-        };
-        for sum in own.iter().filter(is_open) {
-            if is_overtaken(&self.store, counter, sum) {
-                continue;
+        for sum in &own {
+            if is_open(sum) && self.continue_sum(now, counter, sum.name, by)? {
+                self.counters.set_own_sum(counter, sum.name);
+                return Ok(());
             }
-            let rest = i128::from(sum.rest.amount);
-            if let (Ok(amount), Ok(_)) = (plus(rest), plus(rest + sum.first.unwrap_or(0))) {
-                return self.continue_sum(now, counter, sum, amount);
-            }
-            // Cleared amounts do not count towards the limit.
-            plus(
-                find(&self.sums(counter), sum.name)
-                    .value(counter)
-                    .unwrap_or(0),
-            )?;
         }
-        let name = self.session_number(now).wrapping_add(by.cast_unsigned()) % NAMES;
+        // The name zero is that of a supplement.
+        let name = (self.session_number(now).wrapping_add(by.cast_unsigned()) % NAMES).max(1);
         self.write_row(
             counter,
             Label::First {
@@ -103,28 +99,48 @@ impl Doc {
         )
     }
 
+    /// Writes the next version of a sum. Returns `false` if this replica cannot add to that sum.
     fn continue_sum(
         &mut self,
         now: Micros,
         counter: &Path,
-        sum: &Sum,
-        amount: i64,
-    ) -> Result<(), DocError> {
+        name: u64,
+        by: i64,
+    ) -> Result<bool, DocError> {
+        let events = self.group(counter, name);
+        let (mut own, mut replaced) = (Vec::new(), Vec::new());
+        for &event in events
+            .iter()
+            .filter(|event| event.dot.replica == self.store.replica())
+        {
+            own.push(event);
+            if matches!(Label::from_time(event.at), Label::Rest { .. }) {
+                replaced.push(LiveEvent::from(event));
+            }
+        }
+        let sum = find(&sums(&own), name);
+        if !is_open(&sum) || is_overtaken(&events, &sum) {
+            return Ok(false);
+        }
+        let rest = i128::from(sum.rest.amount);
+        let (Ok(amount), Ok(_)) = (plus(rest, by), plus(rest + sum.first.unwrap_or(0), by)) else {
+            // Cleared amounts do not count towards the limit.
+            plus(self.sum(counter, name).value(counter).unwrap_or(0), by)?;
+            return Ok(false);
+        };
         if self.adder.tag.is_none() {
             self.adder.tag = Some(session_tag(self.session_number(now)));
         }
         if sum.session.is_some() && sum.session != self.adder.tag {
-            *self.adder.inherited.make(counter.as_ref()) = *sum;
+            *self.adder.inherited.make(counter.as_ref()) = sum;
         }
         let label = Label::Rest {
             name: sum.name,
             version: sum.rest.version + 1,
             session: self.adder.tag,
         };
-        let row = row_path(counter, self.store.replica());
-        self.record(label.to_time(), &row, Some(&amount.to_le_bytes()), &|live| {
-            matches!(Label::from_time(live.at), Label::Rest { name, .. } if name == sum.name)
-        })
+        self.replace_in_row(counter, label, amount, &replaced)?;
+        Ok(true)
     }
 
     pub(in crate::doc) fn clear_counter(
@@ -141,17 +157,11 @@ impl Doc {
             _ => false,
         })?;
         for sum in uncleared.iter().filter(|sum| sum.name < NAMES) {
-            // Only a faulty replica exceeds the range.
-            let first = i64::try_from(sum.first.unwrap_or(0)).unwrap_or(0);
             let label = Label::Baseline {
                 name: sum.name,
                 version: sum.rest.version,
             };
-            self.write_row(
-                counter,
-                label,
-                first.wrapping_add(sum.rest.amount).wrapping_neg(),
-            )?;
+            self.write_row(counter, label, sum.total().wrapping_neg())?;
         }
         self.repairs.request(counter.clone());
         self.repairs.note_edit();
@@ -165,8 +175,47 @@ impl Doc {
         label: Label,
         amount: i64,
     ) -> Result<(), DocError> {
+        self.replace_in_row(counter, label, amount, &[])
+    }
+
+    /// Unlike [`record`](Self::record), this does not read the row.
+    fn replace_in_row(
+        &mut self,
+        counter: &Path,
+        label: Label,
+        amount: i64,
+        replaced: &[LiveEvent],
+    ) -> Result<(), DocError> {
         let row = row_path(counter, self.store.replica());
-        self.record(label.to_time(), &row, Some(&amount.to_le_bytes()), NONE)
+        let (at, payload) = (label.to_time(), &amount.to_le_bytes());
+        let kills = replaced.iter().map(|event| event.dot).collect();
+        if let Some(dot) = self.store.record_killing(at, &row, Some(payload), kills)? {
+            self.revision += 1;
+            for event in replaced {
+                self.note(event.into(), false, true);
+            }
+            let added = Live {
+                dot,
+                at,
+                path: row.as_ref(),
+                payload,
+            };
+            self.note(added, true, true);
+            // The replaced events are of the same sum.
+            self.touch_row(added);
+            self.update_undone();
+        }
+        Ok(())
+    }
+
+    /// Tells the indexes that a local edit has added or removed an event. Events outside rows are ignored.
+    pub(in crate::doc) fn touch_row(&mut self, event: Live<'_>) {
+        if let Some(label) = Label::of(event) {
+            self.counters.touch(event);
+            if label.is_marker() {
+                self.undone.touch_event(event);
+            }
+        }
     }
 
     pub(in crate::doc) fn remove_rows(
@@ -209,13 +258,12 @@ impl Doc {
         let adder = core::mem::take(&mut self.adder);
         let mut missing = Vec::new();
         for event in before.iter() {
-            let label =
-                Label::of(event).filter(|&label| !label.is_legacy() && label != Label::Correction);
+            let label = Label::of(event).filter(|&label| !label.is_legacy() && !label.is_repair());
             if label.is_some() && self.store.get(event.dot) != Some(event) {
                 missing.push(event);
             }
         }
-        for events in missing.chunk_by(|one, next| parent(one.path, 2) == parent(next.path, 2)) {
+        for events in missing.chunk_by(is_same_counter) {
             let counter = parent(events[0].path, 2).to_path();
             let theirs = self.sums(&counter);
             let mut copies = Vec::new();
@@ -268,6 +316,19 @@ impl Doc {
         }
         Ok(())
     }
+}
+
+fn is_same_counter(one: &Live<'_>, other: &Live<'_>) -> bool {
+    parent(one.path, 2) == parent(other.path, 2)
+}
+
+/// Whether the replica whose row has this sum can write another version of it.
+fn is_open(sum: &Sum) -> bool {
+    sum.name < NAMES && sum.is_original && !sum.is_closed && sum.rest.version < u16::MAX
+}
+
+fn plus(amount: i128, by: i64) -> Result<i64, DocError> {
+    i64::try_from(amount + i128::from(by)).map_err(|_| DocError::Overflow)
 }
 
 /// Whether the row of an event has the original first addition of a sum.

@@ -3,10 +3,11 @@
 //! A counter is a set of named sums. Only the replica that began a sum adds to it, and each addition makes a new
 //! version. Clearing writes a baseline, and undo writes copies. However many of these there are, a sum counts once: its
 //! newest version, less its newest baseline, and less the versions after that baseline that undo has retracted.
+//! While its first addition is deleted, its newest cutoff acts as a baseline.
 
 use alloc::vec::Vec;
 
-use super::label::Label;
+use super::label::{CutoffPart, Label};
 use crate::doc::paths::layout::{ROW, amount};
 use crate::numbers::{narrow, sort};
 use crate::{Live, Path, Store};
@@ -25,7 +26,7 @@ pub(in crate::doc) struct Versioned {
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::doc) struct Sum {
     pub(in crate::doc) name: u64,
-    /// `None` if the sum was deleted.
+    /// `None` if the sum was deleted without a cutoff.
     pub(in crate::doc) first: Option<i128>,
     /// Whether the first addition is the original event, and no copy.
     pub(in crate::doc) is_original: bool,
@@ -35,6 +36,9 @@ pub(in crate::doc) struct Sum {
     /// Whether undo has put an earlier version back. The next number may have been used, so the sum is final.
     pub(in crate::doc) is_closed: bool,
     pub(in crate::doc) baseline: Option<Versioned>,
+    /// The most that a deletion has seen, and the first addition within that.
+    pub(super) cutoff: Option<Versioned>,
+    deleted_first: Option<i64>,
     /// The total of the retracted additions that still count towards `rest`.
     retracted: i64,
     /// The amount of `rest` up to which `retracted` is complete, and whether a range starts there.
@@ -48,6 +52,13 @@ impl Sum {
             .is_some_and(|baseline| baseline.version >= version)
     }
 
+    /// The total of all additions up to the newest version.
+    pub(super) fn total(&self) -> i64 {
+        // Only a faulty replica exceeds the range.
+        let first = i64::try_from(self.first.unwrap_or(0)).unwrap_or(0);
+        first.wrapping_add(self.rest.amount)
+    }
+
     /// What the sum adds to its counter, or `None` if nothing of it is left.
     pub(in crate::doc) fn value(&self, counter: &Path) -> Option<i128> {
         if self.is_cleared(self.rest.version) {
@@ -58,7 +69,8 @@ impl Sum {
         match (self.first, self.rest.version) {
             (Some(first), _) => Some(first + rest - i128::from(cleared)),
             (None, 0) => None,
-            // The sum was deleted while its owner added to it. The deleter cannot have seen any of this amount.
+            // An older release has deleted the sum, or its cutoff was erased. Stored documents keep their values, so
+            // these are the rules of release 0.3.0. The deleter cannot have seen any of this amount.
             (None, 1) => Some(rest),
             // This one may include deleted additions, so it goes with its container. A top-level counter has none: an
             // older release has cleared it, and that must not discard an addition.
@@ -74,7 +86,12 @@ impl Sum {
                 self.first = Some(others + i128::from(amount));
                 self.is_original = true;
             }
-            Label::Restored(_) | Label::First { .. } => _ = self.first.get_or_insert(amount.into()),
+            Label::Restored(_) | Label::First { .. } => {
+                // Copies differ only after a salvage or a fault. The order of the events must not decide.
+                if !self.is_original {
+                    self.first = self.first.max(Some(amount.into()));
+                }
+            }
             Label::Rest {
                 version, session, ..
             } => {
@@ -92,12 +109,37 @@ impl Sum {
             Label::Retraction {
                 version, is_end, ..
             } => self.retract(version, is_end, amount),
-            Label::Undone(_) | Label::Kept(_) | Label::Correction => {}
+            Label::Cutoff {
+                version,
+                part: CutoffPart::Total,
+                ..
+            } => {
+                let amount = amount.wrapping_neg();
+                self.cutoff = self.cutoff.max(Some(Versioned { version, amount }));
+            }
+            Label::Cutoff {
+                part: CutoffPart::First,
+                ..
+            } => self.deleted_first = self.deleted_first.max(Some(amount)),
+            Label::Cutoff { .. }
+            | Label::Undone(_)
+            | Label::Kept(_)
+            | Label::Correction
+            | Label::Supplement => {}
+        }
+    }
+
+    /// Treats a deleted sum as a cleared one. A sum that undo has restored counts in full, whoever else deleted it.
+    fn apply_cutoff(&mut self) {
+        if self.first.is_none() && self.cutoff.is_some() {
+            self.first = Some(self.deleted_first.unwrap_or(0).into());
+            self.baseline = self.baseline.max(self.cutoff);
         }
     }
 
     /// Includes one end of a retracted range. These come after all other events, in the order of their versions.
     fn retract(&mut self, version: u16, is_end: bool, amount: i64) {
+        self.apply_cutoff();
         let amount = match (self.first, self.baseline) {
             // A clearing has taken these additions out already.
             (Some(first), Some(baseline)) if baseline.version >= version => baseline
@@ -121,14 +163,12 @@ impl Sum {
 
 /// The events in the rows under a counter's path. A map or a list of the same name lies under that path too.
 pub(in crate::doc) fn rows<'a>(store: &'a Store, counter: &Path) -> Vec<Live<'a>> {
-    let mut rows = Vec::new();
-    for event in store.live_from(&counter.child(&[ROW])) {
-        if !is_in_counter(event, counter) {
-            break;
-        }
-        rows.push(event);
-    }
-    rows
+    each_row(store, counter).collect()
+}
+
+pub(super) fn each_row<'a>(store: &'a Store, counter: &Path) -> impl Iterator<Item = Live<'a>> {
+    let events = store.live_from(&counter.child(&[ROW]));
+    events.take_while(|&event| is_in_counter(event, counter))
 }
 
 pub(in crate::doc) fn is_in_counter(event: Live<'_>, counter: &Path) -> bool {
@@ -140,23 +180,14 @@ pub(in crate::doc) fn is_in_counter(event: Live<'_>, counter: &Path) -> bool {
 pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
     let mut ranks = Vec::new();
     for (index, row) in rows.iter().enumerate() {
-        let mut order = 0;
-        let name = match Label::from_time(row.at) {
-            Label::Unnamed => UNNAMED,
+        let label = Label::from_time(row.at);
+        let Some(name) = label.name() else { continue };
+        let order = match label {
+            // A range ends before the next one starts at the same version.
             Label::Retraction {
-                name,
-                version,
-                is_end,
-            } => {
-                // A range ends before the next one starts at the same version.
-                order = 2 * u64::from(version) + 2 - u64::from(is_end);
-                name
-            }
-            Label::Restored(name)
-            | Label::First { name, .. }
-            | Label::Rest { name, .. }
-            | Label::Baseline { name, .. } => name,
-            Label::Undone(_) | Label::Kept(_) | Label::Correction => continue,
+                version, is_end, ..
+            } => 2 * u64::from(version) + 2 - u64::from(is_end),
+            _ => 0,
         };
         ranks.push(u128::from(name) << 64 | u128::from(order << 32 | index as u64));
     }
@@ -167,10 +198,17 @@ pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
             name: narrow(same[0] >> 64),
             ..Sum::default()
         };
-        for rank in same {
-            let row = rows[narrow::<_, usize>(rank & u128::from(u32::MAX))];
-            sum.include(Label::from_time(row.at), amount_of(row));
+        let row_of = |rank: &u128| rows[narrow::<_, usize>(rank & u128::from(u32::MAX))];
+        for equal in same.chunk_by(|one, next| one >> 32 == next >> 32) {
+            // Under a reused ID, equal ends of ranges can differ in amount. The order of the events must not decide.
+            let greatest = equal.iter().map(|rank| amount_of(row_of(rank))).max();
+            for row in equal.iter().map(row_of) {
+                let label = Label::from_time(row.at);
+                let amount = greatest.filter(|_| matches!(label, Label::Retraction { .. }));
+                sum.include(label, amount.unwrap_or(amount_of(row)));
+            }
         }
+        sum.apply_cutoff();
         sums.push(sum);
     }
     sums
@@ -178,7 +216,7 @@ pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
 
 /// Whether another row knows a later version of a sum than its `own` row does, which a reconciliation can cause. The
 /// next version would then replace that one or be hidden by it, so the counter would not grow by the added amount.
-pub(in crate::doc) fn is_overtaken(store: &Store, counter: &Path, own: &Sum) -> bool {
+pub(in crate::doc) fn is_overtaken(events: &[Live<'_>], own: &Sum) -> bool {
     let is_later = |row: &Live<'_>| match Label::from_time(row.at) {
         Label::Rest { name, version, .. } if name == own.name => {
             let amount = amount_of(*row);
@@ -189,7 +227,7 @@ pub(in crate::doc) fn is_overtaken(store: &Store, counter: &Path, own: &Sum) -> 
         }
         _ => false,
     };
-    rows(store, counter).iter().any(is_later)
+    events.iter().any(is_later)
 }
 
 /// The sum with a name, which is empty if it is not among these.

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::label::Label;
-use super::sums::{Versioned, amount_of, find, is_in_counter};
+use super::sums::{Versioned, amount_of, is_in_counter};
 use crate::doc::history::undo::events;
 use crate::doc::notes::Note;
 use crate::doc::paths::layout::parent;
@@ -23,8 +23,13 @@ impl Doc {
         notes: &[Note],
     ) -> Result<(), DocError> {
         let counter = counter_of(notes);
+        // If another replica has restored a sum too, its copies stay.
+        let shared = self.restored_twice(&counter, notes);
+        let is_shared = |name: u64| shared.binary_search(&name.into()).is_ok();
         // Baselines go first, because they decide whether an addition still counts.
-        self.retract_all_but_sums(now, &counter, notes)?;
+        self.remove_added(now, &counter, notes, &|label| {
+            label.sum().is_none_or(is_shared) && !label.is_cutoff()
+        })?;
         if !self.store.is_live_under(&counter) {
             return Ok(());
         }
@@ -34,6 +39,7 @@ impl Doc {
                 version,
                 session,
             } = Label::from_time(added.at)
+                && !is_shared(name)
             {
                 let written = Versioned {
                     version,
@@ -54,36 +60,73 @@ impl Doc {
             }
         }
         for added in events(notes, true) {
-            if let Label::First { name, is_copy } = Label::from_time(added.at) {
-                let sum = find(&self.sums(&counter), name);
-                // After a handover, the new owner may be adding to the sum, which needs its first event.
-                if sum.rest.version == 0 && (is_copy || added.dot.replica == self.store.replica()) {
-                    self.remove_rows(now, &counter, &|label| label.sum() == Some(name))?;
-                } else if sum.first.is_some() && sum.baseline.is_none() {
-                    let baseline = Label::Baseline { name, version: 0 };
-                    self.write_row(&counter, baseline, amount_of(added).wrapping_neg())?;
-                }
+            let restored = restored_sum(notes, added);
+            let (name, is_copy) = match (Label::from_time(added.at), restored) {
+                (_, Some(name)) if !is_shared(name) => (name, true),
+                (Label::First { name, .. }, None) => (name, false),
+                _ => continue,
+            };
+            let sum = self.sum(&counter, name);
+            // After a handover, the new owner may be adding to the sum, which needs its first event.
+            if sum.rest.version == 0 && (is_copy || added.dot.replica == self.store.replica()) {
+                self.remove_rows(now, &counter, &|label| label.sum() == Some(name))?;
+            } else if sum.first.is_some() {
+                // A later baseline is no substitute, because its clearing may be undone.
+                let baseline = Label::Baseline { name, version: 0 };
+                self.write_row(
+                    &counter,
+                    baseline,
+                    sum.rest.amount.wrapping_sub(sum.total()),
+                )?;
             }
         }
         Ok(())
     }
 
-    /// Removes each such event, or its copies if it was deleted and restored. Another replica's equal event stays.
-    fn retract_all_but_sums(
+    /// The sorted names of the sums that a step restored, and that have another first addition than that step's.
+    fn restored_twice(&self, counter: &Path, notes: &[Note]) -> Vec<u128> {
+        let mut own = Vec::new();
+        for added in events(notes, true) {
+            own.push(added.dot);
+        }
+        let own = sorted(own);
+        let is_other = |event: &Live<'_>| {
+            matches!(Label::from_time(event.at), Label::First { .. })
+                && own.binary_search(&event.dot).is_err()
+        };
+        let mut names = Vec::new();
+        for added in events(notes, true) {
+            if let Some(name) = restored_sum(notes, added)
+                && self.store.get(added.dot) == Some(added)
+                && self.group(counter, name).iter().any(is_other)
+            {
+                names.push(name.into());
+            }
+        }
+        sort(&mut names);
+        names
+    }
+
+    /// Removes the selected events that a step added, or their copies if they were deleted and restored. Another
+    /// replica's equal event stays.
+    fn remove_added(
         &mut self,
         now: Micros,
         counter: &Path,
         notes: &[Note],
+        selects: &dyn Fn(Label) -> bool,
     ) -> Result<(), DocError> {
         let mut dots = Vec::new();
         let mut labels = Vec::new();
-        for added in events(notes, true).filter(|added| Label::from_time(added.at).sum().is_none())
-        {
+        for added in events(notes, true).filter(|added| selects(Label::from_time(added.at))) {
             if self.store.get(added.dot) == Some(added) {
                 dots.push(added.dot);
-            } else {
+            } else if Label::from_time(added.at).sum().is_none() {
                 labels.push(u128::from(added.at.0));
             }
+        }
+        if dots.is_empty() && labels.is_empty() {
+            return Ok(());
         }
         let dots = sorted(dots);
         sort(&mut labels);
@@ -101,7 +144,7 @@ impl Doc {
         [replaced, written]: [Versioned; 2],
         is_own: bool,
     ) -> Result<(), DocError> {
-        let sum = find(&self.sums(counter), name);
+        let sum = self.sum(counter, name);
         if is_own && sum.rest == written {
             self.remove_rows(now, counter, &|label| {
                 matches!(label, Label::Rest { .. }) && label.sum() == Some(name)
@@ -138,7 +181,11 @@ impl Doc {
     }
 
     /// Writes the events again that a step removed. Returns `false` if some have to wait for their container.
-    pub(in crate::doc) fn restore_rows(&mut self, notes: &[Note]) -> Result<bool, DocError> {
+    pub(in crate::doc) fn restore_rows(
+        &mut self,
+        now: Micros,
+        notes: &[Note],
+    ) -> Result<bool, DocError> {
         let counter = Place {
             path: counter_of(notes),
             shape: Shape::Counter,
@@ -160,17 +207,40 @@ impl Doc {
                 takes_amounts
             }) {
                 is_complete = false;
-            } else if !is_retracted {
+            } else if label.sum().is_none() {
                 copies.push(removed);
+            } else if !is_retracted {
+                // Even if another replica has restored it, so that each can take back its own copy of the whole sum.
+                self.write_row(&counter.path, Label::of_copy(removed), amount_of(removed))?;
             }
         }
         self.copy_rows(&counter.path, &copies)?;
+        // A cutoff is needed for as long as its sum stays deleted.
+        if takes_amounts {
+            self.remove_added(now, &counter.path, notes, &Label::is_cutoff)?;
+        }
         Ok(is_complete)
     }
 }
 
 fn counter_of(notes: &[Note]) -> Path {
     parent(notes[0].event.path.as_ref(), 2).to_path()
+}
+
+/// The sum that a step restored by adding this event. After an earlier deletion, a sum has no first addition.
+fn restored_sum(notes: &[Note], added: Live<'_>) -> Option<u64> {
+    match Label::from_time(added.at) {
+        Label::First {
+            name,
+            is_copy: true,
+        } => Some(name),
+        Label::Rest {
+            name,
+            session: None,
+            ..
+        } if versions(notes, false, name).next().is_none() => Some(name),
+        _ => None,
+    }
 }
 
 /// The versions of a sum that a step added, or those that it removed.

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::sequence::{Item, Sequence};
 use crate::by_path::ByPath;
 use crate::doc::compat::repair::is_labelled;
+use crate::doc::containers::counter::index::CounterIndex;
 use crate::doc::history::undone::Undone;
 use crate::doc::paths::layout::{self, ITEM, item_of, moved_path};
 use crate::doc::paths::register::{REGISTER, Written, is_stand_in, value_at};
@@ -73,6 +74,7 @@ impl Doc {
     /// Builds the order of all lists and the index of undone containers from the store.
     pub(in crate::doc) fn build_indexes(&mut self) {
         let mut labelled = Vec::new();
+        self.counters = CounterIndex::default();
         self.undone = Undone::default();
         self.lists = ByPath::default();
         self.cache = Cache::default();

@@ -61,6 +61,9 @@ impl Ledger {
         after: &View,
         own: Option<ChangeId>,
     ) -> Verdict {
+        if let Some(own) = own {
+            self.enter_counter_edit(edit, before, after, own);
+        }
         for id in before.writes() {
             let (write, is_gone) = (self.write(id), !after.holds(id));
             // Creating a container discards what a deleted one left there.
@@ -87,7 +90,7 @@ impl Ledger {
                 _ => false,
             };
             let is_right = if edit.removes(write) {
-                is_gone || self.obstacle(before, id).is_some()
+                is_gone || write.is_cutoff() || self.obstacle(before, id).is_some()
             } else {
                 !is_gone || is_replaced() || is_leftover()
             };
@@ -110,15 +113,12 @@ impl Ledger {
             .filter(is_visible)
             .filter_map(|&id| self.write(id).token())
             .collect();
-        let amount = self.total(after) - self.total(before);
+        let total = Path::of(["total", "M"]);
+        let amount = after.count(&total) - before.count(&total);
         Property::Intention.require(
             tokens == edit.tokens.iter().copied().collect() && amount == edit.amount,
             || format!("{edit:?} shows {tokens:?} and adds {amount}"),
-        )?;
-        if let Some(own) = own {
-            self.changes[own].amount = amount;
-        }
-        Ok(())
+        )
     }
 
     /// Undo removes only what its session wrote, and restores only what its session removed.
@@ -132,6 +132,7 @@ impl Ledger {
         for id in before.writes().filter(|&id| !after.holds(id)) {
             self.remove(id, own);
         }
+        self.enter_counter_undo(before, after, own)?;
         let session = self.changes[own].session;
         let is_own = |change: ChangeId| {
             let change = &self.changes[change];
@@ -196,25 +197,6 @@ impl Ledger {
                 format!("change {own} restored {:?}", self.write(id))
             })?;
         }
-        let amount = self.total(after) - self.total(before);
-        let earlier = self
-            .changes
-            .iter()
-            .filter(|change| change.session == session);
-        let (net, most) = earlier.fold((amount, 0), |(net, most), change| {
-            (
-                net + change.amount,
-                most + if change.kind == Kind::Edit {
-                    change.amount
-                } else {
-                    0
-                },
-            )
-        });
-        Property::OwnUndo.require((0..=most).contains(&net) || self.has_reuse, || {
-            format!("session {session} added {most} and keeps {net}")
-        })?;
-        self.changes[own].amount = amount;
         Ok(())
     }
 

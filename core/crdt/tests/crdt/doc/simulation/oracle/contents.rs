@@ -8,9 +8,7 @@ use quorate::crdt::doc::Json;
 use serde_json::Value;
 
 use super::ledger::{Ledger, View};
-use super::write::{
-    BASELINE, Content, FIRST, FIRST_COPY, RETRACTION_END, RETRACTION_START, Token, Write, token_in,
-};
+use super::write::{Content, Token, token_in};
 use super::{Oracle, Property, Verdict};
 
 /// What replicas have shown so far.
@@ -76,31 +74,10 @@ impl Ledger {
                 expected.len()
             )
         })?;
-        // A reconciliation can count an addition twice.
-        let (mut added, mut is_exact, mut incomplete) = (0, !self.has_reuse, BTreeSet::new());
-        for (id, change) in self
-            .changes
-            .iter()
-            .enumerate()
-            .filter(|(_, change)| change.amount != 0)
-        {
-            if view.has_part_of(id) {
-                added += change.amount;
-                // After a session has changed its ID, a redo can arrive before the undo.
-                is_exact &= !incomplete.contains(&change.session);
-            } else {
-                incomplete.insert(change.session);
-            }
-        }
-        Property::Conflicts.require(
-            total == self.total(view) && (total == added || !is_exact),
-            || {
-                format!(
-                    "the counter shows {total}, holds {} and was given {added}",
-                    self.total(view)
-                )
-            },
-        )
+        Property::Conflicts.require(total == view.count(&Path::of(["total", "M"])), || {
+            format!("the JSON has the total {total}, unlike the counter")
+        })?;
+        self.check_counters(view)
     }
 
     /// Sorted. A character that two replicas restored counts once.
@@ -111,84 +88,6 @@ impl Ledger {
         tokens.dedup();
         tokens
     }
-
-    /// The value of the counter `total`.
-    pub(super) fn total(&self, view: &View) -> i128 {
-        let counter = Path::of(["total"]);
-        count(
-            view.writes()
-                .map(|id| self.write(id))
-                .filter(|write| write.path.is_under(&counter)),
-        )
-    }
-}
-
-/// The events of one sum. Each part is a version and an amount.
-#[derive(Default)]
-struct Sum<'a> {
-    first: Option<(u64, i64)>,
-    rest: Option<(u64, i64)>,
-    baseline: Option<(u64, i64)>,
-    /// The ends of retracted ranges: the version, whether a range starts there, the row, and the amount of `rest`.
-    retractions: BTreeSet<(u64, bool, &'a Path, i64)>,
-}
-
-impl Sum<'_> {
-    fn value(&self, is_top_level: bool) -> i64 {
-        let (version, rest) = self.rest.unwrap_or_default();
-        let rest = rest - self.retracted();
-        match (self.first, self.baseline) {
-            (_, Some((cleared, _))) if cleared >= version => 0,
-            (Some((_, first)), _) => first + rest + self.baseline.unwrap_or_default().1,
-            (None, _) if version == 1 || is_top_level => rest,
-            (None, _) => 0,
-        }
-    }
-
-    /// What the retracted ranges have added after the baseline and up to the newest version.
-    fn retracted(&self) -> i64 {
-        let (newest, rest) = self.rest.unwrap_or_default();
-        let clamped = |version: u64, amount: i64| match self.first.zip(self.baseline) {
-            Some(((_, first), (cleared, negated))) if cleared >= version => -negated - first,
-            _ if version > newest => rest,
-            _ => amount,
-        };
-        let ends: Vec<_> = self.retractions.iter().collect();
-        let runs = ends.chunk_by(|one, next| one.1 == next.1);
-        runs.map(|run| match (run[0], run[run.len() - 1]) {
-            (&(version, true, _, amount), _) => -clamped(version, amount),
-            (_, &(version, _, _, amount)) => clamped(version, amount),
-        })
-        .sum()
-    }
-}
-
-/// The value of a counter with these events.
-pub(super) fn count<'a>(writes: impl Iterator<Item = &'a Write>) -> i128 {
-    let mut sums = BTreeMap::<u64, Sum<'a>>::new();
-    let mut is_top_level = false;
-    for write in writes {
-        let Content::Sum(amount) = write.content else {
-            continue;
-        };
-        is_top_level = write.enclosing.is_empty();
-        let sum = sums.entry(write.time.0 << 8 >> 24).or_default();
-        let version = write.time.0 & 0xffff;
-        let part = Some((version, amount));
-        match write.time.0.to_be_bytes()[0] {
-            FIRST | FIRST_COPY => sum.first = sum.first.max(part),
-            BASELINE => sum.baseline = sum.baseline.max(part),
-            kind @ (RETRACTION_START | RETRACTION_END) => {
-                let is_start = kind == RETRACTION_START;
-                let rest = if is_start { amount } else { -amount };
-                sum.retractions
-                    .insert((version, is_start, &write.path, rest));
-            }
-            _ => sum.rest = sum.rest.max(part),
-        }
-    }
-    let values = sums.values().map(|sum| sum.value(is_top_level));
-    values.map(i128::from).sum()
 }
 
 impl History {

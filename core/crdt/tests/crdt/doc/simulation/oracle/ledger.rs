@@ -5,9 +5,10 @@ use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
 use quorate::Micros;
-use quorate::crdt::doc::Doc;
+use quorate::crdt::doc::{Doc, Place, Shape};
 use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
 
+use super::counters::Calls;
 use super::write::{EntryId, Write, is_repair};
 use super::{Property, Verdict, Violation};
 
@@ -34,8 +35,6 @@ pub(super) struct Change {
     pub(super) seen: VersionVector,
     pub(super) added: Vec<WriteId>,
     pub(super) removed: Vec<WriteId>,
-    /// What it adds to the counter `total`.
-    pub(super) amount: i128,
     /// Whether another change has one of its dots.
     pub(super) is_contested: bool,
     /// Whether a reconciliation has dropped it from a version, and written its values again.
@@ -72,6 +71,7 @@ pub(super) struct Ledger {
     pub(super) by_entry: BTreeMap<EntryId, Vec<WriteId>>,
     /// The writes directly in each nested container.
     pub(super) by_container: BTreeMap<(EntryId, Option<u8>), Vec<WriteId>>,
+    pub(super) counters: BTreeMap<Path, Calls>,
     /// What any replica has pruned.
     pub(super) pruned: VersionVector,
     pub(super) reuses_ids: bool,
@@ -88,6 +88,8 @@ pub(in super::super) struct View {
     pub(super) floor: VersionVector,
     /// By write: whether the document holds it.
     pub(super) held: Vec<bool>,
+    /// What it shows for each counter.
+    pub(super) counts: BTreeMap<Path, i128>,
     /// By change: whether the version has its first event, and its last.
     changes: Vec<(bool, bool)>,
 }
@@ -180,7 +182,12 @@ impl Ledger {
                 version.contains(change.last()),
             )
         };
+        let count = |path: &Path| {
+            let counter = Place::from_bytes(path.as_bytes(), Shape::Counter).expect("a counter");
+            (path.clone(), doc.count(&counter))
+        };
         Ok(View {
+            counts: self.counters.keys().map(count).collect(),
             changes: self.changes.iter().map(has).collect(),
             floor: doc.store().floor().clone(),
             version,
@@ -323,7 +330,6 @@ impl Ledger {
             seen: VersionVector::new(),
             added: Vec::new(),
             removed: Vec::new(),
-            amount: 0,
             is_contested,
             is_renamed: false,
             saved_in: 0,
@@ -346,6 +352,9 @@ impl Ledger {
         }
         if let Some(&container) = write.enclosing.last() {
             self.by_container.entry(container).or_default().push(id);
+        }
+        if let Some(counter) = write.counter() {
+            self.counters.entry(counter).or_default().sample = id;
         }
         let mut rivals = Vec::new();
         if self.changes[change].is_contested {

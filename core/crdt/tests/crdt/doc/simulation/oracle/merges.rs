@@ -1,7 +1,7 @@
 //! Derives the writes that a replica must hold from its version, by the rules of `docs/guides/conflicts.md`.
 
 use super::ledger::{Change, ChangeId, Ledger, View, WriteId};
-use super::write::{Content, EntryId};
+use super::write::{Content, EntryId, Write};
 use super::{Property, Verdict};
 
 impl Ledger {
@@ -124,7 +124,13 @@ impl Ledger {
                 (_, Some(inner)) => self.winner(view, inner).is_some(),
                 _ => true,
             })
-            || super::contents::count(inside) != 0
+            || inside
+                .clone()
+                .find_map(Write::counter)
+                .is_some_and(|counter| {
+                    // `check_counters` judges what the document shows where the calls allow zero and more.
+                    view.count(&counter) != 0 || *self.expected_count(view, &counter).start() > 0
+                })
     }
 
     /// The outermost entry around a write that does not hold its container, and the value that it holds instead.

@@ -7,6 +7,7 @@
 
 mod authors;
 mod contents;
+mod counters;
 mod durability;
 mod ledger;
 mod merges;

@@ -13,14 +13,12 @@ pub(in super::super) type Token = u32;
 pub(in super::super) const FIRST_VALUE: Token = 1 << 21;
 
 // The highest byte of the time of an event in a row.
-pub(super) const FIRST: u8 = 0x20;
-pub(super) const FIRST_COPY: u8 = 0x21;
 pub(super) const BASELINE: u8 = 0x23;
 const UNDONE: u8 = 0x24;
 const KEPT: u8 = 0x25;
 const CORRECTION: u8 = 0x26;
-pub(super) const RETRACTION_START: u8 = 0x27;
-pub(super) const RETRACTION_END: u8 = 0x28;
+const CUTOFFS: std::ops::RangeInclusive<u8> = 0x29..=0x2b;
+const SUPPLEMENT: Micros = Micros(0x21 << 56);
 
 /// The number of a map key or a list item, by its path.
 pub(super) type EntryId = usize;
@@ -138,6 +136,17 @@ impl Write {
         )
     }
 
+    /// The counter that it is an amount of.
+    pub(super) fn counter(&self) -> Option<Path> {
+        matches!(self.content, Content::Sum(_))
+            .then(|| Path::of(self.path.segments().take(self.path.segments().count() - 2)))
+    }
+
+    /// Whether it is what a deletion leaves in a counter.
+    pub(super) fn is_cutoff(&self) -> bool {
+        CUTOFFS.contains(&self.time.0.to_be_bytes()[0])
+    }
+
     pub(super) fn is_container(&self) -> bool {
         matches!(self.content, Content::Container(_))
     }
@@ -157,6 +166,7 @@ impl fmt::Debug for Write {
 pub(super) fn is_repair(live: Live<'_>) -> bool {
     live.at == Micros::ZERO && matches!(live.payload, [0, 0x80..=0xff, ..])
         || live.at.0.to_be_bytes()[0] == CORRECTION
+        || live.at == SUPPLEMENT
 }
 
 /// The token of a value that has `#` and a number in it.

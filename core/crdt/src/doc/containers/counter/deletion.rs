@@ -1,0 +1,90 @@
+//! Deleting counters.
+//!
+//! The owner of a sum may be adding to it while another replica deletes it. The new version includes the deleted
+//! amounts, and shows if the counter is created again. So a deletion leaves a *cutoff*, which says how much of the sum
+//! it has seen. A tombstone cannot say that, because it may be pruned.
+
+use alloc::vec::Vec;
+use core::cell::RefCell;
+
+use super::label::{CutoffPart, Label, NAMES};
+use super::sums::{find, sums};
+use crate::doc::notes::Filter;
+use crate::doc::paths::layout::{ITEM, entries_around, parent};
+use crate::doc::{Doc, DocError};
+use crate::{Live, LiveEvent, Micros, Path, PathRef};
+
+impl Doc {
+    /// Deletes the selected events under `path` for a user. `kept` is the innermost container or entry that stays.
+    pub(in crate::doc) fn delete_under(
+        &mut self,
+        now: Micros,
+        kept: PathRef<'_>,
+        path: &Path,
+        selects: Filter<'_>,
+    ) -> Result<(), DocError> {
+        let rows = RefCell::new(Vec::new());
+        self.record(now, path, None, &|live| {
+            selects(live)
+                && Label::of(live)
+                    // No one can create a deleted item again, so its counters need no cutoffs.
+                    .filter(|_| !is_in_item_under(live.path, kept))
+                    .is_none_or(|label| {
+                        rows.borrow_mut().push(LiveEvent::from(live));
+                        !label.is_cutoff()
+                    })
+        })?;
+        let rows = rows.into_inner();
+        let rows: Vec<Live<'_>> = rows.iter().map(Live::from).collect();
+        for rows in rows.chunk_by(super::is_same_counter) {
+            self.write_cutoffs(rows)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the cutoffs for one counter, which had these events.
+    fn write_cutoffs(&mut self, rows: &[Live<'_>]) -> Result<(), DocError> {
+        let counter = parent(rows[0].path, 2).to_path();
+        let mut own = rows.to_vec();
+        own.retain(|row| row.dot.replica == self.store.replica());
+        let own = sums(&own);
+        for sum in sums(rows) {
+            let (name, version) = (sum.name, sum.rest.version);
+            let is_new = match sum.cutoff {
+                Some(cutoff) => cutoff.version < version,
+                None => sum.first.is_some() || version > 0,
+            };
+            // An unnamed sum has no versions, and no other replica adds to this replica's sums.
+            if !is_new || name >= NAMES || find(&own, name).is_original {
+                continue;
+            }
+            let total = sum.total();
+            for (part, amount) in [
+                (CutoffPart::Total, total.wrapping_neg()),
+                (CutoffPart::First, total.wrapping_sub(sum.rest.amount)),
+                (CutoffPart::Rest, sum.rest.amount),
+            ] {
+                if amount != 0 || part == CutoffPart::Total {
+                    self.write_row(
+                        &counter,
+                        Label::Cutoff {
+                            name,
+                            version,
+                            part,
+                        },
+                        amount,
+                    )?;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether there is a list item between an event and one of its ancestors.
+fn is_in_item_under(event: PathRef<'_>, ancestor: PathRef<'_>) -> bool {
+    entries_around(event).any(|entry| {
+        entry.as_bytes().len() > ancestor.as_bytes().len()
+            && entry.after(entry.above(1)).as_bytes().first() == Some(&ITEM)
+    })
+}
