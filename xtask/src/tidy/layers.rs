@@ -8,12 +8,16 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 11] = [
+const LAYERS: [(&str, &str); 12] = [
     ("cli/src", "decide inspect prometheus scale fuzz mutants"),
     ("core/autoscale/src", "guard policy controller"),
     (
         "core/crdt/src",
         "text store stability membership encoding types keyspace replica seed doc sync inspect",
+    ),
+    (
+        "core/crdt/src/doc",
+        "paths containers compat history merge format api",
     ),
     (
         "core/raft/src",

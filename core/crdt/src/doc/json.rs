@@ -7,6 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
+use super::Shape;
+
 /// Objects and arrays within each other: more than programs write, and less than any reader's stack.
 const DEPTH_MAX: usize = 256;
 
@@ -59,6 +61,54 @@ pub(crate) fn put_string(out: &mut String, text: &str) {
         }
     }
     out.push('"');
+}
+
+/// Document contents as JSON text, with binary values listed separately.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Json {
+    /// The JSON text, with `null` in place of each binary value.
+    pub text: String,
+    /// The binary values, each with the byte offset of its `null` in `text`, in ascending order.
+    pub bytes: Vec<(usize, Vec<u8>)>,
+}
+
+impl Json {
+    /// Appends `text` as a JSON string.
+    #[doc(hidden)]
+    pub fn push_text(&mut self, text: &str) {
+        put_string(&mut self.text, text);
+    }
+
+    /// Appends the JSON text and the binary values of `other`.
+    #[doc(hidden)]
+    pub fn push(&mut self, other: &Self) {
+        let start = self.text.len();
+        self.text.push_str(&other.text);
+        let bytes = other.bytes.iter();
+        self.bytes
+            .extend(bytes.map(|(at, bytes)| (start + at, bytes.clone())));
+    }
+
+    pub(super) fn separate(&mut self, index: usize) {
+        if index > 0 {
+            self.text.push(',');
+        }
+    }
+}
+
+/// A name or a key: nothing else was let in.
+pub(super) fn text(segment: &[u8]) -> &str {
+    str::from_utf8(segment).unwrap_or_default()
+}
+
+/// The key of a top-level container in [`Doc::to_json`].
+pub(super) fn json_key(name: &str, shape: Shape, is_first: bool) -> String {
+    let mut key = String::from(name);
+    if !is_first {
+        key.push(':');
+        key.push_str(shape.name());
+    }
+    key
 }
 
 /// What is left of a text.

@@ -65,14 +65,25 @@ mod shape;
 
 #[doc(hidden)]
 pub use super::text::StoredCharacter;
-#[cfg(feature = "serde")]
-pub use api::handles::{CounterMut, Edit, FlagMut, ListMut, MapMut, SetMut, TextMut};
 pub(crate) use api::levels::{Level, Register};
-pub use api::read::Json;
 #[cfg(feature = "serde")]
-pub use api::typed::{Item, ItemId, List, Map, ReadError};
+pub use api::typed::{Item, List, Map, ReadError};
 pub(crate) use compat::repair::is_repair;
+#[cfg(feature = "serde")]
+pub use containers::counter::handle::CounterMut;
 pub(crate) use containers::counter::label::Label;
+#[cfg(feature = "serde")]
+pub use containers::flag::handle::FlagMut;
+#[cfg(feature = "serde")]
+pub use containers::handle::Edit;
+#[cfg(feature = "serde")]
+pub use containers::list::handle::{ItemId, ListMut};
+#[cfg(feature = "serde")]
+pub use containers::map::handle::MapMut;
+#[cfg(feature = "serde")]
+pub use containers::set::handle::SetMut;
+#[cfg(feature = "serde")]
+pub use containers::text::handle::TextMut;
 pub use containers::text::text_diff::TextOp;
 pub use containers::text::{Cursor, Stick};
 pub use error::DocError;
@@ -81,6 +92,7 @@ pub(crate) use format::packed_update::PackedUpdate;
 pub use format::preview::Preview;
 pub use history::changes::{Change, Patch, Step};
 pub use history::undo::Undo;
+pub use json::Json;
 pub use paths::layout::Held;
 pub(crate) use paths::layout::register_path;
 pub use place::{Key, Place};
@@ -90,9 +102,10 @@ pub use shape::Shape;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use compat::repair::Repairs;
+use compat::repair::{Repairs, is_labelled};
 use containers::counter::Adder;
 use containers::counter::index::CounterIndex;
+use containers::list::order::Orders;
 use containers::list::position::Positions;
 use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
@@ -104,7 +117,7 @@ use paths::layout;
 use super::by_path::ByPath;
 use super::text::Writer;
 use super::types::layout::check_store;
-use super::{EncodingError, LoadError, Path, ReplicaId, Store};
+use super::{EncodingError, LiveEvent, LoadError, Path, ReplicaId, Store};
 
 /// A replicated document of nested maps, lists, texts, sets, counters and flags.
 ///
@@ -237,6 +250,28 @@ impl Doc {
         };
         doc.build_indexes();
         doc
+    }
+
+    /// Builds everything that is derived from the store, in one pass over it.
+    fn build_indexes(&mut self) {
+        let (mut orders, mut labelled) = (Orders::default(), Vec::new());
+        self.store.each(&mut |events| {
+            for &event in events {
+                if is_labelled(event) {
+                    labelled.push(LiveEvent::from(event));
+                } else {
+                    orders.add(event);
+                }
+            }
+        });
+        self.lists = orders.finish();
+        self.undone = Undone::default();
+        self.counters = CounterIndex::default();
+        self.cache = Cache::default();
+        for event in &labelled {
+            self.follow_up(event.into());
+        }
+        self.update_undone();
     }
 }
 

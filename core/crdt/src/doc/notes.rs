@@ -288,3 +288,9 @@ fn without_pairs<'a>(notes: &[&'a Note]) -> Vec<&'a Note> {
     }
     rest
 }
+
+/// The events that were added, or those that were removed.
+pub(super) fn events(notes: &[Note], added: bool) -> impl DoubleEndedIterator<Item = Live<'_>> {
+    let notes = notes.iter().filter(move |note| note.is_added == added);
+    notes.map(|note| Live::from(&note.event))
+}

@@ -2,12 +2,12 @@
 
 use alloc::vec::Vec;
 
-use super::containers::list::position::is_position;
 use super::error::DocError;
 use super::paths::layout::{
     DEPTH_MAX, ITEM, Part, item_of, item_segment, outermost_shape, parent, part_of, prefix,
     shape_of_key,
 };
+use super::paths::position::is_position;
 use super::shape::Shape;
 use crate::{Path, PathRef};
 

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::read::{json_key, text};
+use crate::doc::json::{json_key, text};
 use crate::doc::paths::layout::{item_of, prefix, register_path, shape_of_key};
 use crate::doc::paths::register::{REGISTER, Written, value_of};
 use crate::doc::{Doc, Held, Place, Shape};

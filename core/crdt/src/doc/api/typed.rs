@@ -5,17 +5,13 @@ use alloc::vec::Vec;
 
 use serde::de::DeserializeOwned;
 
-use super::read::text;
-use crate::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
+use crate::doc::json::text;
+use crate::doc::{Doc, Held, ItemId, Json, Key, Place, Shape};
 
 /// The error for a document value that cannot be deserialized as the requested type.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the value does not have the requested type: {0}")]
 pub struct ReadError(String);
-
-/// The ID of a list item, which stays the same when the item moves.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct ItemId(pub(in crate::doc) Vec<u8>);
 
 /// A read-only view of a map in a document. A map that does not exist reads as empty.
 #[derive(Clone, Debug)]
@@ -239,15 +235,4 @@ fn key_in<'a>(container: &Place, key: &'a [u8]) -> Key<'a> {
         Shape::List => Key::Item(key),
         _ => Key::Name(text(key)),
     }
-}
-
-/// A value as the JSON that is stored.
-pub(in crate::doc) fn to_json(
-    value: &(impl serde::Serialize + ?Sized),
-) -> Result<String, DocError> {
-    let json = serde_json::to_string(value).map_err(|_| DocError::NotJson)?;
-    if json.contains("null") && !super::finite::is_finite(value) {
-        return Err(DocError::NotFinite);
-    }
-    Ok(json)
 }

@@ -7,10 +7,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use crate::doc::api::read::{json_key, text};
+use crate::doc::containers::Difference;
 use crate::doc::containers::list::sequence::Sequence;
 use crate::doc::containers::list::trail::Trail;
 use crate::doc::containers::text::text_diff::{TextDiff, TextOp, replacement, text_ops};
+use crate::doc::json::{json_key, text};
 use crate::doc::notes::{Note, net};
 use crate::doc::paths::ancestors::Ancestors;
 use crate::doc::paths::layout::{
@@ -19,7 +20,6 @@ use crate::doc::paths::layout::{
 use crate::doc::paths::register::{compete, is_stand_in, value_of};
 use crate::doc::{Cache, Doc, DocRule, Json, Place, Shape, Undo};
 use crate::encoding::sorted;
-use crate::numbers::decimal;
 use crate::path_order::order_of;
 use crate::text::{Run, distinct};
 use crate::{Dot, Live, Path, PathRef, Store};
@@ -331,23 +331,27 @@ impl<'a> Diff<'a> {
                 text,
             });
         };
-        if target.shape == Shape::Text {
-            let text = text_ops(
-                self.notes_under(target.path),
-                self.doc.store.texts.visible(spot),
-            );
-            if !text.is_empty() {
-                push(None, None, spot.clone(), None, text);
+        match self
+            .doc
+            .difference(target.shape, spot, self.notes_under(target.path))
+        {
+            Difference::Entry => {}
+            Difference::Text(text) => {
+                if !text.is_empty() {
+                    push(None, None, spot.clone(), None, text);
+                }
+                return false;
             }
-            return false;
-        }
-        if !matches!(target.shape, Shape::Map | Shape::List) {
-            let [old, new] =
-                [Side::Before, Side::After].map(|side| self.scalar(target.shape, spot, side));
-            if old != new {
-                push(old, new, spot.clone(), None, Vec::new());
+            Difference::Scalar([old, new]) => {
+                let json = |text| Json {
+                    text,
+                    bytes: Vec::new(),
+                };
+                if old != new {
+                    push(old.map(json), new.map(json), spot.clone(), None, Vec::new());
+                }
+                return false;
             }
-            return false;
         }
         let [old, new] = self.held(spot);
         let json = |held: Option<Held<'_>>, side| held.map(|held| self.json(spot, held, side));
@@ -408,19 +412,6 @@ impl<'a> Diff<'a> {
             ancestors.first_failing(place, holds).is_none()
         };
         [exists(before, Side::Before), exists(after, Side::After)]
-    }
-
-    /// The value of an element, a counter or a flag.
-    fn scalar(&self, shape: Shape, spot: &Path, side: Side) -> Option<Json> {
-        let is_empty = || self.live(spot, side).is_empty();
-        let text = match shape {
-            Shape::Counter if side == Side::After => decimal(self.doc.total(spot).unwrap_or(0)),
-            Shape::Counter => decimal(self.doc.total_before(spot, self.notes_under(spot.as_ref()))),
-            Shape::Set if is_empty() => return None,
-            _ => String::from(if is_empty() { "false" } else { "true" }),
-        };
-        let bytes = Vec::new();
-        Some(Json { text, bytes })
     }
 
     fn json(&self, entry: &Path, held: Held<'_>, side: Side) -> Json {

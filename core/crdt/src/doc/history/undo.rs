@@ -9,7 +9,7 @@ use crate::Micros;
 use crate::doc::containers::counter::label::{Label, is_row};
 use crate::doc::containers::counter::sums::amount_of;
 use crate::doc::containers::text::text_diff::TextDiff;
-use crate::doc::notes::{ALL, NONE, Note, net};
+use crate::doc::notes::{ALL, NONE, Note, events, net};
 use crate::doc::paths::layout::{self, Held, is_container};
 use crate::doc::paths::register::{Written, is_stand_in, value_at, value_of};
 use crate::doc::{Doc, DocError, DocRule, Place};
@@ -370,15 +370,6 @@ fn wins_among(notes: &[Note], added: bool, event: Live<'_>) -> bool {
 
 fn is_copy(one: Live<'_>, other: Live<'_>) -> bool {
     (one.at, one.payload) == (other.at, other.payload)
-}
-
-/// The events that were added, or those that were removed.
-pub(in crate::doc) fn events(
-    notes: &[Note],
-    added: bool,
-) -> impl DoubleEndedIterator<Item = Live<'_>> {
-    let notes = notes.iter().filter(move |note| note.is_added == added);
-    notes.map(|note| Live::from(&note.event))
 }
 
 #[cfg(test)]

@@ -9,9 +9,7 @@ use alloc::vec::Vec;
 use crate::by_path::ByPath;
 use crate::doc::containers::counter::index::MARKERS;
 use crate::doc::containers::counter::label::Label;
-use crate::doc::paths::layout::{
-    Held, ITEM, entries_around, parent, part_of, register_path, row_path, shape_of_key,
-};
+use crate::doc::paths::layout::{Held, entries_around, parent, part_of, register_path, row_path};
 use crate::doc::paths::register::{is_register, is_stand_in, payload, value_at};
 use crate::doc::{Doc, DocError, DocRule, Place, Shape};
 use crate::text::distinct;
@@ -99,16 +97,6 @@ impl Doc {
         Ok(())
     }
 
-    /// Whether a container would show anything if it existed.
-    pub(in crate::doc) fn has_contents(&self, place: &Place) -> bool {
-        match place.shape {
-            Shape::Map => self.has_key(&place.path),
-            Shape::List => self.lists.get(&place.path).is_some(),
-            Shape::Counter => self.total(&place.path).is_some_and(|total| total != 0),
-            Shape::Set | Shape::Flag | Shape::Text => self.contents(&place.path).next().is_some(),
-        }
-    }
-
     /// Brings the index up to date, and with it the order of lists and the notes for change events.
     pub(in crate::doc) fn update_undone(&mut self) {
         // The value of a counter decides whether it has contents.
@@ -183,25 +171,5 @@ impl Doc {
             }
         }
         markers
-    }
-
-    /// Looks for a key with a value, without reading what lies in the keys.
-    fn has_key(&self, map: &Path) -> bool {
-        let mut from = map.clone();
-        while let Some(next) = self.store.live_from(&from).next()
-            && let Some(key) = next
-                .path
-                .relative_to(map.as_ref())
-                .and_then(|rest| rest.segments().next())
-            && shape_of_key(&key) == Some(Shape::Map)
-        {
-            let entry = map.child(&key);
-            if self.held(&entry).is_some() {
-                return true;
-            }
-            // This segment sorts after every kind of container.
-            from = entry.child(&[ITEM]);
-        }
-        false
     }
 }

@@ -3,4 +3,5 @@
 pub(super) mod ancestors;
 pub(super) mod existing;
 pub(super) mod layout;
+pub(super) mod position;
 pub(super) mod register;

@@ -1,6 +1,8 @@
 //! Editing counters. [`sums`](self::sums) explains their events.
 
 mod deletion;
+#[cfg(feature = "serde")]
+pub(in crate::doc) mod handle;
 pub(in crate::doc) mod index;
 pub(in crate::doc) mod label;
 pub(in crate::doc) mod sums;

@@ -7,8 +7,7 @@ use alloc::vec::Vec;
 
 use super::label::Label;
 use super::sums::{Versioned, amount_of, is_in_counter};
-use crate::doc::history::undo::events;
-use crate::doc::notes::Note;
+use crate::doc::notes::{Note, events};
 use crate::doc::paths::layout::parent;
 use crate::doc::{Doc, DocError, Place, Shape};
 use crate::encoding::sorted;

@@ -6,8 +6,8 @@
 
 use alloc::vec::Vec;
 
-/// The byte of the digit zero. A fraction does not end with it.
-pub(in crate::doc) const ZERO: u8 = 2;
+use crate::doc::paths::position::ZERO;
+
 const BASE: i64 = 256 - ZERO as i64;
 
 /// A fraction between two, which stays between them whatever digits are appended. `None` stands for one.

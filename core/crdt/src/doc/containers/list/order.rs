@@ -4,15 +4,12 @@ use alloc::vec::Vec;
 
 use super::sequence::{Item, Sequence};
 use crate::by_path::ByPath;
-use crate::doc::compat::repair::is_labelled;
-use crate::doc::containers::counter::index::CounterIndex;
-use crate::doc::history::undone::Undone;
+use crate::doc::Doc;
 use crate::doc::paths::layout::{self, ITEM, item_of, moved_path};
 use crate::doc::paths::register::{REGISTER, Written, is_stand_in, value_at};
-use crate::doc::{Cache, Doc};
 use crate::path_order::compare;
 use crate::text::distinct;
-use crate::{Live, LiveEvent, Path, PathRef};
+use crate::{Live, Path, PathRef};
 
 impl Doc {
     /// Updates the position of an item after an event at this path was added or removed. Other paths are ignored.
@@ -70,48 +67,43 @@ impl Doc {
             self.settle(path.as_ref());
         }
     }
+}
 
-    /// Builds the order of all lists and the index of undone containers from the store.
-    pub(in crate::doc) fn build_indexes(&mut self) {
-        let mut labelled = Vec::new();
-        self.counters = CounterIndex::default();
-        self.undone = Undone::default();
-        self.lists = ByPath::default();
-        self.cache = Cache::default();
-        // The store is sorted, so a list ends before the lists around it go on.
-        let mut open = Vec::<OpenList<'_>>::new();
-        let mut close = |list: OpenList<'_>| {
-            if !list.items.is_empty() {
-                *self.lists.make(list.path) = Sequence::of(list.items);
-            }
+/// Builds the order of all lists from the live events, which it takes in the order of the store.
+#[derive(Default)]
+pub(in crate::doc) struct Orders<'a> {
+    closed: ByPath<Sequence>,
+    /// A list ends before the lists around it go on.
+    open: Vec<OpenList<'a>>,
+}
+
+impl<'a> Orders<'a> {
+    pub(in crate::doc) fn add(&mut self, event: Live<'a>) {
+        let Some((path, entry)) = layout::list_and_entry(event.path) else {
+            return;
         };
-        self.store.each(&mut |events| {
-            for &event in events {
-                if is_labelled(event) {
-                    labelled.push(LiveEvent::from(event));
-                    continue;
-                }
-                let Some((path, entry)) = layout::list_and_entry(event.path) else {
-                    continue;
-                };
-                while open.last().is_none_or(|open| open.path != path) {
-                    match open.pop_if(|open| !path.is_under(open.path)) {
-                        Some(ended) => close(ended),
-                        None => open.push(OpenList::new(path)),
-                    }
-                }
-                if let Some(list) = open.last_mut() {
-                    list.add(entry.after(path), event);
-                }
+        while self.open.last().is_none_or(|open| open.path != path) {
+            match self.open.pop_if(|open| !path.is_under(open.path)) {
+                Some(ended) => self.close(ended),
+                None => self.open.push(OpenList::new(path)),
             }
-        });
-        while let Some(ended) = open.pop() {
-            close(ended);
         }
-        for event in &labelled {
-            self.follow_up(event.into());
+        if let Some(list) = self.open.last_mut() {
+            list.add(entry.after(path), event);
         }
-        self.update_undone();
+    }
+
+    pub(in crate::doc) fn finish(mut self) -> ByPath<Sequence> {
+        while let Some(ended) = self.open.pop() {
+            self.close(ended);
+        }
+        self.closed
+    }
+
+    fn close(&mut self, list: OpenList<'_>) {
+        if !list.items.is_empty() {
+            *self.closed.make(list.path) = Sequence::of(list.items);
+        }
     }
 }
 

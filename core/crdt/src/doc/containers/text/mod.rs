@@ -1,5 +1,7 @@
 //! Reading and editing text.
 
+#[cfg(feature = "serde")]
+pub(in crate::doc) mod handle;
 pub(in crate::doc) mod text_diff;
 mod utf8;
 
@@ -9,7 +11,7 @@ use alloc::vec::Vec;
 use crate::Micros;
 use crate::Path;
 use crate::doc::notes::{Filter, text_listener};
-use crate::doc::{Doc, DocError, DocRule, Place, Shape};
+use crate::doc::{Doc, DocError, DocRule, Json, Place, Shape};
 use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
 
 /// A position in a text that moves with edits. It stays valid after its character was deleted and pruned.
@@ -156,6 +158,11 @@ impl Doc {
         } else {
             Sequence::EMPTY
         }
+    }
+
+    pub(super) fn put_text(&self, json: &mut Json, text: &Place) {
+        let stored = self.store.texts.visible(&text.path).text();
+        json.push_text(self.previewed(&text.path).unwrap_or(&stored));
     }
 
     /// Deletes the characters at the positions of these pieces, whatever their dots are now.

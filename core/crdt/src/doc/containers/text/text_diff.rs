@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::doc::api::read::text;
+use crate::doc::json::text;
 use crate::doc::notes::Note;
 use crate::text::{Parts, Run, Sequence};
 

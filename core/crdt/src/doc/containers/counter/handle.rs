@@ -1,0 +1,29 @@
+//! Editing a counter with Rust values.
+
+use crate::doc::containers::handle::Handle;
+use crate::doc::{Doc, DocError};
+
+/// A handle for editing a counter.
+#[derive(Debug)]
+pub struct CounterMut<'a>(pub(in crate::doc) Handle<'a>);
+
+impl CounterMut<'_> {
+    /// Adds an amount, which may be negative.
+    ///
+    /// # Errors
+    ///
+    /// Fails if this replica's total would overflow an `i64`, or if the counter [is not writable](crate::doc::Edit#errors).
+    pub fn add(&mut self, amount: i64) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, counter| doc.increment(now, counter, amount))
+    }
+
+    /// Resets the counter to zero.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the counter [is not writable](crate::doc::Edit#errors).
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
+    }
+}

@@ -1,0 +1,86 @@
+//! Editing a text with Rust values.
+
+use crate::doc::containers::handle::Handle;
+use crate::doc::{Doc, DocError};
+
+/// A handle for editing a text. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
+///
+/// ```
+/// use quorate::crdt::ReplicaId;
+/// use quorate::crdt::doc::Doc;
+/// use quorate::{Micros, NodeId};
+///
+/// let mut doc = Doc::new(ReplicaId::first(NodeId(1)));
+/// doc.edit(Micros(1)).text("menu").push_str("Café noir")?;
+/// let noir = doc.text("menu").find("noir").expect("it is in the text");
+///
+/// let mut edit = doc.edit(Micros(2));
+/// edit.text("menu").delete_utf8(noir, "noir".len())?;
+/// edit.text("menu").insert_utf8(noir, "crème")?;
+/// assert_eq!(doc.text("menu"), "Café crème");
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Debug)]
+pub struct TextMut<'a>(pub(in crate::doc) Handle<'a>);
+
+impl TextMut<'_> {
+    /// Inserts a string at a UTF-8 offset.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the offset is beyond the end or inside a character, or if the text [is not writable](crate::doc::Edit#errors).
+    pub fn insert_utf8(&mut self, offset: usize, string: &str) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.insert_text_utf8(now, text, offset, string))
+    }
+
+    /// Deletes `length` UTF-8 bytes, starting at an offset.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the range extends beyond the end or splits a character, or if the text [is not writable](crate::doc::Edit#errors).
+    pub fn delete_utf8(&mut self, offset: usize, length: usize) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.delete_text_utf8(now, text, offset, length))
+    }
+
+    /// Inserts a string at a UTF-16 index. For bytes, use [`insert_utf8`](Self::insert_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the index is beyond the end or inside a surrogate pair, or if the text [is not writable](crate::doc::Edit#errors).
+    pub fn insert(&mut self, index: usize, string: &str) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.insert_text(now, text, index, string))
+    }
+
+    /// Appends a string.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text [is not writable](crate::doc::Edit#errors).
+    pub fn push_str(&mut self, string: &str) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.insert_text(now, text, doc.len(text), string))
+    }
+
+    /// Deletes `length` UTF-16 code units, starting at an index. For bytes, use [`delete_utf8`](Self::delete_utf8).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the range extends beyond the end or splits a surrogate pair, or if the text
+    /// [is not writable](crate::doc::Edit#errors).
+    pub fn delete(&mut self, index: usize, length: usize) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.delete_text(now, text, index, length))
+    }
+
+    /// Deletes all characters.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text [is not writable](crate::doc::Edit#errors).
+    pub fn clear(&mut self) -> Result<(), DocError> {
+        self.0.with(Doc::clear)
+    }
+}
