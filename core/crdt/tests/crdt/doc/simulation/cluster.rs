@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use quorate::crdt::doc::DocRule;
+use quorate::crdt::doc::{Doc, DocRule};
 use quorate::crdt::sync::shared::{Reply, Request, SharedLog};
 use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError};
 use quorate::crdt::{Dot, News, ReplicaId, Replicated, VersionVector};
@@ -269,7 +269,9 @@ impl Cluster {
             .doc
             .apply(self.now, &deleted, Origin::REMOTE)
             .expect("an update");
+        // The other servers may have every tombstone already, so that only the pruning is new to them.
         if self.random.chance(500) {
+            self.servers[0].session.doc.step(0, Doc::sweep);
             self.race_until(Self::is_idle)?;
         }
         for Server { session, .. } in &mut self.servers[1..] {
