@@ -3,22 +3,29 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::path_order::compare;
 use super::sorted::{Sorted, Spot};
 use crate::{Path, PathRef};
 
 /// Values by path.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ByPath<V> {
-    entries: Sorted<(Path, V)>,
+    paths: Paths,
+    /// By the slot of their path. A free slot has the default value.
+    values: Vec<V>,
+}
+
+/// The part that all types of value share, so that a WebAssembly module has its code only once.
+#[derive(Clone, Debug, Default)]
+struct Paths {
+    sorted: Sorted<Path>,
     /// The slot that a path probably has, by its bucket. Nested paths share long prefixes, which a search would compare
     /// again at every step.
     hints: Vec<usize>,
 }
 
-impl<V> ByPath<V> {
+impl<V: Default> ByPath<V> {
     pub(super) fn is_empty(&self) -> bool {
-        self.entries.is_empty()
+        self.paths.sorted.is_empty()
     }
 
     pub(super) fn get(&self, path: &Path) -> Option<&V> {
@@ -26,57 +33,75 @@ impl<V> ByPath<V> {
     }
 
     pub(super) fn at(&self, path: PathRef<'_>) -> Option<&V> {
-        let entry = self.entries.slots()[self.slot(path).ok()?].as_ref();
-        Some(&entry?.1)
+        self.values.get(self.paths.slot(path).ok()?)
     }
 
     /// The entries at and under a path.
     pub(super) fn under<'a>(
         &'a self,
         path: &Path,
-    ) -> impl Iterator<Item = &'a (Path, V)> + Clone + use<'a, V> {
-        let (Ok(start) | Err(start)) = self.find(path.as_ref());
+    ) -> impl Iterator<Item = (&'a Path, &'a V)> + Clone + use<'a, V> {
+        let (Ok(mut at) | Err(mut at)) = self.paths.find(path.as_ref());
         let path = path.clone();
-        self.entries
-            .from(start)
-            .take_while(move |entry| entry.0.is_under(&path))
+        core::iter::from_fn(move || {
+            let (found, slot) = self.paths.next_under(&mut at, &path)?;
+            Some((found, self.values.get(slot)?))
+        })
     }
 
     /// The value at a path, which is made if there is none.
-    pub(super) fn make(&mut self, path: PathRef<'_>) -> &mut V
-    where
-        V: Default,
-    {
-        let slot = self.slot(path).unwrap_or_else(|spot| {
-            let slot = self.entries.next_slot();
-            self.entries.insert(spot, (path.to_path(), V::default()));
-            self.add_hint(slot);
-            slot
-        });
-        &mut self.entries.in_slot(slot).expect("it was found").1
+    pub(super) fn make(&mut self, path: PathRef<'_>) -> &mut V {
+        let slot = self.paths.make(path);
+        if slot == self.values.len() {
+            self.values.push(V::default());
+        }
+        &mut self.values[slot]
     }
 
     pub(super) fn remove(&mut self, path: PathRef<'_>) {
-        if let Ok(spot) = self.find(path) {
-            self.entries.remove(spot);
+        if let Some(slot) = self.paths.remove(path) {
+            self.values[slot] = V::default();
         }
     }
+}
 
+impl Paths {
     /// The slot of a path, or the spot where it belongs.
     fn slot(&self, path: PathRef<'_>) -> Result<usize, Spot> {
         if !self.hints.is_empty()
-            && let slot = self.hints[path.bucket(self.hints.len())]
-            && let Some((found, _)) = &self.entries.slots()[slot]
+            && let Some(&slot) = self.hints.get(path.bucket(self.hints.len()))
+            && let Some(Some(found)) = self.sorted.slots().get(slot)
             && found.as_ref() == path
         {
             return Ok(slot);
         }
-        let spot = self.find(path)?;
-        self.entries.slot(spot).ok_or(spot)
+        let mut at = self.find(path)?;
+        self.sorted.advance(&mut at).ok_or(at)
+    }
+
+    fn next_under(&self, at: &mut Spot, under: &Path) -> Option<(&Path, usize)> {
+        let slot = self.sorted.advance(at)?;
+        let path = self.sorted.slots().get(slot)?.as_ref()?;
+        path.is_under(under).then_some((path, slot))
+    }
+
+    fn make(&mut self, path: PathRef<'_>) -> usize {
+        self.slot(path).unwrap_or_else(|at| {
+            let slot = self.sorted.next_slot();
+            self.sorted.insert(at, path.to_path());
+            self.add_hint(slot);
+            slot
+        })
+    }
+
+    /// Returns the slot that becomes free.
+    fn remove(&mut self, path: PathRef<'_>) -> Option<usize> {
+        self.sorted.remove(self.find(path).ok()?);
+        Some(self.sorted.next_slot())
     }
 
     fn add_hint(&mut self, slot: usize) {
-        let (slots, mut new) = (self.entries.slots(), slot..slot + 1);
+        let (slots, mut new) = (self.sorted.slots(), slot..slot + 1);
         // A single entry is found as fast without a hint.
         if slots.len() < 2 {
             return;
@@ -85,7 +110,7 @@ impl<V> ByPath<V> {
             (self.hints, new) = (vec![0; 12 * slots.len()], 0..slots.len());
         }
         for slot in new {
-            if let Some((path, _)) = &slots[slot] {
+            if let Some(Some(path)) = slots.get(slot) {
                 let bucket = path.as_ref().bucket(self.hints.len());
                 self.hints[bucket] = slot;
             }
@@ -93,7 +118,6 @@ impl<V> ByPath<V> {
     }
 
     fn find(&self, path: PathRef<'_>) -> Result<Spot, Spot> {
-        self.entries
-            .search(|(other, _)| compare(other.as_bytes(), path.as_bytes()))
+        self.sorted.search(|other| other.as_ref().cmp(&path))
     }
 }

@@ -52,23 +52,19 @@ impl<T> Sorted<T> {
         self.slots[self.index.slot(spot)?].as_mut()
     }
 
-    /// The slot of the first element at or after a spot. An element keeps its slot until it is removed.
-    pub(super) fn slot(&self, spot: Spot) -> Option<usize> {
-        self.index.slot(spot)
+    /// Returns the slot of the first element at or after a spot, and moves the spot past it. An element keeps its slot
+    /// until it is removed.
+    pub(super) fn advance(&self, spot: &mut Spot) -> Option<usize> {
+        self.index.advance(spot)
     }
 
-    /// The slot that the next element will get.
+    /// The slot that the next element will get: the one that was freed last, if there is any.
     pub(super) fn next_slot(&self) -> usize {
         self.index.free.last().copied().unwrap_or(self.slots.len())
     }
 
     pub(super) fn slots(&self) -> &[Option<T>] {
         &self.slots
-    }
-
-    /// The element in a slot, for a change that keeps the order.
-    pub(super) fn in_slot(&mut self, slot: usize) -> Option<&mut T> {
-        self.slots[slot].as_mut()
     }
 
     /// The element before the spot of a search that found nothing.

@@ -22,7 +22,7 @@ impl Doc {
         let mut expected = rebuilt.lists.under(&root);
         for (path, list) in self.lists.under(&root) {
             list.check_invariants();
-            let is_equal = |(other, items): &(Path, super::Sequence)| {
+            let is_equal = |(other, items): (&Path, &super::Sequence)| {
                 other == path && items.iter().eq(list.iter())
             };
             assert!(

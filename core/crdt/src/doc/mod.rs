@@ -116,7 +116,6 @@ use paths::layout;
 
 use super::by_path::ByPath;
 use super::text::Writer;
-use super::types::layout::check_store;
 use super::{EncodingError, LiveEvent, LoadError, Path, ReplicaId, Store};
 
 /// A replicated document of nested maps, lists, texts, sets, counters and flags.
@@ -220,12 +219,7 @@ impl Doc {
 
     fn checked(store: Result<Store, EncodingError>) -> Result<Self, LoadError> {
         let store = store.map_err(LoadError::Encoding)?;
-        let store = if layout::is_valid(&store) {
-            store
-        } else {
-            check_store::<Self>(store)?
-        };
-        layout::check_texts(&store).map_err(LoadError::Foreign)?;
+        layout::check_store(&store).map_err(LoadError::Foreign)?;
         Ok(Self::of(store))
     }
 

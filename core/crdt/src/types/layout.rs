@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// What is expected at a path that has an owner, for messages.
-const OWN_EVENT: &str = "an event of the entry's owner";
+pub(crate) const OWN_EVENT: &str = "an event of the entry's owner";
 
 /// The rules for which events are valid for a CRDT type, used to check updates and saved states.
 pub trait Layout {

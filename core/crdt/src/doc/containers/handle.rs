@@ -97,7 +97,17 @@ macro_rules! containers {
     };
 }
 
-pub(super) use containers;
+/// The method `existing`, for a type that wraps a [`Handle`].
+macro_rules! existing {
+    () => {
+        /// Returns this handle only if its container exists, so that a write cannot create a deleted one again.
+        pub fn existing(self) -> Option<Self> {
+            self.0.exists().then_some(self)
+        }
+    };
+}
+
+pub(super) use {containers, existing};
 
 impl Edit<'_> {
     containers!("with this top-level name.");
@@ -112,6 +122,12 @@ impl Edit<'_> {
 }
 
 impl Handle<'_> {
+    pub(super) fn exists(&self) -> bool {
+        self.place
+            .as_ref()
+            .is_ok_and(|place| self.doc.exists(place))
+    }
+
     pub(super) fn with<R>(
         &mut self,
         edit: impl FnOnce(&mut Doc, Micros, &Place) -> Result<R, DocError>,

@@ -27,9 +27,9 @@ use crate::doc::json::is_json;
 use crate::doc::paths::position::is_position;
 use crate::doc::shape::Shape;
 use crate::path_order::common_prefix;
-use crate::types::layout::check;
+use crate::types::layout::OWN_EVENT;
 use crate::{
-    Delta, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
+    Delta, Dot, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, text,
 };
 
@@ -141,13 +141,20 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
-    fn accepts(&mut self, event: Live<'a>) -> bool {
-        let part = self.part_of(event.path);
-        is_open_to(part, event.dot.replica) && fits(part, event.payload)
+    /// Checks a live event. The store checks the payloads of text events when it decodes them.
+    fn check_event(&mut self, event: Live<'a>, is_text: bool) -> Result<(), ForeignEvent> {
+        let is_valid =
+            |&part: &Part| is_text && part == Part::Text || fits(Some(part), event.payload);
+        check_part(
+            self.part_of(event.path).filter(is_valid),
+            event.dot,
+            event.path,
+        )
     }
 
-    fn accepts_record(&mut self, record: &'a Record) -> bool {
-        is_open_to(self.part_of(record.path.as_ref()), record.dot.replica)
+    fn check_record(&mut self, record: &'a Record) -> Result<(), ForeignEvent> {
+        let path = record.path.as_ref();
+        check_part(self.part_of(path), record.dot, path)
     }
 
     fn part_of(&mut self, path: PathRef<'a>) -> Option<Part> {
@@ -210,16 +217,8 @@ fn fits(part: Option<Part>, payload: &[u8]) -> bool {
         Some(Part::Moved) => value().is_some_and(is_position),
         Some(Part::Element | Part::Flag) => payload.is_empty(),
         Some(Part::Row(_)) => amount(payload).is_some(),
-        // Text events are checked by `check_events`.
+        // Text events are checked by `check_event`.
         Some(Part::Around | Part::Text) | None => false,
-    }
-}
-
-/// Whether a replica may write here. Only its owner changes the row of a counter.
-fn is_open_to(part: Option<Part>, author: ReplicaId) -> bool {
-    match part {
-        Some(Part::Row(owner)) => owner == author,
-        part => part.is_some(),
     }
 }
 
@@ -234,36 +233,46 @@ fn part_of_text(rest: PathRef<'_>) -> Option<Part> {
     }
 }
 
-/// Checks a message. The store checks the payloads of text events when it decodes them.
+fn check_part(part: Option<Part>, dot: Dot, path: PathRef<'_>) -> Result<(), ForeignEvent> {
+    let expected = match part {
+        None => Doc::EVENT,
+        // Only its owner changes the row of a counter.
+        Some(Part::Row(owner)) if owner != dot.replica => OWN_EVENT,
+        Some(_) => return Ok(()),
+    };
+    let path = path.to_path();
+    Err(ForeignEvent {
+        dot,
+        path,
+        expected,
+    })
+}
+
+/// Checks that a message belongs to a document.
 fn check_events(live: &[LiveEvent], records: &[Record]) -> Result<(), ForeignEvent> {
     let mut parser = Parser::default();
     for event in live {
-        let is_text = event.is_text() && parser.part_of(event.path.as_ref()) == Some(Part::Text);
-        if !is_text && !parser.accepts(event.into()) {
-            check::<Doc>(core::slice::from_ref(event), &[])?;
-        }
+        parser.check_event(event.into(), event.is_text())?;
     }
-    if records.iter().all(|record| parser.accepts_record(record)) {
-        return Ok(());
+    for record in records {
+        parser.check_record(record)?;
     }
-    check::<Doc>(&[], records)
+    Ok(())
 }
 
-/// Whether all live events and tombstones of a store belong to a document.
-pub(in crate::doc) fn is_valid(store: &Store) -> bool {
+/// Checks that all live events, tombstones and texts of a store belong to a document.
+pub(in crate::doc) fn check_store(store: &Store) -> Result<(), ForeignEvent> {
     let mut parser = Parser::default();
-    store.iter().all(|event| parser.accepts(event))
-        && store.journal().all(|record| parser.accepts_record(record))
-}
-
-/// Checks the paths of a store's texts.
-pub(in crate::doc) fn check_texts(store: &Store) -> Result<(), ForeignEvent> {
-    let mut texts = store.texts.placeholders(&Path::root());
-    let mut parser = Parser::default();
-    match texts.find(|text| parser.part_of(text.path) != Some(Part::Text)) {
-        Some(text) => check::<Doc>(&[text.into()], &[]),
-        None => Ok(()),
+    for event in store.iter() {
+        parser.check_event(event, false)?;
     }
+    for record in store.journal() {
+        parser.check_record(record)?;
+    }
+    for text in store.texts.placeholders(&Path::root()) {
+        parser.check_event(text, true)?;
+    }
+    Ok(())
 }
 
 impl Key {

@@ -18,6 +18,7 @@ mod merging;
 mod messages;
 mod middle;
 mod moved_lists;
+mod nesting;
 mod overwrites;
 mod packed;
 mod packed_format;

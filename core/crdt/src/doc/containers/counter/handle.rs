@@ -1,6 +1,6 @@
 //! Editing a counter with Rust values.
 
-use crate::doc::containers::handle::Handle;
+use crate::doc::containers::handle::{Handle, existing};
 use crate::doc::{Doc, DocError};
 
 /// A handle for editing a counter.
@@ -8,6 +8,8 @@ use crate::doc::{Doc, DocError};
 pub struct CounterMut<'a>(pub(in crate::doc) Handle<'a>);
 
 impl CounterMut<'_> {
+    existing!();
+
     /// Adds an amount, which may be negative.
     ///
     /// # Errors

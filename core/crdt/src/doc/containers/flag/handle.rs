@@ -1,13 +1,15 @@
 //! Editing a flag with Rust values.
 
 use crate::doc::DocError;
-use crate::doc::containers::handle::Handle;
+use crate::doc::containers::handle::{Handle, existing};
 
 /// A handle for editing a boolean flag.
 #[derive(Debug)]
 pub struct FlagMut<'a>(pub(in crate::doc) Handle<'a>);
 
 impl FlagMut<'_> {
+    existing!();
+
     /// Enables or disables the flag.
     ///
     /// # Errors

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use serde::Serialize;
 
-use crate::doc::containers::handle::{Handle, to_json};
+use crate::doc::containers::handle::{Handle, existing, to_json};
 use crate::doc::containers::map::handle::MapMut;
 use crate::doc::{Doc, DocError, Held, Key, Shape};
 
@@ -17,6 +17,8 @@ pub struct ItemId(pub(in crate::doc) Vec<u8>);
 pub struct ListMut<'a>(pub(in crate::doc) Handle<'a>);
 
 impl ListMut<'_> {
+    existing!();
+
     /// Inserts a value at an index and returns the new item's ID.
     ///
     /// # Errors

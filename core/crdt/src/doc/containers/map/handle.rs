@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::doc::containers::handle::{Handle, containers, to_json};
+use crate::doc::containers::handle::{Handle, containers, existing, to_json};
 use crate::doc::{Doc, DocError, Held, Key, Shape};
 
 /// A handle for editing a map. A nested container is created by the first write to it.
@@ -10,6 +10,8 @@ use crate::doc::{Doc, DocError, Held, Key, Shape};
 pub struct MapMut<'a>(pub(in crate::doc) Handle<'a>);
 
 impl MapMut<'_> {
+    existing!();
+
     containers!("under this key.");
 
     /// Sets a key to a value, stored as JSON. The value is replaced as a whole; use [`map`](Self::map) for fields that

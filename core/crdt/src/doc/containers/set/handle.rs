@@ -1,6 +1,6 @@
 //! Editing a set with Rust values.
 
-use crate::doc::containers::handle::Handle;
+use crate::doc::containers::handle::{Handle, existing};
 use crate::doc::{Doc, DocError};
 
 /// A handle for editing a set of strings.
@@ -8,6 +8,8 @@ use crate::doc::{Doc, DocError};
 pub struct SetMut<'a>(pub(in crate::doc) Handle<'a>);
 
 impl SetMut<'_> {
+    existing!();
+
     /// Adds an element.
     ///
     /// # Errors

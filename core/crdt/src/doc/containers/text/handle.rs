@@ -1,6 +1,6 @@
 //! Editing a text with Rust values.
 
-use crate::doc::containers::handle::Handle;
+use crate::doc::containers::handle::{Handle, existing};
 use crate::doc::{Doc, DocError};
 
 /// A handle for editing a text. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
@@ -24,6 +24,8 @@ use crate::doc::{Doc, DocError};
 pub struct TextMut<'a>(pub(in crate::doc) Handle<'a>);
 
 impl TextMut<'_> {
+    existing!();
+
     /// Inserts a string at a UTF-8 offset.
     ///
     /// # Errors
