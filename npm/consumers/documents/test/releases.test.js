@@ -13,12 +13,18 @@ import { scratch } from "../hosts.js";
 import { generator, send } from "../replicas.js";
 
 await init();
-const folder = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/packages");
+const compat = join(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat");
+// Versions up to 0.2.0, and later ones.
+const [early, later] = ["packages", "later-packages"].map((folder) => {
+  if (existsSync(join(compat, folder))) return readdirSync(join(compat, folder)).map((file) => join(folder, file));
+  test(`released ${folder}`, { skip: `../shared/compat/${folder} is missing` });
+  return [];
+});
 const seeds = 10 * Number(process.env.QUORATE_EFFORT ?? 5);
 
 async function unpack(t, file) {
   const dir = await scratch(t);
-  execFileSync("tar", ["xzf", join(folder, file), "-C", dir, "--strip-components=1"]);
+  execFileSync("tar", ["xzf", join(compat, file), "-C", dir, "--strip-components=1"]);
   let entry = JSON.parse(readFileSync(join(dir, "package.json"))).exports["."];
   while (typeof entry !== "string") entry = entry.node ?? entry.import ?? entry.default;
   const release = await import(pathToFileURL(join(dir, entry)));
@@ -59,8 +65,7 @@ function act({ doc, history }, random) {
   }
 }
 
-if (!existsSync(folder)) test("released packages", { skip: "../shared/compat/packages is missing" });
-for (const file of existsSync(folder) ? readdirSync(folder) : []) {
+for (const file of [...early, ...later]) {
   test(`${file} shows the same contents once everything has arrived`, async (t) => {
     const release = await unpack(t, file);
     for (let seed = 1; seed <= seeds; seed++) {
@@ -97,6 +102,35 @@ for (const file of existsSync(folder) ? readdirSync(folder) : []) {
     for (const doc of [older, editor]) assert.deepEqual(doc.map("days").toJSON(), { monday: { kept: 2 } });
   });
 
+  test(`${file} shows the additions that were concurrent with recreating a counter`, async (t) => {
+    const release = await unpack(t, file);
+    const docs = [new Doc(), new Doc(), new release.Doc()];
+    const [adder, deleter] = docs;
+    const votes = (doc) => doc.map("card").counter("votes");
+    for (const amount of [3, 4]) votes(adder).add(amount);
+    send(adder, deleter);
+    deleter.map("card").delete("votes");
+    votes(deleter).add(100);
+    for (const amount of [1, 1]) votes(adder).add(amount);
+    for (let round = 0; round < 3; round++) for (const from of docs) for (const to of docs) send(from, to);
+    for (const doc of docs) assert.equal(votes(doc).value, 102);
+  });
+
+  test(`${file} reads the update since the sender's own version, after pruning`, async (t) => {
+    const release = await unpack(t, file);
+    const [sender, receiver] = [new Doc(), new release.Doc()];
+    sender.map("cells").assign({ large: "x".repeat(2_000), small: 0 });
+    send(sender, receiver);
+    const sent = sender.version();
+    sender.map("cells").set("small", 1);
+    sender.prune();
+    receiver.apply(sender.deltaSince(sent));
+    assert.deepEqual(receiver.toJSON(), sender.toJSON());
+  });
+}
+
+// These versions read the token as an unused ID. A later one would share the ID with the other heir.
+for (const file of early) {
   test(`${file} takes over an ID without overwriting its sums`, async (t) => {
     const release = await unpack(t, file);
     const [author, older, current] = [new Doc(), new release.Doc(), new Doc()];

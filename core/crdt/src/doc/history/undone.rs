@@ -67,12 +67,13 @@ impl Doc {
 
     /// Whether a container exists, or would if it had contents.
     pub(in crate::doc) fn can_show(&self, place: &Place) -> bool {
-        place
-            .enclosing()
-            .all(|(entry, shape)| match self.held(&entry) {
-                Some(held) => held == Held::Container(shape),
+        place.enclosing().all(|(entry, shape)| {
+            match value_at(&self.store, &register_path(entry.as_ref())) {
+                Some(value) => Held::trusted(value) == Some(Held::Container(shape)),
+                // A container that shows only because of its marker does not rule out another marked one.
                 None => self.markers(&entry).contains(&Label::Undone(shape)),
-            })
+            }
+        })
     }
 
     pub(in crate::doc) fn mark_undone(

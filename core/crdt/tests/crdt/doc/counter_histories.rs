@@ -112,14 +112,14 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
     let cards = place("cards", Shape::Map);
     let card = within(&cards, "card", Shape::Map);
     let (counter, key) = (within(&card, "votes", Shape::Counter), Key::Name("votes"));
-    let [deletes, clears, undoes] = [(); 3].map(|()| random.chance(700));
+    let [deletes, clears, has_undo] = [(); 3].map(|()| random.chance(700));
     let mut users = [1, 2, 3].map(|node| User::new(doc(node), 0));
     let (mut ledger, mut story) = (Vec::new(), Vec::new());
     for id in 0..STEPS {
         let [who, other] = [(); 2].map(|()| random.index(3));
         let (theirs, their_calls) = (users[other].doc.clone(), users[other].seen);
         let (user, now) = (&mut users[who], Micros(1 + id as u64));
-        let (seen, shown) = (
+        let (known, shown) = (
             user.seen,
             Calls::try_from(user.doc.count(&counter)).unwrap(),
         );
@@ -150,12 +150,12 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
                 .unwrap();
                 Kind::Delete
             }
-            11..17 if undoes => user
+            11..17 if has_undo => user
                 .revert(now, usize::from(action > 14))
                 .unwrap_or(Kind::Merge),
             17 => {
                 let replica = ReplicaId::first(NodeId(10 + id as u64));
-                *user = User::new(Doc::load(&user.doc.encode(), replica).unwrap(), seen);
+                *user = User::new(Doc::load(&user.doc.encode(), replica).unwrap(), known);
                 Kind::Merge
             }
             _ => {
@@ -172,7 +172,7 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
         user.seen |= 1 << id;
         ledger.push(Call {
             kind,
-            seen,
+            seen: known,
             shown,
             was_missing,
         });

@@ -65,6 +65,11 @@ impl Doc {
                 (Label::First { name, .. }, None) => (name, false),
                 _ => continue,
             };
+            // If the counter was deleted, only cutoffs are left. Searching them for each sum would be quadratic.
+            let is_part = |event: &Live<'_>| Label::from_time(event.at).sum().is_some();
+            if !self.group(&counter, name).iter().any(is_part) {
+                continue;
+            }
             let sum = self.sum(&counter, name);
             // After a handover, the new owner may be adding to the sum, which needs its first event.
             if sum.rest.version == 0 && (is_copy || added.dot.replica == self.store.replica()) {
