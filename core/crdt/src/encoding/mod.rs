@@ -9,6 +9,7 @@
 //! remembers, its floor and its journal, follows apart.
 
 mod columns;
+mod compat;
 mod few_events;
 mod follow_up;
 mod greeting;
@@ -25,7 +26,6 @@ mod session;
 mod single;
 mod sync;
 mod times;
-mod version_1;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -39,6 +39,7 @@ pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 pub(super) use columns::{unzigzag, zigzag};
 pub(super) use replicas::sorted;
 
+use compat::version_1;
 use interval::Interval;
 use live::{LiveDots, put_live, read_live};
 use membership::{put_table, read_table};

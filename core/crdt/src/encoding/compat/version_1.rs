@@ -6,15 +6,15 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::replicas::{read_next_replica, read_replica};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader};
+use crate::encoding::replicas::{read_next_replica, read_replica};
 use crate::numbers::{narrow, sort};
 use crate::{
     Delta, Dot, Epoch, FullState, Kills, LiveEvent, Path, Record, ReplicaId, VersionVector,
 };
 
-pub(super) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, DecodeError> {
+pub(in crate::encoding) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, DecodeError> {
     let sender = read_replica(reader)?;
     let (epoch, upto) = read_context(reader)?;
     let table = Replicas::of(&upto);
@@ -29,7 +29,7 @@ pub(super) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, DecodeError> 
 }
 
 /// The part that images and full states share.
-pub(super) fn read_full(
+pub(in crate::encoding) fn read_full(
     reader: &mut Reader<'_>,
     sender: ReplicaId,
 ) -> Result<FullState, DecodeError> {
