@@ -3,6 +3,9 @@
 //! A new character hangs under one of its two neighbours, as in Weidner and Kleppmann's Fugue, so a passage forms one
 //! subtree and concurrent passages cannot interleave. To keep paths short, it joins a group of its own writer on that
 //! neighbour's path wherever this gives the same order.
+//!
+//! The writer of a group may still be typing at its end, or correcting its last letters. Other writers therefore
+//! append under a *distant* rank of that group, which has no character and leaves room for that.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -16,6 +19,8 @@ const DELETIONS: usize = 16;
 /// A writer starts a group beside an older writer's if that saves this many steps. Otherwise a path would grow with
 /// every session that appends.
 const SHORTCUT: usize = 16;
+/// The least number of ranks that stay free before a distant one. With more, a step would take a fifth byte.
+const ROOM: i64 = 1 << 24;
 
 /// The local state of one editing session. It is never stored.
 #[derive(Clone, Debug)]
@@ -147,6 +152,8 @@ impl Writer {
                 let takes_left = match (self.owns(left), self.owns(right)) {
                     // One is an ancestor of the other: take the descendant.
                     _ if from.rank == to.rank && (from.lane == 0 || to.lane == 0) => to.lane == 0,
+                    // A passage under a distant rank counts as a descendant of the character before it.
+                    (false, _) if from.lane == 0 && to.rank - from.rank >= ROOM => false,
                     (true, true) => left.rank.abs() > right.rank.abs(),
                     (false, false) => left.group.depth <= right.group.depth,
                     (is_own, _) => is_own,
@@ -156,10 +163,17 @@ impl Writer {
             }
         };
         let lane = sign * self.number;
+        let is_foreign = !self.owns(neighbour);
         let (mut branch, mut own, mut older) = (neighbour.branch(), None, None);
         while let Some(group) = branch.group.filter(|group| Some(group.depth) > shared) {
             if group.lane == lane && branch.rank.abs() < counter {
-                own = Some(group);
+                own = Some((group, None));
+            } else if group.lane == lane
+                && is_foreign
+                && (ROOM..LIMIT.cast_signed() - 1).contains(&branch.rank)
+            {
+                // The counter sorts before a distant rank. The next one keeps the path short when writers take turns.
+                own = Some((group, Some(branch.rank + 1)));
             } else if (1..self.number).contains(&(sign * group.lane))
                 && Some(group.depth - 1) > shared
                 && group.depth + SHORTCUT <= neighbour.group.depth
@@ -168,11 +182,32 @@ impl Writer {
             }
             branch.ascend();
         }
-        match (own, older.filter(|_| !self.owns(neighbour))) {
-            (Some(own), _) => Arc::clone(own),
-            (None, Some(older)) => Group::new(older.parent.clone(), older.anchor, lane),
-            (None, None) => Group::new(Some(Arc::clone(neighbour.group)), neighbour.rank, lane),
-        }
+        let is_at_end = sign > 0 && Some(neighbour.group.depth) > shared;
+        let (parent, anchor) = match (own, older) {
+            (Some((own, None)), _) => return Arc::clone(own),
+            (Some((own, Some(rank))), _) => (Some(own), rank),
+            (None, Some(older)) if is_foreign => (older.parent.as_ref(), older.anchor),
+            _ if is_foreign && is_at_end => (Some(neighbour.group), distant(neighbour.rank)),
+            _ => (Some(neighbour.group), neighbour.rank),
+        };
+        Group::new(parent.cloned(), anchor, lane)
+    }
+}
+
+/// The rank under which to append to another writer's group that ends with `last`.
+///
+/// It falls as `last` rises. A session that continues the group's passage after a reload thus stays in front of a
+/// writer that has seen only the start of the passage.
+fn distant(last: i64) -> i64 {
+    let mut end = 2 * ROOM;
+    while end < 4 * last {
+        end *= 2;
+    }
+    // A group in a left lane does not grow at its end.
+    if last > 0 && end <= LIMIT.cast_signed() {
+        end - last
+    } else {
+        last
     }
 }
 
@@ -188,6 +223,9 @@ mod tests {
     use crate::text::run::tests::{dot, typed};
 
     type Steps<'a> = &'a [(i64, i64)];
+
+    /// The distant rank of a group that ends with the rank 1.
+    const DISTANT: i64 = 2 * ROOM - 1;
 
     /// The writer with the number 5.
     fn writer() -> Writer {
@@ -251,9 +289,9 @@ mod tests {
 
     #[test]
     fn a_character_hangs_under_the_neighbour_that_keeps_passages_whole() {
-        let cases: [[Steps<'_>; 3]; 16] = [
+        let cases: [[Steps<'_>; 3]; 21] = [
             [&[], &[], &[(5, 50)]],
-            [&[(1, 1)], &[], &[(1, 1), (5, 50)]],
+            [&[(1, 1)], &[], &[(1, DISTANT), (5, 50)]],
             [&[], &[(1, 1)], &[(1, 1), (-5, -50)]],
             // The descendant of the other.
             [&[(1, 1)], &[(1, 1), (2, 1)], &[(1, 1), (2, 1), (-5, -50)]],
@@ -269,13 +307,24 @@ mod tests {
             [
                 &[(1, 1), (2, 1)],
                 &[(1, 1), (3, 1)],
-                &[(1, 1), (2, 1), (5, 50)],
+                &[(1, 1), (2, DISTANT), (5, 50)],
             ],
             // The highest own group on the path is joined, if the new rank sorts last in it.
             [&[(5, 1), (2, 1), (5, 2)], &[], &[(5, 50)]],
             [&[(5, 49)], &[], &[(5, 50)]],
             [&[(5, 50)], &[], &[(5, 50), (5, 50)]],
             [&[(5, 51)], &[], &[(5, 51), (5, 50)]],
+            // Before and after a passage under a distant rank.
+            [
+                &[(1, 1)],
+                &[(1, DISTANT), (2, 1)],
+                &[(1, DISTANT), (2, 1), (-5, -50)],
+            ],
+            [&[(5, DISTANT), (2, 1)], &[], &[(5, DISTANT + 1), (5, 50)]],
+            [&[(5, DISTANT), (5, 9)], &[], &[(5, DISTANT), (5, 50)]],
+            // Distant ranks grow with the counters, up to the limit.
+            [&[(1, ROOM)], &[], &[(1, 3 * ROOM), (5, 50)]],
+            [&[(1, 1 << 58)], &[], &[(1, 1 << 58), (5, 50)]],
         ];
         for [left, right, expected] in cases {
             assert_eq!(
@@ -293,8 +342,10 @@ mod tests {
         for (right, kept) in [(Vec::new(), 0), (deeper, 2)] {
             for saved in [SHORTCUT - 1, SHORTCUT, SHORTCUT + 1] {
                 let left = chain(kept + 1 + saved);
+                let mut appended = left.clone();
+                appended[kept + saved].1 = 2 * ROOM - left[kept + saved].1;
                 let parent = if saved < SHORTCUT {
-                    &left[..]
+                    &appended[..]
                 } else {
                     &left[..kept]
                 };

@@ -43,6 +43,7 @@ mod text_model;
 mod text_runs;
 #[cfg(feature = "serde")]
 mod typed;
+mod typos;
 mod undo;
 mod undone;
 mod updates;

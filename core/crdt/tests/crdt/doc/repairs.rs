@@ -264,8 +264,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (670_160, 0x4eb3_cc25_9e2c_24d4),
-            (9_514, 0x86f2_39b7_c227_dba0)
+            (670_889, 0xd224_73f0_b800_e98c),
+            (9_514, 0x9c65_a766_26dc_3301)
         ]
     );
 }
