@@ -11,7 +11,7 @@ use super::blocks::Blocks;
 use crate::rows::add_rows;
 use crate::stepwise::stepwise;
 use crate::version_vector::position;
-use crate::{Dot, Record, ReplicaId};
+use crate::{Dot, Record, ReplicaId, VersionVector};
 
 /// The records.
 #[derive(Clone, Debug, Default)]
@@ -52,6 +52,20 @@ impl Journal {
         let row = &self.rows[self.row(dot.replica).ok()?].1;
         let record = row.first_above(dot.counter.checked_sub(1)?);
         record.filter(|record| record.dot == dot)
+    }
+
+    /// A record that removes an event, among each replica's last events up to `context`. The newest are tried first.
+    pub(super) fn recent_removal(&self, dot: Dot, context: &VersionVector) -> Option<&Record> {
+        for &events in &[64, 2_048] {
+            for &(replica, _) in &self.rows {
+                for record in self.above(replica, context.get(replica).saturating_sub(events)) {
+                    if record.kills.binary_search(&dot).is_ok() {
+                        return Some(record);
+                    }
+                }
+            }
+        }
+        None
     }
 
     /// Adds a record whose counter lies above all that its replica has here.

@@ -469,6 +469,19 @@ impl Store {
         Some((self.live.path_of(slot), self.live.is_crowded(slot)))
     }
 
+    /// The path of a live event. For a recently removed event, that of its tombstone, which is a prefix of its own.
+    pub(crate) fn path_around(&self, dot: Dot) -> Option<PathRef<'_>> {
+        match self.locate(dot) {
+            Some((path, _)) => Some(path),
+            None => Some(
+                self.journal
+                    .recent_removal(dot, &self.context)?
+                    .path
+                    .as_ref(),
+            ),
+        }
+    }
+
     /// Returns the number of live events.
     pub fn live_len(&self) -> usize {
         self.live.len()

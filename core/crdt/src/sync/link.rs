@@ -3,12 +3,10 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::capabilities::Capabilities;
 use super::error::SyncError;
 use super::event::{Event, LinkId, Origin, Source};
-use super::message::{
-    DECLINED, EXTENDED, HELLO, OFFER, OFFER_WITHOUT_STREAM, PRESENCE, PROBE, READS_PARTIAL, STORED,
-    UPDATE, weight,
-};
+use super::message::{DECLINED, HELLO, PRESENCE, PROBE, STORED, UPDATE, weight};
 use super::outbox::{CHUNK_BYTES, Outbox};
 use super::stream::{Outgoing, Stream};
 use crate::doc::{Doc, DocRule};
@@ -178,15 +176,18 @@ impl Link {
     }
 
     /// Notes what the other side understands.
-    pub(super) fn meet(&mut self, peer: Peer, wants_stream: bool, is_extended: bool) {
+    pub(super) fn meet(&mut self, peer: Peer, offered: Capabilities) {
         // Programs use one link for a whole channel, too. One old member keeps it old until the next start.
         if self.peer == Peer::Old && peer == Peer::Current {
             return;
         }
-        self.outbox.is_extended =
-            is_extended && (self.peer == Peer::Unknown || self.outbox.is_extended);
+        // For the same reason, a later offer adds no encoding. Only the stream, which all of them read, can return.
+        self.outbox.capabilities = if self.peer == Peer::Unknown {
+            offered
+        } else {
+            offered.common(self.outbox.capabilities.with(Capabilities::STREAM))
+        };
         self.peer = peer;
-        self.outbox.uses_stream = wants_stream;
         // Where messages get lost, a long series of chunks would hardly ever arrive whole.
         self.outbox.uses_chunks = peer == Peer::Current && self.options.role.is_reliable();
     }
@@ -225,12 +226,11 @@ impl Link {
         if self.options.role != Role::Broadcast && self.peer != Peer::Old {
             let has_failed = self.stream_failures >= MOST_STREAM_FAILURES;
             let offer = if has_failed {
-                OFFER_WITHOUT_STREAM
+                Capabilities::ALL.without(Capabilities::STREAM)
             } else {
-                OFFER
+                Capabilities::ALL
             };
-            self.outbox
-                .push(doc, PRESENCE, [offer, EXTENDED, READS_PARTIAL].concat());
+            self.outbox.push(doc, PRESENCE, offer.to_offer());
         }
     }
 

@@ -3,16 +3,15 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::capabilities::Capabilities;
 use super::event::Source;
-use super::message::{PARTIAL_FLAG, Update, event_weight};
+use super::message::{Update, event_weight};
 use super::pending::Pending;
 use super::{Origin, SyncError, SyncedDoc, partial};
 use crate::Micros;
 use crate::codec::Kind;
 use crate::doc::decode_store;
-use crate::{
-    AnswerError, ApplyError, Delta, FullState, Greeting, News, Replicated, Store, VersionVector,
-};
+use crate::{AnswerError, ApplyError, Delta, FullState, News, Replicated, Store, VersionVector};
 
 /// The most that a byte of a text event adds to the size of a store.
 const TEXT_EXPANSION: usize = 64;
@@ -35,12 +34,12 @@ impl SyncedDoc {
     /// another replica.
     pub fn version(&self) -> Vec<u8> {
         // An empty replica needs the whole document in any case.
-        let flags = if self.doc.context().is_empty() {
-            0
+        let offered = if self.doc.context().is_empty() {
+            Capabilities::NONE
         } else {
-            PARTIAL_FLAG
+            Capabilities::PARTIAL
         };
-        self.doc.greeting().encode_with_features(flags)
+        offered.to_version(self.doc.greeting())
     }
 
     /// Returns the update that a replica at this [`version`](Self::version) lacks, or `None` if it lacks nothing.
@@ -49,9 +48,10 @@ impl SyncedDoc {
     ///
     /// Fails if `version` cannot be decoded.
     pub fn update_for(&self, version: &[u8]) -> Result<Option<Vec<u8>>, SyncError> {
-        let (theirs, flags) = Greeting::decode_with_features(version)?;
-        let partial =
-            (flags & PARTIAL_FLAG != 0).then(|| partial::encode(&self.doc, &theirs.context));
+        let (theirs, offered) = Capabilities::from_version(version)?;
+        let partial = offered
+            .has(Capabilities::PARTIAL)
+            .then(|| partial::encode(&self.doc, &theirs.context));
         Ok(partial
             .flatten()
             .or_else(|| Some(self.doc.store().answer_bytes(&theirs)?.bytes)))

@@ -1,9 +1,8 @@
 //! The messages of the sync protocol. Each is one byte for its kind, followed by its content.
 //!
 //! Version 0.1.0 knows the kinds up to [`PRESENCE`] and fails on others. A newer peer therefore announces itself with
-//! an [`OFFER`] just before each version, and sends the other kinds only to a peer that did the same. The offer
-//! also says whether the peer reads the *extended* encodings, which version 0.1.1 lacks: packed updates, and references
-//! to characters in a stream.
+//! an [offer](super::capabilities) just before each version, and sends the other kinds only to a peer that did the
+//! same.
 
 use alloc::vec::Vec;
 
@@ -42,18 +41,6 @@ pub(super) const DECLINED: u8 = 16;
 
 /// The longest presence message that a server accepts, and the most presence that waits on a link.
 pub(super) const PRESENCE_BYTES: usize = 1 << 20;
-
-/// An empty presence list with white space after it, which version 0.1.0 accepts and does not pass on.
-pub(super) const OFFER: &[u8] = b"[] ";
-/// The same from a side that does not want the stream encoding.
-pub(super) const OFFER_WITHOUT_STREAM: &[u8] = b"[]\t";
-/// Follows either offer if the side reads the extended encodings. Version 0.1.1 ignores it.
-pub(super) const EXTENDED: &[u8] = b" ";
-
-/// Follows that if the side reads [partial states](super::partial). Earlier versions ignore it.
-pub(super) const READS_PARTIAL: &[u8] = b"\n";
-/// The same as a feature flag, in a version that the application carries itself.
-pub(super) const PARTIAL_FLAG: u64 = 1;
 
 /// An update as it arrives.
 #[derive(Debug)]

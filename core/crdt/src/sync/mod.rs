@@ -41,6 +41,7 @@
 //!
 //! Call [`tick`](SyncedDoc::tick) every [`TICK`] while there are links.
 
+mod capabilities;
 mod deletion;
 mod error;
 mod event;
@@ -73,6 +74,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use capabilities::Capabilities;
 use event::Source;
 use history::History;
 use link::Link;
@@ -439,7 +441,7 @@ impl SyncedDoc {
         }
         let mut targets = self.links.iter().filter(|link| is_target(link));
         let texts = targets
-            .any(|link| link.outbox.is_extended)
+            .any(|link| link.outbox.capabilities.has(Capabilities::EXTENDED))
             .then_some(&self.doc.store().texts);
         let delta = match update {
             Some(News::Delta(delta)) if !self.links.is_empty() => {

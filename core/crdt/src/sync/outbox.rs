@@ -7,10 +7,11 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::capabilities::Capabilities;
 use super::message::{CHUNK, LAST_CHUNK, PRESENCE, PRESENCE_BYTES, UPDATE, VERSION, weight};
-use super::stream::{Outgoing, Stream};
-use crate::VersionVector;
+use super::stream::{Format, Outgoing, Stream};
 use crate::doc::Doc;
+use crate::{Replicated, VersionVector};
 
 /// The most content of one message, where the other side takes chunks.
 pub(super) const CHUNK_BYTES: usize = 32 << 10;
@@ -22,7 +23,6 @@ const MOST_MESSAGES: usize = 2_048;
 const SPARE_BYTES: usize = 16 << 20;
 
 #[derive(Debug, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Outbox {
     queue: VecDeque<Entry>,
     /// How much of the first message was sent in chunks.
@@ -33,10 +33,8 @@ pub(super) struct Outbox {
     presence_bytes: usize,
     stream: Stream,
     /// What the other side understands.
-    pub(super) uses_stream: bool,
+    pub(super) capabilities: Capabilities,
     pub(super) uses_chunks: bool,
-    pub(super) is_extended: bool,
-    pub(super) uses_partial: bool,
 }
 
 #[derive(Debug)]
@@ -76,12 +74,15 @@ impl Outbox {
 
     /// The same for an update or a full state, which is packed if the other side can read that.
     pub(super) fn push_encoded(&mut self, doc: &Doc, kind: u8, update: Vec<u8>) {
-        self.push(doc, kind, pack(doc, update, self.is_extended));
+        self.push(doc, kind, pack(doc, update, self.capabilities));
     }
 
     /// The partial state for the other side, if it needs one and can read it.
     pub(super) fn partial_state(&self, doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
-        (self.is_extended && self.uses_partial).then(|| super::partial::encode(doc, theirs))?
+        let needed = Capabilities::EXTENDED.with(Capabilities::PARTIAL);
+        self.capabilities
+            .has(needed)
+            .then(|| super::partial::encode(doc, theirs))?
     }
 
     pub(super) fn takes_presence(&self) -> bool {
@@ -151,11 +152,13 @@ impl Outbox {
             .front_mut()
             .filter(|first| first.revision <= limit)?;
         if let Some(outgoing) = first.delta.take() {
-            if self.uses_stream && Stream::fits(&outgoing.delta, self.is_extended) {
+            let format = Format::of(self.capabilities);
+            if self.capabilities.has(Capabilities::STREAM) && Stream::fits(&outgoing.delta, format)
+            {
                 self.queue.pop_front();
-                return Some(self.stream.encode(&outgoing, self.is_extended));
+                return Some(self.stream.encode(&outgoing, format, doc.store()));
             }
-            first.content = pack(doc, outgoing.delta.encode_step(), self.is_extended).into();
+            first.content = pack(doc, outgoing.delta.encode_step(), self.capabilities).into();
         }
         let rest = &first.content[self.sent..];
         let message = if self.sent == 0 && (rest.len() <= CHUNK_BYTES || !self.uses_chunks) {
@@ -207,7 +210,7 @@ impl Outbox {
     fn catch_up(&mut self, doc: &Doc) {
         if let Some(earlier) = self.lag.take() {
             let update = self.partial_state(doc, &earlier).unwrap_or_else(|| {
-                pack(doc, doc.update_since(&earlier).encode(), self.is_extended)
+                pack(doc, doc.update_since(&earlier).encode(), self.capabilities)
             });
             self.push_at(doc.revision(), UPDATE, update.into(), None);
         }
@@ -232,8 +235,8 @@ impl Outbox {
     }
 }
 
-fn pack(doc: &Doc, update: Vec<u8>, is_readable: bool) -> Vec<u8> {
-    if is_readable {
+fn pack(doc: &Doc, update: Vec<u8>, peer: Capabilities) -> Vec<u8> {
+    if peer.has(Capabilities::EXTENDED) {
         doc.pack_update(update)
     } else {
         update

@@ -6,12 +6,12 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use super::capabilities::Capabilities;
 use super::limits::check_named_replicas;
 use super::link::{Awaits, Link, Peer};
 use super::message::{
-    ALL, ASK_ALL, CHUNK, DECLINED, EXTENDED, HELLO, LAST_CHUNK, LAST_STREAM, OFFER,
-    OFFER_WITHOUT_STREAM, PRESENCE, PROBE, READS_PARTIAL, REPORT, STORED, STREAM, UPDATE, Update,
-    VERSION,
+    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, PRESENCE, PROBE, REPORT, STORED,
+    STREAM, UPDATE, Update, VERSION,
 };
 use super::stream::Incoming;
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
@@ -50,7 +50,7 @@ impl SyncedDoc {
         }
         // The other side of an interrupted connection may be another program now.
         if !link.options.role.is_reliable() {
-            link.meet(Peer::Unknown, false, false);
+            link.meet(Peer::Unknown, Capabilities::NONE);
         }
         link.has_left = false;
         link.request(&self.doc);
@@ -167,7 +167,7 @@ impl SyncedDoc {
             check_named_replicas(content, doc.context().len())?;
         }
         if matches!(kind, HELLO | VERSION) && !was_offered {
-            link.meet(Peer::Old, false, false);
+            link.meet(Peer::Old, Capabilities::NONE);
         }
         match kind {
             HELLO => self.on_request(index, content)?,
@@ -201,20 +201,19 @@ impl SyncedDoc {
                     self.links[index].firm_ticks = 0;
                 }
             }
-            PRESENCE if content.starts_with(OFFER) || content.starts_with(OFFER_WITHOUT_STREAM) => {
-                if role != Role::Broadcast {
-                    let is_extended = content[OFFER.len()..].starts_with(EXTENDED)
-                        || !doc.keeps(DocRule::EncodingsAreNegotiated);
-                    let reads_partial = content
-                        .get(OFFER.len() + EXTENDED.len()..)
-                        .is_some_and(|rest| rest.starts_with(READS_PARTIAL));
-                    link.outbox.uses_partial =
-                        reads_partial && (link.peer == Peer::Unknown || link.outbox.uses_partial);
-                    link.meet(Peer::Current, content.starts_with(OFFER), is_extended);
+            PRESENCE => match Capabilities::from_offer(content) {
+                Some(_) if role == Role::Broadcast => {}
+                Some(mut offered) => {
+                    if !doc.keeps(DocRule::EncodingsAreNegotiated) {
+                        offered = offered
+                            .with(Capabilities::EXTENDED)
+                            .with(Capabilities::ANCHORS);
+                    }
+                    link.meet(Peer::Current, offered);
                     link.is_offered = true;
                 }
-            }
-            PRESENCE => self.on_presence(now, index, content)?,
+                None => self.on_presence(now, index, content)?,
+            },
             PROBE => self.on_probe(index, content)?,
             REPORT | STORED | DECLINED => {
                 let confirmed = link.settle_probe(doc, &Greeting::decode(content)?, kind)?;
@@ -296,15 +295,18 @@ impl SyncedDoc {
 
     fn on_stream(&mut self, now: Micros, index: usize, message: &[u8]) -> Result<(), SyncError> {
         let (doc, link) = (&self.doc, &mut self.links[index]);
-        let Some(Incoming { delta, lacks_text }) =
-            link.stream.decode(message, &doc.store().texts)?
+        let Some(Incoming {
+            delta,
+            lacks_text,
+            lacks_path,
+        }) = link.stream.decode(message, doc.store())?
         else {
             link.stream_failures = link.stream_failures.saturating_add(1);
             return link.request_missing(doc);
         };
-        if lacks_text && doc.keeps(DocRule::UnresolvedTextIsRequested) {
+        if lacks_path || lacks_text && doc.keeps(DocRule::UnresolvedTextIsRequested) {
             let is_needed = !link.ignores_updates(doc) && !doc.context().covers(&delta.upto);
-            // A sync response has whole positions.
+            // A sync response has whole paths and positions.
             return if is_needed {
                 link.request_missing(doc)
             } else {

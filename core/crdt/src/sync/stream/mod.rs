@@ -13,16 +13,26 @@
 //! The *extended* stream has another seed for its first checksum, so a peer that cannot read it asks for a sync too.
 //! Its text events have no time, and can [refer](Reference) to a neighbouring character. A tag of zero is followed by
 //! the number of further dots that have no event.
+//!
+//! The *anchored* stream has a third seed. It copies [paths] from the receiver's document, has short forms for
+//! [payloads] and removed events, and carries larger updates.
+
+mod paths;
+mod payloads;
 
 use alloc::vec::Vec;
 
+use paths::Subject;
+use payloads::Ending;
+
+use super::capabilities::Capabilities;
 use super::message::STREAM;
+use super::outbox::CHUNK_BYTES;
 use crate::Micros;
-use crate::codec::{self, DecodeError, Reader, put_bytes, put_varint};
+use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::encoding::{put_replica, read_replica, unzigzag, zigzag};
-use crate::path_order::common_prefix;
 use crate::text::{Reference, Spans, Texts};
-use crate::{Delta, Dot, LiveEvent, Path, Record, ReplicaId, VersionVector};
+use crate::{Delta, Dot, LiveEvent, Path, Record, ReplicaId, Store, VersionVector};
 
 /// Flags of the kind: the stream starts here, and the update is the next event of one replica.
 const FIRST: u8 = 1;
@@ -38,12 +48,25 @@ const ZEROS: u8 = 8;
 const TEXT: u8 = ZEROS;
 const REFERRING_TEXT: u8 = ZEROS | REMOVES;
 
-const RECENT_PATHS: usize = 16;
 /// Larger updates are smaller in the ordinary encoding, which works by columns.
 const MOST_EVENTS: u64 = 16;
+/// Columns spell out the path of each overwrite and deletion, so the anchored stream takes many more of those. The
+/// second limit is on the live events beyond their number.
+const MOST_REMOVALS: u64 = 128;
+const MOST_ADDITIONS: u64 = 32;
+const MOST_ANCHORED_EVENTS: u64 = 2 * MOST_REMOVALS + MOST_ADDITIONS;
 const MOST_REPLICAS: usize = 32;
 /// With more replicas, the stream restarts.
 const MOST_NAMES: usize = 256;
+
+/// The variants of the encoding. Each number is the seed of a stream's first checksum.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Format {
+    #[default]
+    Plain = 0,
+    Extended = 1,
+    Anchored = 2,
+}
 
 /// What both ends of one direction of a link remember.
 #[derive(Debug, Default)]
@@ -54,7 +77,15 @@ pub(super) struct Stream {
     /// The most recent first.
     paths: Vec<Path>,
     time: u64,
-    is_extended: bool,
+    format: Format,
+    /// The last anchor or removed event.
+    near: Option<Dot>,
+    ending: Ending,
+    /// The hash of what the current message has copied from anchors.
+    anchored: Option<u64>,
+    /// Whether the receiver could not resolve an anchor. Later paths build on that one, so no update is complete until
+    /// the stream restarts.
+    lacks_path: bool,
 }
 
 /// A delta that waits to be sent, on any number of links.
@@ -69,6 +100,8 @@ pub(super) struct Incoming {
     pub(super) delta: Delta,
     /// Whether a text event is left out, because it refers to a character that is not here.
     pub(super) lacks_text: bool,
+    /// Whether paths are unknown, so that only the delta's `since` and `upto` are valid.
+    pub(super) lacks_path: bool,
 }
 
 #[derive(Debug)]
@@ -79,11 +112,24 @@ struct Name {
     time: Option<u64>,
 }
 
+impl Format {
+    /// The best one that a peer reads.
+    pub(super) fn of(peer: Capabilities) -> Self {
+        if !peer.has(Capabilities::EXTENDED) {
+            Self::Plain
+        } else if peer.has(Capabilities::ANCHORS) {
+            Self::Anchored
+        } else {
+            Self::Extended
+        }
+    }
+}
+
 impl Outgoing {
     /// `texts` are those that the delta was just taken from, if a link can use references to their `earlier` part.
     pub(super) fn new(delta: Delta, texts: Option<&Texts>, earlier: &VersionVector) -> Self {
         let mut references = Vec::new();
-        if let Some(texts) = texts.filter(|_| Stream::fits(&delta, true)) {
+        if let Some(texts) = texts.filter(|_| Stream::has_room(&delta, Format::Anchored)) {
             for event in delta.live.iter().filter(|event| event.is_text()) {
                 references.extend(texts.refer(
                     event,
@@ -98,28 +144,38 @@ impl Outgoing {
 
 impl Stream {
     /// Whether a delta has a stream encoding.
-    pub(super) fn fits(delta: &Delta, is_extended: bool) -> bool {
+    pub(super) fn fits(delta: &Delta, format: Format) -> bool {
         // The record of a live event shares its path and its time. Only a faulty replica sends anything else.
         let agrees = |record: &Record| {
-            let mut same = delta.live.iter().filter(|event| event.dot == record.dot);
-            same.all(|event| event.at == record.at && event.path == record.path)
+            let found = delta
+                .live
+                .binary_search_by_key(&record.dot, |event| event.dot);
+            let event = found.ok().map(|index| &delta.live[index]);
+            event.is_none_or(|event| event.at == record.at && event.path == record.path)
         };
-        let dots = delta.upto.excess_over(&delta.since);
-        let events = (delta.live.len() + delta.records.len()) as u64;
-        dots > 0
-            && (dots <= MOST_EVENTS || is_extended && events <= MOST_EVENTS)
-            && delta.upto.len() <= MOST_REPLICAS
-            && delta.records.iter().all(agrees)
+        Self::has_room(delta, format) && delta.records.iter().all(agrees)
     }
 
-    /// Encodes a delta that [`fits`](Self::fits) as a message.
-    pub(super) fn encode(&mut self, outgoing: &Outgoing, is_extended: bool) -> Vec<u8> {
+    fn has_room(delta: &Delta, format: Format) -> bool {
+        let dots = delta.upto.excess_over(&delta.since);
+        let (live, records) = (delta.live.len() as u64, delta.records.len() as u64);
+        let has_few_events = match format {
+            Format::Plain => false,
+            Format::Extended => live + records <= MOST_EVENTS,
+            Format::Anchored => records <= MOST_REMOVALS && live <= records + MOST_ADDITIONS,
+        };
+        dots > 0 && (dots <= MOST_EVENTS || has_few_events) && delta.upto.len() <= MOST_REPLICAS
+    }
+
+    /// Encodes a delta of `store` that [`fits`](Self::fits) as a message.
+    pub(super) fn encode(&mut self, outgoing: &Outgoing, format: Format, store: &Store) -> Vec<u8> {
         let delta = &outgoing.delta;
-        debug_assert!(Self::fits(delta, is_extended));
-        if self.names.len() > MOST_NAMES || self.is_extended != is_extended {
-            self.restart(is_extended);
+        debug_assert!(Self::fits(delta, format));
+        if self.names.len() > MOST_NAMES || self.format != format {
+            self.restart(format);
         }
-        let mut out = Vec::from([STREAM | if self.hash.is_none() { FIRST } else { 0 }]);
+        let mut out = Vec::with_capacity(64);
+        out.push(STREAM | if self.hash.is_none() { FIRST } else { 0 });
         let mut names = Vec::new();
         for (replica, upto) in delta.upto.iter() {
             let since = delta.since.get(replica);
@@ -139,13 +195,11 @@ impl Stream {
             self.names[index].counter = upto;
             names.push(index);
         }
-        for ((replica, upto), name) in delta.upto.iter().zip(names) {
-            let mut done = delta.since.get(replica);
-            while done < upto {
-                done += self.put_event(&mut out, outgoing, Dot::new(replica, done + 1), name);
-            }
+        self.put_events(&mut out, outgoing, &names, store);
+        if let Some(anchored) = self.anchored.take() {
+            out.extend_from_slice(&anchored.to_le_bytes()[..2]);
         }
-        let hash = codec::hash_with_seed(&out, self.hash.unwrap_or(is_extended.into()));
+        let hash = codec::hash_with_seed(&out, self.hash.unwrap_or(format as u64));
         self.hash = Some(hash);
         out.extend_from_slice(&hash.to_le_bytes()[..4]);
         out
@@ -155,7 +209,7 @@ impl Stream {
     pub(super) fn decode(
         &mut self,
         message: &[u8],
-        texts: &Texts,
+        store: &Store,
     ) -> Result<Option<Incoming>, DecodeError> {
         let Some((body @ [kind, ..], check)) = message.split_last_chunk::<4>() else {
             return Err(DecodeError::Truncated {
@@ -165,28 +219,27 @@ impl Stream {
         let verify = |seed: u64| {
             Some(codec::hash_with_seed(body, seed)).filter(|hash| hash.to_le_bytes()[..4] == *check)
         };
-        let is_extended = kind & FIRST != 0 && verify(0).is_none();
-        let seed = if kind & FIRST == 0 {
-            self.hash
-        } else {
-            Some(is_extended.into())
-        };
-        let Some(hash) = seed.and_then(verify) else {
+        if kind & FIRST != 0 {
+            let mut formats = [Format::Anchored, Format::Extended, Format::Plain].iter();
+            let Some(&format) = formats.find(|&&format| verify(format as u64).is_some()) else {
+                return Ok(None);
+            };
+            self.restart(format);
+            self.hash = Some(format as u64);
+        }
+        let Some(hash) = self.hash.and_then(verify) else {
             return Ok(None);
         };
-        if kind & FIRST != 0 {
-            self.restart(is_extended);
-        }
         // After an error, only a new stream is accepted.
         self.hash = None;
-        let incoming = self.read_delta(Reader::new(&body[1..]), kind & SINGLE != 0, texts)?;
+        let incoming = self.read_delta(Reader::new(&body[1..]), kind & SINGLE != 0, store)?;
         self.hash = Some(hash);
         Ok(Some(incoming))
     }
 
-    fn restart(&mut self, is_extended: bool) {
+    fn restart(&mut self, format: Format) {
         *self = Self {
-            is_extended,
+            format,
             ..Self::default()
         };
     }
@@ -202,36 +255,111 @@ impl Stream {
         index
     }
 
-    /// Writes the event with this dot, and returns how many dots that covers.
-    fn put_event(&mut self, out: &mut Vec<u8>, outgoing: &Outgoing, dot: Dot, name: usize) -> u64 {
-        let delta = &outgoing.delta;
-        let live = delta.live.iter().find(|event| event.dot == dot);
-        let record = delta.records.iter().find(|record| record.dot == dot);
-        let head = live.map(|event| (&event.path, event.at));
-        let Some((path, at)) = head.or(record.map(|record| (&record.path, record.at))) else {
-            out.push(0);
-            if !self.is_extended {
-                return 1;
-            }
-            let further = empty_dots_after(delta, dot);
-            put_varint(out, further);
-            return 1 + further;
-        };
-        if let Some(text) = live.filter(|event| self.is_extended && event.is_text())
-            && record.is_none()
-        {
-            let mut references = outgoing.references.iter();
-            self.put_text(out, text, references.find(|it| it.event == dot));
-            return 1;
+    fn put_dot(&mut self, out: &mut Vec<u8>, dot: Dot) {
+        let name = self.put_name(out, dot.replica);
+        put_varint(
+            out,
+            zigzag(self.names[name].counter.wrapping_sub(dot.counter)),
+        );
+    }
+
+    /// Writes a dot relative to the last one that was written this way.
+    fn put_near_dot(&mut self, out: &mut Vec<u8>, dot: Dot) {
+        let near = self
+            .near
+            .replace(dot)
+            .filter(|near| near.replica == dot.replica);
+        let code = near.map_or(0, |near| {
+            zigzag(dot.counter.wrapping_sub(near.counter)).wrapping_add(1)
+        });
+        put_varint(out, code);
+        if code == 0 {
+            self.put_dot(out, dot);
         }
+    }
+
+    /// Writes what remains of each dot. `names` has an index for each replica of the delta.
+    fn put_events(
+        &mut self,
+        out: &mut Vec<u8>,
+        outgoing: &Outgoing,
+        names: &[usize],
+        store: &Store,
+    ) {
+        let delta = &outgoing.delta;
+        // Both lists are sorted by dot.
+        let (mut next_live, mut next_record) = (0, 0);
+        for &name in names {
+            let Name {
+                replica,
+                counter: upto,
+                ..
+            } = self.names[name];
+            let mut done = delta.since.get(replica);
+            while done < upto {
+                let before = |dot: Dot| {
+                    if dot.replica == replica {
+                        dot.counter - 1
+                    } else {
+                        upto
+                    }
+                };
+                let (live, record) = (delta.live.get(next_live), delta.records.get(next_record));
+                let before_live = live.map_or(upto, |event| before(event.dot));
+                let before_record = record.map_or(upto, |record| before(record.dot));
+                let live = live.filter(|_| before_live == done);
+                let record = record.filter(|_| before_record == done);
+                next_live += usize::from(live.is_some());
+                next_record += usize::from(record.is_some());
+                done += 1;
+                let head = live.map(|event| (&event.path, event.at));
+                let Some((path, at)) = head.or(record.map(|record| (&record.path, record.at)))
+                else {
+                    out.push(0);
+                    if self.format != Format::Plain {
+                        let last = before_live.min(before_record).max(done);
+                        put_varint(out, last - done);
+                        done = last;
+                    }
+                    continue;
+                };
+                let subject = Subject {
+                    path,
+                    record,
+                    delta,
+                    store,
+                };
+                match live {
+                    Some(text)
+                        if self.format != Format::Plain && text.is_text() && record.is_none() =>
+                    {
+                        let reference = outgoing.references.iter().find(|it| it.event == text.dot);
+                        self.put_text(out, &subject, &text.payload, reference);
+                    }
+                    _ => self.put_event(out, &subject, live, at, name),
+                }
+            }
+        }
+        debug_assert_eq!(
+            (next_live, next_record),
+            (delta.live.len(), delta.records.len())
+        );
+    }
+
+    fn put_event(
+        &mut self,
+        out: &mut Vec<u8>,
+        subject: &Subject<'_>,
+        live: Option<&LiveEvent>,
+        at: Micros,
+        name: usize,
+    ) {
         let rest = live.and_then(|event| event.payload.strip_prefix(&[0, 0]));
-        let flags = [
-            (live.is_some(), LIVE),
-            (record.is_some(), REMOVES),
-            (rest.is_some(), ZEROS),
-        ];
-        let set = |tag, &(is_set, flag)| tag | if is_set { flag } else { 0 };
-        self.put_path(out, flags.iter().fold(0, set), path);
+        let flag = |is_set, flag| if is_set { flag } else { 0 };
+        let flags = flag(live.is_some(), LIVE)
+            | flag(subject.record.is_some(), REMOVES)
+            | flag(rest.is_some(), ZEROS);
+        self.put_path(out, flags, subject);
         // The clock of JavaScript advances in milliseconds.
         let elapsed = at.0.wrapping_sub(self.last_time(name));
         if elapsed.is_multiple_of(1_000) && elapsed < 1 << 62 {
@@ -242,53 +370,48 @@ impl Stream {
         }
         (self.names[name].time, self.time) = (Some(at.0), at.0);
         if let Some(event) = live {
-            put_bytes(out, rest.unwrap_or(&event.payload));
+            self.put_payload(out, rest.unwrap_or(&event.payload));
         }
-        if let Some(record) = record {
-            put_kills(out, delta, record);
+        if let Some(record) = subject.record {
+            self.put_kills(out, subject.delta, record);
         }
-        1
     }
 
-    fn put_text(&mut self, out: &mut Vec<u8>, event: &LiveEvent, reference: Option<&Reference>) {
-        self.put_path(out, reference.map_or(TEXT, |_| REFERRING_TEXT), &event.path);
-        let Some(Reference {
-            neighbour, bytes, ..
-        }) = reference
-        else {
-            return put_bytes(out, &event.payload);
-        };
-        let name = self.put_name(out, neighbour.replica);
-        let distance = self.names[name].counter.wrapping_sub(neighbour.counter);
-        put_varint(out, zigzag(distance));
-        out.extend_from_slice(bytes);
-    }
-
-    /// Writes the tag of an event, and its path.
-    fn put_path(&mut self, out: &mut Vec<u8>, flags: u8, path: &Path) {
-        let bytes = path.as_bytes();
-        let (mut slot, mut shared) = (0, (0, 0));
-        for (index, recent) in (0..).zip(&self.paths) {
-            let (start, end) = shared_ends(recent.as_bytes(), bytes);
-            if start + end > shared.0 + shared.1 {
-                (slot, shared) = (index, (start, end));
+    fn put_kills(&mut self, out: &mut Vec<u8>, delta: &Delta, record: &Record) {
+        put_varint(out, record.kills.len() as u64);
+        for &killed in record.kills.iter() {
+            if self.format == Format::Anchored {
+                self.put_near_dot(out, killed);
+                continue;
             }
+            let mut replicas = delta.upto.iter();
+            let index = replicas.position(|(replica, _)| replica == killed.replica);
+            let last = delta.upto.get(killed.replica);
+            put_varint(out, index.unwrap_or(usize::MAX) as u64);
+            put_varint(out, last.wrapping_sub(killed.counter));
         }
-        let is_same = self.paths.get(usize::from(slot)) == Some(path);
-        out.push(slot << 4 | flags | if is_same { SAME_PATH } else { 0 });
-        if !is_same {
-            put_varint(out, shared.0 as u64);
-            put_varint(out, shared.1 as u64);
-            put_bytes(out, &bytes[shared.0..bytes.len() - shared.1]);
-        }
-        self.remember(path, is_same.then_some(slot));
+    }
+
+    fn put_text(
+        &mut self,
+        out: &mut Vec<u8>,
+        subject: &Subject<'_>,
+        payload: &[u8],
+        reference: Option<&Reference>,
+    ) {
+        self.put_path(out, reference.map_or(TEXT, |_| REFERRING_TEXT), subject);
+        let Some(reference) = reference else {
+            return self.put_payload(out, payload);
+        };
+        self.put_dot(out, reference.neighbour);
+        out.extend_from_slice(&reference.bytes);
     }
 
     fn read_delta(
         &mut self,
         mut reader: Reader<'_>,
         is_single: bool,
-        texts: &Texts,
+        store: &Store,
     ) -> Result<Incoming, DecodeError> {
         let (mut incoming, mut intervals) = (Incoming::default(), Vec::new());
         let replicas = if is_single {
@@ -310,38 +433,75 @@ impl Stream {
             incoming.delta.upto.raise(name.replica, name.counter);
             intervals.push((index, since, Dot::new(name.replica, name.counter)));
         }
-        let mut allowed = MOST_EVENTS;
+        let is_extended = self.format != Format::Plain;
+        let mut allowed = if self.format == Format::Anchored {
+            MOST_ANCHORED_EVENTS
+        } else {
+            MOST_EVENTS
+        };
         for &(name, mut done, last) in &intervals {
             while done < last.counter {
                 done += 1;
                 let (dot, tag) = (Dot::new(last.replica, done), reader.byte()?);
-                if tag == 0 && self.is_extended {
+                if tag == 0 && is_extended {
                     let end = done.checked_add(reader.varint()?);
                     done = end.filter(|&end| end <= last.counter).ok_or(bad(&reader))?;
                     continue;
                 }
                 // Each event can copy a long path for a few bytes. No encoder writes more of them.
                 allowed = allowed.checked_sub(1).ok_or(bad(&reader))?;
-                if self.is_extended && tag & (LIVE | TEXT) == TEXT {
-                    let text = self.read_text(&mut reader, tag, dot, texts)?;
+                if is_extended && tag & (LIVE | TEXT) == TEXT {
+                    let text = self.read_text(&mut reader, tag, dot, store)?;
                     incoming.lacks_text |= text.is_none();
                     incoming.delta.live.extend(text);
                 } else if tag != 0 {
                     let head = (dot, tag, name);
-                    self.read_event(&mut reader, head, &intervals, &mut incoming.delta)?;
+                    self.read_event(&mut reader, head, &intervals, store, &mut incoming.delta)?;
                 }
             }
         }
+        if let Some(anchored) = self.anchored.take() {
+            // Under a reused replica ID, an anchor's dot can belong to an event at another path here.
+            self.lacks_path |= *reader.take(2)? != anchored.to_le_bytes()[..2];
+        }
+        incoming.lacks_path = self.lacks_path;
         reader.finish()?;
         Ok(incoming)
     }
 
     fn read_name(&mut self, reader: &mut Reader<'_>) -> Result<usize, DecodeError> {
-        let index = read_index(reader, self.names.len().min(2 * MOST_NAMES) + 1)?;
+        // The message that exceeds the sender's limit can name an anchor and a neighbour for each of its events.
+        let most = if self.format == Format::Anchored {
+            4 * MOST_NAMES
+        } else {
+            2 * MOST_NAMES
+        };
+        let index = read_index(reader, self.names.len().min(most) + 1)?;
         if index == self.names.len() {
             self.names.push(Name::new(read_replica(reader)?));
         }
         Ok(index)
+    }
+
+    fn read_dot(&mut self, reader: &mut Reader<'_>) -> Result<Dot, DecodeError> {
+        let index = self.read_name(reader)?;
+        let name = &self.names[index];
+        Ok(Dot::new(
+            name.replica,
+            name.counter.wrapping_sub(unzigzag(reader.varint()?)),
+        ))
+    }
+
+    fn read_near_dot(&mut self, reader: &mut Reader<'_>) -> Result<Dot, DecodeError> {
+        let dot = match (reader.varint()?, self.near) {
+            (0, _) => self.read_dot(reader)?,
+            (code, Some(near)) => {
+                Dot::new(near.replica, near.counter.wrapping_add(unzigzag(code - 1)))
+            }
+            (_, None) => return Err(bad(reader)),
+        };
+        self.near = Some(dot);
+        Ok(dot)
     }
 
     fn read_event(
@@ -349,9 +509,10 @@ impl Stream {
         reader: &mut Reader<'_>,
         (dot, tag, name): (Dot, u8, usize),
         intervals: &[(usize, u64, Dot)],
+        store: &Store,
         delta: &mut Delta,
     ) -> Result<(), DecodeError> {
-        let path = self.read_path(reader, tag)?;
+        let path = self.read_path(reader, tag, store)?;
         let elapsed = match reader.varint()?.checked_sub(1) {
             Some(millis) => millis.wrapping_mul(1_000),
             None => unzigzag(reader.varint()?),
@@ -360,7 +521,7 @@ impl Stream {
         (self.names[name].time, self.time) = (Some(at.0), at.0);
         if tag & LIVE != 0 {
             let zeros: &[u8] = if tag & ZEROS == 0 { &[] } else { &[0, 0] };
-            let (path, payload) = (path.clone(), [zeros, reader.bytes()?].concat().into());
+            let (path, payload) = (path.clone(), self.read_payload(reader, zeros)?.into());
             delta.live.push(LiveEvent {
                 dot,
                 at,
@@ -370,7 +531,18 @@ impl Stream {
         }
         if tag & REMOVES != 0 {
             let mut kills = Vec::new();
-            for _ in 0..reader.count(2)? {
+            let is_anchored = self.format == Format::Anchored;
+            // A dot can take a single byte. An update that outweighs a chunk in memory is never sent in the stream.
+            let count = if is_anchored {
+                read_index(reader, CHUNK_BYTES / size_of::<Dot>())?
+            } else {
+                reader.count(2)?
+            };
+            for _ in 0..count {
+                if is_anchored {
+                    kills.push(self.read_near_dot(reader)?);
+                    continue;
+                }
                 let (_, _, last) = intervals[read_index(reader, intervals.len())?];
                 let counter = last.counter.wrapping_sub(reader.varint()?);
                 kills.push(Dot::new(last.replica, counter));
@@ -386,22 +558,19 @@ impl Stream {
         Ok(())
     }
 
-    /// Returns `None` if the event refers to a character that `texts` lack.
+    /// Returns `None` if the event refers to a character that `store` lacks.
     fn read_text(
         &mut self,
         reader: &mut Reader<'_>,
         tag: u8,
         dot: Dot,
-        texts: &Texts,
+        store: &Store,
     ) -> Result<Option<LiveEvent>, DecodeError> {
-        let path = self.read_path(reader, tag)?;
+        let path = self.read_path(reader, tag, store)?;
         let payload = if tag & REFERRING_TEXT == REFERRING_TEXT {
-            let index = self.read_name(reader)?;
-            let name = &self.names[index];
-            let counter = name.counter.wrapping_sub(unzigzag(reader.varint()?));
-            texts.resolve(&path, Dot::new(name.replica, counter), reader)?
+            store.texts.resolve(&path, self.read_dot(reader)?, reader)?
         } else {
-            Some(reader.bytes()?.to_vec())
+            Some(self.read_payload(reader, &[])?)
         };
         Ok(payload.map(|payload| LiveEvent {
             dot,
@@ -411,39 +580,8 @@ impl Stream {
         }))
     }
 
-    fn read_path(&mut self, reader: &mut Reader<'_>, tag: u8) -> Result<Path, DecodeError> {
-        let (slot, is_same) = (tag >> 4, tag & SAME_PATH != 0);
-        let recent = self.paths.get(usize::from(slot));
-        let path = if is_same {
-            recent.cloned()
-        } else {
-            let recent = recent.map_or(&[][..], Path::as_bytes);
-            let start = read_index(reader, recent.len() + 1)?;
-            let end = read_index(reader, recent.len() - start + 1)?;
-            let parts = [
-                &recent[..start],
-                reader.bytes()?,
-                &recent[recent.len() - end..],
-            ];
-            Path::from_bytes(&parts.concat()).ok()
-        };
-        let path = path.ok_or(bad(reader))?;
-        self.remember(&path, is_same.then_some(slot));
-        Ok(path)
-    }
-
     fn last_time(&self, name: usize) -> u64 {
         self.names[name].time.unwrap_or(self.time)
-    }
-
-    /// Remembers the path of an event. `slot` is where it is remembered already.
-    fn remember(&mut self, path: &Path, slot: Option<u8>) {
-        if let Some(slot) = slot {
-            self.paths.remove(usize::from(slot));
-        }
-        self.paths.truncate(RECENT_PATHS - 1);
-        self.paths.insert(0, path.clone());
-        debug_assert!(self.paths.len() <= RECENT_PATHS);
     }
 }
 
@@ -455,35 +593,6 @@ impl Name {
             time: None,
         }
     }
-}
-
-fn put_kills(out: &mut Vec<u8>, delta: &Delta, record: &Record) {
-    put_varint(out, record.kills.len() as u64);
-    for killed in record.kills.iter() {
-        let mut replicas = delta.upto.iter();
-        let index = replicas.position(|(replica, _)| replica == killed.replica);
-        let last = delta.upto.get(killed.replica);
-        put_varint(out, index.unwrap_or(usize::MAX) as u64);
-        put_varint(out, last.wrapping_sub(killed.counter));
-    }
-}
-
-/// How many dots of a delta follow `dot` before its replica's next event.
-fn empty_dots_after(delta: &Delta, dot: Dot) -> u64 {
-    let live = delta.live.iter().map(|event| event.dot);
-    let events = live.chain(delta.records.iter().map(|record| record.dot));
-    let later = events.filter(|next| next.replica == dot.replica && *next > dot);
-    let last = later.fold(delta.upto.get(dot.replica), |last, next| {
-        last.min(next.counter - 1)
-    });
-    last - dot.counter
-}
-
-/// How many bytes two paths share at their start, and how many more at their end.
-fn shared_ends(a: &[u8], b: &[u8]) -> (usize, usize) {
-    let start = common_prefix(a, b);
-    let ends = a[start..].iter().rev().zip(b[start..].iter().rev());
-    (start, ends.take_while(|(a, b)| a == b).count())
 }
 
 fn read_index(reader: &mut Reader<'_>, len: usize) -> Result<usize, DecodeError> {

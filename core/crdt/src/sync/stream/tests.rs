@@ -22,16 +22,16 @@ fn span(nodes: core::ops::Range<u64>, events: u64) -> Delta {
 }
 
 fn encode(stream: &mut Stream, delta: &Delta) -> Vec<u8> {
-    encode_as(stream, delta, false)
+    encode_as(stream, delta, Format::Plain)
 }
 
-fn encode_as(stream: &mut Stream, delta: &Delta, is_extended: bool) -> Vec<u8> {
+fn encode_as(stream: &mut Stream, delta: &Delta, format: Format) -> Vec<u8> {
     let outgoing = Outgoing::new(delta.clone(), None, &delta.since);
-    stream.encode(&outgoing, is_extended)
+    stream.encode(&outgoing, format, &Store::new(replica(0)))
 }
 
 fn read(stream: &mut Stream, message: &[u8]) -> Result<Option<Delta>, DecodeError> {
-    let incoming = stream.decode(message, &Texts::default())?;
+    let incoming = stream.decode(message, &Store::new(replica(0)))?;
     Ok(incoming.map(|incoming| incoming.delta))
 }
 
@@ -123,7 +123,11 @@ fn an_update_fits_with_up_to_16_events_and_32_replicas() {
         (33, 1, false),
     ] {
         let delta = span(0..replicas, events);
-        assert_eq!(Stream::fits(&delta, false), fits, "{replicas} {events}");
+        assert_eq!(
+            Stream::fits(&delta, Format::Plain),
+            fits,
+            "{replicas} {events}"
+        );
         if fits {
             let message = encode(&mut Stream::default(), &delta);
             assert_eq!(read(&mut Stream::default(), &message), Ok(Some(delta)));
@@ -148,7 +152,7 @@ fn an_event_fits_only_if_its_tombstone_has_its_path_and_time() {
             kills,
             at: Micros(time),
         });
-        assert_eq!(Stream::fits(&delta, false), fits);
+        assert_eq!(Stream::fits(&delta, Format::Plain), fits);
     }
 }
 
@@ -219,12 +223,20 @@ fn a_path_cannot_share_more_bytes_than_the_recent_path_has() {
 }
 
 #[test]
-fn a_stream_restarts_when_it_changes_between_plain_and_extended() {
+fn a_stream_restarts_when_its_format_changes() {
     let (mut sender, mut receiver) = (Stream::default(), Stream::default());
     let (mut random, mut counters, mut time) = (Random::new(2), [0; 4], 0);
     for turn in 0..500 {
-        let delta = random_delta(&mut random, &mut counters, &mut time);
-        let message = encode_as(&mut sender, &delta, turn / 50 % 2 == 1);
+        let mut delta = random_delta(&mut random, &mut counters, &mut time);
+        // The receiver has no document to find anchors in.
+        if turn / 50 % 3 == 2 {
+            delta.records.clear();
+        }
+        let message = encode_as(
+            &mut sender,
+            &delta,
+            [Format::Plain, Format::Extended, Format::Anchored][turn / 50 % 3],
+        );
         assert_eq!(message[0] & FIRST != 0, turn % 50 == 0);
         assert_eq!(read(&mut receiver, &message), Ok(Some(delta)));
     }
@@ -233,12 +245,47 @@ fn a_stream_restarts_when_it_changes_between_plain_and_extended() {
 #[test]
 fn an_extended_stream_skips_any_number_of_empty_dots_but_none_beyond_the_update() {
     let delta = span(0..1, 1 << 40);
-    assert!(Stream::fits(&delta, true));
+    assert!(Stream::fits(&delta, Format::Extended));
     let (mut stream, message) = (
         Stream::default(),
-        encode_as(&mut Stream::default(), &delta, true),
+        encode_as(&mut Stream::default(), &delta, Format::Extended),
     );
     assert_eq!(read(&mut stream, &message), Ok(Some(delta)));
     assert!(decode(&mut stream, 0, &[1, 0, 0, 3, 0, 2]).is_ok());
     assert!(decode(&mut stream, 0, &[1, 0, 0, 3, 0, 3]).is_err());
+}
+
+#[test]
+fn an_anchored_stream_refuses_long_copies_unknown_forms_and_too_many_dots() {
+    let varint = |number: usize| {
+        let mut bytes = Vec::new();
+        put_varint(&mut bytes, number as u64);
+        bytes
+    };
+    let copying = |len| [&[LIVE][..], &varint(len), &[2, 0, 0, 0, 1, 0, 0, 0]].concat();
+    let removing = |count| {
+        [
+            vec![REMOVES, 0, 0, 1],
+            varint(count),
+            vec![0; 3],
+            vec![3; count - 1],
+        ]
+        .concat()
+    };
+    for (event, is_valid) in [
+        (copying(CHUNK_BYTES), true),
+        (copying(CHUNK_BYTES + 1), false),
+        (removing(1_024), true),
+        (removing(2_000), false),
+        (vec![LIVE, 0, 0, 1, 2], true),
+        (vec![LIVE, 0, 0, 1, 3], false),
+        // A relative dot without an earlier one.
+        (vec![REMOVES, 0, 0, 1, 1, 1], false),
+    ] {
+        let mut stream = Stream::default();
+        let first = encode_as(&mut Stream::default(), &span(0..1, 1), Format::Anchored);
+        read(&mut stream, &first).unwrap();
+        let outcome = decode(&mut stream, SINGLE, &[&[0], &event[..]].concat());
+        assert_eq!(outcome.is_ok(), is_valid, "{event:?}");
+    }
 }

@@ -4,6 +4,7 @@
 
 mod accessors;
 mod admission;
+mod anchors;
 mod bare;
 #[cfg(not(target_family = "wasm"))]
 mod cost;

@@ -27,6 +27,8 @@ const PEERS: [LinkOptions; 2] = [LinkOptions::new(Role::Peer); 2];
 fn a_keystroke_is_short_however_deep_its_position() {
     let (mut writer, mut reader, mut random) = (nested(), SyncedDoc::new(2), Random::new(1));
     let wire = connect(&mut writer, &mut reader, PEERS);
+    // The offer of version 0.3.0.
+    writer.receive(Micros(1), wire.left, b"\x06[]  \n").unwrap();
     let mut bytes = Vec::new();
     for turn in 0..300 {
         writer.splice(35 + random.index(10), 0, "x");

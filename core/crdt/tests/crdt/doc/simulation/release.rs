@@ -18,6 +18,8 @@ pub(super) enum Release {
     Second,
     /// Version 0.2.0: no partial states.
     Third,
+    /// Version 0.3.0: no anchored stream.
+    Fourth,
     Current,
 }
 
@@ -27,6 +29,7 @@ impl Release {
             0 => Self::First,
             1..4 => Self::Second,
             4 => Self::Third,
+            5 => Self::Fourth,
             _ => Self::Current,
         }
     }
@@ -37,6 +40,9 @@ impl Release {
             (Self::First, [PRESENCE, b'[', b']', b' ' | b'\t', ..]) => None,
             (Self::Second, [PRESENCE, b'[', b']', b' ' | b'\t', ..]) => Some(&message[..4]),
             (Self::Third, [PRESENCE, b'[', b']', b' ' | b'\t', b' ', ..]) => Some(&message[..5]),
+            (Self::Fourth, [PRESENCE, b'[', b']', b' ' | b'\t', b' ', b'\n', ..]) => {
+                Some(&message[..6])
+            }
             _ => Some(message),
         }
     }
@@ -46,7 +52,8 @@ impl Release {
             Self::First | Self::Second | Self::Third if is_partial(message) => false,
             Self::First => message[0] <= PRESENCE && !is_packed(message),
             Self::Second => !is_packed(message) && !starts_extended_stream(message),
-            Self::Third | Self::Current => true,
+            Self::Third | Self::Fourth => !starts_anchored_stream(message),
+            Self::Current => true,
         }
     }
 }
@@ -64,4 +71,9 @@ pub(super) fn is_partial(message: &[u8]) -> bool {
 pub(super) fn starts_extended_stream(message: &[u8]) -> bool {
     matches!(message.split_last_chunk::<4>(), Some((body @ [13 | 15, ..], check))
         if hash_with_seed(body, 0).to_le_bytes()[..4] != *check)
+}
+
+fn starts_anchored_stream(message: &[u8]) -> bool {
+    matches!(message.split_last_chunk::<4>(), Some((body @ [13 | 15, ..], check))
+        if hash_with_seed(body, 2).to_le_bytes()[..4] == *check)
 }
