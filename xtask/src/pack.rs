@@ -40,8 +40,8 @@ struct Module {
     directory: &'static str,
     /// How far the compiler optimises the crates of this project, as a TOML value.
     compiled: &'static str,
-    /// How large a function may be and still be inlined when the module is linked, in place of the level's default.
-    inlined: Option<u32>,
+    /// Options for LLVM when the module is linked.
+    linked: &'static [&'static str],
     /// What `wasm-opt` shall look at.
     optimised: &'static [&'static str],
 }
@@ -53,7 +53,7 @@ const MODULES: [Module; 8] = [
         name: "quorate_simulation",
         directory: "simulation",
         compiled: "'s'",
-        inlined: None,
+        linked: &[],
         optimised: &["-O1"],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
@@ -62,28 +62,28 @@ const MODULES: [Module; 8] = [
         name: "quorate",
         directory: "crdt",
         compiled: "'z'",
-        inlined: Some(15),
+        linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
     Module {
         name: "quorate_autoscale",
         directory: "autoscale",
         compiled: "'z'",
-        inlined: None,
+        linked: &[],
         optimised: &["-Oz"],
     },
     Module {
         name: "quorate_manifests",
         directory: "manifests",
         compiled: "'z'",
-        inlined: None,
+        linked: &[],
         optimised: &["-Oz"],
     },
     Module {
         name: "quorate_advise",
         directory: "advise",
         compiled: "'z'",
-        inlined: None,
+        linked: &[],
         optimised: &["-Oz"],
     },
     // Only Node loads it, so its speed matters more than its size.
@@ -91,24 +91,31 @@ const MODULES: [Module; 8] = [
         name: "quorate_host",
         directory: "host",
         compiled: "'s'",
-        inlined: None,
+        linked: &[],
         optimised: &["-O3"],
     },
     Module {
         name: "quorate_raft",
         directory: "raft",
         compiled: "'z'",
-        inlined: None,
+        linked: &[],
         optimised: &["-Oz"],
     },
     Module {
         name: "quorate_legacy",
         directory: "legacy",
         compiled: "'z'",
-        inlined: None,
+        linked: &[FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-Oz"],
     },
 ];
+
+/// A function with a larger stack frame is not inlined, even into its only caller. Small offsets compress better.
+const SMALL_FRAMES: &str = "-inline-max-stacksize=96";
+
+/// These passes keep values in more locals, which compress badly. Engines optimize loops again anyway.
+const FEW_LOCALS: &str =
+    "-disable-machine-licm -disable-lsr -enable-pre=false -enable-load-pre=false";
 
 /// Otherwise `wasm-opt` puts every function that has one caller into it. The functions that come of
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger
@@ -293,8 +300,8 @@ fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<P
             .arg(format!("--package=quorate-wasm-{}", module.directory))
             .arg("--target-dir")
             .arg(&directory);
-        if let Some(threshold) = module.inlined {
-            cargo.args(["--", &format!("-Cllvm-args=-inline-threshold={threshold}")]);
+        if !module.linked.is_empty() {
+            cargo.args(["--", &format!("-Cllvm-args={}", module.linked.join(" "))]);
         }
     }
     process::run(&mut cargo)?;

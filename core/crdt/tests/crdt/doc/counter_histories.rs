@@ -119,7 +119,7 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
         let [who, other] = [(); 2].map(|()| random.index(3));
         let (theirs, their_calls) = (users[other].doc.clone(), users[other].seen);
         let (user, now) = (&mut users[who], Micros(1 + id as u64));
-        let (known, shown) = (
+        let (known, displayed) = (
             user.seen,
             Calls::try_from(user.doc.count(&counter)).unwrap(),
         );
@@ -173,7 +173,7 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
         ledger.push(Call {
             kind,
             seen: known,
-            shown,
+            displayed,
             was_missing,
         });
         user.doc.check_invariants();

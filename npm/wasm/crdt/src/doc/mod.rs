@@ -6,6 +6,8 @@
 
 mod address;
 mod containers;
+#[cfg(target_arch = "wasm32")]
+mod headroom;
 mod history;
 mod json;
 mod links;
@@ -120,6 +122,8 @@ impl DocState {
     #[wasm_bindgen(js_name = nextEvent)]
     pub fn next_event(&mut self) -> JsValue {
         let Some(event) = self.synced.next_event() else {
+            #[cfg(target_arch = "wasm32")]
+            headroom::keep();
             return JsValue::UNDEFINED;
         };
         let (kind, id, data) = match event {

@@ -123,12 +123,8 @@ impl Session {
                 oracle.reached.extend(bulk::situations(self.doc.doc()));
             }
             self.commit(oracle, now)?;
-            // A history can hold on to its replica ID.
-            if bulk == Bulk::Replicas
-                && self.doc.hand_over().is_none()
-                && let Some(history) = self.history
-            {
-                self.doc.clear_history(history);
+            if bulk == Bulk::Replicas {
+                self.doc.hand_over();
             }
         }
         check_encoding(self.doc.doc(), 2, oracle)?;
