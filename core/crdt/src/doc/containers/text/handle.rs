@@ -30,7 +30,8 @@ impl TextMut<'_> {
     ///
     /// # Errors
     ///
-    /// Fails if the offset is beyond the end or inside a character, or if the text [is not writable](crate::doc::Edit#errors).
+    /// Fails if the offset is beyond the end or inside a character, or if the text [is not
+    /// writable](crate::doc::Edit#errors).
     pub fn insert_utf8(&mut self, offset: usize, string: &str) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.insert_text_utf8(now, text, offset, string))
@@ -40,7 +41,8 @@ impl TextMut<'_> {
     ///
     /// # Errors
     ///
-    /// Fails if the range extends beyond the end or splits a character, or if the text [is not writable](crate::doc::Edit#errors).
+    /// Fails if the range extends beyond the end or splits a character, or if the text [is not
+    /// writable](crate::doc::Edit#errors).
     pub fn delete_utf8(&mut self, offset: usize, length: usize) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.delete_text_utf8(now, text, offset, length))
@@ -50,7 +52,8 @@ impl TextMut<'_> {
     ///
     /// # Errors
     ///
-    /// Fails if the index is beyond the end or inside a surrogate pair, or if the text [is not writable](crate::doc::Edit#errors).
+    /// Fails if the index is beyond the end or inside a surrogate pair, or if the text [is not
+    /// writable](crate::doc::Edit#errors).
     pub fn insert(&mut self, index: usize, string: &str) -> Result<(), DocError> {
         self.0
             .with(|doc, now, text| doc.insert_text(now, text, index, string))
