@@ -245,6 +245,7 @@ export class Doc {
   /**
    * Prunes tombstones now, and returns how many it pruned. Without this call a document keeps its last 5,000.
    * Offline replicas can still merge. Every store of the document is rewritten without the deleted contents.
+   * To erase all of them, call `sweep` first.
    *
    * @param {Omit<import("../types.js").PruneOptions, "frontier"> & { frontier?: Uint8Array }} [options] Selects
    *   tombstones as for an `OrSet`, with a `version()` as the frontier. Without options, all are pruned.
