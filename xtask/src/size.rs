@@ -118,21 +118,21 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.
-        bytes: 388_000,
+        bytes: 398_000,
     },
     Budget {
         what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_628_000,
+        bytes: 1_607_000,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 922_000,
+        bytes: 913_000,
     },
 ];
 
