@@ -152,7 +152,11 @@ fn steps(state: LabState, reading: &Reading) -> AnyView {
     let row = |(place, (label, done)): (usize, (&'static str, usize))| {
         view! {
             <li aria-current=(place == current).then_some("step")>
-                <button type="button" title="Go back to this step" on:click=move |_| state.open(RunSource::Chapter((slug, done)))>
+                <button
+                    type="button"
+                    title="Go back to this step"
+                    on:click=move |_| state.open(RunSource::Chapter((slug, done)))
+                >
                     <span>{label}</span>
                 </button>
             </li>
@@ -218,10 +222,18 @@ fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
             >
                 {move || next.get().0}
             </button>
-            <a href=move || state.subject.get().guide() hidden=move || matches!(phase(), Phase::Waiting | Phase::Playing)>
+            <a
+                href=move || state.subject.get().guide()
+                hidden=move || matches!(phase(), Phase::Waiting | Phase::Playing)
+            >
                 "Read the guide"
             </a>
-            <button class="text-button" type="button" hidden=move || phase() == Phase::Aside on:click=move |_| state.ask(&Request::Explore)>
+            <button
+                class="text-button"
+                type="button"
+                hidden=move || phase() == Phase::Aside
+                on:click=move |_| state.ask(&Request::Explore)
+            >
                 "Explore freely"
             </button>
         </div>

@@ -110,7 +110,9 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
         let (elements, back, tombstones) = contents.get().unwrap_or_default();
         let row = |name: &String| {
             let is_back = back.contains(name);
-            view! { <li class:back=is_back><span class="name">{name.clone()}</span>{is_back.then_some(" is back")}</li> }
+            view! {
+                <li class:back=is_back><span class="name">{name.clone()}</span>{is_back.then_some(" is back")}</li>
+            }
         };
         let omitted = elements.len().saturating_sub(MOST_ELEMENTS);
         let chips = tombstones

@@ -173,7 +173,7 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
         ledger.push(Call {
             kind,
             seen: known,
-            displayed,
+            shown: displayed,
             was_missing,
         });
         user.doc.check_invariants();

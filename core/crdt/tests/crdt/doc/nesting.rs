@@ -3,7 +3,7 @@
 use quorate::crdt::doc::DocError;
 use quorate_testing::scaled;
 
-use super::*;
+use super::{test, *};
 
 /// Keys that also name kinds in a path.
 const KEYS: [&str; 3] = ["M", "R", "S"];
