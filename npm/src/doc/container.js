@@ -179,7 +179,7 @@ export class Container {
 const recent = new Map();
 const RECENT_AT_MOST = 1_000;
 
-/** @param {Uint8Array} parent @param {string} key @param {number} shape */
+/** @param {Uint8Array} parent @param {string} key @param {number} shape @returns {Uint8Array} */
 export function within(parent, key, shape) {
   const known = recent.get(key);
   if (known?.[0] === parent && known[1][0] === shape) return known[1];
