@@ -160,10 +160,10 @@ impl Picture {
 
 fn place(element: &Element) -> Rect {
     let place = element.get_bounding_client_rect();
-    // A canvas has whole pixels.
+    // A canvas has whole pixels, and the PNG and the SVG must put it at the same one.
     Rect::new(
-        place.left(),
-        place.top(),
+        place.left().round(),
+        place.top().round(),
         place.width().round(),
         place.height().round(),
     )
