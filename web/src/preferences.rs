@@ -1,4 +1,4 @@
-//! What the browser remembers for the visitor. Without storage, it lasts as long as the page.
+//! The visitor's preferences. Without browser storage, they last as long as the page.
 
 use leptos::prelude::window;
 use web_sys::Storage;

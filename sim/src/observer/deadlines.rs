@@ -181,7 +181,7 @@ impl Deadlines {
         all: &VersionVector,
     ) {
         if std::mem::take(&mut self.has_lost_replica) {
-            // It may have had the only copy of an event, which nobody can receive until it returns.
+            // It may have had the only copy of an event, which no replica can receive until it returns.
             for pursuit in self.sets.0.values_mut() {
                 pursuit.goal = pursuit.goal.meet(all);
             }

@@ -1,4 +1,4 @@
-//! What a peer can read, and the two places where it says so.
+//! A peer's capabilities, and the two places where it announces them.
 //!
 //! On a link, a peer sends an *offer*: an empty presence list, followed by one character of white space for each
 //! flag. Version 0.1.0 accepts that as JSON, and later versions ignore the flags that they do not know. A version that

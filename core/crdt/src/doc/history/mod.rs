@@ -1,4 +1,4 @@
-//! What a step changed, and how to revert it.
+//! Change events and undo.
 
 pub(super) mod changes;
 pub(super) mod undo;

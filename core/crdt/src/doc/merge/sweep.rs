@@ -64,7 +64,7 @@ impl Doc {
         deleted
     }
 
-    /// A container that lost a conflict counts too: nobody has deleted it, and it can still be uncovered.
+    /// A container that lost a conflict counts too: it was not deleted, and it can still be uncovered.
     fn names_container(&self, entry: &Path, shape: Shape) -> bool {
         let container = Some(Held::Container(shape));
         let (held, register) = (self.held(entry), register_path(entry.as_ref()));

@@ -43,7 +43,7 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 5_750,
                 headline: "Milk survives on all three replicas.\nA removal cancels only the adds that it has seen.",
-                text: "n1 removed n1·2, the only add of milk that it knew. Nobody removed n3·1, so *the add wins*.\n\
+                text: "n1 removed n1·2, the only add of milk that it knew. No node removed n3·1, so *the add wins*.\n\
                        Every replica *merges* by this rule, so all *converge* on the same contents. Such a set is an \
                        *OR-Set* (observed-remove set).",
             }),

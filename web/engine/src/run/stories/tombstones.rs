@@ -138,7 +138,7 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 5_000,
                 headline: "n1 and n2 have a tombstone for milk.\nIt is 1 s old.",
-                text: "Nobody presses a button this time.",
+                text: "You do not prune by hand this time.",
             }),
             ("Wait for the age limit", Task::Watch, Pause {
                 at_ms: 11_000,

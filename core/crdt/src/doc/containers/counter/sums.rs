@@ -129,7 +129,7 @@ impl Sum {
         }
     }
 
-    /// Treats a deleted sum as a cleared one. A sum that undo has restored counts in full, whoever else deleted it.
+    /// Treats a deleted sum as a cleared one. A sum that undo has restored counts in full, despite other deletions.
     fn apply_cutoff(&mut self) {
         if self.first.is_none() && self.cutoff.is_some() {
             self.first = Some(self.deleted_first.unwrap_or(0).into());
