@@ -12,6 +12,7 @@ import { Writer } from "../sync/writer.js";
 import { adoptRecord, deletePermanently } from "./deletion-records.js";
 import { removeDocument, settle, statusOf, writeRecords } from "./directory-deletions.js";
 import { NAME_FILE, directoryOf, exists, ifMissing, nameOf } from "./directory-names.js";
+import { DirectoryQueues } from "./directory-queue.js";
 import { withFirstContents } from "./first-contents.js";
 import { scheduleLoad, scheduleWrite } from "./scheduler.js";
 import { withTemporaryDoc } from "./temporary.js";
@@ -30,7 +31,10 @@ export function directoryStorage(dir, warn) {
   const root = resolve(dir);
   /** The directories that did not open because another process had them. @type {Set<string>} */
   const contested = new Set();
+  const hasJournal = (/** @type {string} */ path) => exists(path, JOURNAL);
+  const queues = new DirectoryQueues({ root, merge, list: (prefix) => namesIn(root, prefix, hasJournal, () => {}) });
   return {
+    queues,
     async open(name, doc, { fill, onError }) {
       const path = await directoryOf(root, name);
       const directory = await Directory.open(path).catch((error) => {
@@ -38,26 +42,34 @@ export function directoryStorage(dir, warn) {
         throw error;
       });
       contested.delete(path);
-      const deletions = await prepare(directory, name, fill).catch(async (error) => {
+      const status = await prepare(directory, name, fill).catch(async (error) => {
         await directory.close();
         throw error;
       });
+      afterEachWrite(directory, () => queues.changed(name));
       const scheduler = { scheduleLoad, scheduleWrite };
       const onPruneError = (/** @type {unknown} */ error) =>
         warn(`cannot erase deleted data in ${path} (${messageOf(error)}). Check the disk and its free space.`);
       const log = await DirectoryLog.open(doc, directory, { onError, onPruneError, lendsIds: true, scheduler });
-      return storeOf(directory, log, deletions);
+      if (!status.exists) queues.changed(name);
+      return storeOf(directory, log, status.deletions);
     },
     async read(name, doc) {
       const path = await directoryOf(root, name);
       return (await readInto(doc, path)) ? { prefix: await readPrefix(path) } : undefined;
     },
-    list: (prefix) => namesIn(root, prefix, (path) => exists(path, JOURNAL), warn),
+    list: (prefix) => namesIn(root, prefix, hasJournal, warn),
     listDeleted: (prefix) => namesIn(root, prefix, async (path) => (await statusOf(path)).deletions.length > 0, warn),
     status: async (name) => statusOf(await directoryOf(root, name)),
     async delete(name, { permanent = false } = {}) {
       const path = await directoryOf(root, name);
-      return permanent ? (await recordDeletion(path, name, deletePermanently)) === "deleted" : erase(path);
+      const existed = await hasJournal(path);
+      try {
+        return permanent ? (await recordDeletion(path, name, deletePermanently)) === "deleted" : await erase(path);
+      } finally {
+        // A deletion that fails may have removed the journal.
+        if (existed) queues.changed(name);
+      }
     },
     addDeletion: async (name, version) => recordDeletion(await directoryOf(root, name), name, adoptRecord(version)),
     async check() {
@@ -72,7 +84,20 @@ export function directoryStorage(dir, warn) {
 }
 
 /**
- * Writes the files of a new document, and returns the deletion records. The document exists once its journal does.
+ * Reports each write to the journal before the log can acknowledge it.
+ *
+ * @param {Directory} directory
+ * @param {() => void} onWrite
+ */
+function afterEachWrite(directory, onWrite) {
+  for (const method of /** @type {const} */ (["appendJournal", "replaceJournal"])) {
+    const write = directory[method].bind(directory);
+    directory[method] = (bytes) => write(bytes).then(onWrite);
+  }
+}
+
+/**
+ * Writes the files of a new document, and returns the earlier status. The document exists once its journal does.
  *
  * @param {Directory} directory
  * @param {string} name
@@ -81,13 +106,13 @@ export function directoryStorage(dir, warn) {
 async function prepare(directory, name, fill) {
   await writeName(directory, name);
   const status = await settle(directory);
-  if (!fill || status.exists) return status.deletions;
+  if (!fill || status.exists) return status;
   await withFirstContents(fill, status.deletions, async (doc) => {
     const writer = new Writer(doc, { layout: "log", onPending() {} });
     writer.loadLog(new Uint8Array());
     await directory.replace(JOURNAL, writer.next()?.bytes ?? "");
   });
-  return status.deletions;
+  return status;
 }
 
 /**
@@ -107,11 +132,15 @@ async function writeName(directory, name) {
  */
 async function readInto(doc, path) {
   const journal = await readFile(join(path, JOURNAL)).catch(ifMissing);
-  if (!journal) return false;
+  if (journal) merge(doc, path, journal);
+  return journal !== undefined;
+}
+
+/** @type {import("./directory-queue.js").Documents["merge"]} */
+function merge(doc, path, journal) {
   const writer = new Writer(doc, { layout: "log", onPending() {} });
   loadJournal(writer, path, journal);
   writer.close();
-  return true;
 }
 
 /**

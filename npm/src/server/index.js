@@ -13,10 +13,19 @@ import { Budget } from "./budget.js";
 import { Client } from "./client.js";
 import { NO_COPY } from "./creation.js";
 import { Endpoints, requireUpgrade } from "./endpoints.js";
+import { Followers } from "./follow/followers.js";
 import { createMetrics } from "./metrics.js";
 import { Router, checkName, pathOf } from "./names.js";
 import { openStorage } from "./open-storage.js";
-import { checkDeleteOptions, checkOptions, checkSelector, withDefaults } from "./options.js";
+import {
+  checkDeleteOptions,
+  checkFollowArguments,
+  checkFollowerName,
+  checkOptions,
+  checkSelector,
+  warnOfUnknownOptions,
+  withDefaults,
+} from "./options.js";
 import { Rooms } from "./rooms.js";
 import { Seats } from "./seats.js";
 import { BEAT_MS, Socket } from "./socket.js";
@@ -27,6 +36,10 @@ import { shareUpgrades } from "./upgrades.js";
 /** @typedef {import("./access.js").Authorize} Authorize */
 /** @typedef {import("./access.js").Grant} Grant */
 /** @typedef {import("./access.js").Selector} Selector */
+/** @typedef {import("./follow/followers.js").Follower} Follower */
+/** @typedef {import("./follow/queue.js").FollowerStatus} FollowerStatus */
+/** @typedef {import("./follow/runner.js").FollowHandler} FollowHandler */
+/** @typedef {import("./options.js").FollowOptions} FollowOptions */
 /** @typedef {import("./options.js").ClientInfo} ClientInfo */
 /** @typedef {import("./options.js").Limits} Limits */
 /** @typedef {import("./options.js").PostgresOptions} PostgresOptions */
@@ -47,6 +60,7 @@ export async function serveDocuments(options) {
   await init();
   const { host = "127.0.0.1", port = 8080, tls } = options;
   const warn = (/** @type {string} */ text) => notify(options.warn ?? emitWarning, text);
+  warnOfUnknownOptions(options, warn);
   const storage = await openStorage(options, warn);
   let metrics, ownHttp;
   try {
@@ -67,6 +81,7 @@ class DocumentServer {
   #http;
   #ownHttp;
   #storage;
+  #followers;
   #endpoints;
   #router;
   /** @type {import("./client.js").Context} */
@@ -105,6 +120,7 @@ class DocumentServer {
     this.#http = ownHttp ?? server;
     this.#ownHttp = ownHttp;
     this.#storage = storage;
+    this.#followers = new Followers(storage.queues, { warn, onCall: metrics?.called });
     this.#endpoints = new Endpoints(storage, rooms, metrics, warn);
     this.#router = new Router(options.basePath);
     this.#upgrader = new WebSocketServer({
@@ -123,6 +139,7 @@ class DocumentServer {
       documents: () => rooms.size,
       failingDocuments: () => rooms.failing,
       bytes: () => budget.bytes,
+      followers: () => this.#followers.running,
     });
     storage.peers?.listen({
       disconnect: (selector) => this.#revoke(checkSelector(selector)),
@@ -221,6 +238,30 @@ class DocumentServer {
   }
 
   /**
+   * Calls `handler` for every stored document, and again after it changes or is deleted: at least once, through any
+   * crash. A call gets the latest state, so replace whatever you hold for that document. A call that fails is retried.
+   * Servers that use one `name` on PostgreSQL share the calls.
+   *
+   * @param {string} name Identifies the follower across restarts.
+   * @param {FollowHandler} handler
+   * @param {FollowOptions} [options]
+   * @returns {Promise<Follower>}
+   */
+  async follow(name, handler, options) {
+    return this.#followers.follow(checkFollowerName(name), handler, checkFollowArguments(handler, options));
+  }
+
+  /**
+   * Stops a follower, and forgets what it has handled. Resolves with whether it existed.
+   *
+   * @param {string} name
+   * @returns {Promise<boolean>}
+   */
+  async unfollow(name) {
+    return this.#followers.unfollow(checkFollowerName(name));
+  }
+
+  /**
    * Disconnects the selected clients in all processes. They reconnect, and their access is checked again. To keep
    * them out, make `authorize` deny them first.
    *
@@ -242,6 +283,7 @@ class DocumentServer {
   async #close() {
     clearInterval(this.#beat);
     this.#endpoints.isClosing = true;
+    const followersStopped = this.#followers.close();
     this.#stopSharing?.();
     this.#upgrader.close();
     const http = this.#ownHttp;
@@ -253,7 +295,8 @@ class DocumentServer {
       await this.#context.rooms.close();
     } finally {
       this.#context.metrics?.close();
-      await Promise.all([this.#storage.close(), stopped, ...ended]);
+      await followersStopped;
+      await Promise.all([this.#storage.close(), this.#followers.settled(), stopped, ...ended]);
     }
   }
 

@@ -1,6 +1,13 @@
 // The server's Prometheus metrics. No label holds the name of a document or a user.
 
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { importOptional } from "./optional.js";
+
+/** @typedef {import("./follow/runner.js").Runner} Runner */
+
+/** A database that does not answer must not hold back the other metrics. */
+const STATUS_MS = 2_000;
 
 /**
  * @typedef {object} Gauges
@@ -8,6 +15,7 @@ import { importOptional } from "./optional.js";
  * @property {() => number} documents
  * @property {() => number} failingDocuments
  * @property {() => number} bytes
+ * @property {() => Runner[]} followers
  */
 
 /**
@@ -17,6 +25,7 @@ import { importOptional } from "./optional.js";
  * @property {(bytes: number) => void} received
  * @property {(bytes: number) => void} sent
  * @property {(seconds: number) => void} stored
+ * @property {import("./follow/runner.js").RunnerHooks["onCall"]} called
  * @property {() => Promise<{ type: string, text: string }>} render
  * @property {() => void} close
  */
@@ -54,12 +63,26 @@ export async function createMetrics(option) {
     ...about("store_seconds", "Time from an edit until it is durable."),
     buckets: prom.exponentialBuckets(0.001, 2, 14),
   });
+  const calls = new prom.Counter(about("follower_calls_total", "Calls of a handler.", "follower", "outcome"));
   return {
-    watch({ clients, documents, failingDocuments, bytes }) {
+    watch({ clients, documents, failingDocuments, bytes, followers }) {
       gauge("clients", "Open connections.", clients);
       gauge("documents", "Open documents.", documents);
       gauge("failing_documents", "Open documents whose edits cannot be stored.", failingDocuments);
       gauge("memory_bytes", "What counts towards limits.totalBytes.", bytes);
+      for (const [field, name, help] of /** @type {const} */ ([
+        ["pending", "follower_pending_documents", "Documents that a follower has yet to handle."],
+        ["failingCount", "follower_failing_documents", "Documents whose last call failed."],
+      ])) {
+        new prom.Gauge({
+          ...about(name, help, "follower"),
+          async collect() {
+            const all = await Promise.all(followers().map(statusOf));
+            this.reset();
+            for (const { follower, status } of all) if (status) this.set({ follower }, status[field]);
+          },
+        });
+      }
     },
     count({ type, access, code }) {
       if (type === "connected") admitted.inc({ access });
@@ -68,7 +91,26 @@ export async function createMetrics(option) {
     received: traffic("received"),
     sent: traffic("sent"),
     stored: (seconds) => storing.observe(seconds),
+    called: (follower, outcome) => calls.inc({ follower, outcome }),
     render: async () => ({ type: registry.contentType, text: await registry.metrics() }),
     close: () => names.forEach((name) => registry.removeSingleMetric(name)),
   };
+}
+
+/**
+ * Scrapes share the query in flight, so they cannot flood the storage.
+ *
+ * @type {WeakMap<Runner, Promise<Awaited<ReturnType<Runner["status"]>> | undefined>>}
+ */
+const queries = new WeakMap();
+
+/** @param {Runner} runner */
+async function statusOf(runner) {
+  if (!queries.has(runner)) {
+    const query = runner.status().catch(() => undefined);
+    queries.set(runner, query);
+    void query.then(() => queries.delete(runner));
+  }
+  const status = await Promise.race([queries.get(runner), sleep(STATUS_MS, undefined, { ref: false })]);
+  return { follower: runner.name, status };
 }

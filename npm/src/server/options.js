@@ -70,6 +70,36 @@ import { SHORTEST_TOKEN } from "./access.js";
  * @property {(text: string) => void} [warn] Receives messages for the operator. `process.emitWarning` by default.
  */
 
+/**
+ * @typedef {object} FollowOptions
+ * @property {string} [prefix] Follows only the names that start with it. It cannot change until `unfollow`.
+ * @property {number} [delayMs] How long a change waits, so that later ones share its call: 50 by default.
+ * @property {number} [timeoutMs] A call that takes longer fails: 30,000 by default.
+ * @property {number} [concurrency] How many calls run at once in this server: 4 by default.
+ */
+
+/** @type {Record<keyof ServeOptions, true>} */
+const KNOWN_OPTIONS = {
+  dir: true,
+  postgres: true,
+  token: true,
+  authorize: true,
+  onCreate: true,
+  basePath: true,
+  host: true,
+  port: true,
+  tls: true,
+  server: true,
+  noServer: true,
+  limits: true,
+  metrics: true,
+  onEvent: true,
+  warn: true,
+};
+
+/** A timer with a longer delay fires at once. */
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
 /** @type {Required<Limits>} */
 export const DEFAULT_LIMITS = {
   messageBytes: 16 << 20,
@@ -108,6 +138,50 @@ export function checkOptions(options) {
     const limit = limits?.[name] ?? 1;
     expect(typeof limit === "number" && limit >= 1, `options.limits.${name} must be a positive number`);
   }
+}
+
+/**
+ * Released programs may pass such options, so they are not an error.
+ *
+ * @param {ServeOptions} options
+ * @param {(text: string) => void} warn
+ */
+export function warnOfUnknownOptions(options, warn) {
+  const check = (/** @type {string} */ path, /** @type {object} */ given, /** @type {object} */ known) => {
+    for (const [name, value] of Object.entries(given)) {
+      if (value === undefined || Object.hasOwn(known, name)) continue;
+      warn(`ignored the unknown option ${path}.${name}. The known ones are ${Object.keys(known).join(", ")}.`);
+    }
+  };
+  check("options", options, KNOWN_OPTIONS);
+  check("options.limits", options.limits ?? {}, DEFAULT_LIMITS);
+}
+
+/** @param {string} name */
+export function checkFollowerName(name) {
+  const isValid = typeof name === "string" && /^[a-z0-9_-]{1,63}$/.test(name);
+  expect(isValid, "a follower's name must have 1 to 63 lower-case letters, digits, underscores and hyphens");
+  return name;
+}
+
+/**
+ * @param {unknown} handler
+ * @param {FollowOptions} [options]
+ * @returns {Required<FollowOptions>}
+ */
+export function checkFollowArguments(handler, options = {}) {
+  expect(typeof handler === "function", "the handler of follow must be a function");
+  expect(typeof options === "object" && options !== null, "the options of follow must be an object");
+  const { prefix = "", delayMs = 50, timeoutMs = 30_000, concurrency = 4, ...unknown } = options;
+  const [other] = Object.keys(unknown);
+  expect(other === undefined, `follow has no option ${other}. Use prefix, delayMs, timeoutMs or concurrency.`);
+  expect(typeof prefix === "string" && !/[\p{Cc}\p{Cs}]/u.test(prefix), "options.prefix must be the start of a name");
+  for (const [name, value] of Object.entries({ delayMs, timeoutMs, concurrency })) {
+    const least = name === "delayMs" ? 0 : 1;
+    const isValid = Number.isInteger(value) && value >= least && value <= LONGEST_TIMER_MS;
+    expect(isValid, `options.${name} must be an integer from ${least} to ${LONGEST_TIMER_MS}`);
+  }
+  return { prefix: prefix.normalize("NFC"), delayMs, timeoutMs, concurrency };
 }
 
 /**

@@ -23,6 +23,7 @@
  * @property {() => Promise<void>} check Rejects if the storage cannot take writes, or while another process
  *   keeps this one from opening a document.
  * @property {() => Promise<void>} close Call it after all stores have closed.
+ * @property {import("./follow/queue.js").Queues} queues What each follower has yet to handle.
  * @property {Peers} [peers] Present if other processes can use the storage at the same time.
  */
 

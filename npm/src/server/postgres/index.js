@@ -11,6 +11,7 @@ import { Bus } from "./bus.js";
 import { Database, databaseError } from "./database.js";
 import { recordDeletion } from "./deletions.js";
 import { readOnce } from "./log.js";
+import { postgresQueues } from "./queue.js";
 import { migrate, requireSchema } from "./schema.js";
 import { PostgresStore } from "./store.js";
 import { Tables } from "./tables.js";
@@ -103,10 +104,12 @@ class PostgresStorage {
     const config = { ...POOL_DEFAULTS, ...connection };
     const newListener = () => new pg.Client({ ...config, ...(listen && { connectionString: listen }) });
     // The pool replaces an idle connection that fails.
-    this.#pool = new pg.Pool(config).on("error", () => {});
+    const newPool = (overrides = {}) => new pg.Pool({ ...config, ...overrides }).on("error", () => {});
+    this.#pool = newPool();
     this.#schema = `"${schema}"`;
     this.#database = new Database(this.#pool);
     this.#tables = new Tables(this.#database, this.#schema);
+    this.queues = postgresQueues(this.#database, this.#schema, newPool);
     this.#bus = new Bus(this.#pool, newListener, schema, {
       message: ([kind, subject, data, owners]) => {
         if (kind === "disconnect") this.#peerEvents?.disconnect(JSON.parse(subject));
