@@ -132,7 +132,7 @@ class DirectoryQueue {
         digest = await this.#load(name, doc);
         return digest !== undefined;
       },
-      run: async (call) => call(),
+      run: async (call) => void (await call()),
       finish: async () => {
         this.#progress.record(name, digest);
         this.#taken.delete(name);

@@ -1,25 +1,22 @@
 // The schema in PostgreSQL: upgrades beside servers of release c0e46e3b, roles, and renames.
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { readFile, symlink } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { promisify } from "node:util";
 
 import { init } from "quorate";
 
 import { run } from "../command.js";
-import { TOKEN, contentsOf, defer, enter, save, scratch, serve, until } from "../hosts.js";
+import { contentsOf, defer, enter, save, scratch, serve, until } from "../hosts.js";
 import { Postgres } from "../postgres.js";
+import { releasedPackage, releasedServer } from "../storages.js";
 
 await init();
 const database = await Postgres.create();
 after(() => database.remove());
 
-const RELEASED = resolve(process.env.QUORATE_ROOT ?? "../../..", "../shared/compat/packages/quorate-c0e46e3b.tgz");
+const RELEASED = releasedPackage("packages/quorate-c0e46e3b.tgz");
 const FIXTURE = await readFile(new URL("../schema-1.sql", import.meta.url), "utf8");
 const STORED = { m: { map: true, tent: true }, notes: "crème 😀" };
 const withKeys = (...keys) => ({
@@ -68,16 +65,8 @@ test("after the upgrade, the release's statements work, except on a name that wa
 const skip = !existsSync(RELEASED) && "the released package is not beside the checkout";
 
 test("a server of the release shares the database through an upgrade", { skip }, async (t) => {
-  const dir = await scratch(t);
-  await promisify(execFile)("tar", ["-xzf", RELEASED, "-C", dir]);
-  await symlink(fileURLToPath(new URL("../node_modules", import.meta.url)), join(dir, "node_modules"));
-  const { serveDocuments } = await import(pathToFileURL(join(dir, "package/dist/server/index.js")));
   const postgres = database.newSchema();
-  async function startOld() {
-    const server = await serveDocuments({ postgres, token: TOKEN, port: 0, warn() {} });
-    defer(t, () => server.close());
-    return server;
-  }
+  const startOld = await releasedServer(t, RELEASED, { postgres });
   const old = await startOld();
   const ada = await enter(t, old, "/trip");
   let isUpgraded = false;
@@ -117,7 +106,10 @@ test("a role without DDL rights exports an old schema, and serves it once the ow
 
   await (await serve(t, { postgres })).close();
   const server = await serve(t, { postgres: app });
+  const follower = await server.follow("index", () => {});
   await save(await enter(t, server, "/trip"), "stove");
+  await follower.caughtUp();
+  assert.equal(await server.unfollow("index"), true);
   await server.delete("other", { permanent: true });
   assert.equal((await fetch(`http://127.0.0.1:${server.port}/healthz`)).status, 200);
   assert.equal(await backUp(), "exported 1 document and the deletion records of 1 name\n");

@@ -38,8 +38,9 @@ import { QuorateError } from "../../error.js";
  * @property {string} name
  * @property {number} attempts How many calls in a row have failed.
  * @property {boolean} hasMore Whether another document may be due.
+ * @property {AbortSignal} [lost] Aborts if the reservation ends early, so that another call may start.
  * @property {(doc: import("../../doc/doc.js").Doc<any>) => Promise<boolean>} load Resolves with whether it exists.
- * @property {(call: (sql?: Sql) => unknown, signal: AbortSignal) => Promise<unknown>} run Rejects if the call fails.
+ * @property {(call: (sql?: Sql) => unknown, signal: AbortSignal) => Promise<void>} run Rejects if the call fails.
  * @property {() => Promise<void>} finish If it rejects, call `retry`.
  * @property {(error: string, afterMs: number) => Promise<void>} retry
  */

@@ -13,7 +13,7 @@ import { withTemporaryDoc } from "../temporary.js";
  * @property {import("../../doc/doc.js").Doc<any> | undefined} doc A private copy of the latest stored state, or
  *   `undefined` after a deletion. It is freed after the call.
  * @property {import("./queue.js").Sql} [sql] On PostgreSQL, the transaction that records the change as handled.
- * @property {AbortSignal} signal Aborts at the timeout, and when the follower stops.
+ * @property {AbortSignal} signal Aborts at the timeout, when the follower stops, and if `sql` loses its connection.
  */
 
 /** @typedef {(change: FollowedChange) => unknown} FollowHandler */
@@ -160,6 +160,7 @@ export class Runner {
     const { signal } = call;
     const stop = () => call.abort(this.#stopping.signal.reason);
     this.#stopping.signal.addEventListener("abort", stop);
+    job.lost?.addEventListener("abort", () => call.abort(job.lost?.reason));
     let timer;
     try {
       const doc = (await job.load(copy)) ? copy : undefined;

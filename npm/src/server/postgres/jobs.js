@@ -27,14 +27,14 @@ import { Tables } from "./tables.js";
 
 /** The database's timeouts are this much longer than the handler's. They free the locks of a process that pauses. */
 const GRACE_MS = 10_000;
-const CANCEL_MS = 1_000;
+const [CANCEL_MS, CANCEL_AGAIN_MS] = [3_000, 25];
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class Jobs {
   #follower;
   #pool;
   #begin;
-  /** The connections in use, each with a way to end its handler's SQL. @type {Map<Client, () => Promise<unknown>>} */
+  /** The connections in use. @type {Map<Client, { cancel(): Promise<void>, lost: AbortController } | undefined>} */
   #busy = new Map();
   #isClosed = false;
   /** As of the last `take`. A restore or a failover can make it true again. */
@@ -50,8 +50,9 @@ export class Jobs {
     this.#follower = follower;
     // Handlers must not use up the writers' connections.
     this.#pool = newPool({ max: concurrency, query_timeout: limitMs });
-    // An error of a connection also rejects its statement, or the next one.
-    this.#pool.on("connect", (client) => client.on("error", () => {}));
+    this.#pool.on("connect", (client) => {
+      client.on("error", (error) => this.#busy.get(client)?.lost.abort(databaseError(error)));
+    });
     // A crash may lose the commit, but it then restores the queue's rows too.
     this.#begin = `
       BEGIN ISOLATION LEVEL READ COMMITTED;
@@ -67,7 +68,7 @@ export class Jobs {
     let client;
     try {
       client = await this.#pool.connect();
-      this.#busy.set(client, async () => {});
+      this.#busy.set(client, undefined);
       if (this.#isClosed) throw new Error("the follower has stopped");
       const taken = [await client.query(this.#begin)].flat().at(-2)?.rows[0].taken;
       this.isBackfilling = taken?.isBackfilling ?? false;
@@ -82,7 +83,10 @@ export class Jobs {
 
   async close() {
     this.#isClosed = true;
-    const discarded = [...this.#busy].map(([client, cancel]) => cancel().then(() => this.#discard(client)));
+    const discarded = [...this.#busy].map(async ([client, job]) => {
+      await job?.cancel();
+      this.#discard(client);
+    });
     await Promise.all([this.#pool.end(), ...discarded]);
   }
 
@@ -99,11 +103,13 @@ export class Jobs {
       },
     };
     const sql = new HandlerSql(client);
-    this.#busy.set(client, () => this.#cancel(sql, taken));
+    const lost = new AbortController();
+    this.#busy.set(client, { cancel: () => this.#cancel(sql, taken), lost });
     return {
       name,
       attempts,
       hasMore,
+      lost: lost.signal,
       load: async (doc) => document !== null && readOnce(doc, new Tables(connection, this.#follower.schema), document),
       run: (call, signal) => sql.run(call, signal),
       // After an error that the handler caught, COMMIT alone would roll back and report success. The first statement
@@ -127,7 +133,8 @@ export class Jobs {
   }
 
   /**
-   * The row keeps its ID, so that `caughtUp` still waits for it.
+   * The row keeps its ID, so that `caughtUp` still waits for it. It replaces the rows of changes during the call,
+   * which would count as due and hold back the backfill.
    *
    * @param {Taken} taken
    * @param {string} error
@@ -136,6 +143,11 @@ export class Jobs {
   #requeue({ name, oldest, attempts }, error, afterMs) {
     const { schema, id, delayMs } = this.#follower;
     const text = `
+      WITH replaced AS (
+        DELETE FROM ${schema}.queue WHERE name = $3 AND follower = $1 AND id IN (
+          SELECT id FROM ${schema}.queue WHERE name = $3 AND follower = $1 AND id > $2 FOR UPDATE SKIP LOCKED
+        )
+      )
       INSERT INTO ${schema}.queue (id, follower, name, due, attempts, error)
       SELECT $2, id, $3, clock_timestamp() + $4::interval, $5, $6 FROM ${schema}.followers
       WHERE id = $1 AND name IS NOT NULL
@@ -153,8 +165,14 @@ export class Jobs {
     if (!sql.isBusy) return;
     // A request that arrives late must not hit another transaction.
     const text = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = $1 AND backend_xid = $2";
-    const cancelled = Promise.allSettled([this.#follower.database.query(text, [pid, xid]), sql.settled]);
-    await Promise.race([cancelled, sleep(CANCEL_MS, undefined, { ref: false })]);
+    const repeat = async () => {
+      // PostgreSQL ignores a request that overtakes the statement.
+      while (sql.isBusy) {
+        await this.#follower.database.query(text, [pid, xid]);
+        await Promise.race([sql.settled, sleep(CANCEL_AGAIN_MS)]);
+      }
+    };
+    await Promise.race([repeat().catch(() => {}), sleep(CANCEL_MS, undefined, { ref: false })]);
   }
 
   /**
