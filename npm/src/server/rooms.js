@@ -5,6 +5,7 @@ import { QuorateError } from "../error.js";
 import { Doc } from "../node.js";
 import { messageOf } from "../sync/failures.js";
 import { NotCreated, chooseFill } from "./creation.js";
+import { keepOwnId, reuseOwnId } from "./own-ids.js";
 
 /** @typedef {import("./storage.js").Store} Store */
 /** @typedef {import("./creation.js").Request} Request */
@@ -175,6 +176,7 @@ export class Rooms {
           onEnd: (error) => this.#end(room, error),
         });
         for (const version of store.deletions) sessionOf(doc).state.refuseCopiesOf(version);
+        reuseOwnId(name, doc);
         if (onStored) timeWrites(doc, store, onStored);
         return store;
       } catch (error) {
@@ -245,7 +247,9 @@ export class Rooms {
   #close(room) {
     const close = async () => {
       try {
-        await (await room.store.catch(() => undefined))?.close();
+        const store = await room.store.catch(() => undefined);
+        if (!sessionOf(room.doc).isFreed) keepOwnId(room.name, room.doc);
+        await store?.close();
       } catch (error) {
         this.#warn(`the document ${JSON.stringify(room.name)} did not close cleanly: ${messageOf(error)}`);
         throw error;

@@ -21,6 +21,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::message::{Update, encode_update};
+use super::storage::is_slow_to_load;
 use super::{Origin, StoreId, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::doc::DocRule;
@@ -129,6 +130,8 @@ pub struct SharedLog {
     slack: usize,
     /// About the largest size of the document since this process last compacted the log.
     peak: usize,
+    /// Whether the log was long when this process loaded it, and the process has not appended since.
+    was_slow_to_load: bool,
     purge: Option<Purge>,
 }
 
@@ -169,13 +172,15 @@ impl SharedLog {
             state: State::Behind,
             wants_refresh: false,
             peak: 0,
+            was_slow_to_load: false,
             purge: None,
             slack: 64 << 10,
         }
     }
 
     /// Sets how often the database log of a document's updates is compacted: on average, when it has grown by the
-    /// document's size plus `bytes`. The default is 64 KiB.
+    /// document's size plus `bytes`. The default is 64 KiB. The first append also compacts a log that was loaded with
+    /// 16 rows or more, if they outweigh its snapshot.
     pub fn set_slack(&mut self, bytes: usize) {
         self.slack = bytes;
     }
@@ -252,8 +257,13 @@ impl SharedLog {
                 if doc.doc.keeps(DocRule::LostRowsAreAppendedAgain) {
                     self.version = VersionVector::new();
                 }
+                // A later whole read follows another process's compaction. Answering it with one could go on for ever.
+                self.was_slow_to_load = self.cursor.number == 0 && is_long(&rows);
                 self.cursor = Cursor::default();
-                return self.read(doc, now, &rows, origin);
+                self.read(doc, now, &rows, origin)?;
+                if self.was_slow_to_load {
+                    doc.prune_for_compaction();
+                }
             }
             (
                 State::Appending {
@@ -317,7 +327,9 @@ impl SharedLog {
         let interval = doc.store().size().total().saturating_add(self.slack);
         let is_due = random.index(interval.max(1)) < bytes.len() + ROW_OVERHEAD
             // A deletion is a short row, however much it frees.
-            || self.peak / 2 > interval;
+            || self.peak / 2 > interval
+            || self.was_slow_to_load;
+        self.was_slow_to_load = false;
         let compacts = self.purge.map_or(is_due, |purge| purge != Purge::Announce);
         self.peak = if compacts { 0 } else { self.peak.max(interval) };
         let stamp = random.next_u64() >> 11;
@@ -426,6 +438,15 @@ impl SharedLog {
         theirs.iter().all(|record| is_matched(record, &own))
             && own.iter().all(|record| is_matched(record, &theirs))
     }
+}
+
+fn is_long(rows: &[Row]) -> bool {
+    let size = |row: &Row| row.bytes.len() + ROW_OVERHEAD;
+    is_slow_to_load(
+        rows.len(),
+        rows.iter().map(size).sum(),
+        rows.first().map_or(0, size),
+    )
 }
 
 /// Part of the stored format. A collision only causes a retry.

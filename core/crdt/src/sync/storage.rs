@@ -9,7 +9,7 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::message::{Update, encode_update};
-use super::{Origin, StoreId, SyncError, SyncedDoc, log};
+use super::{FEW_TOMBSTONES, Origin, StoreId, SyncError, SyncedDoc, TOMBSTONES, log};
 use crate::Micros;
 use crate::doc::{Doc, DocRule};
 use crate::{ApplyError, News, Replicated, VersionVector};
@@ -17,8 +17,20 @@ use crate::{ApplyError, News, Replicated, VersionVector};
 /// A log is rewritten when it is this many times as large as its snapshot or its document, and at least this large.
 const GROWTH: usize = 4;
 const SMALL_LOG: usize = 256 << 10;
+/// Fewer updates cost little to load, compared with opening the store.
+const MANY_UPDATES: usize = 16;
+/// A document whose log was slow to load keeps one tombstone for this many bytes of its contents.
+const CONTENT_PER_TOMBSTONE: usize = 64;
 /// Later than every revision.
 const NO_PURGE: u64 = u64::MAX;
+
+/// Whether the first write after loading a log should compact it, given its number of updates and its size.
+///
+/// The limits for an open log are generous, because nobody reads it. A document that is opened for each edit would read
+/// that much every time. The updates must outweigh the snapshot, so that the cost of compaction stays in proportion.
+pub(super) fn is_slow_to_load(updates: usize, size: usize, snapshot_size: usize) -> bool {
+    updates >= MANY_UPDATES && size / 2 > snapshot_size
+}
 
 /// The storage format of a document: one log file or separate records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -189,6 +201,11 @@ impl SyncedDoc {
         origin: Origin,
     ) -> Result<usize, SyncError> {
         let contents = log::read(bytes, self.doc.keeps(DocRule::DamageIsReported))?;
+        let is_slow = is_slow_to_load(
+            contents.updates.len(),
+            contents.intact,
+            contents.snapshot_size,
+        );
         let mut updates = contents.updates.into_iter();
         self.load_store(now, store, origin, &mut |doc| {
             updates.try_for_each(|(offset, update)| {
@@ -206,11 +223,26 @@ impl SyncedDoc {
         })?;
         if let Some(writer) = self.writer(store) {
             (writer.size, writer.snapshot_size) = (contents.intact, contents.snapshot_size);
-            if !contents.can_append {
+            if !contents.can_append || is_slow {
                 writer.version = None;
             }
         }
+        if is_slow {
+            self.prune_for_compaction();
+        }
         Ok(contents.intact)
+    }
+
+    /// Prunes the oldest tombstones of a small document, which the default limit would let grow to many times its size.
+    pub(super) fn prune_for_compaction(&mut self) {
+        // The tombstones of an open step have not been sent yet, and a limit that the application chose stays in force.
+        if self.is_in_step || self.tombstones != TOMBSTONES {
+            return;
+        }
+        self.tombstones =
+            FEW_TOMBSTONES.max(self.doc.store().size().content / CONTENT_PER_TOMBSTONE);
+        self.prune();
+        self.tombstones = TOMBSTONES;
     }
 
     /// Merges stored records, in any order, into the document.

@@ -107,10 +107,7 @@ export class PostgresStore {
 
   async #close() {
     try {
-      if (this.#state === "ended") return;
-      await this.#log.saved;
-      const last = this.#doc.handOver();
-      if (last) await this.ids.give(last);
+      if (this.#state !== "ended") await this.#log.saved;
     } finally {
       this.#stop();
     }

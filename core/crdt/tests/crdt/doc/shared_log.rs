@@ -159,6 +159,37 @@ fn a_log_is_compacted_when_it_has_grown_by_the_document_and_the_slack() {
 }
 
 #[test]
+fn only_the_first_append_compacts_a_log_that_was_slow_to_load() {
+    for (len, edits, is_slow) in [
+        (1, 14, false),
+        (1, 15, true),
+        (8_000, 15, false),
+        (8_000, 99, true),
+    ] {
+        let mut author = SyncedDoc::new(1);
+        fill(&mut author, "a", len);
+        let mut rows = vec![row(1, &author.full_update())];
+        let later = updates(&mut author, |doc| (0..edits).for_each(|n| doc.push(n, "1")));
+        rows.extend((2..).zip(&later).map(|(number, bytes)| row(number, bytes)));
+
+        let mut doc = SyncedDoc::new(50);
+        let log = SharedLog::attach(&mut doc);
+        let mut process = Process { doc, log };
+        process.read(Reply::Whole(rows)).unwrap();
+        assert_eq!(process.request(), None, "reading writes nothing");
+        for (number, compacts) in [(edits + 2, is_slow), (edits + 3, false)] {
+            process.doc.push(number, "1");
+            assert_eq!(
+                process.append().snapshot.is_some(),
+                compacts,
+                "{len} {edits}"
+            );
+            process.finish(Reply::Appended(number)).unwrap();
+        }
+    }
+}
+
+#[test]
 fn a_dot_that_is_a_character_at_one_server_and_something_else_at_another_is_a_reused_id() {
     let character: [Edit; 2] = [|doc| doc.splice(0, 0, "ab"), |doc| doc.splice(0, 2, "")];
     let value: [Edit; 2] = [|doc| doc.set(1, "a", "1"), |doc| doc.delete(2, "a")];
