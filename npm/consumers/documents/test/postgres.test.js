@@ -187,10 +187,11 @@ test("after a failover to a standby that lags, open documents are stored again, 
   let port = database.port;
   const route = await proxy(t, () => port);
   const { servers, postgres } = await pair(t, { postgres: database.newSchema(route.port) });
-  const ended = await servers[0].open("ids");
+  const ended = await enter(t, servers[0], "/ids");
   const { replica } = ended.doc;
-  ended.doc.counter("c").add(1);
-  await ended.release();
+  await save(ended, "tent");
+  await ended.connection.close();
+  await servers[0].events.find(({ type }) => type === "disconnected");
   const [ada] = await enterEach(t, servers);
   const standby = await Postgres.create({ primary: database });
   t.after(() => standby.remove());

@@ -84,9 +84,11 @@ testEach("onCreate fills a document once, and one that throws leaves nothing", a
 
 testEach("the replica ID of an ended session is lent to one client", async (t, start) => {
   const server = await start();
-  const { doc } = await server.open("trip");
-  doc.counter("c").add(1);
-  const { replica } = doc;
+  const ended = await enter(t, server, "/trip");
+  const { replica } = ended.doc;
+  await save(ended, "tent");
+  await ended.connection.close();
+  await server.events.find(({ type }) => type === "disconnected");
   await server.close();
   const again = await start();
   const clients = await Promise.all([1, 2, 3].map(() => enter(t, again, "/trip")));
