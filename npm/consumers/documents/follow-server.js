@@ -3,11 +3,14 @@
 import { randomInt } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 import { serveDocuments } from "quorate/server";
 
 import { TOKEN } from "./hosts.js";
+
+const RETRY_MS = 50;
 
 /** A handler that copies documents to a table, or else to files in a directory. */
 export function copyTo(target) {
@@ -35,6 +38,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   await server.follow(follower, (changed) => copy(changed).then(() => process.send("called")), { delayMs: 0 });
   // The names move on, because a later edit would hide a lost change.
   for (let step = 0; ; step++) {
-    await Promise.allSettled([0, 1, 2].map(() => change(server, `${round}-${step + randomInt(3)}`)));
+    const names = [0, 1, 2].map(() => `${round}-${step + randomInt(3)}`);
+    await Promise.all(names.map((name) => change(server, name).catch(() => sleep(RETRY_MS))));
   }
 }

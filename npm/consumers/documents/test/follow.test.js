@@ -9,6 +9,7 @@ import { appendFile, cp, readFile, readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { after, describe, test } from "node:test";
 
+import { Registry } from "prom-client";
 import { init } from "quorate";
 
 import { copyTo } from "../follow-server.js";
@@ -112,7 +113,7 @@ const onBoth = {
   },
 
   async "a long backfill keeps the queue short, and continues after a stop"(t, server) {
-    if (server.dir && EFFORT < 100) return t.skip("runs in the full tier");
+    if (EFFORT < 100) return t.skip("runs in the full tier");
     for (let batch = 0; batch < 10; batch++) {
       await Promise.all(Array.from({ length: 25 }, (_, at) => contentsOf(server, `${batch}-${at}`)));
     }
@@ -218,7 +219,7 @@ describe("followers", { concurrency: 8 }, () => {
     for (const [title, check] of Object.entries(onBoth)) {
       test(`${kind}: ${title}`, async (t) => {
         const { options } = await create(t);
-        await check(t, await serve(t, { ...options, metrics: true }), options);
+        await check(t, await serve(t, { ...options, metrics: new Registry() }), options);
       });
     }
   }
