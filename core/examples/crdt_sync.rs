@@ -47,7 +47,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     sync(&mut phone, &mut laptop)?;
 
     // Save the list and load it under a new replica ID, so that it is safe to open the same file twice.
-    // A crash during `fs::write` can destroy the file. `save` in `doc_sync.rs` replaces a file safely.
+    // A crash during `fs::write` can destroy the file. `tag_store/node.rs` replaces a file safely.
     let file = env::temp_dir().join(format!("quorate-crdt-sync-{}", process::id()));
     fs::write(&file, phone.encode())?;
     let mut phone = List::load(&fs::read(&file)?, fresh(1))?;

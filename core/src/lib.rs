@@ -22,7 +22,7 @@
 //! # Documents
 //!
 //! Two replicas edit a document independently, then merge. This example needs the feature `serde`.
-//! `examples/doc_sync.rs` adds a log file and TCP.
+//! The crate `quorate-client` adds storage and a connection to the document server.
 //!
 //! ```
 //! # #[cfg(feature = "serde")] {

@@ -1,4 +1,4 @@
-// The lock that gives a directory to one process.
+// The lock that gives a directory to one process. `client/src/disk/lock.rs` must agree with it.
 //
 // The lock is a Unix socket in the directory, because the kernel knows whether a process still listens on it. Each
 // process creates its own socket before it looks for others, so of two that start together, at least one sees the

@@ -15,9 +15,10 @@ use crate::workspace::Workspace;
 use crate::{documentation, pack, process};
 
 /// The published libraries. The kernel's four crates are listed through `quorate`.
-const CRATES: [&str; 12] = [
+const CRATES: [&str; 13] = [
     "quorate",
     "quorate_advisor",
+    "quorate_client",
     "quorate_host",
     "quorate_json",
     "quorate_lincheck",

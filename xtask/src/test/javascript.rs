@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::context::{Context, Ran, before_counting, counted};
 use super::plan::Selection;
+use super::rust;
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
@@ -18,13 +19,13 @@ pub(super) const BUNDLERS: &str = "npm/consumers/bundlers";
 const ENGINES: &str = "npm/consumers/engines";
 pub(super) const MANUAL: &str = "npm/consumers/manual";
 pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
-pub(super) const RUST_PEER: &str = "npm/consumers/rust-peer";
+pub(super) const RUST_CLIENT: &str = "npm/consumers/rust-client";
 
 /// The consumers of the quick tier. Together they load every WebAssembly module.
 const QUICK: [&str; 3] = ["autoscale", "node", "stored"];
 
 /// The file in the target directory that describes the native build to a consumer.
-pub(super) const NATIVE_BUILD: &str = "native-build.json";
+const NATIVE_BUILD: &str = "native-build.json";
 
 /// The other directories of `npm/consumers/` that are npm packages.
 pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
@@ -35,7 +36,7 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
         .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|path| path.join("package.json").is_file())
         .filter(|path| {
-            ![BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_PEER]
+            ![BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_CLIENT]
                 .iter()
                 .any(|own| path.ends_with(own))
         })
@@ -68,6 +69,20 @@ pub(super) fn other_engines(context: &Context) -> Ran {
         counts += run_consumers(context, &[context.workspace.path(ENGINES)])?;
     }
     Ok(counts)
+}
+
+/// Runs a consumer that also uses the build of the `native` suite.
+pub(super) fn run_with_native_build(context: &Context, consumer: &str) -> Ran {
+    describe_native_build(context).map_err(before_counting)?;
+    run_consumers(context, &[context.workspace.path(consumer)])
+}
+
+/// Writes Cargo's JSON messages, which tell a consumer where the libraries and the programs are.
+fn describe_native_build(context: &Context) -> Result<(), Error> {
+    let mut cargo = rust::native_tests(context);
+    cargo.args(["--no-run", "--message-format=json-render-diagnostics"]);
+    let file = context.workspace.target().join(NATIVE_BUILD);
+    fs::write(&file, process::capture(&mut cargo)?).map_err(Error::file(&file))
 }
 
 /// Tests of each consumer, in a copy outside the package: inside it, imports would find the sources

@@ -6,7 +6,6 @@ mod context;
 mod install;
 mod javascript;
 mod licences;
-mod manual;
 mod node_upgrade;
 mod plan;
 mod rust;
@@ -231,14 +230,12 @@ impl Context<'_> {
             Suite::Platforms => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::PLATFORMS)])
             }
-            Suite::RustPeer => {
-                javascript::run_consumers(self, &[self.workspace.path(javascript::RUST_PEER)])
-            }
+            Suite::RustClient => javascript::run_with_native_build(self, javascript::RUST_CLIENT),
             Suite::Engines => javascript::other_engines(self),
             Suite::NodeUpgrade => node_upgrade::run(self),
             Suite::Install => install::run(self),
             Suite::Compat => compat::run(self),
-            Suite::Manual => manual::run(self),
+            Suite::Manual => javascript::run_with_native_build(self, javascript::MANUAL),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
             Suite::BuildTime => times::check_budgets(self.workspace).map_err(before_counting),

@@ -49,6 +49,7 @@ impl Plan {
                 Suite::Doc,
                 Suite::Exports,
                 Suite::Consumers,
+                Suite::RustClient,
                 Suite::Compat,
                 Suite::Manual,
                 Suite::E2e,

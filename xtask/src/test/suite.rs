@@ -31,14 +31,14 @@ pub(crate) enum Suite {
     Bundlers,
     /// The packed npm package in Deno, Bun, Next.js and workerd (release only)
     Platforms,
-    /// The Rust example `doc_sync` against its Node client (release only)
-    RustPeer,
     /// `quorate-node` with TLS, and a rolling upgrade from processes of version 0.2.0 (release only)
     NodeUpgrade,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
     /// Programs and stored data of released versions, where they lie beside the checkout
     Compat,
+    /// `quorate-client` against the server and the directories of the npm package
+    RustClient,
     /// The code samples in the Markdown files
     Manual,
     /// Build of the page
@@ -92,7 +92,7 @@ impl Suite {
             Self::Consumers => "consumers",
             Self::Bundlers => "bundlers",
             Self::Platforms => "platforms",
-            Self::RustPeer => "rust-peer",
+            Self::RustClient => "rust-client",
             Self::Install => "install",
             Self::NodeUpgrade => "node-upgrade",
             Self::Compat => "compat",
@@ -114,7 +114,6 @@ impl Suite {
                 | Self::Licences
                 | Self::Bundlers
                 | Self::Platforms
-                | Self::RustPeer
                 | Self::Install
                 | Self::NodeUpgrade
                 | Self::Instructions
@@ -140,7 +139,7 @@ impl Suite {
             | Self::Consumers
             | Self::Bundlers
             | Self::Platforms
-            | Self::RustPeer
+            | Self::RustClient
             | Self::Install
             | Self::Compat
             | Self::Manual => Lane::Package,
@@ -172,12 +171,12 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
-            Self::Consumers | Self::Engines | Self::Exports | Self::Install | Self::RustPeer => {
-                &[Tool::Node]
-            }
+            Self::Consumers | Self::Engines | Self::Exports | Self::Install => &[Tool::Node],
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
-            Self::Bundlers | Self::Platforms | Self::E2e => &[Tool::Node, Tool::Browser],
+            Self::Bundlers | Self::Platforms | Self::RustClient | Self::E2e => {
+                &[Tool::Node, Tool::Browser]
+            }
         }
     }
 
@@ -188,7 +187,7 @@ impl Suite {
             | Self::Consumers
             | Self::Bundlers
             | Self::Platforms
-            | Self::RustPeer
+            | Self::RustClient
             | Self::Install
             | Self::Compat
             | Self::Manual => &[Self::Package],
@@ -216,7 +215,7 @@ impl Suite {
             }
             Self::Bundlers => has("npm/package.json") && has(javascript::BUNDLERS),
             Self::Platforms => has("npm/package.json") && has(javascript::PLATFORMS),
-            Self::RustPeer => has("npm/package.json") && has(javascript::RUST_PEER),
+            Self::RustClient => has("npm/package.json") && has(javascript::RUST_CLIENT),
             Self::NodeUpgrade => has("node/Cargo.toml") && has(".git"),
             Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),

@@ -8,8 +8,9 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 12] = [
+const LAYERS: [(&str, &str); 13] = [
     ("cli/src", "decide inspect prometheus scale fuzz mutants"),
+    ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "guard policy controller"),
     (
         "core/crdt/src",

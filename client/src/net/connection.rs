@@ -1,0 +1,222 @@
+//! A connection's handle, and the task that reconnects.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::{Notify, watch};
+use tokio::time::{sleep, timeout};
+
+use super::attempt::{Attempt, Ending};
+use super::endpoint::{Endpoint, Socket};
+use super::session::Session;
+use super::state::{ConnectionState, Progress, Status};
+use super::token::Token;
+use crate::backoff::Backoff;
+use crate::error::{Error, ErrorKind};
+use crate::shared::Shared;
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Keeps a document in sync with a server, and reconnects after interruptions. The [crate](crate) has an example.
+///
+/// It runs until you close it or its document, or until the server refuses it. Dropping this handle does not end it.
+#[derive(Clone, Debug)]
+pub struct Connection {
+    shared: Arc<Shared>,
+    endpoint: Endpoint,
+    initial: u64,
+    state: watch::Receiver<ConnectionState>,
+    progress: watch::Receiver<Progress>,
+    wanted: Arc<Notify>,
+    stop: Arc<Notify>,
+}
+
+impl Connection {
+    pub(crate) fn start(
+        shared: Arc<Shared>,
+        url: &str,
+        token: Token,
+        mut is_closing: watch::Receiver<bool>,
+    ) -> Result<Self, Error> {
+        let endpoint = Endpoint::parse(url)?;
+        let mut session = Session::new(Arc::clone(&shared), endpoint.clone(), token);
+        let stop = Arc::new(Notify::new());
+        let connection = Self {
+            shared,
+            endpoint,
+            initial: session.initial,
+            state: session.state.subscribe(),
+            progress: session.progress.subscribe(),
+            wanted: Arc::clone(&session.wanted),
+            stop: Arc::clone(&stop),
+        };
+        tokio::spawn(async move {
+            let stopped = async {
+                tokio::select! {
+                    () = stop.notified() => {}
+                    _ = is_closing.wait_for(|is_closing| *is_closing) => {}
+                }
+            };
+            let error = keep_connected(&mut session, stopped).await.err();
+            session.report_closed(error.as_ref());
+            let reason = error.unwrap_or_else(|| session.endpoint.closed());
+            session
+                .progress
+                .send_modify(|progress| progress.ended = Some(reason));
+        });
+        Ok(connection)
+    }
+
+    /// Waits until this side and the server have been equal for the first time.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the connection ends first, or the document is too large for the server.
+    pub async fn synced(&self) -> Result<(), Error> {
+        let mut progress = self.progress.clone();
+        progress.mark_changed();
+        self.wait(progress, |progress| {
+            if progress.has_synced {
+                return Some(Ok(()));
+            }
+            let failure = progress.failure.clone().map(|(_, error)| error);
+            progress.ended.clone().or(failure).map(Err)
+        })
+        .await
+    }
+
+    /// Waits until every edit so far is on the server's disk, however many reconnects that takes.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`synced`](Self::synced), and if the server ignores the edits or is too old to confirm them.
+    pub async fn saved(&self) -> Result<(), Error> {
+        let revision = self.shared.lock().synced.doc().revision();
+        let mut progress = self.progress.clone();
+        // Only a new answer counts: the access or the server's limits may have changed since the last one.
+        if let Some(error) = &progress.borrow_and_update().ended {
+            return Err(error.clone());
+        }
+        self.wanted.notify_one();
+        self.wait(progress, |progress| {
+            match (&progress.ended, &progress.failure) {
+                (Some(error), _) => Some(Err(error.clone())),
+                (_, Some((upto, error))) if *upto >= revision => Some(Err(error.clone())),
+                _ => (progress.stored >= revision).then_some(Ok(())),
+            }
+        })
+        .await
+    }
+
+    /// Returns the current state.
+    pub fn state(&self) -> ConnectionState {
+        // The task may not have seen the latest edit yet.
+        let last_edit = self.shared.lock().last_edit.max(self.initial);
+        let has_unsaved_edits = last_edit > self.progress.borrow().stored;
+        ConnectionState {
+            has_unsaved_edits,
+            ..self.state.borrow().clone()
+        }
+    }
+
+    /// Returns a channel with the latest state. It closes when the connection has ended.
+    pub fn watch(&self) -> watch::Receiver<ConnectionState> {
+        self.state.clone()
+    }
+
+    /// Sends the waiting edits if the WebSocket is open, returns the replica ID to the server, and ends the connection.
+    ///
+    /// It gives up after ten seconds. Only [`saved`](Self::saved) tells you that the server has the edits.
+    pub async fn close(&self) {
+        self.stop.notify_one();
+        let mut progress = self.progress.clone();
+        while progress.changed().await.is_ok() {}
+    }
+
+    async fn wait(
+        &self,
+        mut progress: watch::Receiver<Progress>,
+        outcome: impl Fn(&Progress) -> Option<Result<(), Error>>,
+    ) -> Result<(), Error> {
+        while progress.changed().await.is_ok() {
+            if let Some(outcome) = outcome(&progress.borrow_and_update()) {
+                return outcome;
+            }
+        }
+        Err(self.endpoint.closed())
+    }
+}
+
+/// Makes attempts until `stopped` completes, or until one fails in a way that another would too.
+async fn keep_connected(
+    session: &mut Session,
+    stopped: impl Future<Output = ()>,
+) -> Result<(), Error> {
+    tokio::pin!(stopped);
+    let mut backoff = Backoff::new(250, 30_000);
+    loop {
+        session.report(|state| state.status = Status::Connecting);
+        let opened = tokio::select! {
+            biased;
+            () = &mut stopped => return Ok(()),
+            opened = open(session) => opened,
+        };
+        let ending = match opened {
+            Ok((socket, token)) => {
+                let mut attempt = Attempt::start(session, socket, token);
+                let ending = tokio::select! {
+                    () = &mut stopped => {
+                        attempt.close().await;
+                        return Ok(());
+                    }
+                    ending = attempt.run() => ending,
+                };
+                if attempt.was_stable() {
+                    backoff.reset();
+                }
+                ending
+            }
+            Err(error) => Ending::Retry(Some(error)),
+        };
+        let error = match ending {
+            Ending::Final(error) => return Err(error),
+            Ending::Retry(error) => error,
+        };
+        session.report_closed(error.as_ref());
+        // Retries succeed only after the document shrinks or the limit is raised, so the application must know.
+        if let Some(error) = error.filter(|error| error.kind() == ErrorKind::TooLarge) {
+            session
+                .progress
+                .send_modify(|progress| progress.failure = Some((u64::MAX, error)));
+        }
+        tokio::select! {
+            () = &mut stopped => return Ok(()),
+            () = session.while_offline(sleep(backoff.next_pause())) => {}
+        }
+    }
+}
+
+/// Fetches a token, and opens a WebSocket.
+async fn open(session: &mut Session) -> Result<(Socket, String), Error> {
+    let endpoint = session.endpoint.clone();
+    let fetch = (session.token.fetch)();
+    let opening = async {
+        let token = fetch
+            .await
+            .map_err(|cause| format!("the token function failed: {cause}"))?;
+        let socket = endpoint
+            .dial()
+            .await
+            .map_err(|cause| format!("cannot connect: {cause}"))?;
+        Ok((socket, token))
+    };
+    session
+        .while_offline(timeout(CONNECT_TIMEOUT, opening))
+        .await
+        .unwrap_or_else(|_| {
+            Err(format!(
+                "the connection did not open within {CONNECT_TIMEOUT:?}"
+            ))
+        })
+        .map_err(|what| endpoint.error(ErrorKind::Unavailable, what))
+}
