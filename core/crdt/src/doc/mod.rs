@@ -68,7 +68,7 @@ pub use super::text::StoredCharacter;
 pub(crate) use api::levels::{Level, Register};
 #[cfg(feature = "serde")]
 pub use api::typed::{Item, List, Map, ReadError};
-pub(crate) use compat::repair::is_repair;
+pub(crate) use compat::repair::{REPAIR_TIME, is_repair};
 #[cfg(feature = "serde")]
 pub use containers::counter::handle::CounterMut;
 pub(crate) use containers::counter::label::Label;

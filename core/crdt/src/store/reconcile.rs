@@ -21,6 +21,8 @@ pub(crate) struct Amounts {
     pub(crate) are_at: fn(PathRef<'_>) -> bool,
     /// Whether the caller writes this event again itself.
     pub(crate) is_left_out: fn(Live<'_>) -> bool,
+    /// Whether the author of a tombstone can have meant this event.
+    pub(crate) can_mean: fn(&Record, Live<'_>) -> bool,
     /// Where one lies that is made anew under another id.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
     /// What is known of replicas other than the own one, beyond what the other side has seen.
@@ -54,15 +56,17 @@ impl Store {
         joined.apply_full_events(theirs)?;
         // What others have removed, and only this side knows of, was shown there all the same.
         let mut shown_there = &theirs.live[..0];
-        if let Some(news) = amounts.and_then(|amounts| amounts.of_others.as_ref()) {
+        if let Some(Amounts {
+            of_others: Some(news),
+            can_mean,
+            ..
+        }) = amounts
+        {
             // If a third replica's ID was the reused one, a tombstone may name another event than it removed.
             let mut news = news.clone();
             news.records.retain_mut(|record| {
-                let is_meant = |dot: &Dot| {
-                    joined
-                        .get(*dot)
-                        .is_none_or(|live| live.path.is_under(record.path.as_ref()))
-                };
+                let is_meant =
+                    |dot: &Dot| joined.get(*dot).is_none_or(|live| can_mean(record, live));
                 let kills = record.kills.iter().copied().filter(is_meant).collect();
                 narrow(record, kills)
             });

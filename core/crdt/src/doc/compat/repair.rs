@@ -16,11 +16,15 @@ use crate::doc::paths::layout::{Held, parent, register_path};
 use crate::doc::paths::register::{LATEST, is_late, is_stand_in, stand_in, value_at};
 use crate::doc::{Doc, DocError, Shape};
 use crate::text::distinct;
-use crate::{Dot, Live, Micros, Path, VersionVector};
+use crate::{Dot, Live, Micros, Path, Record, VersionVector};
 
 /// Under a reused ID, two replicas can hold different events without knowing it. Each would revert the other's repairs
 /// forever.
 const MOST_IN_A_ROW: u8 = 16;
+
+/// The time of a tombstone that removes only a counter's repairs. It lies in 1975, too early for a wall clock and too
+/// late for a clock that starts at zero.
+pub(crate) const REPAIR_TIME: Micros = Micros(0xAAAA_AAAA_AAAB);
 
 /// The state of [`Doc::repair`].
 #[derive(Clone, Debug, Default)]
@@ -70,7 +74,7 @@ impl Doc {
         for path in distinct(core::mem::take(&mut self.repairs.pending)) {
             // The path of a container ends in its kind, and that of an entry in its key.
             if path.segments().count().is_multiple_of(2) {
-                self.correct_counter(now, &path)?;
+                self.correct_counter(&path)?;
             } else {
                 self.correct_revival(&path)?;
                 self.stand_in_for(now, &path)?;
@@ -200,7 +204,7 @@ impl Doc {
         Ok(())
     }
 
-    fn correct_counter(&mut self, now: Micros, counter: &Path) -> Result<(), DocError> {
+    fn correct_counter(&mut self, counter: &Path) -> Result<(), DocError> {
         let mut rows = rows(&self.store, counter);
         rows.retain(|row| {
             let label = Label::from_time(row.at);
@@ -218,23 +222,12 @@ impl Doc {
             plain_total += i128::from(amount_of(row));
         }
         let without_cutoffs = total(counter, &known).unwrap_or(0);
-        self.keep_one(now, counter, Label::Supplement, value - without_cutoffs)?;
-        self.keep_one(
-            now,
-            counter,
-            Label::Correction,
-            without_cutoffs - plain_total,
-        )
+        self.keep_one(counter, Label::Supplement, value - without_cutoffs)?;
+        self.keep_one(counter, Label::Correction, without_cutoffs - plain_total)
     }
 
     /// Leaves one event with this label and amount in a counter, or none for the amount zero.
-    fn keep_one(
-        &mut self,
-        now: Micros,
-        counter: &Path,
-        label: Label,
-        amount: i128,
-    ) -> Result<(), DocError> {
+    fn keep_one(&mut self, counter: &Path, label: Label, amount: i128) -> Result<(), DocError> {
         let amount = i64::try_from(amount).unwrap_or(0);
         let (mut right, mut has_wrong) = (None, false);
         // All replicas keep the same one of concurrent repairs. If each wrote another, they would never agree.
@@ -246,7 +239,7 @@ impl Doc {
             }
         }
         if has_wrong {
-            self.record(now, counter, None, &|live| {
+            self.record(REPAIR_TIME, counter, None, &|live| {
                 is_in_counter(live, counter)
                     && Label::from_time(live.at) == label
                     && Some(live.dot) != right
@@ -262,6 +255,12 @@ impl Doc {
 /// Whether an event exists only for older releases.
 pub(crate) fn is_repair(event: Live<'_>) -> bool {
     is_stand_in(event) || Label::of(event).is_some_and(Label::is_repair)
+}
+
+/// Whether the author of a tombstone can have meant this event. Under a reused ID, its dot may name another one.
+pub(in crate::doc) fn can_mean(record: &Record, event: Live<'_>) -> bool {
+    // Repairs share their rows with real sums, so the path alone would let a repair's tombstone remove one.
+    event.path.is_under(record.path.as_ref()) && (record.at != REPAIR_TIME || is_repair(event))
 }
 
 /// Whether an event is a stand-in, or has a label that older releases do not know.

@@ -6,7 +6,7 @@ mod sweep;
 use alloc::vec::Vec;
 
 use crate::Micros;
-use crate::doc::compat::repair::{is_labelled, is_repair};
+use crate::doc::compat::repair::{can_mean, is_labelled, is_repair};
 use crate::doc::containers::counter::label::{Label, is_row};
 use crate::doc::notes::{Note, text_listener};
 use crate::doc::paths::layout;
@@ -159,6 +159,7 @@ impl Doc {
         let amounts = Amounts {
             are_at: is_row,
             is_left_out: is_labelled,
+            can_mean,
             under: layout::row_under,
             of_others: self.store.news_of_others(&theirs.context),
         };
@@ -249,7 +250,7 @@ impl Doc {
         }
     }
 
-    /// Fails if a new tombstone names an event that is live outside the tombstone's path. Its author meant another
+    /// Fails if a new tombstone names a live event that it cannot have removed. Its author meant another
     /// event with the same dot, and merging would remove this one.
     pub(crate) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
         let (News::Delta(Delta { records, .. }) | News::Full(FullState { records, .. })) = news;
@@ -259,7 +260,7 @@ impl Doc {
             }
             for &dot in record.kills.iter() {
                 let live = self.store.get(dot);
-                if live.is_some_and(|live| !live.path.is_under(record.path.as_ref())) {
+                if live.is_some_and(|live| !can_mean(record, live)) {
                     return Err(AnswerError::Clash { dot: Some(dot) });
                 }
             }

@@ -140,6 +140,7 @@ impl<K: Element> Replicated for OrMap<K> {
         let amounts = Amounts {
             are_at: |path| Kind::of_path(path) == Some(Kind::Counter),
             is_left_out: |_| false,
+            can_mean: |record, live| live.path.is_under(record.path.as_ref()),
             under: |path, _| path.to_path(),
             of_others: self.store.news_of_others(&theirs.context),
         };

@@ -264,7 +264,7 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (670_889, 0xd224_73f0_b800_e98c),
+            (672_986, 0x6f2c_d0f6_32df_aaa9),
             (9_514, 0x9c65_a766_26dc_3301)
         ]
     );

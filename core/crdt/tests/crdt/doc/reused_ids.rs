@@ -416,3 +416,44 @@ fn a_side_that_leads_or_has_not_written_gives_up_an_id_that_others_use() {
         assert_eq!(end.doc.doc().store().replica() != id, gives_way);
     }
 }
+
+#[test]
+fn the_tombstone_of_a_repair_does_not_remove_a_sum_with_the_same_dot() {
+    let mut voter = SyncedDoc::new(2);
+    voter.vote(1, 7);
+    let [mut one, mut twin, mut other] = [1, 1, 3].map(|seed| copy(&voter, seed));
+    // Two clearings need a correction, which is the twin's second event.
+    other.clear_votes(2);
+    twin.clear_votes(2);
+    twin.apply(at(3), &other.full_update(), Origin::NONE)
+        .unwrap();
+    one.apply(at(3), &other.full_update(), Origin::NONE)
+        .unwrap();
+    one.set(3, "first", "1");
+    one.vote(3, 5);
+    let mut third = copy(&twin, 4);
+    third.step(4, |doc, now| {
+        doc.increment(now, &place("votes", Shape::Counter), 1)
+    });
+    voter.vote(4, 1);
+    third
+        .apply(at(5), &voter.full_update(), Origin::NONE)
+        .unwrap();
+    third.clear_votes(6);
+    let mut removal = third.doc().delta_since(one.doc().context()).unwrap();
+    // The baseline's tombstone would reveal the reuse by its path.
+    let first = Dot::new(one.doc().store().replica(), 1);
+    for record in &mut removal.records {
+        record.kills = record
+            .kills
+            .iter()
+            .copied()
+            .filter(|&dot| dot != first)
+            .collect();
+    }
+    let refusal = one
+        .apply(at(7), &removal.encode(), Origin::NONE)
+        .unwrap_err();
+    assert!(refusal.is_reused_id());
+    assert_eq!(shown(&one)["votes"], 5);
+}
