@@ -12,6 +12,11 @@ import { checkFunction, shownType } from "./values.js";
 /** What the generated code calls the containers. */
 export const SHAPES = { map: 77, list: 76, set: 83, counter: 67, flag: 70, text: 84 };
 
+/** The kind of the container at an address. @param {Uint8Array} address */
+export function kindAt([shape]) {
+  return /** @type {keyof typeof SHAPES} */ (Object.keys(SHAPES)[Object.values(SHAPES).indexOf(shape)]);
+}
+
 /**
  * The name of a top-level container, without the suffix that its key has while another kind has the same name.
  *

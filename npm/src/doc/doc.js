@@ -158,6 +158,22 @@ export class Doc {
   }
 
   /**
+   * Returns to the contents of an earlier save, with its kinds of containers. Only the difference is written, as one
+   * step that other replicas receive and that undo reverts.
+   *
+   * @param {Uint8Array} saved Anything that `Doc.load` accepts.
+   * @param {unknown} [origin] Passed to listeners.
+   */
+  restore(saved, origin) {
+    const version = DocState.load(saved, "default");
+    try {
+      this.transact(() => this.#session.state.restore(version), origin);
+    } finally {
+      version.free();
+    }
+  }
+
+  /**
    * Adds an event listener, and returns a function that removes it.
    *
    * @template {keyof Events} E

@@ -1,7 +1,7 @@
 // Describes nested containers, so that one write creates them with their contents.
 
 import { QuorateError } from "../error.js";
-import { SHAPES } from "./container.js";
+import { SHAPES, kindAt, locate } from "./container.js";
 import { insertAll, putAll } from "./containers.js";
 import { checkString } from "./text.js";
 import { NewContainer, checkAmount, checkFlag, checkText, depthOf, pack, packFields, shownType } from "./values.js";
@@ -18,9 +18,7 @@ export const shared = {
    * @returns {NewContainer<"map", F>}
    */
   map(fields = /** @type {F} */ ({})) {
-    const packed = packFields(fields);
-    const depth = depthOf(packed.map(([, value]) => value));
-    return new NewContainer(SHAPES.map, (state, address) => putAll(state, address, packed), depth);
+    return newMap(packFields(fields));
   },
 
   /**
@@ -29,8 +27,7 @@ export const shared = {
    * @returns {NewContainer<"list", I[]>}
    */
   list(items = []) {
-    const packed = arrayOf(items).map(pack);
-    return new NewContainer(SHAPES.list, (state, address) => insertAll(state, address, 0, packed), depthOf(packed));
+    return newList(arrayOf(items).map(pack));
   },
 
   /** @returns {NewContainer<"text">} */
@@ -60,7 +57,43 @@ export const shared = {
     checkFlag(value);
     return new NewContainer(SHAPES.flag, (state, address) => value && state.raise(address, value));
   },
+
+  /**
+   * Copies the current contents of a container of any document. The containers inside it keep their kinds.
+   *
+   * @param {import("./container.js").Container} container
+   * @returns {NewContainer}
+   */
+  copy(container) {
+    const { session, address } = locate(container);
+    return copyOf(session, address);
+  },
 };
+
+/** @param {ReturnType<typeof packFields>} fields @returns {NewContainer} */
+function newMap(fields) {
+  const depth = depthOf(fields.map(([, value]) => value));
+  return new NewContainer(SHAPES.map, (state, address) => putAll(state, address, fields), depth);
+}
+
+/** @param {import("./values.js").Packed[]} items @returns {NewContainer} */
+function newList(items) {
+  return new NewContainer(SHAPES.list, (state, address) => insertAll(state, address, 0, items), depthOf(items));
+}
+
+/** @param {import("./session.js").Session} session @param {Uint8Array} address @returns {NewContainer} */
+function copyOf(session, address) {
+  const { state } = session;
+  const valueAt = (/** @type {string} */ key) => {
+    const inner = state.child(address, key);
+    // Plain values stay JSON text, because parsing would round large integers.
+    return inner ? copyOf(session, inner) : state.get(address, key);
+  };
+  const kind = kindAt(address);
+  if (kind === "map") return newMap(session.names(address).map((key) => [key, valueAt(key)]));
+  if (kind === "list") return newList(state.ids(address).split(" ").slice(0, -1).map(valueAt));
+  return /** @type {(contents: any) => NewContainer} */ (shared[kind])(session.json(address));
+}
 
 /** @param {Iterable<unknown>} items */
 function arrayOf(items) {

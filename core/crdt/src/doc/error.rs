@@ -19,8 +19,8 @@ pub enum DocError {
         /// The type of the existing container, or `None` for a plain value.
         by: Option<Shape>,
     },
-    /// The list item to edit, or the item that holds the container, was deleted.
-    #[error("the item was deleted from its list")]
+    /// The list item to edit, the item that holds the container, or the map of a draft was deleted.
+    #[error("the item was deleted from its list or map")]
     Deleted,
     /// The index is beyond the end of the list.
     #[error("index {index} is out of range for a list of length {len}")]

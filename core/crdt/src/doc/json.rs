@@ -42,6 +42,26 @@ pub(crate) fn elements(array: &str) -> Option<Vec<&str>> {
     }
 }
 
+/// The keys and values of a valid JSON object, the values as text; `None` if the text is no object.
+#[cfg(feature = "serde")]
+pub(super) fn members(object: &str) -> Option<Vec<(String, &str)>> {
+    let mut rest = Rest(object.strip_prefix('{')?.as_bytes());
+    let mut next = |separator| {
+        rest.space();
+        let start = object.len() - rest.0.len();
+        rest.values()?;
+        let end = object.len() - rest.0.len();
+        rest.space();
+        rest.take(separator);
+        object.get(start..end)
+    };
+    let mut members = Vec::new();
+    while let Some(key) = next(b':') {
+        members.push((serde_json::from_str(key).ok()?, next(b',')?));
+    }
+    Some(members)
+}
+
 /// Writes a text as a JSON string.
 pub(crate) fn put_string(out: &mut String, text: &str) {
     out.push('"');

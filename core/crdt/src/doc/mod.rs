@@ -65,9 +65,13 @@ mod shape;
 
 #[doc(hidden)]
 pub use super::text::StoredCharacter;
+#[cfg(feature = "serde")]
+pub use api::deserialize::ReadError;
 pub(crate) use api::levels::{Level, Register};
 #[cfg(feature = "serde")]
-pub use api::typed::{Item, List, Map, ReadError};
+pub use api::structs::Draft;
+#[cfg(feature = "serde")]
+pub use api::typed::{Item, List, Map};
 pub(crate) use compat::repair::{REPAIR_TIME, is_repair};
 #[cfg(feature = "serde")]
 pub use containers::counter::handle::CounterMut;

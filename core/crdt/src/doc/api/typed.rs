@@ -1,17 +1,15 @@
 //! Reading a document as Rust values.
 
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use super::deserialize::ReadError;
+use super::structs::Draft;
 use crate::doc::json::text;
-use crate::doc::{Doc, Held, ItemId, Json, Key, Place, Shape};
-
-/// The error for a document value that cannot be deserialized as the requested type.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the value does not have the requested type: {0}")]
-pub struct ReadError(String);
+use crate::doc::{Doc, DocError, Held, ItemId, Json, Key, Place, Shape};
 
 /// A read-only view of a map in a document. A map that does not exist reads as empty.
 #[derive(Clone, Debug)]
@@ -82,24 +80,6 @@ impl Doc {
     }
 }
 
-impl Json {
-    /// Deserializes the JSON as a `T`. A binary value reads as an array of numbers.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the text is not JSON that matches the type `T`.
-    pub fn to<T: DeserializeOwned>(&self) -> Result<T, ReadError> {
-        let (mut whole, mut from) = (String::new(), 0);
-        for (at, bytes) in &self.bytes {
-            whole.push_str(self.text.get(from..*at).unwrap_or_default());
-            whole.push_str(&serde_json::to_string(bytes).unwrap_or_default());
-            from = at + "null".len();
-        }
-        whole.push_str(self.text.get(from..).unwrap_or_default());
-        serde_json::from_str(&whole).map_err(|error| ReadError(error.to_string()))
-    }
-}
-
 impl<'a> Map<'a> {
     /// Deserializes the value of a key, or returns `None` if the key does not exist.
     ///
@@ -108,6 +88,20 @@ impl<'a> Map<'a> {
     /// Fails if the value does not match the type `T`.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, ReadError> {
         self.item(key).map(|item| item.to()).transpose()
+    }
+
+    /// Deserializes the map as a `T` that you can change and then [write back](crate::doc::Edit::update).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the map does not match the type `T`.
+    pub fn draft<T: Serialize + DeserializeOwned>(&self) -> Result<Draft<T>, ReadError> {
+        Draft::read(
+            self.doc,
+            self.place
+                .as_ref()
+                .ok_or_else(|| ReadError::new(&DocError::BadName))?,
+        )
     }
 
     /// Returns a view of a key's value, for reading it as bytes or as a container, or `None` if the key does not exist.
@@ -194,6 +188,7 @@ impl<'a> Item<'a> {
         let mut json = Json::default();
         self.doc.put_held(&mut json, entry.as_ref(), self.held);
         json.to()
+            .map_err(|error| error.under(self.doc, entry.as_ref()))
     }
 
     /// Returns the value as bytes, or `None` if it is not a binary value.

@@ -76,6 +76,43 @@ impl Doc {
         Ok(true)
     }
 
+    /// Gives a map or a list the entries that it has in `saved`.
+    pub(super) fn restore_entries(
+        &mut self,
+        now: Micros,
+        saved: &Self,
+        place: &Place,
+    ) -> Result<(), DocError> {
+        let mut current = Vec::new();
+        for entry in self.entries(place) {
+            current.push(entry.path.to_path());
+        }
+        for entry in current.iter().filter(|entry| saved.held(entry).is_none()) {
+            self.keep(place)?;
+            self.delete_under(now, place.path.as_ref(), entry, ALL)?;
+        }
+        for Entry { path, held, .. } in saved.entries(place) {
+            let entry = path.to_path();
+            let inner = match held {
+                Held::Container(shape) => Some(Place::in_entry(&entry, shape)),
+                _ => None,
+            };
+            if self.held(&entry) != Some(held) {
+                if let Some(inner) = &inner {
+                    // If the step both deleted and restored a hidden character, undo would leave it, and its container.
+                    self.untracked(|doc| {
+                        doc.erase_texts(now, &inner.path, &|text| inner.holds(text.path))
+                    })?;
+                }
+                self.hold(now, &entry, held)?;
+            }
+            if let Some(inner) = &inner {
+                self.restore_container(now, saved, inner)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Makes an entry hold this, and nothing of what was there.
     pub(in crate::doc) fn hold(
         &mut self,

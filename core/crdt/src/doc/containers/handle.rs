@@ -17,8 +17,8 @@ use crate::doc::{Doc, DocError, Held, Key, Place, Shape};
 /// deleted.
 #[derive(Debug)]
 pub struct Edit<'a> {
-    doc: &'a mut Doc,
-    now: Micros,
+    pub(in crate::doc) doc: &'a mut Doc,
+    pub(in crate::doc) now: Micros,
 }
 
 /// A container to write to. A place that cannot exist is reported by the first write.
@@ -128,7 +128,7 @@ impl Handle<'_> {
             .is_ok_and(|place| self.doc.exists(place))
     }
 
-    pub(super) fn with<R>(
+    pub(in crate::doc) fn with<R>(
         &mut self,
         edit: impl FnOnce(&mut Doc, Micros, &Place) -> Result<R, DocError>,
     ) -> Result<R, DocError> {
@@ -154,10 +154,10 @@ impl Handle<'_> {
 }
 
 /// A value as the JSON that is stored.
-pub(super) fn to_json(value: &(impl Serialize + ?Sized)) -> Result<String, DocError> {
+pub(in crate::doc) fn to_json(value: &(impl Serialize + ?Sized)) -> Result<String, DocError> {
     let json = serde_json::to_string(value).map_err(|_| DocError::NotJson)?;
-    if json.contains("null") && !super::finite::is_finite(value) {
-        return Err(DocError::NotFinite);
+    if json.contains("null") {
+        super::survey::survey(value)?;
     }
     Ok(json)
 }

@@ -2,14 +2,14 @@
 
 pub(super) mod counter;
 mod entries;
-#[cfg(feature = "serde")]
-mod finite;
 pub(super) mod flag;
 #[cfg(feature = "serde")]
 pub(super) mod handle;
 pub(super) mod list;
 pub(super) mod map;
 pub(super) mod set;
+#[cfg(feature = "serde")]
+pub(super) mod survey;
 pub(super) mod text;
 
 use alloc::string::String;
@@ -94,6 +94,27 @@ impl Doc {
         self.delete_under(now, place.path.as_ref(), &place.path, &|live| {
             place.holds(live.path)
         })
+    }
+
+    /// Gives a container the contents that it has in `saved`. It must exist in both documents.
+    pub(super) fn restore_container(
+        &mut self,
+        now: Micros,
+        saved: &Self,
+        place: &Place,
+    ) -> Result<(), DocError> {
+        match place.shape {
+            Shape::Map => self.restore_entries(now, saved, place),
+            Shape::List => {
+                self.restore_entries(now, saved, place)?;
+                self.restore_order(now, saved, place)
+            }
+            Shape::Set => self.restore_elements(now, saved, place),
+            Shape::Counter => self.restore_count(saved, place),
+            Shape::Flag if self.is_up(place) == saved.is_up(place) => Ok(()),
+            Shape::Flag => self.raise(now, place, saved.is_up(place)),
+            Shape::Text => self.restore_characters(now, saved, place),
+        }
     }
 
     /// Whether a container would show anything if it existed.

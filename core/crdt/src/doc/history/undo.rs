@@ -131,7 +131,7 @@ impl Doc {
             let revision = self.revision;
             let mut blocked = Vec::new();
             for &notes in &waiting {
-                if !self.restore(now, notes, &undo.bystanders, &marked)? {
+                if !self.restore_events(now, notes, &undo.bystanders, &marked)? {
                     blocked.push(notes);
                 }
             }
@@ -307,7 +307,7 @@ impl Doc {
     }
 
     /// Makes the events again that a step removed at one path. Returns `false` if their container is missing.
-    fn restore(
+    fn restore_events(
         &mut self,
         now: Micros,
         notes: &[Note],

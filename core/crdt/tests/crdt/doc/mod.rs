@@ -34,10 +34,13 @@ mod redo;
 mod references;
 mod repairs;
 mod requests;
+mod restore;
 mod reused_ids;
 mod sessions;
 mod shared_log;
 mod simulation;
+#[cfg(feature = "serde")]
+mod structs;
 mod text;
 mod text_format;
 mod text_model;

@@ -244,6 +244,12 @@ impl DocState {
         Ok(self.synced.begin().sweep(now)?)
     }
 
+    /// Writes the difference to another document, within the open step.
+    pub fn restore(&mut self, saved: &DocState) -> Result<(), QuorateError> {
+        self.edited_at = self.now();
+        Ok(self.synced.begin().restore(self.edited_at, saved.doc())?)
+    }
+
     /// The number of tombstones.
     #[wasm_bindgen(js_name = tombstoneCount)]
     pub fn tombstone_count(&self) -> usize {

@@ -15,10 +15,11 @@ use self::sums::{
     Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums,
 };
 use crate::by_path::ByPath;
+use crate::codec::hash;
 use crate::doc::notes::ALL;
 use crate::doc::paths::layout::{parent, row_path};
 use crate::doc::{Doc, DocError, Place, Shape};
-use crate::numbers::sort;
+use crate::numbers::{narrow, sort};
 use crate::{Live, LiveEvent, Micros, Path, Store};
 
 /// What tells this session's additions from those of another session with the same replica ID. Only a reconciliation
@@ -50,6 +51,29 @@ impl Doc {
             return 0;
         }
         self.total(&counter.path).unwrap_or(0)
+    }
+
+    /// Adds the difference to the counter's value in `saved` as a new sum.
+    pub(super) fn restore_count(&mut self, saved: &Self, counter: &Place) -> Result<(), DocError> {
+        let mut missing = saved.count(counter) - self.count(counter);
+        // A top-level counter shows in the JSON if it has any sum, even one of zero.
+        let mut needs_sum = self.is_blank(counter) && !saved.is_blank(counter);
+        while core::mem::take(&mut needs_sum) || missing != 0 {
+            let amount: i64 = narrow(missing.clamp((-i64::MAX).into(), i64::MAX.into()));
+            // Equal replicas derive the same name, so the sum counts once however many of them restore.
+            let mut name = hash(&amount.to_le_bytes()) % NAMES;
+            while name == 0 || !self.group(&counter.path, name).is_empty() {
+                name = (name + 1) % NAMES;
+            }
+            let label = Label::First {
+                name,
+                is_copy: true,
+            };
+            self.keep(counter)?;
+            self.write_row(&counter.path, label, amount)?;
+            missing -= i128::from(amount);
+        }
+        Ok(())
     }
 
     /// One named sum of a counter.

@@ -118,6 +118,26 @@ impl Doc {
         self.write(now, &moved_path(&list.entry(Key::Item(&name))), &position)
     }
 
+    /// Moves each item to the position that it has in `saved`.
+    pub(super) fn restore_order(
+        &mut self,
+        now: Micros,
+        saved: &Self,
+        list: &Place,
+    ) -> Result<(), DocError> {
+        let Some(items) = saved.lists.get(&list.path) else {
+            return Ok(());
+        };
+        for item in items.iter() {
+            let index = self.index_of(list, item.name());
+            if index.and_then(|index| self.position(list, index)) != Some(&item.position) {
+                let entry = list.entry(Key::Item(item.name()));
+                self.write(now, &moved_path(&entry), &item.position)?;
+            }
+        }
+        Ok(())
+    }
+
     pub(super) fn put_list(&self, json: &mut Json, list: &Place, events: &[Live<'_>]) {
         let mut names = Vec::new();
         if let Some(items) = self.lists.get(&list.path).filter(|list| list.has_moved()) {

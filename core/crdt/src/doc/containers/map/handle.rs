@@ -14,8 +14,8 @@ impl MapMut<'_> {
 
     containers!("under this key.");
 
-    /// Sets a key to a value, stored as JSON. The value is replaced as a whole; use [`map`](Self::map) for fields that
-    /// merge.
+    /// Sets a key to a value, stored as JSON. The value is replaced as a whole; use [`assign`](Self::assign) for
+    /// fields that merge.
     ///
     /// # Errors
     ///

@@ -5,6 +5,7 @@ pub(in crate::doc) mod handle;
 
 use alloc::borrow::Cow;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::doc::json::{put_string, text};
 use crate::doc::notes::ALL;
@@ -53,6 +54,30 @@ impl Doc {
         self.keep(set)?;
         self.record(now, &set.path.child(element.as_bytes()), None, ALL)?;
         Ok(true)
+    }
+
+    /// Gives a set the elements that it has in `saved`.
+    pub(super) fn restore_elements(
+        &mut self,
+        now: Micros,
+        saved: &Self,
+        set: &Place,
+    ) -> Result<(), DocError> {
+        let mut differing = Vec::new();
+        for (one, other) in [(&*self, saved), (saved, &*self)] {
+            for live in one.store.live_under(&set.path) {
+                let element = live.path.to_path();
+                if !other.store.is_live_under(&element) {
+                    differing.push(element);
+                }
+            }
+        }
+        for element in &differing {
+            self.keep(set)?;
+            let is_added = saved.store.is_live_under(element);
+            self.record(now, element, is_added.then_some(&[]), ALL)?;
+        }
+        Ok(())
     }
 
     /// The elements of a set, as they lie in their paths.

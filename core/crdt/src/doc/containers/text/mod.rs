@@ -34,6 +34,17 @@ pub enum Stick {
 }
 
 impl Cursor {
+    pub(in crate::doc) fn at(sequence: &Sequence, gap: Gap, stick: Stick) -> Self {
+        let neighbour = match stick {
+            Stick::Left => sequence.before(gap),
+            Stick::Right => sequence.after(gap),
+        };
+        Self {
+            position: neighbour.map(Position::from),
+            stick,
+        }
+    }
+
     /// Encodes the cursor, to store it or to send it to other replicas.
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::from([self.stick as u8]);
@@ -125,15 +136,11 @@ impl Doc {
     ///
     /// Fails if `text` is not a text, or if the index is beyond the end or inside a surrogate pair.
     pub fn cursor(&self, text: &Place, index: usize, stick: Stick) -> Result<Cursor, DocError> {
-        let (gap, sequence) = (self.gap(text, index)?, self.characters(text));
-        let neighbour = match stick {
-            Stick::Left => sequence.before(gap),
-            Stick::Right => sequence.after(gap),
-        };
-        Ok(Cursor {
-            position: neighbour.map(Position::from),
+        Ok(Cursor::at(
+            self.characters(text),
+            self.gap(text, index)?,
             stick,
-        })
+        ))
     }
 
     /// Returns the current UTF-16 index of a cursor in the text that it was made for. For bytes, use
@@ -192,6 +199,34 @@ impl Doc {
         let paths: Vec<Path> = texts.map(|text| text.path.to_path()).collect();
         for path in &paths {
             self.erase_text(at, path, &self.store.texts.visible(path).pieces())?;
+        }
+        Ok(())
+    }
+
+    /// Gives a text the characters that it has in `saved`.
+    pub(super) fn restore_characters(
+        &mut self,
+        now: Micros,
+        saved: &Self,
+        text: &Place,
+    ) -> Result<(), DocError> {
+        let wanted = saved.characters(text);
+        let mut unwanted = Vec::new();
+        for (run, bytes) in self.characters(text).iter() {
+            let mut parts = Parts::of(run, bytes);
+            while let Some(part) = parts.next_in(wanted) {
+                // An unrelated document can have other characters at the same positions.
+                if part.present.is_none_or(|present| present.text != part.text) {
+                    unwanted.push((part.run, part.text).into());
+                }
+            }
+        }
+        if !unwanted.is_empty() {
+            self.keep(text)?;
+            self.erase_text(now, &text.path, &unwanted)?;
+        }
+        for (run, bytes) in wanted.iter() {
+            self.restore_text(&text.path, run, bytes)?;
         }
         Ok(())
     }

@@ -1,25 +1,35 @@
-//! Finds NaN and infinity in a value. `serde_json` writes them as `null`, which cannot be read back as a number.
+//! Finds what the JSON of a value does not show: NaN and infinity, which become `null`, and which objects are enums.
 
+use alloc::collections::BTreeSet;
+use core::cell::RefCell;
 use core::fmt;
 
 use serde::ser::{self, Serialize};
 
-/// Returns whether every number in the value is finite.
-pub(in crate::doc) fn is_finite(value: &(impl Serialize + ?Sized)) -> bool {
-    value.serialize(Check).is_ok()
+use crate::doc::DocError;
+
+/// Returns the names of the value's enum variants that have data. Fails if a number is not finite.
+pub(in crate::doc) fn survey(
+    value: &(impl Serialize + ?Sized),
+) -> Result<BTreeSet<Name>, DocError> {
+    let variants = RefCell::default();
+    value
+        .serialize(Survey(&variants))
+        .map_err(|_| DocError::NotFinite)?;
+    Ok(variants.into_inner())
 }
 
-/// A serializer that writes nothing, and fails on such a number.
+/// A serializer that writes nothing.
 #[derive(Clone, Copy)]
-struct Check;
+struct Survey<'a>(&'a RefCell<BTreeSet<Name>>);
 
 type Name = &'static str;
 
 /// Defines methods that ignore their arguments.
 macro_rules! accept {
-    ($result:expr, $type:ty: $($method:ident($($argument:ty),*))*) => {
+    ($finish:expr, $type:ty: $($method:ident($($argument:ty),*))*) => {
         $(fn $method(self, $(_: $argument),*) -> Result<$type, fmt::Error> {
-            Ok($result)
+            Ok($finish(self))
         })*
     };
 }
@@ -28,24 +38,24 @@ macro_rules! accept {
 macro_rules! descend {
     ($receiver:ty: $($method:ident($($argument:ty),*))*) => {
         $(fn $method<T: Serialize + ?Sized>(self: $receiver, $(_: $argument,)* value: &T) -> fmt::Result {
-            value.serialize(Check)
+            value.serialize(Survey(self.0))
         })*
     };
 }
 
 macro_rules! compound {
     ($trait:ident: $($methods:tt)*) => {
-        impl ser::$trait for Check {
+        impl ser::$trait for Survey<'_> {
             type Ok = ();
             type Error = fmt::Error;
 
             descend!(&mut Self: $($methods)*);
-            accept!((), (): end());
+            accept!(|_| (), (): end());
         }
     };
 }
 
-impl ser::Serializer for Check {
+impl ser::Serializer for Survey<'_> {
     type Ok = ();
     type Error = fmt::Error;
     type SerializeSeq = Self;
@@ -64,18 +74,48 @@ impl ser::Serializer for Check {
         number.is_finite().then_some(()).ok_or(fmt::Error)
     }
 
-    accept!((), ():
+    fn serialize_struct_variant(
+        self,
+        _: Name,
+        _: u32,
+        variant: Name,
+        _: usize,
+    ) -> Result<Self, fmt::Error> {
+        self.0.borrow_mut().insert(variant);
+        Ok(self)
+    }
+
+    fn serialize_tuple_variant(
+        self,
+        name: Name,
+        index: u32,
+        variant: Name,
+        len: usize,
+    ) -> Result<Self, fmt::Error> {
+        self.serialize_struct_variant(name, index, variant, len)
+    }
+
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        self,
+        name: Name,
+        index: u32,
+        variant: Name,
+        value: &T,
+    ) -> fmt::Result {
+        value.serialize(self.serialize_struct_variant(name, index, variant, 1)?)
+    }
+
+    accept!(|_| (), ():
         serialize_i8(i8) serialize_i16(i16) serialize_i32(i32) serialize_i64(i64) serialize_i128(i128)
         serialize_u8(u8) serialize_u16(u16) serialize_u32(u32) serialize_u64(u64) serialize_u128(u128)
         serialize_bool(bool) serialize_char(char) serialize_str(&str) serialize_bytes(&[u8])
         serialize_none() serialize_unit() serialize_unit_struct(Name) serialize_unit_variant(Name, u32, Name)
     );
-    accept!(Self, Self:
+    accept!(core::convert::identity, Self:
         serialize_seq(Option<usize>) serialize_map(Option<usize>)
-        serialize_tuple(usize) serialize_tuple_struct(Name, usize) serialize_tuple_variant(Name, u32, Name, usize)
-        serialize_struct(Name, usize) serialize_struct_variant(Name, u32, Name, usize)
+        serialize_tuple(usize) serialize_tuple_struct(Name, usize) serialize_struct(Name, usize)
     );
-    descend!(Self: serialize_some() serialize_newtype_struct(Name) serialize_newtype_variant(Name, u32, Name));
+    descend!(Self: serialize_some() serialize_newtype_struct(Name));
 }
 
 compound!(SerializeSeq: serialize_element());

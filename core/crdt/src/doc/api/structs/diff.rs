@@ -1,0 +1,180 @@
+//! Comparing two versions of an object, an array or a string.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use crate::doc::json::{members, put_string};
+
+/// Beyond this many pairs of differing elements, only the common start and end of two sequences are matched.
+const MOST_COMPARISONS: usize = 1 << 22;
+
+type Fields<'a> = BTreeMap<String, &'a str>;
+
+/// The fields of a JSON object. Any other value has none.
+pub(super) fn fields(json: &str) -> Fields<'_> {
+    members(json).into_iter().flatten().collect()
+}
+
+pub(super) fn object(fields: impl IntoIterator<Item = (String, String)>) -> String {
+    let mut json = String::from("{");
+    for (key, value) in fields {
+        if json.len() > 1 {
+            json.push(',');
+        }
+        put_string(&mut json, &key);
+        json.push(':');
+        json.push_str(&value);
+    }
+    json + "}"
+}
+
+/// A JSON value without the fields that `other` lacks, also in nested objects.
+pub(super) fn shared_fields(json: &str, other: &str) -> String {
+    let Some(own) = members(json) else {
+        return json.into();
+    };
+    let others = fields(other);
+    object(own.into_iter().filter_map(|(key, value)| {
+        let shared = shared_fields(value, others.get(&key)?);
+        Some((key, shared))
+    }))
+}
+
+/// For each element of `new`, its index in `old` if it belongs to their longest common subsequence.
+pub(super) fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
+    let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
+    let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
+    let end = ends.take_while(|(a, b)| a == b).count();
+    let (rows, columns) = (old.len() - start - end, new.len() - start - end);
+    let mut sources: Vec<_> = (0..start).map(Some).collect();
+    sources.resize(start + columns, None);
+    sources.extend((start + rows..old.len()).map(Some));
+    if rows.saturating_mul(columns) > MOST_COMPARISONS {
+        return sources;
+    }
+    let mut lengths = vec![vec![0_u16; columns + 1]; rows + 1];
+    for row in (0..rows).rev() {
+        for column in (0..columns).rev() {
+            lengths[row][column] = if old[start + row] == new[start + column] {
+                lengths[row + 1][column + 1] + 1
+            } else {
+                lengths[row + 1][column].max(lengths[row][column + 1])
+            };
+        }
+    }
+    let (mut row, mut column) = (0, 0);
+    while row < rows && column < columns {
+        if old[start + row] == new[start + column] {
+            sources[start + column] = Some(start + row);
+            (row, column) = (row + 1, column + 1);
+        } else if lengths[row + 1][column] >= lengths[row][column + 1] {
+            row += 1;
+        } else {
+            column += 1;
+        }
+    }
+    sources
+}
+
+/// For each JSON value of `new`, the index of the value of `old` that it is a moved or edited version of.
+pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
+    let mut sources = vec![None; new.len()];
+    let mut left: BTreeMap<usize, Fields<'_>> =
+        old.iter().map(|item| fields(item)).enumerate().collect();
+    let identity = |item| fields(item).get("id").copied().unwrap_or(item);
+    let [old_ids, new_ids] =
+        [old, new].map(|items| items.iter().copied().map(identity).collect::<Vec<_>>());
+    for (source, found) in sources.iter_mut().zip(common(&old_ids, &new_ids)) {
+        *source = found.inspect(|index| _ = left.remove(index));
+    }
+    let mut moved = BTreeMap::<&str, Vec<usize>>::new();
+    for &index in left.keys().rev() {
+        moved.entry(old_ids[index]).or_default().push(index);
+    }
+    for (source, id) in sources
+        .iter_mut()
+        .zip(new_ids)
+        .filter(|(source, _)| source.is_none())
+    {
+        *source = moved
+            .get_mut(id)
+            .and_then(Vec::pop)
+            .inspect(|index| _ = left.remove(index));
+    }
+    // An item with another ID is another item, and must not inherit unknown keys or concurrent edits.
+    left.retain(|_, fields| !fields.contains_key("id"));
+    let mut next = 0;
+    for (source, item) in sources.iter_mut().zip(new) {
+        if source.is_none() {
+            *source =
+                most_similar(&left, &fields(item), next).inspect(|index| _ = left.remove(index));
+        }
+        next = source.map_or(next, |index| index + 1);
+    }
+    sources
+}
+
+/// The candidate that shares the most fields with an item. Unless it has the `expected` index, it must share half.
+fn most_similar(
+    candidates: &BTreeMap<usize, Fields<'_>>,
+    item: &Fields<'_>,
+    expected: usize,
+) -> Option<usize> {
+    /// Keeps the cost linear if every item of a long list has changed.
+    const NEARBY: usize = 64;
+    let before = candidates.range(..expected).rev().take(NEARBY);
+    let scores = before
+        .chain(candidates.range(expected..).take(NEARBY))
+        .map(|(&index, fields)| {
+            let shared = item
+                .iter()
+                .filter(|&(key, value)| fields.get(key) == Some(value));
+            (shared.count(), index == expected, index)
+        });
+    let best = scores
+        .filter(|&(shared, is_expected, _)| is_expected || 2 * shared >= item.len().max(1))
+        .max();
+    best.map(|(.., index)| index)
+}
+
+/// The byte ranges of `old` to replace, with their replacements. Whole words are matched, because letters that two
+/// different words happen to share would interleave with concurrent edits.
+pub(super) fn splices<'a>(old: &str, new: &'a str) -> Vec<(Range<usize>, &'a str)> {
+    let [old_words, new_words] = [old, new].map(|text| {
+        text.split_inclusive(char::is_whitespace)
+            .collect::<Vec<_>>()
+    });
+    let offset = |word: &str, text: &str| word.as_ptr().addr() - text.as_ptr().addr();
+    let matches = common(&old_words, &new_words).into_iter().zip(new_words);
+    let kept = matches.filter_map(|(source, word)| {
+        Some((
+            offset(old_words[source?], old),
+            offset(word, new),
+            word.len(),
+        ))
+    });
+    let (mut splices, mut old_start, mut new_start) = (Vec::new(), 0, 0);
+    for (old_end, new_end, len) in kept.chain([(old.len(), new.len(), 0)]) {
+        let (removed, added) = (&old[old_start..old_end], &new[new_start..new_end]);
+        if removed != added {
+            let start = equal_bytes(removed.chars(), added.chars());
+            let end = equal_bytes(removed[start..].chars().rev(), added[start..].chars().rev());
+            splices.push((
+                old_start + start..old_end - end,
+                &added[start..added.len() - end],
+            ));
+        }
+        (old_start, new_start) = (old_end + len, new_end + len);
+    }
+    splices
+}
+
+fn equal_bytes(one: impl Iterator<Item = char>, other: impl Iterator<Item = char>) -> usize {
+    one.zip(other)
+        .take_while(|(a, b)| a == b)
+        .map(|(character, _)| character.len_utf8())
+        .sum()
+}
