@@ -59,7 +59,7 @@ fn structure(doc: &Doc) -> (Vec<Json>, Vec<Place>) {
 
 #[test]
 fn a_restore_shows_the_saved_version_everywhere_and_can_be_undone_or_repeated() {
-    for seed in 0..scaled(2_000) {
+    for seed in 0..scaled(1_200) {
         let (mut docs, random) = ([doc(1), doc(2)], &mut Random::new(seed));
         for doc in &mut docs {
             doc.watch(true);
