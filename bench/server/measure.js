@@ -65,12 +65,18 @@ export async function measure({ library, storage, processes, rate }, documents) 
  * @param {(number | string | undefined)[]} pids
  * @returns {Promise<number>}
  */
-async function cpuOf(pids) {
+export async function cpuOf(pids) {
   let micros = 0;
   for (const pid of pids.filter(Boolean)) {
     const read = (/** @type {string} */ file) => readFile(`/proc/${pid}/${file}`, "utf8").catch(() => "");
-    const ticks = (await read("stat")).replace(/.*\) /, "").split(" ").slice(11, 15);
-    micros += sum(ticks.map(Number)) * 10_000 + (await cpuOf((await read(`task/${pid}/children`)).split(" ")));
+    const readTicks = async () => (await read("stat")).replace(/.*\) /, "").split(" ").slice(11, 15).map(Number);
+    let ticks, children;
+    // A child that ends between the two readings would be missing from both.
+    do {
+      ticks = await readTicks();
+      children = await cpuOf((await read(`task/${pid}/children`)).split(" "));
+    } while (sum(ticks.slice(2)) !== sum((await readTicks()).slice(2)));
+    micros += sum(ticks) * 10_000 + children;
   }
   return micros;
 }

@@ -1,0 +1,8 @@
+// Runs the example of docs/guides/tag-store.md. Without DATABASE_URL, it starts a temporary PostgreSQL server.
+
+import { Postgres } from "../../consumers/documents/postgres.js";
+
+const temporary = process.env.DATABASE_URL ? undefined : await Postgres.create();
+process.env.DATABASE_URL ||= temporary.url;
+await import("./main.js");
+await temporary?.remove();
