@@ -72,7 +72,7 @@ pub(crate) use api::levels::{Level, Register};
 pub use api::structs::Draft;
 #[cfg(feature = "serde")]
 pub use api::typed::{Item, List, Map};
-pub(crate) use compat::repair::{REPAIR_TIME, is_repair};
+pub(crate) use compat::repair::{REPAIR_TIME, can_mean, is_repair};
 #[cfg(feature = "serde")]
 pub use containers::counter::handle::CounterMut;
 pub(crate) use containers::counter::label::Label;

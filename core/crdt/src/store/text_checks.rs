@@ -85,12 +85,8 @@ impl Store {
     /// with this one on which of the `shared` dots are live.
     ///
     /// Under a reused ID it may not, because a tombstone removes characters only from its own text.
-    pub(crate) fn agrees_on(
-        &self,
-        shared: &Spans,
-        live: &[LiveEvent],
-        known: &VersionVector,
-    ) -> bool {
+    pub(crate) fn agrees_on(&self, shared: &Spans, news: &News, known: &VersionVector) -> bool {
+        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
         let (mut own, mut listed, mut removed, mut deletions) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for span in shared.iter() {
@@ -121,7 +117,10 @@ impl Store {
             }
             is_explained &= missing.is_empty();
         }
-        (is_explained || !known.covers(&self.floor))
+        // A pruned tombstone may have removed a listed event, but not one that the message's sender has seen.
+        let mut seen = known.clone();
+        seen.join(news.context());
+        (is_explained || !seen.covers(&self.floor))
             && shared.minus(&dead).minus(&Spans::new(&listed)).is_empty()
     }
 

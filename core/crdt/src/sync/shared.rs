@@ -24,7 +24,7 @@ use super::message::{Update, encode_update};
 use super::storage::is_slow_to_load;
 use super::{Origin, StoreId, SyncError, SyncedDoc};
 use crate::Micros;
-use crate::doc::DocRule;
+use crate::doc::{DocRule, can_mean};
 use crate::text::Spans;
 use crate::{AnswerError, Delta, FullState, News, Record, ReplicaId, Replicated, VersionVector};
 
@@ -388,7 +388,7 @@ impl SharedLog {
             && !doc
                 .doc
                 .store()
-                .agrees_on(&shared, update.live(), &self.version)
+                .agrees_on(&shared, update.news(), &self.version)
         {
             return Err(AnswerError::Clash { dot: None }.into());
         }
@@ -398,7 +398,7 @@ impl SharedLog {
         Ok(())
     }
 
-    /// Whether a tombstone that is not in the log names a value of the row that lies outside the tombstone's path. Its
+    /// Whether a tombstone that is not in the log names a value of the row that it cannot have removed. Its
     /// author meant another event with the same dot, and appending it would remove the stored value.
     fn removes_other_value(&self, doc: &SyncedDoc, row: &News) -> bool {
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = row;
@@ -407,7 +407,7 @@ impl SharedLog {
             let kills = record.kills.iter();
             kills
                 .flat_map(|dot| live.binary_search_by_key(dot, |event| event.dot))
-                .any(|index| !live[index].is_text() && !live[index].path.is_under(&record.path))
+                .any(|index| !live[index].is_text() && !can_mean(record, (&live[index]).into()))
         })
     }
 

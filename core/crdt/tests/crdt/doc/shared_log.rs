@@ -292,3 +292,15 @@ fn a_tombstone_is_not_appended_if_it_would_remove_another_value_of_a_row() {
         assert_eq!(outcome.map_err(|error| error.is_reused_id()), Err(true));
     }
 }
+
+#[test]
+fn a_pruned_tombstone_does_not_replace_a_stored_value_with_the_same_dot() {
+    let mut base = SyncedDoc::new(1);
+    base.set(1, "old", "1");
+    let [mut client, mut twin] = [2, 2].map(|seed| copy(&base, seed));
+    client.delete(2, "old");
+    client.prune_all();
+    let stored = update(&mut twin, |doc| doc.set(3, "stored", "1"));
+    let outcome = Process::open(&base).race(&client, &stored);
+    assert_eq!(outcome.map_err(|error| error.is_reused_id()), Err(true));
+}
