@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use quorate_base::codec::{hash, put_bytes};
 
 use super::encoding::encode_reply;
-use super::{StateMachine, decode, snapshot_file};
+use super::{StateStore, decode, snapshot_file};
 use crate::framing::Framing;
 use crate::replicated::{ApplyError, Context, Execution, Replicated};
 use crate::task::{Batch, Report};
@@ -28,7 +28,23 @@ pub struct Frozen<M> {
     machine: M,
 }
 
-impl<M: StateMachine> Executor<M> {
+impl<M: StateStore> Executor<M> {
+    /// Wraps a state to which no command has been applied.
+    pub fn new(machine: M) -> Self {
+        let sessions = Replicated::default();
+        Self { sessions, machine }
+    }
+
+    /// Checks that a new snapshot file can be restored.
+    ///
+    /// # Errors
+    ///
+    /// If the file is damaged or cannot be decoded.
+    pub fn check_snapshot(file: &mut (impl Read + Seek)) -> io::Result<()> {
+        snapshot_file::verify_snapshot(file)?;
+        snapshot_file::read::<M>(file, None).map(drop)
+    }
+
     /// Returns the state, for [`Task::Read`](crate::Task::Read).
     pub fn machine(&self) -> &M {
         &self.machine
@@ -38,7 +54,7 @@ impl<M: StateMachine> Executor<M> {
     ///
     /// # Errors
     ///
-    /// If a command cannot be decoded, the state machine panics, or a reply cannot be encoded.
+    /// If a command cannot be decoded, the state machine fails or panics, or a reply cannot be encoded.
     pub fn apply(&mut self, batch: &Batch) -> Result<Report, ApplyError> {
         let machine = &mut self.machine;
         self.sessions
@@ -50,7 +66,7 @@ impl<M: StateMachine> Executor<M> {
     /// Returns a copy for [`Task::Snapshot`](crate::Task::Snapshot), if the state machine supplies one.
     pub fn freeze(&self) -> Option<Frozen<M>> {
         Some(Frozen {
-            machine: self.machine.freeze()?,
+            machine: self.machine.freeze_state()?,
             sessions: self.sessions.clone(),
         })
     }
@@ -72,13 +88,13 @@ impl<M: StateMachine> Executor<M> {
     /// If the file is damaged or cannot be decoded. The state is then undefined.
     pub fn restore(&mut self, index: u64, file: &mut (impl Read + Seek)) -> io::Result<Report> {
         let bytes = snapshot_file::verify_snapshot(file)?;
-        self.machine = M::default();
-        (self.sessions, self.machine) = snapshot_file::read(file)?;
+        self.machine.clear_state()?;
+        self.sessions = snapshot_file::read(file, Some(&mut self.machine))?;
         Ok(Report::Restored { index, bytes })
     }
 }
 
-impl<M: StateMachine> Frozen<M> {
+impl<M: StateStore> Frozen<M> {
     /// Performs [`Task::Snapshot`](crate::Task::Snapshot) on an empty file.
     ///
     /// # Errors
@@ -95,7 +111,7 @@ fn written(bytes: u64) -> Report {
     Report::SnapshotWritten { bytes, digest }
 }
 
-fn execute<M: StateMachine>(
+fn execute<M: StateStore>(
     machine: &mut M,
     commands: &[u8],
     mut context: Context,
@@ -106,13 +122,13 @@ fn execute<M: StateMachine>(
         let command = decode(bytes).map_err(|error| {
             format!("its command {position} cannot be read ({error}); restore the old type, or upgrade this node")
         })?;
-        let apply = AssertUnwindSafe(|| {
-            machine.before_apply(context);
-            machine.apply(command)
-        });
-        let reply = catch_unwind(apply).map_err(|panic| {
+        let apply = AssertUnwindSafe(|| machine.apply_command(command, context));
+        let result = catch_unwind(apply).map_err(|panic| {
             let text = panic_message(&*panic);
             format!("its command {position} panicked ({text}); see it with `quorate inspect`, fix `apply`, and restart")
+        })?;
+        let reply = result.map_err(|error| {
+            format!("the store failed at its command {position} ({error}); repair the store, and restart")
         })?;
         let encoded = encode_reply(&reply, bytes)
             .map_err(|error| format!("the reply cannot be encoded ({error})"))?;

@@ -8,6 +8,7 @@ mod encoding;
 mod executor;
 mod positional;
 mod snapshot_file;
+mod store;
 
 use std::io::{self, Read, Write};
 
@@ -19,6 +20,7 @@ use crate::replicated::Context;
 pub use encoding::{EncodingError, decode, encode, encode_command, encode_named};
 pub use executor::{Executor, Frozen, panic_message};
 pub use snapshot_file::{HASH_BYTES, verify_snapshot};
+pub use store::StateStore;
 
 /// The state that a group replicates, and the commands that change it. Every node starts with the default value.
 ///

@@ -5,7 +5,7 @@ use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
 
 use sha2::{Digest, Sha256};
 
-use super::Snapshot;
+use super::StateStore;
 use crate::replicated::Replicated;
 
 /// The size of the hash at the start of a snapshot file.
@@ -35,14 +35,14 @@ pub fn verify_snapshot(file: &mut (impl Read + Seek)) -> io::Result<u64> {
 pub(super) fn write(
     file: &mut (impl Write + Seek),
     sessions: &Replicated,
-    state: &impl Snapshot,
+    state: &impl StateStore,
 ) -> io::Result<u64> {
     file.write_all(&[0; HASH_BYTES])?;
     let mut out = BufWriter::with_capacity(BUFFER_BYTES, Hashing(Sha256::new(), &mut *file));
     out.write_all(&sessions.encode())?;
     match sessions.group() {
-        Some(_) => state.write_named(&mut out)?,
-        None => state.write_snapshot(&mut out)?,
+        Some(_) => state.write_state(&mut out)?,
+        None => state.write_legacy_state(&mut out)?,
     }
     let Hashing(hash, _) = out.into_inner().map_err(io::IntoInnerError::into_error)?;
     let bytes = file.stream_position()?;
@@ -52,8 +52,11 @@ pub(super) fn write(
     Ok(bytes)
 }
 
-/// Reads a verified file.
-pub(super) fn read<M: Snapshot>(file: &mut (impl Read + Seek)) -> io::Result<(Replicated, M)> {
+/// Reads a verified file into `store`. Without one, it only checks the state.
+pub(super) fn read<M: StateStore>(
+    file: &mut (impl Read + Seek),
+    store: Option<&mut M>,
+) -> io::Result<Replicated> {
     file.seek(SeekFrom::Start(HASH_BYTES as u64))?;
     let mut input = BufReader::with_capacity(BUFFER_BYTES, file);
     let (mut length, mut sessions) = ([0; 4], Vec::new());
@@ -61,16 +64,18 @@ pub(super) fn read<M: Snapshot>(file: &mut (impl Read + Seek)) -> io::Result<(Re
     let length = u32::from_be_bytes(length).into();
     (&mut input).take(length).read_to_end(&mut sessions)?;
     let sessions = Replicated::decode(&sessions).map_err(invalid)?;
-    let state = match sessions.group() {
-        Some(_) => M::read_named(&mut input)?,
-        None => M::read_snapshot(&mut input)?,
-    };
+    match (store, sessions.group()) {
+        (Some(store), Some(_)) => store.restore_state(&mut input)?,
+        (Some(store), None) => store.restore_legacy_state(&mut input)?,
+        (None, Some(_)) => M::check_state(&mut input)?,
+        (None, None) => M::check_legacy_state(&mut input)?,
+    }
     if input.read(&mut [0])? > 0 {
         return Err(invalid(
             "the state machine read only a part of the snapshot; check that its type has not changed",
         ));
     }
-    Ok((sessions, state))
+    Ok(sessions)
 }
 
 fn invalid(error: impl Into<alloc::boxed::Box<dyn core::error::Error + Send + Sync>>) -> io::Error {

@@ -1,0 +1,134 @@
+//! State that the application opens itself, such as a database.
+
+use std::io::{self, Read, Write};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::StateMachine;
+use crate::replicated::Context;
+
+/// A replicated state that you open yourself, and whose operations can fail, such as a database.
+///
+/// The store is a disposable copy. At every start, the node **clears it**, and rebuilds it from its snapshot and its
+/// log. It therefore needs no syncs, and nothing else may write to it.
+///
+/// For a state in memory, implement [`StateMachine`], which supplies this trait.
+pub trait StateStore: Sized {
+    /// A request to change the state, as in [`StateMachine::Command`].
+    type Command: Serialize + DeserializeOwned;
+    /// The result of a command. Use a `Result` to reject commands.
+    type Reply: Serialize + DeserializeOwned;
+
+    /// Executes a command. Its effect and its reply must depend only on the state and the arguments.
+    ///
+    /// # Errors
+    ///
+    /// If the store fails. This node then stops, and executes the command after its restart.
+    fn apply_command(
+        &mut self,
+        command: Self::Command,
+        context: Context,
+    ) -> io::Result<Self::Reply>;
+
+    /// Resets the store to the state before the first command.
+    ///
+    /// # Errors
+    ///
+    /// If the store fails. The node then stops.
+    fn clear_state(&mut self) -> io::Result<()>;
+
+    /// Writes the whole state to a snapshot.
+    ///
+    /// # Errors
+    ///
+    /// If the store or `out` fails. The node then keeps its log, and tries again later.
+    fn write_state(&self, out: &mut dyn Write) -> io::Result<()>;
+
+    /// Fills the store, which was just cleared, from a snapshot. It must read `input` to its end.
+    ///
+    /// # Errors
+    ///
+    /// If the store or `input` fails, or `input` does not hold a state. The node then stops.
+    fn restore_state(&mut self, input: &mut dyn Read) -> io::Result<()>;
+
+    /// Reads a new snapshot to its end, to check that it can be restored. By default, it accepts any contents.
+    ///
+    /// It runs while commands continue, so it has no access to the store.
+    ///
+    /// # Errors
+    ///
+    /// If `input` does not hold a state. The node then discards the snapshot, and keeps its log.
+    fn check_state(input: &mut dyn Read) -> io::Result<()> {
+        io::copy(input, &mut io::sink()).map(drop)
+    }
+
+    /// Returns a view that no later change affects, such as a read transaction. Another thread calls
+    /// [`StateStore::write_state`] on it.
+    ///
+    /// By default there is none, and commands wait until the snapshot is written.
+    fn freeze_state(&self) -> Option<Self> {
+        None
+    }
+
+    /// Writes the state of a group that still has the encoding of version 0.2.0.
+    #[doc(hidden)]
+    fn write_legacy_state(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_state(out)
+    }
+
+    /// Restores what `write_legacy_state` wrote.
+    #[doc(hidden)]
+    fn restore_legacy_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
+        self.restore_state(input)
+    }
+
+    /// Checks what `write_legacy_state` wrote.
+    #[doc(hidden)]
+    fn check_legacy_state(input: &mut dyn Read) -> io::Result<()> {
+        Self::check_state(input)
+    }
+}
+
+impl<M: StateMachine> StateStore for M {
+    type Command = M::Command;
+    type Reply = M::Reply;
+
+    fn apply_command(&mut self, command: M::Command, context: Context) -> io::Result<M::Reply> {
+        self.before_apply(context);
+        Ok(self.apply(command))
+    }
+
+    fn clear_state(&mut self) -> io::Result<()> {
+        *self = M::default();
+        Ok(())
+    }
+
+    fn write_state(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_named(out)
+    }
+
+    fn restore_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
+        M::read_named(input).map(|state| *self = state)
+    }
+
+    fn check_state(input: &mut dyn Read) -> io::Result<()> {
+        M::read_named(input).map(drop)
+    }
+
+    fn freeze_state(&self) -> Option<Self> {
+        self.freeze()
+    }
+
+    fn write_legacy_state(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_snapshot(out)
+    }
+
+    fn restore_legacy_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
+        M::read_snapshot(input).map(|state| *self = state)
+    }
+
+    fn check_legacy_state(input: &mut dyn Read) -> io::Result<()> {
+        M::read_snapshot(input).map(drop)
+    }
+}
