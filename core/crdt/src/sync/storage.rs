@@ -26,7 +26,7 @@ const NO_PURGE: u64 = u64::MAX;
 
 /// Whether the first write after loading a log should compact it, given its number of updates and its size.
 ///
-/// The limits for an open log are generous, because nobody reads it. A document that is opened for each edit would read
+/// The limits for an open log are generous, because it is not read. A document that is opened for each edit would read
 /// that much every time. The updates must outweigh the snapshot, so that the cost of compaction stays in proportion.
 pub(super) fn is_slow_to_load(updates: usize, size: usize, snapshot_size: usize) -> bool {
     updates >= MANY_UPDATES && size / 2 > snapshot_size
