@@ -113,7 +113,6 @@ const onBoth = {
   },
 
   async "a long backfill keeps the queue short, and continues after a stop"(t, server) {
-    if (EFFORT < 100) return t.skip("runs in the full tier");
     for (let batch = 0; batch < 10; batch++) {
       await Promise.all(Array.from({ length: 25 }, (_, at) => contentsOf(server, `${batch}-${at}`)));
     }
