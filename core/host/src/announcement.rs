@@ -4,13 +4,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate_base::NodeId;
 use quorate_base::codec::{DecodeError, Reader, put_varint};
+use quorate_base::{Micros, NodeId};
 use serde_json::Value;
 
 /// A node's current condition. It is the first frame on a link, and is sent again when it changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Announcement {
     /// The random ID of its group, once it knows it.
     pub(crate) group: Option<u64>,
@@ -21,6 +22,11 @@ pub struct Announcement {
     pub(crate) is_saving_snapshot: bool,
     /// Whether its state machine is so far behind that it wants no more entries.
     pub(crate) is_backlogged: bool,
+    /// Whether it has seen the group's version lowered, and has not been restarted since.
+    pub(crate) awaits_rollback: bool,
+    /// Its application version and its system clock. Quorate 0.3.0 sends neither.
+    pub(crate) version: Option<u32>,
+    pub(crate) clock: Option<Micros>,
 }
 
 impl Announcement {
@@ -30,6 +36,9 @@ impl Announcement {
             self.is_legacy,
             self.is_saving_snapshot,
             self.is_backlogged,
+            self.awaits_rollback,
+            self.version.is_some(),
+            self.clock.is_some(),
         ];
         out.push(
             flags
@@ -38,6 +47,12 @@ impl Announcement {
         );
         put_varint(out, self.group.unwrap_or(0));
         put_varint(out, self.applied);
+        if let Some(version) = self.version {
+            put_varint(out, version.into());
+        }
+        if let Some(clock) = self.clock {
+            put_varint(out, clock.0);
+        }
     }
 
     /// Ignores the flags and fields of later releases.
@@ -49,6 +64,15 @@ impl Announcement {
             is_legacy: flags & 2 != 0,
             is_saving_snapshot: flags & 4 != 0,
             is_backlogged: flags & 8 != 0,
+            awaits_rollback: flags & 16 != 0,
+            version: match flags & 32 {
+                0 => None,
+                _ => reader.varint()?.try_into().ok(),
+            },
+            clock: match flags & 64 {
+                0 => None,
+                _ => Some(Micros(reader.varint()?)),
+            },
         })
     }
 }

@@ -5,7 +5,9 @@ use alloc::vec::Vec;
 
 use quorate_base::Random;
 use quorate_base::codec::hash;
-use quorate_raft::{Entries, Entry, EntryKind, HardState, Membership, Raft, Record};
+use quorate_raft::{
+    Entries, Entry, EntryKind, HardState, JournalProblem, Membership, Raft, Record, Restored,
+};
 
 use crate::entry::encode_founding;
 use crate::error::OpenError;
@@ -72,10 +74,77 @@ impl Stored {
         Self::read(Some(journal), None, snapshots).map_err(|_| OpenError::DamagedBackup)
     }
 
+    /// Reads the source of a restore: the contents of [`Backup::JOURNAL`] if that exists, and otherwise the journal.
+    ///
+    /// With `up_to`, the entries after that index are dropped, and may be damaged.
+    ///
+    /// # Errors
+    ///
+    /// If the requested part of the log is damaged or missing.
+    pub fn read_source(
+        journal: Option<&[u8]>,
+        backup: Option<&[u8]>,
+        snapshots: impl IntoIterator<Item = u64>,
+        up_to: Option<u64>,
+    ) -> Result<Self, OpenError> {
+        let contents = backup.or(journal).unwrap_or_default();
+        let snapshots = Vec::from_iter(snapshots);
+        let whole = match backup {
+            Some(_) => Self::read_backup(contents, snapshots.iter().copied()),
+            None => Self::read(Some(contents), None, snapshots.iter().copied()),
+        };
+        let mut stored = match whole {
+            Ok(stored) => stored,
+            Err(error @ OpenError::DamagedBackup) if up_to.is_none() => return Err(error),
+            Err(error) => {
+                let intact = Self::read_intact(contents, &snapshots).ok_or(error)?;
+                if up_to.is_none() {
+                    return Err(OpenError::DamagedSource(last_index(&intact.restored)));
+                }
+                intact
+            }
+        };
+        if let Some(index) = up_to {
+            let log = &mut stored.restored;
+            let (first, last) = (log.snapshot.position.index, last_index(log));
+            if !(first..=last).contains(&index) {
+                return Err(OpenError::IndexOutOfRange { first, last });
+            }
+            log.entries
+                .truncate(usize::try_from(index - log.boundary.index).unwrap_or(usize::MAX));
+            log.hard_state.commit_index = log.hard_state.commit_index.min(index);
+        }
+        Ok(stored)
+    }
+
+    /// Reads a journal up to its first damaged record. No node may continue from that, because it lacks later votes.
+    fn read_intact(journal: &[u8], snapshots: &[u64]) -> Option<Self> {
+        let (mut restored, _) = match Restored::replay(journal) {
+            Ok(replayed) => replayed,
+            Err(error) if matches!(error.problem, JournalProblem::NewerVersion { .. }) => {
+                return None;
+            }
+            Err(error) => Restored::replay(&journal[..error.byte]).ok()?,
+        };
+        // A rewritten journal starts at its snapshot, but has the record of that snapshot after its entries.
+        if restored.snapshot.position.index < restored.boundary.index {
+            restored.snapshot.position = restored.boundary;
+        }
+        let index = restored.snapshot.position.index;
+        let is_usable = last_index(&restored) > 0 && (index == 0 || snapshots.contains(&index));
+        is_usable.then(|| Self {
+            restored,
+            snapshots: snapshots.iter().copied().collect(),
+            is_created: true,
+            ..Self::default()
+        })
+    }
+
     /// Turns a backup, or the directory of a stopped node, into a new group whose only voter is the node of `options`.
     ///
     /// Durably copy the snapshot that [`Stored::raft`] names to an empty directory, and pass the result to
     /// [`Node::open`](crate::Node::open). The new group has its own ID, so the old members and sessions are refused.
+    /// Before the node is ready, it applies the log, and takes a snapshot at an index beyond those of the old group.
     ///
     /// # Errors
     ///
@@ -118,6 +187,11 @@ impl Stored {
         };
         self.snapshots.retain(|index| *index == position.index);
         self.roster = None;
+        self.is_new_group = true;
         Ok(self)
     }
+}
+
+fn last_index(log: &Restored) -> u64 {
+    log.boundary.index + log.entries.len() as u64
 }

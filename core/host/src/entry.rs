@@ -1,6 +1,7 @@
 //! The layout of a log entry: an 8-byte mark, optionally the leader's time, and the contents.
 
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use quorate_base::Micros;
 use quorate_raft::sessions::Command;
@@ -9,6 +10,8 @@ const MARK_BYTES: usize = 8;
 // Types 0 to 2 are those of a session command.
 const TIME: u8 = 3;
 const FOUNDING: u8 = 4;
+const RAISE_VERSION: u8 = 5;
+const LOWER_VERSION: u8 = 6;
 
 /// A checkpoint closes a session that cannot exist, which has no effect on a node that predates checkpoints.
 pub const CHECKPOINT: Command<'static> = Command::Close { session: 1 };
@@ -33,6 +36,10 @@ pub enum Contents<'a> {
     Session(Command<'a>),
     /// Gives the group this random ID, and switches it to the current formats.
     Founding(u64),
+    /// Raises the group's application version to at least this one.
+    RaiseVersion(u32),
+    /// Lowers the group's application version to at most this one, and requests a snapshot.
+    LowerVersion(u32),
 }
 
 impl<'a> Entry<'a> {
@@ -48,6 +55,12 @@ impl<'a> Entry<'a> {
             [FOUNDING, group @ ..] => {
                 Contents::Founding(u64::from_be_bytes(group.try_into().ok()?))
             }
+            [RAISE_VERSION, version @ ..] => {
+                Contents::RaiseVersion(u32::from_be_bytes(version.try_into().ok()?))
+            }
+            [LOWER_VERSION, version @ ..] => {
+                Contents::LowerVersion(u32::from_be_bytes(version.try_into().ok()?))
+            }
             _ => Contents::Session(Command::decode(rest).ok()?),
         };
         Some(Self {
@@ -58,8 +71,16 @@ impl<'a> Entry<'a> {
     }
 }
 
-pub(crate) fn encode(mark: u64, command: Command<'_>) -> Arc<[u8]> {
-    [&mark.to_be_bytes(), &*command.encode()].concat().into()
+pub(crate) fn encode(mark: u64, contents: &[u8]) -> Arc<[u8]> {
+    [&mark.to_be_bytes(), contents].concat().into()
+}
+
+pub(crate) fn raise_version(version: u32) -> Vec<u8> {
+    [&[RAISE_VERSION][..], &version.to_be_bytes()].concat()
+}
+
+pub(crate) fn lower_version(version: u32) -> Vec<u8> {
+    [&[LOWER_VERSION][..], &version.to_be_bytes()].concat()
 }
 
 pub(crate) fn encode_founding(group: u64) -> Arc<[u8]> {
@@ -71,7 +92,7 @@ pub(crate) fn encode_founding(group: u64) -> Arc<[u8]> {
 pub(crate) fn founded_group(entry: &[u8]) -> Option<u64> {
     match Entry::decode(entry)?.contents {
         Contents::Founding(group) => Some(group),
-        Contents::Session(_) => None,
+        _ => None,
     }
 }
 

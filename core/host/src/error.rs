@@ -2,11 +2,25 @@
 
 use alloc::string::String;
 
-use quorate_base::NodeId;
+use quorate_base::{Micros, NodeId};
 use quorate_raft::roster::Exclusion;
 use quorate_raft::{ConfigError, JournalError, MembershipError, StepError};
 
 const REPLACE: &str = "remove this node from its group, and add one with a new ID";
+
+/// The group has committed a higher [application version](crate::Options::version) than this node has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "the data needs application version {required}, and this node has version {own}: run version {required} or \
+     later; to roll back, first lower the group's version"
+)]
+#[non_exhaustive]
+pub struct Outdated {
+    /// The version of this node.
+    pub own: u32,
+    /// The version of the data.
+    pub required: u32,
+}
 
 /// The reason why a node cannot be created or opened. Its directory is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -61,6 +75,25 @@ pub enum OpenError {
     /// A setting is invalid, or the stored state is inconsistent.
     #[error(transparent)]
     Config(#[from] ConfigError),
+    /// The log was written by a newer version of the application.
+    #[error(transparent)]
+    Outdated(#[from] Outdated),
+    /// The journal of a restore's source can be read only up to this index.
+    #[error(
+        "the journal is damaged after index {0}: use another source, or restore up to index {0}, which loses the \
+         later writes"
+    )]
+    DamagedSource(u64),
+    /// The source of a restore does not have the requested index.
+    #[error(
+        "this source can only be restored up to an index from {first} to {last}: choose one, or another source"
+    )]
+    IndexOutOfRange {
+        /// The index of its snapshot.
+        first: u64,
+        /// Its last intact index.
+        last: u64,
+    },
 }
 
 /// The reason why a node has stopped.
@@ -92,6 +125,14 @@ pub enum Stop {
     /// The driver ended without stopping the node, because it panicked or its runtime was shut down.
     #[error("the node's driver panicked, or its runtime was shut down: restart the node")]
     Aborted,
+    /// The node has met an entry or a snapshot of a newer version of the application.
+    #[error(transparent)]
+    Outdated(Outdated),
+    /// The first snapshot of a restored group could not be written.
+    #[error(
+        "the restored state cannot be saved ({0}): fix that and restore again, or restore up to an earlier index"
+    )]
+    RestoreFailed(String),
 }
 
 /// A problem that an operator should know about, although the node keeps running.
@@ -137,4 +178,21 @@ pub enum Warning {
         /// The driver's description of the failure.
         reason: String,
     },
+    /// The system clocks of this node and a peer differ.
+    #[error(
+        "the clocks of this node and node {} differ by {} s: correct the one that is wrong",
+        peer.0, skew.0 / 1_000_000
+    )]
+    ClockSkew {
+        /// The peer.
+        peer: NodeId,
+        /// The difference.
+        skew: Micros,
+    },
+    /// The group's time is this far ahead of the node's system clock.
+    #[error(
+        "the group's time is {} s ahead of this node's clock: correct the clock; if it is right, reset the time with \
+         a restore", .0.0 / 1_000_000
+    )]
+    TimeAhead(Micros),
 }

@@ -108,7 +108,7 @@ mod task;
 
 pub use announcement::{Announcement, Profile};
 pub use backup::Backup;
-pub use error::{OpenError, Stop, Warning};
+pub use error::{OpenError, Outdated, Stop, Warning};
 pub use events::{Divergence, Identity, Input, LinkId, Output};
 pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};
 pub use frame::{AuditKind, Frame, FrameError};

@@ -28,9 +28,13 @@ pub struct Options {
     pub max_queued_bytes: usize,
     /// Whether the node compares digests of its results and snapshots with its peers, as it does by default.
     pub audits: bool,
-    /// The version of the application, 0 by default. [`Status::version`](crate::Status::version) is the lowest in the
-    /// group.
+    /// The version of the application, 0 by default. [`Status::version`](crate::Status::version) is that of the group.
+    /// A node with a lower one stops.
     pub version: u32,
+    /// Whether a restore sets the group's time to this node's clock, even if it then goes back. It is off by default.
+    pub resets_time: bool,
+    /// The log growth at which applying waits for a snapshot to start, whatever its size. It is unlimited by default.
+    pub max_log_bytes: u64,
     /// The size of the pieces in which a large entry travels, so that heartbeats can pass: 8 KiB by default.
     pub piece_bytes: usize,
     /// The size of the committed but unapplied entries at which the node asks for no more: 64 MiB by default, and at
@@ -79,6 +83,8 @@ impl Options {
             max_queued_bytes: 64 << 20,
             audits: true,
             version: 0,
+            resets_time: false,
+            max_log_bytes: u64::MAX,
             piece_bytes: 8 << 10,
             max_backlog_bytes: 64 << 20,
             legacy_command: None,
@@ -136,6 +142,18 @@ pub enum Rule {
     PromotesAfterLoading,
     /// A command is not proposed again after all of its callers have left.
     AbandonsCommands,
+    /// A node stops before it uses data of a newer application version.
+    RefusesNewerVersions,
+    /// The application version rises only when all members have it.
+    RaisesVersionWithAll,
+    /// A leader stamps a time that a majority of the voters has reached.
+    StampsMajorityTime,
+    /// A restored group does not use the log indexes of the old one again.
+    SkipsIndexes,
+    /// A snapshot leaves free space for the journal.
+    ReservesDiskSpace,
+    /// A local read waits until the node is a member and has replayed its log.
+    ReadsAfterLoading,
 }
 
 impl Rule {
@@ -152,5 +170,11 @@ impl Rule {
         Self::RandomGroupId,
         Self::PromotesAfterLoading,
         Self::AbandonsCommands,
+        Self::RefusesNewerVersions,
+        Self::RaisesVersionWithAll,
+        Self::StampsMajorityTime,
+        Self::SkipsIndexes,
+        Self::ReservesDiskSpace,
+        Self::ReadsAfterLoading,
     ];
 }

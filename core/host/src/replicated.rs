@@ -1,4 +1,4 @@
-//! The replicated state that surrounds a state machine: its sessions, the ID of its group, and the time.
+//! The replicated state that surrounds a state machine: its sessions, and the ID, time and version of its group.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,6 +12,8 @@ use crate::task::{Applied, Batch, Report};
 
 /// Precedes the sessions in the snapshot of a group that has an ID.
 const GROUP_HEADER: &[u8] = b"group\x01";
+/// Takes its place once the group has committed an application version.
+const VERSION_HEADER: &[u8] = b"group\x02";
 
 /// Session IDs from this one on depend on the ID of the group. They stay below 2^53, for JavaScript.
 pub(crate) const FIRST_SCRAMBLED: u64 = 1 << 52;
@@ -23,11 +25,12 @@ const UNSCRAMBLE: u64 = 0xf1de_83e1_9937_733d;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Context {
-    /// The index of the log entry. Concurrent commands can share an entry.
+    /// The index of the log entry. Concurrent commands can share an entry. It skips ahead at a restore.
     pub index: u64,
     /// The position of the command in its entry, from 0. Each command has a greater `(index, position)` than the last.
     pub position: u64,
-    /// The time since the Unix epoch at which the leader received the command. It never goes back.
+    /// The time since the Unix epoch at which the leader received the command. It never goes back, unless a
+    /// restore resets it. A minority of wrong clocks can advance it by at most a second.
     ///
     /// It is zero while the group has members of version 0.2.0.
     pub time: Micros,
@@ -61,6 +64,7 @@ pub struct Replicated {
     sessions: Sessions,
     group: Option<Group>,
     time: Micros,
+    version: u32,
 }
 
 /// Maps session IDs to the indexes of the entries that opened them.
@@ -101,6 +105,7 @@ impl Default for Replicated {
             sessions: Sessions::new(limits),
             group: None,
             time: Micros::ZERO,
+            version: 0,
         }
     }
 }
@@ -134,10 +139,26 @@ impl Replicated {
             let applied = self.apply_entry(index, bytes, &mut execute);
             entries.push(applied.map_err(|reason| ApplyError { index, reason })?);
         }
+        // This is how the node learns the version and the time of a snapshot.
+        if entries.is_empty() {
+            entries.push(self.describe(batch.last_index));
+        }
         Ok(Report::Applied {
             last_index: batch.last_index,
             entries,
         })
+    }
+
+    fn describe(&self, index: u64) -> Applied {
+        Applied {
+            index,
+            mark: 0,
+            outcome: Ok(Outcome::Closed),
+            digest: None,
+            group: self.group(),
+            time: self.time,
+            version: self.version,
+        }
     }
 
     fn apply_entry(
@@ -165,8 +186,18 @@ impl Replicated {
                 });
                 replies
             }),
+            Contents::RaiseVersion(version) => {
+                self.version = self.version.max(version);
+                Ok(Outcome::Closed)
+            }
+            Contents::LowerVersion(version) => {
+                self.version = self.version.min(version);
+                Ok(Outcome::Closed)
+            }
             Contents::Founding(id) => {
                 if is_restored(id) {
+                    // Only a restore that resets the time stamps this entry.
+                    self.time = entry.time.unwrap_or(self.time);
                     self.group = Some(Group {
                         id,
                         plain_before: 0,
@@ -182,12 +213,10 @@ impl Replicated {
             }
         };
         Ok(Applied {
-            index,
             mark: entry.mark,
             outcome,
             digest: digest?,
-            group: self.group(),
-            time: self.time,
+            ..self.describe(index)
         })
     }
 
@@ -223,7 +252,12 @@ impl Replicated {
     pub fn encode(&self) -> Vec<u8> {
         let mut sessions = Vec::new();
         if let Some(group) = self.group {
-            sessions.extend_from_slice(GROUP_HEADER);
+            if self.version == 0 {
+                sessions.extend_from_slice(GROUP_HEADER);
+            } else {
+                sessions.extend_from_slice(VERSION_HEADER);
+                sessions.extend(self.version.to_be_bytes());
+            }
             for number in [group.id, group.plain_before, self.time.0] {
                 put_varint(&mut sessions, number);
             }
@@ -239,7 +273,14 @@ impl Replicated {
     ///
     /// If `contents` is not a session table.
     pub fn decode(contents: &[u8]) -> Result<Self, DecodeError> {
-        let Some(rest) = contents.strip_prefix(GROUP_HEADER) else {
+        let versioned = contents
+            .strip_prefix(VERSION_HEADER)
+            .and_then(<[u8]>::split_first_chunk);
+        let (version, rest) = if let Some((version, rest)) = versioned {
+            (u32::from_be_bytes(*version), rest)
+        } else if let Some(rest) = contents.strip_prefix(GROUP_HEADER) {
+            (0, rest)
+        } else {
             return Ok(Self {
                 sessions: Sessions::decode(contents)?,
                 ..Self::default()
@@ -252,6 +293,7 @@ impl Replicated {
                 plain_before: reader.varint()?,
             }),
             time: Micros(reader.varint()?),
+            version,
             sessions: Sessions::decode(reader.ahead())?,
         })
     }

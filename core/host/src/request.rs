@@ -129,6 +129,11 @@ pub enum Refusal {
     /// Raft rejected the membership change or the leadership transfer.
     #[error(transparent)]
     Invalid(StepError),
+    /// The deadline of a local read passed before the node had the state.
+    #[error(
+        "this node has not loaded the state: add it to the group, or try again when it has caught up"
+    )]
+    NotLoaded,
 }
 
 /// The reason why the outcome of a request is unknown.

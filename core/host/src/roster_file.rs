@@ -26,6 +26,8 @@ pub(crate) struct RosterFile {
     pub(crate) removed: Vec<NodeId>,
     /// Whether the journal has ever held a record.
     pub(crate) has_log: bool,
+    /// Whether only the log decides the application version. Quorate 0.3.0 derives it from the profiles.
+    pub(crate) commits_version: bool,
 }
 
 impl RosterFile {
@@ -49,6 +51,9 @@ impl RosterFile {
         );
         if !self.profiles.is_empty() {
             group.extend([r#","profiles":"#, &Profile::list_to_json(&self.profiles)]);
+        }
+        if self.commits_version {
+            group.push_str(r#","commitsVersion":true"#);
         }
         let identity = format!(r#""id":{id},"disk":"{disk:016x}"{group}"#);
         format!(
@@ -97,6 +102,7 @@ impl RosterFile {
             disks,
             removed,
             has_log: has_log == Some(true),
+            commits_version: json["commitsVersion"].as_bool() == Some(true),
         })
     }
 }

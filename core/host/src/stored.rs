@@ -17,7 +17,9 @@ pub struct Stored {
     pub(crate) snapshots: BTreeSet<u64>,
     /// Whether the journal has a record.
     pub(crate) is_created: bool,
-    torn_bytes: usize,
+    /// Whether it is the result of [`Stored::into_new_group`].
+    pub(crate) is_new_group: bool,
+    pub(crate) torn_bytes: usize,
 }
 
 impl Stored {
@@ -52,6 +54,7 @@ impl Stored {
             roster,
             snapshots,
             is_created: intact_bytes > 0,
+            is_new_group: false,
             torn_bytes: journal.len() - intact_bytes,
         })
     }

@@ -52,7 +52,7 @@ pub enum Report {
     Applied {
         /// The last index of the batch.
         last_index: u64,
-        /// The result of each entry.
+        /// The result of each entry. An empty batch has one, which only describes the state.
         entries: Vec<Applied>,
     },
     /// A snapshot file is complete.
@@ -79,7 +79,8 @@ pub struct Applied {
     pub(crate) mark: u64,
     pub(crate) outcome: Result<Outcome, SessionError>,
     pub(crate) digest: Option<u64>,
-    /// The ID of the group and its time, as of this entry.
+    /// The ID of the group, its time and its application version, as of this entry.
     pub(crate) group: Option<u64>,
     pub(crate) time: Micros,
+    pub(crate) version: u32,
 }

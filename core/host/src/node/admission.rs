@@ -14,7 +14,7 @@ use super::Node;
 use super::peers::{Link, Sender};
 use crate::entry::is_restored;
 use crate::error::{Stop, Warning};
-use crate::events::{Identity, LinkId};
+use crate::events::{Identity, LinkId, Output};
 use crate::frame::Frame;
 use crate::options::Rule;
 
@@ -32,7 +32,12 @@ impl Node {
         self.send(id, Frame::Announcement(link.told));
         // The copy records the disk of a new peer, which this node must not do yet.
         if let Err(reason) = self.roster.clone().admit(&self.raft, peer.id, peer.disk) {
-            return self.exclude(id, reason);
+            if peer.group.is_some() || self.group.id.is_none() {
+                return self.exclude(id, reason);
+            }
+            // A node of another group also has an unknown disk, so the warning waits for its announcement.
+            self.send(id, Frame::Excluded(reason.to_string()));
+            return self.peers.excluded.push((id, peer.id, reason));
         }
         self.peers.links.push(link);
         if self.is_roster_saved() {
@@ -42,6 +47,22 @@ impl Node {
         if self.raft.leader().is_none_or(|leader| leader == peer.id) {
             self.resend();
         }
+    }
+
+    /// Refuses the link of an excluded peer that has sent its first frame, or has closed the link without one.
+    pub(super) fn dismiss(&mut self, link: LinkId, frame: Option<&Frame>) {
+        let Some(at) = self.peers.excluded.iter().position(|(id, ..)| *id == link) else {
+            return;
+        };
+        let (_, peer, reason) = self.peers.excluded.swap_remove(at);
+        let warning = match frame {
+            Some(Frame::Announcement(it)) if it.group.is_some() && it.group != self.group.id => {
+                Warning::OtherGroup(peer)
+            }
+            _ => Warning::Excluded(reason),
+        };
+        self.outputs.push_back(Output::Warning(warning));
+        self.outputs.extend(frame.map(|_| Output::Disconnect(link)));
     }
 
     /// Returns whether a peer takes part in this group. If so, learns what it has sent so far.

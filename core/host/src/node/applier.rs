@@ -6,6 +6,8 @@ use alloc::vec::Vec;
 use quorate_raft::{self as raft, EntryKind};
 
 use super::Node;
+use super::version::{check_version, required_version};
+use crate::error::{Outdated, Stop};
 use crate::events::Output;
 use crate::frame::AuditKind;
 use crate::options::Rule;
@@ -24,15 +26,22 @@ pub(super) struct Applier {
     pub(super) applied: u64,
     /// The index of the last snapshot that it was told to load.
     restoring: u64,
+    /// Whether the application version of that snapshot is still unknown.
+    is_unchecked: bool,
 }
 
 impl Applier {
     pub(super) fn is_idle(&self) -> bool {
-        self.applied == self.assigned
+        self.applied == self.assigned && !self.is_unchecked
     }
 
     pub(super) fn is_restoring(&self) -> bool {
-        self.applied < self.restoring
+        self.applied < self.restoring || self.is_unchecked
+    }
+
+    /// Continues from a snapshot. Raft is not told about the entries up to its index.
+    pub(super) fn skip_to(&mut self, index: u64) {
+        (self.assigned, self.restoring) = (index, index);
     }
 }
 
@@ -42,7 +51,7 @@ impl Node {
         if index == 0 {
             return;
         }
-        (self.applier.assigned, self.applier.restoring) = (index, index);
+        self.applier.skip_to(index);
         self.snapshots.restart();
         if self.options.keeps(Rule::RestoresSnapshots) || !self.storage.is_open {
             self.outputs
@@ -50,19 +59,33 @@ impl Node {
         } else {
             self.applier.applied = index;
         }
+        // Nothing may use the state until the report of this batch has shown its version.
+        if self.options.laboratory.is_none() {
+            self.applier.is_unchecked = true;
+            let batch = Batch {
+                entries: Vec::new(),
+                last_index: index,
+            };
+            self.outputs.push_back(Output::Task(Task::Apply(batch)));
+        }
     }
 
-    pub(super) fn advance_machine(&mut self) {
+    pub(super) fn advance_machine(&mut self) -> Result<(), Outdated> {
         self.start_snapshot();
         let applier = &self.applier;
         if !applier.is_idle() || self.snapshots.is_due() || applier.assigned >= applier.committed {
-            return;
+            return Ok(());
         }
         let (first, mut entries) = (applier.assigned + 1, Vec::new());
         let mut last_index = applier.committed.min(applier.assigned + BATCH_ENTRIES);
         for (index, entry) in self.raft.log().range(first..last_index + 1) {
             if entry.kind() != EntryKind::Command {
                 continue;
+            }
+            if self.options.laboratory.is_none()
+                && let Some(required) = required_version(entry)
+            {
+                check_version(required, &self.options)?;
             }
             entries.push((index, Arc::clone(entry.payload())));
             // The batch ends at a snapshot, so that the state and its index are taken in one step.
@@ -78,6 +101,7 @@ impl Node {
         };
         self.outputs.push_back(Output::Task(Task::Apply(batch)));
         self.start_snapshot();
+        Ok(())
     }
 
     pub(super) fn take_report(&mut self, report: Report) {
@@ -87,7 +111,11 @@ impl Node {
                 entries,
             } => {
                 self.finish_batch(last_index);
+                self.applier.is_unchecked &= last_index < self.applier.restoring;
                 for entry in entries {
+                    if let Err(outdated) = self.adopt_version(&entry) {
+                        return self.stop(Stop::Outdated(outdated));
+                    }
                     self.adopt_group(entry.group);
                     self.clock.observe(self.now, entry.time);
                     self.audit(AuditKind::Result, entry.index, entry.digest);

@@ -8,6 +8,7 @@ use quorate_raft::audit::{Audit, Digest};
 use super::Node;
 use crate::events::{Divergence, LinkId, Output};
 use crate::frame::{AuditKind, Frame};
+use crate::framing::Framing;
 
 /// How long new digests are collected before they are sent.
 const INTERVAL: Micros = Micros::from_millis(200);
@@ -50,6 +51,23 @@ impl Node {
         }
     }
 
+    /// Returns whether a correct peer has the same digests as this node. Otherwise an upgrade would look like a fault.
+    pub(super) fn is_comparable(&self, link: LinkId) -> bool {
+        let Some(link) = self.peers.link(link) else {
+            return false;
+        };
+        let announced = link.announced.and_then(|it| it.version);
+        if self.options.framing == Framing::Binary {
+            // These digests ignore empty fields and the order of fields, but those of Quorate 0.3.0 do not.
+            return announced.is_some();
+        }
+        let stored = self
+            .group
+            .profile(link.sender.id)
+            .map_or(0, |it| it.version);
+        announced.unwrap_or(stored) == self.options.version
+    }
+
     pub(super) fn compare(&mut self, kind: AuditKind, node: NodeId, digest: Digest) {
         let audit = &mut self.audits.kinds[kind as usize];
         for found in audit.record(self.raft.membership(), node, digest) {
@@ -70,6 +88,9 @@ impl Node {
             let Some(last) = digests.last() else { continue };
             self.audits.sent[kind as usize] = last.index;
             for link in self.peers.uncongested() {
+                if !self.is_comparable(link) {
+                    continue;
+                }
                 let frame = Frame::Digests(kind, digests.clone());
                 self.outputs.push_back(Output::Send { link, frame });
             }
@@ -79,7 +100,7 @@ impl Node {
     pub(super) fn send_all_digests(&mut self, link: LinkId) {
         for kind in AuditKind::ALL {
             let digests = self.audits.after(kind, 0);
-            if !digests.is_empty() {
+            if !digests.is_empty() && self.is_comparable(link) {
                 self.send(link, Frame::Digests(kind, digests));
             }
         }

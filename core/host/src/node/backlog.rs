@@ -14,7 +14,7 @@ use crate::events::Output;
 pub(super) struct Backlog {
     /// The committed entries that the state machine has not been given, and their size.
     indexes: Range<u64>,
-    bytes: u64,
+    pub(super) bytes: u64,
     pub(super) is_full: bool,
 }
 
@@ -35,7 +35,10 @@ impl Node {
         } else {
             size(start..end)
         };
-        let limit = self.options.max_backlog_bytes.max(self.snapshots.bytes);
+        let limit = self
+            .options
+            .max_backlog_bytes
+            .max(self.snapshots.bytes.min(self.options.max_log_bytes));
         if backlog.is_full {
             backlog.is_full = backlog.bytes > limit / 2;
         } else if backlog.bytes > limit {

@@ -1,19 +1,44 @@
 //! The time that a leader writes into each entry.
+//!
+//! That time never goes back, so one wrong stamp would last forever. The nodes therefore announce their clocks, and a
+//! leader stamps a time that a majority of the voters has reached. A delayed announcement only makes a clock look slow.
 
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use quorate_base::Micros;
 use quorate_raft::Role;
 
 use super::Node;
 use crate::entry;
+use crate::error::Warning;
+use crate::events::{LinkId, Output};
+use crate::options::Rule;
+
+/// Clocks that differ by no more than this agree.
+const TOLERANCE: Micros = Micros::from_secs(1);
+/// How often a node announces its clock, unless the clock jumps.
+const ANNOUNCEMENT_INTERVAL: Micros = Micros::from_secs(2);
+/// A smaller skew may be a delay of the network. It is reported only once it has lasted for `LASTING_SKEW`.
+const OBVIOUS_SKEW: Micros = Micros::from_secs(60);
+const LASTING_SKEW: Micros = Micros::from_secs(10);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Clock {
-    system: Reading,
-    /// The latest time in the log. If the system clock is behind it, time continues from here. Otherwise no lease would
-    /// expire until the system clock had caught up.
+    system: Option<Reading>,
+    /// The latest time in the log. If the clocks are behind it, time continues from here. Otherwise no lease would
+    /// expire until they had caught up.
     log: Reading,
+    announced: Option<Reading>,
+    is_behind_log: bool,
+}
+
+/// What is known of the clock at the other end of a link.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct PeerClock {
+    reading: Option<Reading>,
+    skewed_since: Option<Micros>,
+    is_reported: bool,
 }
 
 /// The value of a clock at one moment of the node's monotonic time.
@@ -35,24 +60,115 @@ impl Clock {
             self.log = Reading { at, value };
         }
     }
+
+    pub(super) fn forget_log(&mut self) {
+        self.log = Reading::default();
+    }
+
+    pub(super) fn system_time(&self, now: Micros) -> Option<Micros> {
+        Some(self.system?.advanced_to(now))
+    }
+
+    /// Returns whether the peers need a new reading, and assumes that they then get it.
+    pub(super) fn take_announcement(&mut self, now: Micros) -> bool {
+        let Some(value) = self.system_time(now) else {
+            return false;
+        };
+        let is_due = self.announced.is_none_or(|last| {
+            now.since(last.at) >= ANNOUNCEMENT_INTERVAL
+                || skew(last.advanced_to(now), value) > TOLERANCE
+        });
+        if is_due {
+            self.announced = Some(Reading { at: now, value });
+        }
+        is_due
+    }
 }
 
 impl Node {
-    /// Tells the node the time since the Unix epoch, for [`Context::time`](crate::Context::time). Call it regularly, so
-    /// that the node follows corrections of the system clock.
+    /// Tells the node the time since the Unix epoch, for [`Context::time`](crate::Context::time). Call it before the
+    /// first poll, and then regularly, so that the node follows corrections of the system clock.
     pub fn set_clock(&mut self, now: Micros, unix_time: Micros) {
-        self.clock.system = Reading {
+        self.clock.system = Some(Reading {
             at: now,
             value: unix_time,
-        };
+        });
     }
 
     /// Adds the time to an entry, if this node will append it and all members can read that.
     pub(super) fn stamp(&self, entry: &mut Arc<[u8]>) {
         if self.group.id.is_some() && self.raft.role() == Role::Leader {
-            let [system, log] =
-                [self.clock.system, self.clock.log].map(|it| it.advanced_to(self.now));
-            *entry = entry::stamp(entry, system.max(log));
+            let agreed = self.agreed_time().unwrap_or_default();
+            *entry = entry::stamp(entry, agreed.max(self.clock.log.advanced_to(self.now)));
         }
     }
+
+    /// Records a peer's clock, and warns once if it differs from this node's.
+    pub(super) fn receive_clock(&mut self, link: LinkId, value: Micros) {
+        let (Some(link), Some(own)) = (self.peers.link_mut(link), self.clock.system_time(self.now))
+        else {
+            return;
+        };
+        let (clock, skew) = (&mut link.clock, skew(own, value));
+        clock.reading = Some(Reading {
+            at: self.now,
+            value,
+        });
+        if skew <= TOLERANCE {
+            (clock.skewed_since, clock.is_reported) = (None, false);
+            return;
+        }
+        let duration = self.now.since(*clock.skewed_since.get_or_insert(self.now));
+        if !clock.is_reported && (skew > OBVIOUS_SKEW || duration > LASTING_SKEW) {
+            clock.is_reported = true;
+            let peer = link.sender.id;
+            self.outputs
+                .push_back(Output::Warning(Warning::ClockSkew { peer, skew }));
+        }
+    }
+
+    /// Warns once if the group's time is far ahead of this node's clock.
+    pub(super) fn check_clock(&mut self) {
+        let Some(own) = self.clock.system_time(self.now) else {
+            return;
+        };
+        let lead = self.clock.log.advanced_to(self.now).since(own);
+        if lead <= TOLERANCE {
+            self.clock.is_behind_log = false;
+        } else if lead > OBVIOUS_SKEW && !self.clock.is_behind_log {
+            self.clock.is_behind_log = true;
+            self.outputs
+                .push_back(Output::Warning(Warning::TimeAhead(lead)));
+        }
+    }
+
+    /// Returns the latest time that a majority of the voters has reached, if a majority is connected.
+    fn agreed_time(&self) -> Option<Micros> {
+        let own = self.clock.system_time(self.now)?;
+        let voters = self.raft.membership().voters();
+        let mut clocks = Vec::with_capacity(voters.len());
+        for voter in &voters {
+            if *voter == self.identity.id || !self.options.keeps(Rule::StampsMajorityTime) {
+                clocks.push(Some(own));
+            } else if let Some(link) = self.peers.heard(*voter) {
+                clocks.push(link.clock.reading.map(|it| it.advanced_to(self.now)));
+            }
+        }
+        // Quorate 0.3.0 announces no clock. Such a voter counts as agreeing with the slowest one that does.
+        let slowest = clocks.iter().flatten().copied().min().unwrap_or(own);
+        let times = || clocks.iter().map(|clock| clock.unwrap_or(slowest));
+        let is_reached =
+            |time: &Micros| 2 * times().filter(|other| other >= time).count() > voters.len();
+        let agreed = times().filter(is_reached).max()?;
+        // The leader's own clock is more exact, because it has not crossed the network.
+        Some(if skew(own, agreed) <= TOLERANCE {
+            own
+        } else {
+            agreed
+        })
+    }
+}
+
+fn skew(a: Micros, b: Micros) -> Micros {
+    Micros(a.0.abs_diff(b.0))
 }

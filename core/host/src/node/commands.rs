@@ -209,10 +209,14 @@ impl Node {
 
     /// Puts an entry into the log at least once.
     pub(super) fn submit(&mut self, command: Command<'_>, waiter: Waiter) {
+        self.submit_contents(&command.encode(), waiter);
+    }
+
+    pub(super) fn submit_contents(&mut self, contents: &[u8], waiter: Waiter) {
         let commands = &mut self.commands;
         let mark = commands.last_mark.wrapping_add(1);
         let submitted = Submitted {
-            entry: entry::encode(mark, command),
+            entry: entry::encode(mark, contents),
             waiter,
             age: 0,
             wait: 0,

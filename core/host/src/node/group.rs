@@ -134,16 +134,20 @@ impl Node {
             is_legacy: self.lacks_group_id() && !self.can_found(),
             is_saving_snapshot: self.snapshots.is_saving(),
             is_backlogged: self.backlog.is_full,
+            awaits_rollback: self.version.awaits_rollback,
+            version: Some(self.options.version),
+            clock: self.clock.system_time(self.now),
         }
     }
 
-    /// Tells each peer what has changed. The applied index changes all the time, so it waits for a timer.
+    /// Tells each peer what has changed. The applied index and the clock change all the time, so they wait for timers.
     pub(super) fn announce(&mut self) {
         let is_due = self
             .group
             .report_due
             .take_if(|at| *at <= self.now)
             .is_some();
+        let is_clock_due = self.clock.take_announcement(self.now);
         let mut own = self.announcement();
         for link in &mut self.peers.links {
             own.applied = link.told.applied;
@@ -155,7 +159,8 @@ impl Node {
                     self.group.report_due.get_or_insert(self.now + interval);
                 }
             }
-            if link.told != own {
+            link.told.clock = own.clock;
+            if link.told != own || is_clock_due {
                 link.told = own;
                 self.outputs.push_back(Output::Send {
                     link: link.sender.link,

@@ -49,7 +49,7 @@ impl Node {
             && (core::mem::take(&mut self.needs_turn) || self.deadline() <= self.now)
             && self.tick()
         {
-            self.advance_machine();
+            self.advance_machine().ok()?;
             let is_held = self.pace(|_| {});
             for message in self.outbox.take(is_held) {
                 let link = LinkId(message.to.0);

@@ -113,6 +113,13 @@ impl Node {
             }
             Stage::Applying(..) if leads => None,
             Stage::Applying(..) => return Err(Uncertainty::LeaderChanged { leader }.into()),
+            // An election is in progress, as after a restore.
+            Stage::Proposing(change, step, since)
+                if leader.is_none()
+                    && self.raft.membership().standing(self.identity.id) == Standing::Voter =>
+            {
+                (since < self.now).then_some(Stage::Proposing(change, step, self.now))
+            }
             _ if !leads => return Err(leader.map_or(Refusal::NoLeader, Refusal::NotLeader).into()),
             Stage::Proposing(change, step, since) => {
                 self.propose_change(request, change, step, since)?

@@ -18,9 +18,11 @@ mod peers;
 mod pieces;
 mod reads;
 mod requests;
+mod restoration;
 mod snapshots;
 mod status;
 mod storage;
+mod version;
 
 use alloc::collections::VecDeque;
 use alloc::format;
@@ -43,9 +45,11 @@ use self::pacer::Pacer;
 use self::peers::Peers;
 use self::reads::Reads;
 use self::requests::Requests;
+use self::restoration::Restoration;
 use self::snapshots::Snapshots;
 pub use self::status::{Follower, Status};
 use self::storage::Storage;
+use self::version::Version;
 use crate::backup::Backup;
 use crate::error::{OpenError, Stop};
 use crate::events::{Identity, Input, Output};
@@ -69,6 +73,8 @@ pub struct Node {
     raft: Raft,
     roster: Roster,
     group: Group,
+    version: Version,
+    restoration: Option<Restoration>,
     clock: Clock,
     backlog: Backlog,
     storage: Storage,
@@ -122,7 +128,7 @@ impl Node {
     ///
     /// # Errors
     ///
-    /// If the directory holds no node or another node, or a setting is invalid.
+    /// If the directory holds no node or another node, needs a newer application, or a setting is invalid.
     pub fn open(options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
         if !stored.is_created() {
             return Err(OpenError::NotCreated);
@@ -152,9 +158,12 @@ impl Node {
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
+        let mut version = Version::recover(&raft, &options)?;
+        let reads = Reads::new(read * u64::from(options.keeps(Rule::UniqueReadIds)), &raft);
         let mut profiles = Vec::new();
         if let Some(file) = stored.roster {
             profiles = file.profiles;
+            version.is_derived = !file.commits_version;
             for (node, disk) in file.disks {
                 roster.learn(node, disk);
             }
@@ -177,6 +186,8 @@ impl Node {
             raft,
             roster,
             group: Group::new(random_id, profiles, random.next_u64()),
+            version,
+            restoration: stored.is_new_group.then_some(Restoration::Loading),
             clock: Clock::default(),
             backlog: Backlog::default(),
             storage: Storage::default(),
@@ -188,11 +199,13 @@ impl Node {
             audits: Audits::new(id),
             requests: Requests::default(),
             commands: Commands::new(mark),
-            reads: Reads::new(read * u64::from(options.keeps(Rule::UniqueReadIds))),
+            reads,
             changes: Vec::new(),
             options,
         };
-        node.open_files();
+        if node.restoration.is_none() {
+            node.open_files();
+        }
         node.restore(index);
         Ok(node)
     }
@@ -211,7 +224,10 @@ impl Node {
             } => self.request(id, request, deadline),
             _ if self.phase == Phase::Stopped => {}
             Input::Connected { link, peer } => self.connect(link, peer),
-            Input::Disconnected(link) => self.forget_link(link),
+            Input::Disconnected(link) => {
+                self.dismiss(link, None);
+                self.forget_link(link);
+            }
             Input::Congested { link, is_congested } => self.peers.congest(link, is_congested),
             Input::Frame { link, frame } => self.receive_frame(link, frame),
             Input::SnapshotReceived {
@@ -284,6 +300,7 @@ impl Node {
     fn turn(&mut self) {
         self.needs_turn = false;
         self.expire_requests();
+        self.advance_restoration();
         if !self.tick() {
             return;
         }
@@ -293,6 +310,8 @@ impl Node {
         self.learn_rosters();
         self.update_profiles();
         self.propose_group_id();
+        self.advance_version();
+        self.check_clock();
         self.release_requests();
         self.retry();
         self.advance_changes();
@@ -300,7 +319,9 @@ impl Node {
         self.measure_backlog();
         // This precedes the task of a snapshot, which may block the driver.
         self.announce();
-        self.advance_machine();
+        if let Err(outdated) = self.advance_machine() {
+            return self.stop(Stop::Outdated(outdated));
+        }
         let is_held = self.pace(Self::propose_commands);
         self.ask_for_reads();
         self.serve_reads();

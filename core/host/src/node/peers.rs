@@ -4,10 +4,11 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use quorate_base::NodeId;
-use quorate_raft::roster::{Disk, DiskId, ReceiveError};
+use quorate_raft::roster::{Disk, DiskId, Exclusion, ReceiveError};
 use quorate_raft::{self as raft, Body, EntryKind, Message, SnapshotOutcome, StepError};
 
 use super::Node;
+use super::clock::PeerClock;
 use super::commands::CALL_BYTES;
 use super::pieces::{Pieces, approximate_bytes};
 use crate::announcement::{Announcement, Profile};
@@ -24,6 +25,8 @@ const MAX_DEFERRED: usize = 1024;
 pub(super) struct Peers {
     /// Oldest first. Two nodes that dial each other at the same time have two links.
     pub(super) links: Vec<Link>,
+    /// The links of excluded peers, until their first frame shows whether they belong to another group.
+    pub(super) excluded: Vec<(LinkId, NodeId, Exclusion)>,
     deferred: VecDeque<(Sender, Message)>,
     /// The index of a committed entry that the leader lacks. The node stops in its next turn.
     pub(super) contradicted: Option<u64>,
@@ -42,6 +45,7 @@ pub(super) struct Link {
     /// The last announcement in each direction. A peer that has spoken without one has version 0.2.0 or earlier.
     pub(super) announced: Option<Announcement>,
     pub(super) told: Announcement,
+    pub(super) clock: PeerClock,
     has_spoken: bool,
     pub(super) is_trusted: bool,
     /// What the peer has sent, until it is trusted.
@@ -63,6 +67,7 @@ impl Link {
             is_congested: false,
             announced: None,
             told,
+            clock: PeerClock::default(),
             has_spoken: false,
             is_trusted: false,
             disks: Vec::new(),
@@ -242,7 +247,7 @@ impl Node {
 
     pub(super) fn receive_frame(&mut self, id: LinkId, frame: Frame) {
         let Some(link) = self.peers.link_mut(id) else {
-            return;
+            return self.dismiss(id, Some(&frame));
         };
         let sender = link.sender;
         link.has_spoken = true;
@@ -268,10 +273,7 @@ impl Node {
             Frame::PieceReceived => link
                 .pieces
                 .acknowledge(self.now, self.options.raft.heartbeat_interval),
-            Frame::Announcement(announcement) => {
-                link.announced = Some(announcement);
-                self.refuse_other_groups();
-            }
+            Frame::Announcement(announcement) => self.receive_announcement(id, announcement),
             Frame::Excluded(reason) => self.receive_exclusion(sender, reason),
             Frame::Roster(disks) => {
                 link.disks = disks;
@@ -279,12 +281,26 @@ impl Node {
             }
             Frame::Profiles(profiles) => link.profiles = profiles,
             Frame::Digests(kind, digests) => {
-                if self.trust(sender, None) {
+                if self.trust(sender, None) && self.is_comparable(id) {
                     for digest in digests {
                         self.compare(kind, sender.id, digest);
                     }
                 }
             }
+        }
+    }
+
+    fn receive_announcement(&mut self, id: LinkId, announcement: Announcement) {
+        let was_comparable = self.is_comparable(id);
+        if let Some(link) = self.peers.link_mut(id) {
+            link.announced = Some(announcement);
+        }
+        self.refuse_other_groups();
+        if let Some(clock) = announcement.clock {
+            self.receive_clock(id, clock);
+        }
+        if !was_comparable {
+            self.send_all_digests(id);
         }
     }
 

@@ -1,12 +1,17 @@
-//! Linearizable reads. One confirmation is in flight at a time, and reads that arrive meanwhile share the next.
+//! Linearizable and local reads.
+//!
+//! One confirmation is in flight at a time, and linearizable reads that arrive meanwhile share the next.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use quorate_raft as raft;
+use quorate_base::Micros;
+use quorate_raft::{self as raft, EntryKind, Raft, Standing};
 
-use super::Node;
 use super::requests::Requests;
+use super::{Node, Phase};
 use crate::events::Output;
+use crate::options::Rule;
 use crate::request::RequestId;
 use crate::task::Task;
 
@@ -20,11 +25,25 @@ pub(super) struct Reads {
     last_id: u64,
     /// The first ID that was used for `asking`. On a slow link, its answer can arrive after a retry.
     first_id: u64,
+    /// The local reads, and the index up to which the node replays its log before it answers them.
+    pub(super) local: BTreeSet<RequestId>,
+    replayed_at: u64,
 }
 
 impl Reads {
-    pub(super) fn new(last_id: u64) -> Self {
+    pub(super) fn new(last_id: u64, raft: &Raft) -> Self {
+        // The stored commit index may be behind. A sole voter needs no peer to commit the rest of its log.
+        let mut entries = raft
+            .log()
+            .range(raft.snapshot().position.index + 1..raft.last_index() + 1);
+        let is_alone = raft.membership().voters() == [raft.id()]
+            && entries.all(|(_, entry)| entry.kind() != EntryKind::Membership);
         Self {
+            replayed_at: if is_alone {
+                raft.last_index()
+            } else {
+                raft.commit_index()
+            },
             last_id,
             ..Self::default()
         }
@@ -46,11 +65,39 @@ impl Reads {
 
     pub(super) fn retain_open(&mut self, requests: &Requests) {
         self.waiting.retain(|id| requests.is_open(*id));
+        self.local.retain(|id| requests.is_open(*id));
         self.asking.retain(|id| requests.is_open(*id));
     }
 }
 
 impl Node {
+    /// Reads this node's state, which may be out of date. The request `id` ends with [`Task::Read`] once the state
+    /// [is loaded](Self::is_loaded).
+    pub fn read_local(&mut self, id: RequestId, deadline: Micros) {
+        if self.open_request(id, deadline) {
+            self.reads.local.insert(id);
+            self.serve_local_reads();
+        }
+    }
+
+    /// Returns whether this node is a member, has replayed its committed log, and is not loading a snapshot.
+    pub fn is_loaded(&self) -> bool {
+        self.phase == Phase::Running
+            && !self.applier.is_restoring()
+            && self.applier.applied >= self.reads.replayed_at
+            && self.raft.membership().standing(self.identity.id) != Standing::Outsider
+    }
+
+    fn serve_local_reads(&mut self) {
+        if !self.reads.local.is_empty()
+            && (self.is_loaded() || !self.options.keeps(Rule::ReadsAfterLoading))
+        {
+            let waiting = core::mem::take(&mut self.reads.local).into_iter();
+            let requests = waiting.filter(|id| self.requests.close(*id)).collect();
+            self.outputs.push_back(Output::Task(Task::Read(requests)));
+        }
+    }
+
     pub(super) fn ask_for_reads(&mut self) {
         let reads = &mut self.reads;
         if reads.asking.is_empty() && !reads.waiting.is_empty() {
@@ -69,6 +116,7 @@ impl Node {
     }
 
     pub(super) fn serve_reads(&mut self) {
+        self.serve_local_reads();
         if self.applier.is_restoring() {
             return;
         }

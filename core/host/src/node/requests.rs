@@ -75,6 +75,16 @@ impl Node {
         }
     }
 
+    /// Opens a request that has no command, and returns whether it was accepted.
+    pub(super) fn open_request(&mut self, id: RequestId, deadline: Micros) -> bool {
+        let checked = self.check_request(&Request::Read);
+        self.needs_turn = true;
+        self.requests.insert(id, deadline);
+        checked
+            .map_err(|refusal| self.fail(id, refusal.into()))
+            .is_ok()
+    }
+
     pub(super) fn request(&mut self, id: RequestId, request: Request, deadline: Micros) {
         let mut checked = self.check_request(&request);
         if checked.is_ok() && is_command(&request) && self.sheds_proposal() {
@@ -105,7 +115,13 @@ impl Node {
                 }
             }
         }
-        if !self.requests.draining.is_empty() && !self.commands.has_callers() {
+        let is_draining = self
+            .requests
+            .draining
+            .iter()
+            .any(|id| self.requests.is_open(*id));
+        if is_draining && !self.commands.has_callers() && !self.storage.is_writing {
+            self.save_commit_index();
             for id in self.requests.draining.clone() {
                 self.succeed(id, Output::Done(id));
             }
@@ -168,6 +184,7 @@ impl Node {
                 leader if self.requests.open[&id].is_sent => {
                     Uncertainty::TimedOut { leader }.into()
                 }
+                _ if self.reads.local.contains(&id) => Refusal::NotLoaded.into(),
                 Some(leader) => Refusal::TimedOut { leader }.into(),
                 None => Refusal::NoLeader.into(),
             };

@@ -14,8 +14,8 @@ use quorate_raft::{self as raft, Message};
 use super::peers::{Sender, snapshot_index};
 use super::storage::Purpose;
 use super::{Node, Phase};
-use crate::entry::{CHECKPOINT, Contents, Entry};
-use crate::error::Warning;
+use crate::entry::{CHECKPOINT, Contents, Entry, is_restored};
+use crate::error::{Stop, Warning};
 use crate::events::{LinkId, Output};
 use crate::files::{File, Operation};
 use crate::frame::AuditKind;
@@ -42,6 +42,8 @@ pub(super) struct Snapshots {
     /// When the next routine snapshot starts, and how many have failed in a row.
     pub(super) planned: Option<Micros>,
     failures: u32,
+    /// How many have failed since the node started.
+    pub(super) total_failures: u64,
     /// Whether the last snapshot was a routine one of this node, at an index of its own.
     is_staggered: bool,
     /// The index of a checkpoint whose snapshot has not been started. Nothing after it is applied until then.
@@ -76,12 +78,12 @@ impl Snapshots {
             return false;
         }
         let is_due = match Entry::decode(entry).map(|it| it.contents) {
-            Some(Contents::Session(CHECKPOINT)) => true,
+            Some(Contents::Session(CHECKPOINT) | Contents::LowerVersion(_)) => true,
             // The data of an upgraded group stays in the old encoding until a snapshot replaces it.
-            Some(Contents::Founding(_)) => self.growth > 0 || self.bytes > 0,
+            Some(Contents::Founding(id)) => !is_restored(id) && (self.growth > 0 || self.bytes > 0),
             _ => {
                 self.growth += entry.len() as u64 + ENTRY_OVERHEAD;
-                false
+                self.growth > options.max_log_bytes
             }
         };
         if is_due {
@@ -121,6 +123,7 @@ impl Node {
             return;
         };
         self.needs_turn = true;
+        snapshots.total_failures += 1;
         snapshots.failures = MAX_DOUBLINGS.min(snapshots.failures + 1);
         snapshots.planned = Some(
             now + self
@@ -137,6 +140,9 @@ impl Node {
             self.fail(request, Refusal::SnapshotFailed(reason.clone()).into());
         }
         self.start_job(Purpose::Cleanup, vec![Operation::Remove(file)]);
+        if self.restoration.is_some() {
+            return self.stop(Stop::RestoreFailed(reason));
+        }
         self.outputs
             .push_back(Output::Warning(Warning::SnapshotFailed(reason)));
     }
@@ -188,11 +194,16 @@ impl Node {
             snapshots.due = Some(self.applier.applied);
         }
         if let Some(index) = snapshots.due.take_if(|_| snapshots.saving.is_none()) {
-            let file = self.storage.temporary_file();
-            snapshots.saving = Some((index, file));
-            let task = Task::Snapshot { index, file };
-            self.outputs.push_back(Output::Task(task));
+            self.save_snapshot(index);
         }
+    }
+
+    pub(super) fn save_snapshot(&mut self, index: u64) {
+        self.storage.tail_bytes = self.backlog.bytes;
+        let file = self.storage.temporary_file();
+        self.snapshots.saving = Some((index, file));
+        let task = Task::Snapshot { index, file };
+        self.outputs.push_back(Output::Task(task));
     }
 
     pub(super) fn commit_snapshot(&mut self, bytes: u64, digest: Option<u64>) {
@@ -209,11 +220,14 @@ impl Node {
     pub(super) fn compact(&mut self, index: u64) {
         (self.snapshots.saving, self.snapshots.failures) = (None, 0);
         self.snapshots.add_file(index);
+        if self.restoration.is_some() {
+            return;
+        }
         if index > self.raft.snapshot().position.index {
             let taken = self.step(raft::Input::SnapshotTaken { index });
             taken.expect("a snapshot is reported after the batch that it follows");
             let trailing = self.options.snapshot_bytes / LOG_SHARE;
-            let catch_up = CATCH_UP_BYTES.max(self.snapshots.bytes);
+            let catch_up = CATCH_UP_BYTES.max(self.snapshots.bytes.min(self.options.max_log_bytes));
             let index = match self.options.laboratory {
                 Some(laboratory) => index.saturating_sub(laboratory.keep_entries),
                 None => self.raft.compaction_index(trailing, catch_up),

@@ -31,10 +31,16 @@ pub struct Status {
     pub connected: Vec<NodeId>,
     /// The random ID of the group. It is missing at the first start, and while a member has version 0.2.0.
     pub group: Option<u64>,
-    /// The lowest application version among the members, including those that are down. An unknown version counts as 0.
+    /// The application version that the group has committed. It rises once all members are running a higher one.
+    ///
+    /// While a member has Quorate 0.3.0, it is the lowest version that the members have announced.
     pub version: u32,
     /// The other members, if this node leads.
     pub followers: Vec<Follower>,
+    /// The size of its journal.
+    pub log_bytes: u64,
+    /// The number of its snapshots that have failed since it started.
+    pub failed_snapshots: u64,
 }
 
 /// How far a member is behind its leader.
@@ -60,7 +66,6 @@ impl Node {
         let raft = &self.raft;
         let is_running = !self.is_stopped();
         let members = raft.membership().members();
-        let version = |id: &NodeId| self.group.profile(*id).map_or(0, |it| it.version);
         let others = members.iter().filter(|id| is_running && **id != raft.id());
         Status {
             id: raft.id(),
@@ -81,7 +86,9 @@ impl Node {
                 Vec::new()
             },
             group: self.group.id,
-            version: members.iter().map(version).min().unwrap_or(0),
+            version: self.group_version(&members),
+            log_bytes: self.storage.journal_bytes,
+            failed_snapshots: self.snapshots.total_failures,
             followers: others.filter_map(|id| self.follower(*id)).collect(),
         }
     }

@@ -15,6 +15,9 @@ use crate::files::{File, Job, JobId, Operation};
 use crate::options::Rule;
 use crate::roster_file::RosterFile;
 
+/// The free space that a snapshot leaves even on an idle node.
+const MIN_RESERVE_BYTES: u64 = 1 << 20;
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Storage {
     jobs: BTreeMap<JobId, Purpose>,
@@ -30,6 +33,11 @@ pub(super) struct Storage {
     /// The number of completed journal writes.
     pub(super) syncs: u64,
     is_saving_roster: bool,
+    /// The size of the journal, and of the largest write since it was last replaced.
+    pub(super) journal_bytes: u64,
+    largest_write: u64,
+    /// The approximate size of the entries after the latest snapshot that this node has started.
+    pub(super) tail_bytes: u64,
 }
 
 /// What a job in flight is for.
@@ -73,6 +81,28 @@ impl Storage {
 }
 
 impl Node {
+    /// Returns the free disk space that the journal needs. Fail a snapshot, whether it is this node's or an incoming
+    /// one, before it leaves less: a failed snapshot is retried, but a failed journal write stops the node.
+    pub fn disk_reserve(&self) -> u64 {
+        if !self.options.keeps(Rule::ReservesDiskSpace) {
+            return 0;
+        }
+        // The entries after a snapshot are copied to a new journal before any file is removed.
+        let copied = self.snapshots.saving.map_or(0, |_| self.storage.tail_bytes);
+        let next_write = self
+            .storage
+            .largest_write
+            .max(self.storage.records.len() as u64);
+        // Writes continue until the file of a failed snapshot is gone.
+        MIN_RESERVE_BYTES + copied + 4 * next_write
+    }
+
+    /// Stores the commit index, which otherwise waits for the next entry, so that a restart replays the whole state.
+    pub(super) fn save_commit_index(&mut self) {
+        self.raft.seal().encode_into(&mut self.storage.records);
+        self.flush_journal();
+    }
+
     /// Makes the recovered state durable before the node acts on it.
     ///
     /// The journal is written again, not just synced. After a failed sync, Linux keeps the data readable but never
@@ -80,8 +110,7 @@ impl Node {
     pub(super) fn open_files(&mut self) {
         let journal = self.raft.journal_after(0);
         let mut operations = self.replace_file(File::Journal, journal);
-        let (file, bytes) = (File::Journal, self.raft.seal().encode());
-        operations.push(Operation::Append { file, bytes });
+        self.seal_journal(&mut operations);
         // `node.json` comes second, because without a journal it means that the journal was lost.
         let roster = self.roster_file();
         operations.extend(self.replace_file(File::Roster, roster.encode()));
@@ -106,9 +135,29 @@ impl Node {
         } else {
             vec![Operation::Append { file, bytes }]
         };
-        let bytes = self.raft.seal().encode();
-        operations.push(Operation::Append { file, bytes });
+        self.seal_journal(&mut operations);
         self.start_job(Purpose::Journal { io, rewrite }, operations);
+    }
+
+    /// Ends the operations of a journal write with a seal, and accounts for their size.
+    fn seal_journal(&mut self, operations: &mut Vec<Operation>) {
+        let (file, bytes) = (File::Journal, self.raft.seal().encode());
+        operations.push(Operation::Append { file, bytes });
+        let storage = &mut self.storage;
+        for operation in operations {
+            match operation {
+                Operation::Write { bytes, .. } => {
+                    (storage.journal_bytes, storage.largest_write) = (bytes.len() as u64, 0);
+                }
+                Operation::Append { bytes, .. } => {
+                    let size = bytes.len() as u64;
+                    storage.journal_bytes += size;
+                    storage.tail_bytes += size;
+                    storage.largest_write = storage.largest_write.max(size);
+                }
+                _ => {}
+            }
+        }
     }
 
     pub(super) fn is_roster_saved(&self) -> bool {
@@ -215,6 +264,7 @@ impl Node {
             disks: self.roster.disks().to_vec(),
             removed: self.roster.removed().to_vec(),
             has_log: true,
+            commits_version: !self.version.is_derived,
         }
     }
 }

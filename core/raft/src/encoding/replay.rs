@@ -43,8 +43,8 @@ pub enum JournalProblem {
     },
     /// The record cannot be decoded, and is not part of an interrupted last write.
     #[error(
-        "is damaged ({0}): repair the file, or remove this node from its group and add it again \
-         with empty storage"
+        "is damaged ({0}): repair the file, or remove this node from its group, and add one \
+         with a new ID"
     )]
     Damaged(DecodeError),
     /// The record does not follow from the earlier records.

@@ -1,0 +1,153 @@
+//! The application version that the group has committed. No node executes anything beyond its own version.
+//!
+//! The leader raises the version once all members announce it. The application uses new commands only after that
+//! entry, so older code meets the entry, or a snapshot with its version, before anything that it could misread.
+
+use quorate_base::{Micros, NodeId};
+use quorate_raft::{self as raft, EntryKind, Raft, Role};
+
+use super::Node;
+use super::commands::Waiter;
+use crate::entry::{self, Contents, Entry};
+use crate::error::Outdated;
+use crate::options::{Options, Rule};
+use crate::request::{Refusal, RequestId};
+use crate::task::Applied;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Version {
+    /// The committed version, as of `index`.
+    committed: u32,
+    index: u64,
+    /// The term and the index of this node's last proposal.
+    proposed: (u64, u64),
+    /// Whether the version was lowered while this process ran. It must not rise again before the rollback.
+    pub(super) awaits_rollback: bool,
+    /// Whether a member may run Quorate 0.3.0 or earlier, so that the version can only be derived from the profiles.
+    pub(super) is_derived: bool,
+}
+
+impl Version {
+    /// Checks the committed log before the node changes its directory. The snapshot is checked when it is loaded.
+    pub(super) fn recover(raft: &Raft, options: &Options) -> Result<Self, Outdated> {
+        let mut version = Self::default();
+        // The entries of a laboratory have another format.
+        if options.laboratory.is_some() {
+            return Ok(version);
+        }
+        let committed = raft.snapshot().position.index + 1..raft.commit_index() + 1;
+        for (index, entry) in raft.log().range(committed) {
+            if let Some(required) = required_version(entry) {
+                check_version(required, options)?;
+                (version.committed, version.index) = (required, index);
+            }
+        }
+        Ok(version)
+    }
+}
+
+/// Returns the version to which an entry raises the group.
+pub(super) fn required_version(entry: &raft::Entry) -> Option<u32> {
+    match (entry.kind(), Entry::decode(entry.payload())?.contents) {
+        (EntryKind::Command, Contents::RaiseVersion(version)) => Some(version),
+        _ => None,
+    }
+}
+
+pub(super) fn check_version(required: u32, options: &Options) -> Result<(), Outdated> {
+    let own = options.version;
+    if own < required && options.keeps(Rule::RefusesNewerVersions) {
+        return Err(Outdated { own, required });
+    }
+    Ok(())
+}
+
+impl Node {
+    /// Lowers the group's application version, so that its nodes can be rolled back. Every node takes a snapshot, so
+    /// that the older code replays no newer command. The request `id` ends like a checkpoint.
+    ///
+    /// The version can rise again once all members have been restarted.
+    pub fn lower_version(&mut self, id: RequestId, version: u32, deadline: Micros) {
+        if !self.open_request(id, deadline) {
+            return;
+        }
+        if self.version.committed == 0 && self.announced_version().is_none() {
+            let reason = "the group has not committed a version".into();
+            return self.fail(id, Refusal::NeedsUpgrade(reason).into());
+        }
+        self.submit_contents(&entry::lower_version(version), Waiter::Checkpoint(id));
+    }
+
+    pub(super) fn group_version(&self, members: &[NodeId]) -> u32 {
+        if !self.version.is_derived || self.version.committed > 0 {
+            return self.version.committed;
+        }
+        let version = |id: &NodeId| self.group.profile(*id).map_or(0, |it| it.version);
+        members.iter().map(version).min().unwrap_or(0)
+    }
+
+    /// Follows the version in the replicated state, and fails if a snapshot has brought a newer one.
+    pub(super) fn adopt_version(&mut self, applied: &Applied) -> Result<(), Outdated> {
+        check_version(applied.version, &self.options)?;
+        let version = &mut self.version;
+        if applied.index >= version.index {
+            version.awaits_rollback |= applied.version < version.committed;
+            (version.committed, version.index) = (applied.version, applied.index);
+        }
+        Ok(())
+    }
+
+    pub(super) fn advance_version(&mut self) {
+        self.track_old_members();
+        let (term, applied) = (self.raft.term(), self.applier.applied);
+        // Until an entry of this term is applied, the list of members and the version may be out of date.
+        if self.options.version > self.version.committed
+            && self.raft.role() == Role::Leader
+            && self.raft.log().term_at(applied) == Some(term)
+            && self.version.proposed <= (term, applied)
+            && !self.is_rollback_awaited()
+            && let Some(version) = self.announced_version()
+            && version > self.version.committed
+        {
+            let payload = entry::encode(0, &entry::raise_version(version));
+            if self.step(raft::Input::Propose { payload }).is_ok() {
+                self.version.proposed = (term, self.raft.last_index());
+            }
+        }
+    }
+
+    fn track_old_members(&mut self) {
+        let is_derived = if self.version.committed > 0 {
+            false
+        } else if self.version.is_derived {
+            // A higher version stays derived until it is committed, so that the status does not fall in between.
+            self.announced_version() != Some(0)
+        } else {
+            let mut members = self.peers.links.iter().filter(|link| link.is_trusted);
+            members.any(|link| link.announced.is_some_and(|it| it.version.is_none()))
+        };
+        self.group.has_changed |= is_derived != self.version.is_derived;
+        self.version.is_derived = is_derived;
+    }
+
+    fn is_rollback_awaited(&self) -> bool {
+        let members = self.peers.links.iter().filter(|link| link.is_trusted);
+        let mut announcements = members.filter_map(|link| link.announced);
+        self.version.awaits_rollback || announcements.any(|it| it.awaits_rollback)
+    }
+
+    /// Returns the lowest version among the members, if all are connected and can read a version in the log.
+    ///
+    /// A stored profile is not enough, because a member that is down may have been rolled back.
+    fn announced_version(&self) -> Option<u32> {
+        self.group.id?;
+        let members = self.raft.membership().members();
+        let versions = members.iter().map(|id| {
+            if *id == self.identity.id || !self.options.keeps(Rule::RaisesVersionWithAll) {
+                return Some(self.options.version);
+            }
+            self.peers.heard(*id)?.announced?.version
+        });
+        versions.min().flatten()
+    }
+}
