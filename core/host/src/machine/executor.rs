@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use std::io::{self, Read, Seek, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use quorate_base::codec::{hash, put_bytes};
+use quorate_base::codec::{hash_with_seed, put_bytes};
 
-use super::encoding::encode_reply;
-use super::{StateStore, decode, snapshot_file};
+use super::encoding::{decode_command, encode_reply};
+use super::{StateStore, snapshot_file};
 use crate::framing::Framing;
 use crate::replicated::{ApplyError, Context, Execution, Replicated};
 use crate::task::{Batch, Report};
@@ -117,9 +117,10 @@ fn execute<M: StateStore>(
     mut context: Context,
 ) -> Result<Execution, String> {
     let mut replies = Vec::new();
+    let mut digest = 0;
     for bytes in Framing::split_binary(commands).map_err(|error| error.to_string())? {
         let position = context.position;
-        let command = decode(bytes).map_err(|error| {
+        let command = decode_command(bytes).map_err(|error| {
             format!("its command {position} cannot be read ({error}); restore the old type, or upgrade this node")
         })?;
         let apply = AssertUnwindSafe(|| machine.apply_command(command, context));
@@ -132,11 +133,14 @@ fn execute<M: StateStore>(
         })?;
         let encoded = encode_reply(&reply, bytes)
             .map_err(|error| format!("the reply cannot be encoded ({error})"))?;
-        put_bytes(&mut replies, &encoded);
+        put_bytes(&mut replies, &encoded.bytes);
+        digest = hash_with_seed(&encoded.compared, digest);
         context.position += 1;
     }
-    let digest = Some(hash(&replies));
-    Ok(Execution { replies, digest })
+    Ok(Execution {
+        replies,
+        digest: Some(digest),
+    })
 }
 
 /// Returns the message in the payload of a panic.

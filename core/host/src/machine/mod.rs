@@ -8,6 +8,8 @@ mod encoding;
 mod executor;
 mod positional;
 mod snapshot_file;
+mod stack;
+mod state;
 mod store;
 
 use std::io::{self, Read, Write};
@@ -17,9 +19,11 @@ use serde::de::DeserializeOwned;
 
 use crate::replicated::Context;
 
+pub use cbor::is_unknown_name;
 pub use encoding::{EncodingError, decode, encode, encode_command, encode_named};
 pub use executor::{Executor, Frozen, panic_message};
 pub use snapshot_file::{HASH_BYTES, verify_snapshot};
+pub use stack::STACK_BYTES;
 pub use store::StateStore;
 
 /// The state that a group replicates, and the commands that change it. Every node starts with the default value.
@@ -112,22 +116,22 @@ impl<T: Serialize + DeserializeOwned> Snapshot for T {
     }
 
     fn read_snapshot(input: &mut dyn Read) -> io::Result<Self> {
-        positional::read(input).map_err(|error| match error.raw_os_error() {
+        positional::read(input, stack::Stack::for_reading()).map_err(|error| match error.raw_os_error() {
             Some(_) => error,
             None => io::Error::new(
                 error.kind(),
                 alloc::format!(
-                    "{error}; only the type that wrote a snapshot of version 0.2.0 can read it"
+                    "{error}; only the type that wrote a snapshot without names, as of version 0.2.0, can read it"
                 ),
             ),
         })
     }
 
     fn write_named(&self, out: &mut dyn Write) -> io::Result<()> {
-        Ok(cbor::write(self, out)?)
+        state::write(self, out)
     }
 
     fn read_named(input: &mut dyn Read) -> io::Result<Self> {
-        Ok(cbor::read(input)?)
+        state::read(input)
     }
 }

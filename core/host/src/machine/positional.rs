@@ -11,6 +11,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::encoding::EncodingError;
+use super::stack::Stack;
 
 impl From<postcard::Error> for EncodingError {
     fn from(error: postcard::Error) -> Self {
@@ -26,9 +27,19 @@ impl From<postcard::Error> for EncodingError {
     }
 }
 
-pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, EncodingError> {
-    match postcard::take_from_bytes(bytes)? {
-        (value, []) => Ok(value),
+pub(super) fn encode<T: Serialize>(value: &T, stack: Stack) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    let (rest, _) = serialize(value, &mut bytes, stack)?;
+    bytes.extend(rest);
+    Ok(bytes)
+}
+
+pub(super) fn decode<T: DeserializeOwned>(
+    mut bytes: &[u8],
+    stack: Stack,
+) -> Result<T, EncodingError> {
+    match read(&mut bytes, stack).map_err(EncodingError::of)? {
+        value if bytes.is_empty() => Ok(value),
         _ => Err(EncodingError("the value has unknown fields".into())),
     }
 }
@@ -38,26 +49,35 @@ pub(super) fn write<T>(value: &T, out: &mut dyn Write) -> io::Result<()>
 where
     T: Serialize + DeserializeOwned,
 {
-    let mut failure = None;
-    let sink = Sink {
-        out: &mut *out,
-        buffer: Vec::new(),
-        has_drained: false,
-        failure: &mut failure,
-    };
-    let written = postcard::serialize_with_flavor(value, sink);
-    let (rest, is_whole) = written.map_err(|error| cause(failure, error))?;
-    if is_whole && let Err(error) = decode::<T>(&rest) {
+    let (rest, is_whole) = serialize(value, out, Stack::for_writing())?;
+    if is_whole && let Err(error) = decode::<T>(&rest, Stack::for_reading()) {
         let message = format!("the state cannot be decoded again ({error}){ATTRIBUTES}");
         return Err(io::Error::new(io::ErrorKind::InvalidData, message));
     }
     out.write_all(&rest)
 }
 
-pub(super) fn read<T: DeserializeOwned>(input: &mut dyn Read) -> io::Result<T> {
+fn serialize<T: Serialize>(
+    value: &T,
+    out: &mut dyn Write,
+    stack: Stack,
+) -> io::Result<(Vec<u8>, bool)> {
+    let mut failure = None;
+    let sink = Sink {
+        out,
+        stack,
+        buffer: Vec::new(),
+        has_drained: false,
+        failure: &mut failure,
+    };
+    postcard::serialize_with_flavor(value, sink).map_err(|error| cause(failure, error))
+}
+
+pub(super) fn read<T: DeserializeOwned>(input: &mut dyn Read, stack: Stack) -> io::Result<T> {
     let (arena, mut failure) = (Bump::new(), None);
     let source = Source {
         input,
+        stack,
         arena: &arena,
         scratch: Vec::new(),
         failure: &mut failure,
@@ -78,6 +98,7 @@ pub(super) const ATTRIBUTES: &str =
 /// Unlike `postcard::to_io`, this keeps the I/O error, and needs no dynamic call for each byte.
 struct Sink<'a> {
     out: &'a mut dyn Write,
+    stack: Stack,
     buffer: Vec<u8>,
     has_drained: bool,
     failure: &'a mut Option<io::Error>,
@@ -107,6 +128,10 @@ impl ser_flavors::Flavor for Sink<'_> {
 
     #[inline]
     fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+        if let Err(error) = self.stack.check() {
+            *self.failure = Some(error);
+            return Err(postcard::Error::SerializeBufferFull);
+        }
         if self.buffer.len() + bytes.len() > BUFFER_BYTES {
             return self.drain(bytes);
         }
@@ -122,6 +147,7 @@ impl ser_flavors::Flavor for Sink<'_> {
 /// Unlike `postcard::from_io`, this needs no scratch buffer of a known size.
 struct Source<'a> {
     input: &'a mut dyn Read,
+    stack: Stack,
     /// Holds the strings of the few types that ask for borrowed data.
     arena: &'a Bump,
     scratch: Vec<u8>,
@@ -141,6 +167,7 @@ impl<'de> de_flavors::Flavor<'de> for Source<'de> {
 
     #[inline]
     fn pop(&mut self) -> postcard::Result<u8> {
+        self.stack.check().map_err(|error| self.fail(error))?;
         let mut byte = [0];
         let read = self.input.read_exact(&mut byte);
         read.map(|()| byte[0]).map_err(|error| self.fail(error))

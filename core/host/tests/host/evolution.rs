@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::net::IpAddr;
 
-use quorate_host::machine::{decode, encode_named};
+use quorate_host::machine::{STACK_BYTES, Snapshot, decode, encode, encode_named};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -149,4 +149,80 @@ fn an_unknown_field_with_some_zero_is_not_taken_for_a_default() {
     let stored = BTreeMap::from([(String::from("limit"), Some(0))]);
     let error = decode::<Job>(&encode_named(&stored).unwrap()).unwrap_err();
     assert!(error.to_string().starts_with("at /limit: "), "{error}");
+}
+
+/// Stored UUIDs and addresses depend on this.
+#[test]
+fn types_use_their_human_readable_form() {
+    let bytes = encode_named(&String::from("127.0.0.1")).unwrap();
+    assert_eq!(encode_named(&decode::<IpAddr>(&bytes).unwrap()), Ok(bytes));
+}
+
+#[test]
+fn names_that_are_changed_only_for_output_are_not_stored() {
+    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+    enum Renamed {
+        #[serde(rename(serialize = "other"))]
+        Variant,
+        #[serde(rename_all(serialize = "camelCase"))]
+        Field { long_text: String },
+    }
+    let field = |length| Renamed::Field {
+        long_text: "x".repeat(length),
+    };
+    for value in [Renamed::Variant, field(0), field(1), field(2 << 20)] {
+        keeps(&value);
+        let mut snapshot = Vec::new();
+        value.write_named(&mut snapshot).unwrap();
+        assert_eq!(Renamed::read_named(&mut &*snapshot).unwrap(), value);
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct List(Option<Box<(Self,)>>);
+
+impl Drop for List {
+    fn drop(&mut self) {
+        while let Some(mut next) = self.0.take() {
+            self.0 = next.0.0.take();
+        }
+    }
+}
+
+fn list(depth: usize) -> List {
+    (0..depth).fold(List(None), |rest, _| List(Some(Box::new((rest,)))))
+}
+
+fn is_too_deep<T>(result: Result<T, impl ToString>) -> bool {
+    result.is_err_and(|error| error.to_string().contains("nested too deeply"))
+}
+
+#[test]
+fn no_command_overflows_the_stack_of_its_caller() {
+    #[derive(Serialize, Deserialize)]
+    #[serde(tag = "kind")]
+    enum Tagged {
+        Not { inner: Option<Box<Self>> },
+    }
+    assert!(encode_named(&list(300)).is_ok());
+    assert!(is_too_deep(encode_named(&list(200_000))));
+    assert!(is_too_deep(encode(&list(200_000))));
+    assert!(is_too_deep(decode::<List>(&vec![1; 200_000])));
+    let mut tagged = None;
+    while encode_named(&tagged).is_ok() {
+        tagged = (0..20).fold(tagged, |inner, _| Some(Box::new(Tagged::Not { inner })));
+    }
+    assert!(is_too_deep(encode_named(&tagged)));
+}
+
+#[test]
+fn no_state_overflows_the_stack_of_a_node() {
+    let run = || {
+        let mut snapshot = Vec::new();
+        list(6000).write_named(&mut snapshot).unwrap();
+        assert!(List::read_named(&mut &*snapshot).is_ok());
+        assert!(is_too_deep(list(1_000_000).write_named(&mut snapshot)));
+    };
+    let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
+    thread.spawn(run).unwrap().join().unwrap();
 }

@@ -1,6 +1,8 @@
 //! The test of a state machine that is written in Rust.
 
+mod item;
 mod recording;
+mod rollback;
 
 use std::fmt::{self, Debug};
 use std::ops::Range;
@@ -11,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use quorate_base::Random;
 use quorate_host::Context;
-use quorate_host::machine::{StateMachine, decode, encode_named, panic_message};
+use quorate_host::machine::{Snapshot, StateMachine, decode, encode_named, panic_message};
 
 use crate::check::{Failure, Problem, Subject, check, check_long};
 use crate::faults::{Faults, Setup};
@@ -109,17 +111,22 @@ where
     ///
     /// If the state machine fails.
     pub fn record(mut self) -> Result<Vec<u8>, Failure> {
-        recording::record(&mut self.commands, 0)
+        let mut recorded = recording::record(&mut self.commands, 0)?;
+        rollback::append_limits::<M>(&mut recorded)
+            .map_err(|error| Failure::without_steps(0, Problem::Error, &error))?;
+        Ok(recorded)
     }
 
     /// Checks that this state machine reads what an earlier version has [recorded](Group::record), and that the
-    /// commands still lead to the same replies and snapshots.
+    /// commands still lead to the same replies and snapshots. It also checks that the earlier version can read these
+    /// values as this one writes them, which a rolling upgrade needs.
     ///
     /// # Errors
     ///
     /// The first value that cannot be read, or differs.
     pub fn check_upgrade(mut self, recorded: &[u8]) -> Result<(), Failure> {
         recording::replay(&mut self.commands, recorded)
+            .and_then(|()| rollback::check::<M>(recorded))
             .map_err(|error| Failure::without_steps(0, Problem::Upgrade, &error))
     }
 }
@@ -224,14 +231,14 @@ fn round_trip<M: StateMachine>(machine: &M) -> Result<M, String> {
     load(&save(machine)?)
 }
 
-fn save<M: StateMachine>(machine: &M) -> Result<Vec<u8>, String> {
+fn save<M: Snapshot>(machine: &M) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     let written = guard("`write_snapshot`", || machine.write_named(&mut bytes))?;
     written.map_err(|error| format!("the snapshot cannot be written: {error}"))?;
     Ok(bytes)
 }
 
-fn load<M: StateMachine>(mut rest: &[u8]) -> Result<M, String> {
+fn load<M: Snapshot>(mut rest: &[u8]) -> Result<M, String> {
     let copy = guard("`read_snapshot`", || M::read_named(&mut rest))?;
     match copy.map_err(|error| format!("the snapshot cannot be read: {error}"))? {
         copy if rest.is_empty() => Ok(copy),

@@ -14,11 +14,22 @@ use std::io;
 
 use ciborium_ll::{Header, simple};
 
-pub(super) use self::read::read;
-pub(super) use self::write::write;
+pub(super) use self::read::{read, read_exactly};
+pub(super) use self::write::{canonical, write};
 
 /// The tag that stands for each `Some` around an empty value. Any other `Some` is written as its contents.
 const SOME: u64 = 122;
+
+/// CBOR's `undefined`, which stands for a reply that was nested too deeply.
+pub(super) const OMITTED: u8 = 0xf7;
+/// The path in an error keeps only its last steps beyond this length.
+const PATH_BYTES: usize = 200;
+
+/// Returns whether reading failed because the type has other field or variant names than the data.
+#[doc(hidden)]
+pub fn is_unknown_name(error: &io::Error) -> bool {
+    error.kind() == io::ErrorKind::Unsupported && error.raw_os_error().is_none()
+}
 
 /// Returns whether a header is a whole value that a reader may take for the default of a field.
 fn is_empty(header: Header) -> bool {
@@ -35,7 +46,7 @@ fn is_empty(header: Header) -> bool {
 }
 
 #[derive(Debug)]
-pub(super) struct Error {
+struct Error {
     cause: io::Error,
     path: String,
 }
@@ -45,9 +56,17 @@ impl Error {
         io::Error::new(io::ErrorKind::InvalidData, format!("{message}")).into()
     }
 
+    fn unknown_name(message: impl fmt::Display) -> Self {
+        io::Error::new(io::ErrorKind::Unsupported, format!("{message}")).into()
+    }
+
     /// The path is built while the error returns, so it costs nothing otherwise.
     fn within(mut self, step: &dyn fmt::Display) -> Self {
-        self.path = format!("/{step}{}", self.path);
+        if self.path.len() < PATH_BYTES {
+            self.path = format!("/{step}{}", self.path);
+        } else if self.path.starts_with('/') {
+            self.path.insert_str(0, "...");
+        }
         self
     }
 }
@@ -88,6 +107,14 @@ impl serde::ser::Error for Error {
 }
 
 impl serde::de::Error for Error {
+    fn unknown_variant(name: &str, expected: &'static [&'static str]) -> Self {
+        Self::unknown_name(serde::de::value::Error::unknown_variant(name, expected))
+    }
+
+    fn missing_field(name: &'static str) -> Self {
+        Self::unknown_name(serde::de::value::Error::missing_field(name))
+    }
+
     fn custom<T: fmt::Display>(message: T) -> Self {
         Self::invalid(message)
     }

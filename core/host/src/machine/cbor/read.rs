@@ -10,17 +10,39 @@ use serde::de::value::StrDeserializer;
 use serde::de::{self, Deserialize, DeserializeOwned, DeserializeSeed, Deserializer, Visitor};
 
 use super::{Error, SOME, is_empty};
+use crate::machine::stack::{Stack, TOO_DEEP};
 
 type Name = &'static str;
 type Result<T> = core::result::Result<T, Error>;
 
-pub(in crate::machine) fn read<T: DeserializeOwned>(input: &mut dyn Read) -> Result<T> {
-    T::deserialize(&mut Reader {
+/// For `tag`, `untagged` and `flatten`, serde copies a value, and then recurses over the copy without this reader. So
+/// much stack is set aside for each level of that.
+const COPY_LEVEL_BYTES: usize = if cfg!(debug_assertions) {
+    8 << 10
+} else {
+    2 << 10
+};
+
+pub(in crate::machine) fn read<T: DeserializeOwned>(
+    input: &mut dyn Read,
+    stack: Stack,
+) -> io::Result<T> {
+    Ok(T::deserialize(&mut Reader::new(
         input,
-        peeked: None,
-        scratch: Vec::new(),
-        arena: &Bump::new(),
-    })
+        &Bump::new(),
+        stack,
+    ))?)
+}
+
+/// Reads like [`read`], but refuses an unknown field even if it is empty.
+pub(in crate::machine) fn read_exactly<T: DeserializeOwned>(
+    input: &mut dyn Read,
+    stack: Stack,
+) -> io::Result<T> {
+    Ok(T::deserialize(&mut Reader {
+        skips_empty: false,
+        ..Reader::new(input, &Bump::new(), stack)
+    })?)
 }
 
 struct Reader<'de> {
@@ -29,10 +51,24 @@ struct Reader<'de> {
     scratch: Vec<u8>,
     /// Holds the strings of the few types that ask for borrowed data.
     arena: &'de Bump,
+    stack: Stack,
+    skips_empty: bool,
 }
 
 impl<'de> Reader<'de> {
+    fn new(input: &'de mut dyn Read, arena: &'de Bump, stack: Stack) -> Self {
+        Self {
+            input,
+            peeked: None,
+            scratch: Vec::new(),
+            arena,
+            stack,
+            skips_empty: true,
+        }
+    }
+
     fn pull(&mut self) -> Result<Header> {
+        self.stack.check()?;
         if let Some(header) = self.peeked.take() {
             return Ok(header);
         }
@@ -41,6 +77,10 @@ impl<'de> Reader<'de> {
             .map_err(|error| match error {
                 ciborium_ll::Error::Io(error) => error.into(),
                 ciborium_ll::Error::Syntax(_) => Error::invalid("the data is not CBOR"),
+            })
+            .and_then(|header| match header {
+                Header::Simple(simple::UNDEFINED) => Err(Error::invalid(TOO_DEEP)),
+                _ => Ok(header),
             })
     }
 
@@ -100,10 +140,37 @@ impl<'de> Reader<'de> {
     /// During a rolling upgrade, new nodes already write an added field with its default value.
     fn skip_empty(&mut self) -> Result<()> {
         match self.pull()? {
-            header if is_empty(header) => Ok(()),
-            _ => Err(Error::invalid(
+            header if self.skips_empty && is_empty(header) => Ok(()),
+            _ => Err(Error::unknown_name(
                 "the type has no such field, so the stored value would be lost",
             )),
+        }
+    }
+
+    fn item<V: Visitor<'de>>(&mut self, visitor: V) -> Result<V::Value> {
+        match self.peek()? {
+            Header::Text(_) => return visitor.visit_str(self.text()?),
+            Header::Bytes(_) => return visitor.visit_bytes(self.bytes()?),
+            _ => {}
+        }
+        match self.pull()? {
+            Header::Positive(value) => visitor.visit_u64(value),
+            Header::Negative(value) => match i64::try_from(value) {
+                Ok(small) => visitor.visit_i64(!small),
+                Err(_) => visitor.visit_i128(!i128::from(value)),
+            },
+            Header::Tag(tag::BIGPOS) => visitor.visit_u128(self.big_integer()?),
+            Header::Tag(tag::BIGNEG) => {
+                visitor.visit_i128(!i128::try_from(self.big_integer()?).map_err(Error::invalid)?)
+            }
+            Header::Tag(SOME) => visitor.visit_some(self),
+            Header::Float(value) => visitor.visit_f64(value),
+            Header::Simple(simple::NULL) => visitor.visit_unit(),
+            Header::Simple(simple::FALSE) => visitor.visit_bool(false),
+            Header::Simple(simple::TRUE) => visitor.visit_bool(true),
+            Header::Array(length) => self.items(length, None, |items| visitor.visit_seq(items)),
+            Header::Map(length) => self.items(length, None, |items| visitor.visit_map(items)),
+            _ => Err(Error::invalid("the data has an unknown kind of CBOR item")),
         }
     }
 
@@ -136,35 +203,28 @@ impl<'de> Deserializer<'de> for &mut Reader<'de> {
     type Error = Error;
 
     serde::forward_to_deserialize_any! {
-        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 char string byte_buf unit unit_struct seq tuple tuple_struct map
+        bool i8 i16 i32 i64 i128 u8 u16 u32 u64 u128 char string byte_buf unit unit_struct tuple_struct
         identifier ignored_any
     }
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
-        match self.peek()? {
-            Header::Text(_) => return visitor.visit_str(self.text()?),
-            Header::Bytes(_) => return visitor.visit_bytes(self.bytes()?),
-            _ => {}
-        }
-        match self.pull()? {
-            Header::Positive(value) => visitor.visit_u64(value),
-            Header::Negative(value) => match i64::try_from(value) {
-                Ok(small) => visitor.visit_i64(!small),
-                Err(_) => visitor.visit_i128(!i128::from(value)),
-            },
-            Header::Tag(tag::BIGPOS) => visitor.visit_u128(self.big_integer()?),
-            Header::Tag(tag::BIGNEG) => {
-                visitor.visit_i128(!i128::try_from(self.big_integer()?).map_err(Error::invalid)?)
-            }
-            Header::Tag(SOME) => visitor.visit_some(self),
-            Header::Float(value) => visitor.visit_f64(value),
-            Header::Simple(simple::NULL) => visitor.visit_unit(),
-            Header::Simple(simple::FALSE) => visitor.visit_bool(false),
-            Header::Simple(simple::TRUE) => visitor.visit_bool(true),
-            Header::Array(length) => self.items(length, None, |items| visitor.visit_seq(items)),
-            Header::Map(length) => self.items(length, None, |items| visitor.visit_map(items)),
-            _ => Err(Error::invalid("the data has an unknown kind of CBOR item")),
-        }
+        let stack = self.stack;
+        self.stack = stack.reduced_by(COPY_LEVEL_BYTES);
+        let value = self.item(visitor);
+        self.stack = stack;
+        value
+    }
+
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        self.item(visitor)
+    }
+
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        self.item(visitor)
+    }
+
+    fn deserialize_tuple<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value> {
+        self.item(visitor)
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "it checks for that")]
@@ -345,7 +405,7 @@ impl<'de> de::VariantAccess<'de> for Variant<'_, 'de> {
     }
 
     fn tuple_variant<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value> {
-        self.reader.deserialize_any(visitor)
+        self.reader.item(visitor)
     }
 
     fn struct_variant<V: Visitor<'de>>(

@@ -1,27 +1,56 @@
 //! The serializer. A struct is a map, and a variant is its name or a map from its name to its contents.
 
-use std::io::Write;
+use alloc::vec::Vec;
+use std::io::{self, Write};
 
-use ciborium_ll::{Encoder, Header, simple, tag};
+use ciborium_ll::{Decoder, Encoder, Header, simple, tag};
+use quorate_base::codec::hash;
 use serde::ser::{self, Serialize};
 
 use super::{Error, SOME, is_empty};
+use crate::machine::stack::Stack;
 
 type Name = &'static str;
 type Written = Result<(), Error>;
 
-pub(in crate::machine) fn write<T: Serialize>(value: &T, out: &mut dyn Write) -> Written {
-    value.serialize(&mut Writer { out, somes: 0 })
+pub(in crate::machine) fn write<T: Serialize>(
+    value: &T,
+    out: &mut dyn Write,
+    stack: Stack,
+) -> io::Result<()> {
+    Ok(value.serialize(&mut Writer {
+        out,
+        somes: 0,
+        stack,
+        is_canonical: false,
+    })?)
+}
+
+/// Appends bytes for comparing values. They depend neither on empty fields, nor on the order of fields or map entries.
+pub(in crate::machine) fn canonical<T: Serialize + ?Sized>(
+    value: &T,
+    out: &mut Vec<u8>,
+    stack: Stack,
+) -> io::Result<()> {
+    Ok(value.serialize(&mut Writer {
+        out,
+        somes: 0,
+        stack,
+        is_canonical: true,
+    })?)
 }
 
 struct Writer<'w> {
     out: &'w mut dyn Write,
     /// The number of `Some`s directly around the next item.
     somes: usize,
+    stack: Stack,
+    is_canonical: bool,
 }
 
 impl<'w> Writer<'w> {
     fn header(&mut self, header: Header) -> Written {
+        self.stack.check()?;
         let mut encoder = Encoder::from(&mut self.out);
         for _ in 0..core::mem::take(&mut self.somes) {
             if is_empty(header) {
@@ -59,6 +88,22 @@ impl<'w> Writer<'w> {
         Ok(Items {
             writer: self,
             needs_break: length.is_none(),
+            unordered: None,
+        })
+    }
+
+    fn open_map(&mut self, length: Option<usize>, is_struct: bool) -> Result<Items<'_, 'w>, Error> {
+        if !self.is_canonical {
+            return self.open(Header::Map, length);
+        }
+        Ok(Items {
+            writer: self,
+            needs_break: false,
+            unordered: Some(Unordered {
+                is_struct,
+                entry: Vec::new(),
+                sum: 0,
+            }),
         })
     }
 }
@@ -126,6 +171,7 @@ impl<'a, 'w> ser::Serializer for &'a mut Writer<'w> {
     }
 
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Written {
+        self.stack.check()?;
         self.somes += 1;
         value.serialize(self)
     }
@@ -179,11 +225,12 @@ impl<'a, 'w> ser::Serializer for &'a mut Writer<'w> {
     }
 
     fn serialize_map(self, length: Option<usize>) -> Result<Items<'a, 'w>, Error> {
-        self.open(Header::Map, length)
+        // A struct with a flattened field is a map without a length.
+        self.open_map(length, length.is_none())
     }
 
     fn serialize_struct(self, _: Name, length: usize) -> Result<Items<'a, 'w>, Error> {
-        self.open(Header::Map, Some(length))
+        self.open_map(Some(length), true)
     }
 
     fn serialize_struct_variant(
@@ -193,7 +240,7 @@ impl<'a, 'w> ser::Serializer for &'a mut Writer<'w> {
         name: Name,
         length: usize,
     ) -> Result<Items<'a, 'w>, Error> {
-        self.variant(name)?.open(Header::Map, Some(length))
+        self.variant(name)?.open_map(Some(length), true)
     }
 }
 
@@ -201,6 +248,43 @@ impl<'a, 'w> ser::Serializer for &'a mut Writer<'w> {
 struct Items<'a, 'w> {
     writer: &'a mut Writer<'w>,
     needs_break: bool,
+    unordered: Option<Unordered>,
+}
+
+/// The canonical form of a map: the sum of the hashes of its entries.
+struct Unordered {
+    is_struct: bool,
+    entry: Vec<u8>,
+    sum: u64,
+}
+
+impl Items<'_, '_> {
+    fn item<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
+        let Some(map) = &mut self.unordered else {
+            return value.serialize(&mut *self.writer);
+        };
+        let key_bytes = map.entry.len();
+        canonical(value, &mut map.entry, self.writer.stack)?;
+        if key_bytes > 0 {
+            if !(map.is_struct
+                && Decoder::from(&map.entry[key_bytes..])
+                    .pull()
+                    .is_ok_and(is_empty))
+            {
+                map.sum = map.sum.wrapping_add(hash(&map.entry));
+            }
+            map.entry.clear();
+        }
+        Ok(())
+    }
+
+    fn close(self) -> Written {
+        match self.unordered {
+            Some(map) => self.writer.header(Header::Positive(map.sum)),
+            None if self.needs_break => self.writer.header(Header::Break),
+            None => Ok(()),
+        }
+    }
 }
 
 macro_rules! items {
@@ -210,15 +294,12 @@ macro_rules! items {
             type Error = Error;
 
             $(fn $method<T: Serialize + ?Sized>(&mut self, $($key: Name,)? value: &T) -> Written {
-                $($key.serialize(&mut *self.writer)?;)?
-                value.serialize(&mut *self.writer)
+                $(self.item($key)?;)?
+                self.item(value)
             })*
 
             fn end(self) -> Written {
-                if self.needs_break {
-                    self.writer.header(Header::Break)?;
-                }
-                Ok(())
+                self.close()
             }
         }
     };

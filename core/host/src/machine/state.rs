@@ -1,0 +1,66 @@
+//! Encodes a serde state with names, unless its types cannot read the names that they write.
+
+use alloc::vec::Vec;
+use std::io::{self, Read, Write};
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::encoding::without_names;
+use super::stack::Stack;
+use super::{Snapshot, cbor, is_unknown_name};
+
+/// Starts a state without names. No CBOR item starts with this byte.
+const UNNAMED: u8 = 0xff;
+/// So much of a state is read again to choose its encoding.
+const SAMPLE_BYTES: usize = 1 << 20;
+
+pub(super) fn write<T: Serialize + DeserializeOwned>(
+    state: &T,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let mut sample = Sample(Vec::new());
+    let written = cbor::write(state, &mut sample, Stack::for_writing());
+    let (sample, stack) = (sample.0.as_slice(), Stack::for_reading());
+    if written.is_ok() {
+        let read = cbor::read_exactly::<T>(&mut &*sample, stack);
+        if read.is_err_and(|error| is_unknown_name(&error))
+            && without_names(state, sample, stack).is_some()
+        {
+            return write_unnamed(state, out);
+        }
+        return out.write_all(sample);
+    }
+    if cbor::read::<T>(&mut &*sample, stack).is_err_and(|error| is_unknown_name(&error)) {
+        return write_unnamed(state, out);
+    }
+    cbor::write(state, out, Stack::for_writing())
+}
+
+pub(super) fn write_unnamed(state: &impl Snapshot, out: &mut dyn Write) -> io::Result<()> {
+    out.write_all(&[UNNAMED])?;
+    state.write_snapshot(out)
+}
+
+pub(super) fn read<T: Serialize + DeserializeOwned>(input: &mut dyn Read) -> io::Result<T> {
+    let mut first = [0];
+    input.read_exact(&mut first)?;
+    match first {
+        [UNNAMED] => T::read_snapshot(input),
+        _ => cbor::read(&mut first.chain(input), Stack::for_reading()),
+    }
+}
+
+/// A buffer that fails when it is full.
+struct Sample(Vec<u8>);
+
+impl Write for Sample {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let room = SAMPLE_BYTES - self.0.len();
+        self.0.write(&bytes[..bytes.len().min(room)])
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
