@@ -7,20 +7,34 @@ use std::{fmt, fs};
 use quorate_host::machine::verify_snapshot;
 use quorate_host::{Backup, File, OpenError, Options, Stored};
 
+use crate::config::Config;
 use crate::directory::{Directory, rejected, unusable};
 use crate::error::StartError;
 use crate::storage::PacedFile;
 
-/// Opens the snapshot at `index`, which then stays readable even if the node removes it. Index 0 has no file.
+/// Opens and verifies the snapshot at `index`, which then stays readable even if the node removes it.
 pub(crate) fn open_snapshot(directory: &Directory, index: u64) -> io::Result<Option<fs::File>> {
-    (index > 0)
-        .then(|| directory.open_file(File::Snapshot(index)))
-        .transpose()
+    if index == 0 {
+        return Ok(None);
+    }
+    let name = File::Snapshot(index);
+    let named =
+        |error: io::Error| io::Error::new(error.kind(), format!("cannot read {name}: {error}"));
+    let mut file = directory.open_file(name).map_err(named)?;
+    verify_snapshot(&mut file).map_err(named)?;
+    Ok(Some(file))
 }
 
-pub(crate) fn write(path: &Path, backup: &Backup, snapshot: Option<fs::File>) -> io::Result<()> {
-    let target = Directory::create(path).map_err(io::Error::other)?;
-    if !target.names()?.is_empty() {
+pub(crate) fn write(
+    path: &Path,
+    source: &Directory,
+    backup: &Backup,
+    snapshot: Option<fs::File>,
+) -> io::Result<()> {
+    let mut target = Directory::create(path, source.mode).map_err(io::Error::other)?;
+    target.share_reserve(source)?;
+    // A new volume has this entry.
+    if target.names()?.iter().any(|name| name != "lost+found") {
         return Err(io::Error::other("the directory is not empty"));
     }
     copy_snapshot(snapshot, &target, backup.snapshot_index)?;
@@ -30,9 +44,10 @@ pub(crate) fn write(path: &Path, backup: &Backup, snapshot: Option<fs::File>) ->
 /// Copies the snapshot of `from` to the new directory `to`, and returns the rest of the new group's state.
 pub(crate) fn restore(
     from: &Path,
-    to: &Path,
+    config: &Config,
     options: &Options,
 ) -> Result<(Directory, Stored), StartError> {
+    let to = &config.directory;
     let unreadable = |reason| unusable(from, reason);
     if [File::Journal.to_string(), Backup::JOURNAL.into()]
         .iter()
@@ -42,23 +57,27 @@ pub(crate) fn restore(
     }
     fs::metadata(from).map_err(unreadable)?;
     // The lock shows that a surviving node has stopped.
-    let source = Directory::lock(from)?;
+    let source = Directory::lock(from, None)?;
     let names = source.names().map_err(unreadable)?;
     let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
-    let journal = source
-        .read(File::Journal)
-        .map_err(unreadable)?
-        .unwrap_or_default();
-    let old = match source.read(Backup::JOURNAL).map_err(unreadable)? {
-        Some(backup) => Stored::read_backup(&backup, snapshots),
-        None => Stored::read(Some(&journal), None, snapshots),
-    };
-    let stored = old
-        .and_then(|stored| stored.into_new_group(options))
-        .map_err(|reason| rejected(from, reason))?;
+    let journal = source.read(File::Journal).map_err(unreadable)?;
+    let backup = source.read(Backup::JOURNAL).map_err(unreadable)?;
+    let stored = Stored::read_source(
+        journal.as_deref(),
+        backup.as_deref(),
+        snapshots,
+        config.restore_up_to,
+    )
+    .and_then(|stored| stored.into_new_group(options))
+    .map_err(|reason| rejected(from, reason))?;
     let index = stored.raft().snapshot.position.index;
-    let snapshot = open_snapshot(&source, index).map_err(unreadable)?;
-    let target = Directory::create(to)?;
+    let snapshot = open_snapshot(&source, index).map_err(|error| match error.kind() {
+        io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
+            rejected(from, OpenError::DamagedBackup)
+        }
+        _ => unreadable(error),
+    })?;
+    let target = Directory::create(to, config.file_mode)?;
     copy_snapshot(snapshot, &target, index).map_err(|reason| unusable(to, reason))?;
     Ok((target, stored))
 }
@@ -67,8 +86,6 @@ fn copy_snapshot(snapshot: Option<fs::File>, target: &Directory, index: u64) -> 
     let Some(mut file) = snapshot else {
         return Ok(());
     };
-    verify_snapshot(&mut file)
-        .map_err(|error| io::Error::other(format!("cannot copy snapshot-{index}: {error}")))?;
     commit(&mut file, target, File::Snapshot(index))
 }
 
@@ -76,8 +93,11 @@ fn copy_snapshot(snapshot: Option<fs::File>, target: &Directory, index: u64) -> 
 fn commit(contents: &mut impl Read, target: &Directory, name: impl fmt::Display) -> io::Result<()> {
     let temporary = File::Temporary(0);
     let mut file = PacedFile::create(target, temporary)?;
-    io::copy(contents, &mut file)?;
-    file.contents().sync_all()?;
+    if let Err(error) = io::copy(contents, &mut file).and_then(|_| file.contents().sync_all()) {
+        // The target may share its disk with a journal.
+        let _ = target.remove_file(temporary);
+        return Err(error);
+    }
     fs::rename(target.path_of(temporary), target.path_of(name))?;
     target.while_locked(fs::File::sync_all)
 }

@@ -27,6 +27,7 @@ pub struct Config {
     pub(crate) verifies_snapshots: bool,
     #[cfg(feature = "tls")]
     pub(crate) tls: Option<crate::tls::Pem>,
+    pub(crate) file_mode: Option<u32>,
     version: u32,
     pub(crate) listen: String,
     pub(crate) peers: BTreeMap<NodeId, String>,
@@ -34,7 +35,10 @@ pub struct Config {
     pub(crate) id: NodeId,
     election_timeout: Option<Duration>,
     snapshot_bytes: Option<u64>,
+    max_log_bytes: Option<u64>,
     max_requests: Option<usize>,
+    pub(crate) restore_up_to: Option<u64>,
+    resets_time: bool,
 }
 
 impl Config {
@@ -49,6 +53,7 @@ impl Config {
             verifies_snapshots: true,
             #[cfg(feature = "tls")]
             tls: None,
+            file_mode: None,
             version: 0,
             listen: "127.0.0.1:0".into(),
             peers: BTreeMap::new(),
@@ -56,7 +61,10 @@ impl Config {
             id,
             election_timeout: None,
             snapshot_bytes: None,
+            max_log_bytes: None,
             max_requests: None,
+            restore_up_to: None,
+            resets_time: false,
         }
     }
 
@@ -99,6 +107,10 @@ impl Config {
     /// The arguments are PEM: this node's certificate chain and private key, and the authorities that sign the
     /// certificates of its peers. Each certificate must name the host at which its node is dialed.
     /// It uses the default crypto provider of `rustls` if you have installed one, and otherwise `ring`.
+    ///
+    /// The node does not start if its certificate has expired, or does not name the host in [`Config::advertise`] or in
+    /// its own entry of [`Config::peers`]. It warns daily from 14 days before the expiry; renew the certificate with
+    /// [`Node::set_tls`](crate::Node::set_tls). This is not mutual TLS: the secret authenticates the node that dials.
     #[cfg(feature = "tls")]
     pub fn tls(
         mut self,
@@ -115,7 +127,8 @@ impl Config {
     }
 
     /// Sets the version of your application, which is 0 by default. Raise it when you add a command or a field, and use
-    /// those only once [`Status::version`](crate::Status::version) has reached it.
+    /// those only once [`Status::version`](crate::Status::version) has reached it. From then on, a node with a lower
+    /// version stops, unless you call [`Node::lower_version`](crate::Node::lower_version).
     pub fn version(mut self, version: u32) -> Self {
         self.version = version;
         self
@@ -127,6 +140,15 @@ impl Config {
     /// is noticed only at the next start, when the log is gone.
     pub fn verify_snapshots(mut self, verifies: bool) -> Self {
         self.verifies_snapshots = verifies;
+        self
+    }
+
+    /// Sets the permissions of the files that the node writes, including backups. The default is `0o600`.
+    ///
+    /// With `0o640`, a backup job in the same Unix group can read them, and can enter the directories that the node
+    /// creates. Existing directories are not changed. The owner can always read and write.
+    pub fn file_mode(mut self, mode: u32) -> Self {
+        self.file_mode = Some(mode & 0o666 | 0o600);
         self
     }
 
@@ -148,9 +170,33 @@ impl Config {
 
     /// Sets the growth of the log that triggers a snapshot. The default is 16 MiB.
     ///
-    /// The log may always grow by a quarter of the previous snapshot.
+    /// The log may also grow by a quarter of the previous snapshot, up to [`Config::max_log_bytes`].
     pub fn snapshot_bytes(mut self, bytes: u64) -> Self {
         self.snapshot_bytes = Some(bytes);
+        self
+    }
+
+    /// Limits the growth of the log between two snapshots, however large they are. By default, there is no limit.
+    ///
+    /// The log is kept in memory, so set this for a state that is not. A lower limit causes more snapshots. Commands
+    /// wait if the log reaches it while the previous snapshot is still being written.
+    pub fn max_log_bytes(mut self, bytes: u64) -> Self {
+        self.max_log_bytes = Some(bytes);
+        self
+    }
+
+    /// Makes [`Node::restore`](crate::Node::restore) drop the entries after `index`, even if they were acknowledged.
+    ///
+    /// Use it to get past a damaged journal, or a command that stops every node. Other ways to start ignore it.
+    pub fn restore_up_to(mut self, index: u64) -> Self {
+        self.restore_up_to = Some(index);
+        self
+    }
+
+    /// Sets whether [`Node::restore`](crate::Node::restore) sets the group's time to this node's clock, even if that
+    /// moves it back. By default, it does not. Other ways to start ignore it.
+    pub fn reset_time(mut self, resets: bool) -> Self {
+        self.resets_time = resets;
         self
     }
 
@@ -160,10 +206,17 @@ impl Config {
         self
     }
 
+    /// Returns the address at which the peers dial this node, if the settings say so.
+    pub(crate) fn own_address(&self) -> Option<&String> {
+        self.advertise.as_ref().or(self.peers.get(&self.id))
+    }
+
     pub(crate) fn options(&self, seed: u64) -> Options {
         let mut options = Options::new(self.id, seed);
         options.version = self.version;
         options.snapshot_bytes = self.snapshot_bytes.unwrap_or(options.snapshot_bytes);
+        options.resets_time = self.resets_time;
+        options.max_log_bytes = self.max_log_bytes.unwrap_or(options.max_log_bytes);
         options.max_requests = self.max_requests.unwrap_or(options.max_requests);
         match self.election_timeout {
             Some(timeout) => options.with_election_timeout(micros(timeout)),

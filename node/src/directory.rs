@@ -4,9 +4,10 @@ use std::fmt::Display;
 use std::fs::{self, TryLockError};
 use std::io;
 #[cfg(unix)]
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::sync::{PoisonError, RwLock};
+use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, PoisonError, RwLock};
 
 use quorate_host::{File, OpenError, Stored, TEMPORARY_PREFIX};
 
@@ -16,20 +17,24 @@ use crate::error::StartError;
 #[derive(Debug)]
 pub(crate) struct Directory {
     path: PathBuf,
+    /// The permissions of new files, unless they are private.
+    pub(crate) mode: Option<u32>,
+    /// The free bytes that large files must leave for the journal.
+    pub(crate) reserve: Arc<AtomicU64>,
     /// The handle that holds the lock, until the directory is closed.
     handle: RwLock<Option<fs::File>>,
 }
 
 impl Directory {
     /// Creates the directory and its missing parents durably, and locks it.
-    pub(crate) fn create(path: &Path) -> Result<Self, StartError> {
-        let created = std::path::absolute(path).and_then(|path| create_durably(&path));
+    pub(crate) fn create(path: &Path, mode: Option<u32>) -> Result<Self, StartError> {
+        let created = std::path::absolute(path).and_then(|path| create_durably(&path, mode));
         created.map_err(|reason| unusable(path, reason))?;
-        Self::lock(path)
+        Self::lock(path, mode)
     }
 
     /// Locks an existing directory. The operating system releases the lock if the process dies.
-    pub(crate) fn lock(path: &Path) -> Result<Self, StartError> {
+    pub(crate) fn lock(path: &Path, mode: Option<u32>) -> Result<Self, StartError> {
         let handle = fs::File::open(path).map_err(|reason| match reason.kind() {
             io::ErrorKind::NotFound => rejected(path, OpenError::NotCreated),
             _ => unusable(path, reason),
@@ -40,6 +45,8 @@ impl Directory {
         })?;
         Ok(Self {
             path: std::path::absolute(path).map_err(|reason| unusable(path, reason))?,
+            mode,
+            reserve: Arc::default(),
             handle: RwLock::new(Some(handle)),
         })
     }
@@ -61,6 +68,16 @@ impl Directory {
             fs::remove_file(self.path.join(name)).map_err(unusable)?;
         }
         Ok(started)
+    }
+
+    /// Adopts the reserve of a node's directory, if that is on the same file system.
+    pub(crate) fn share_reserve(&mut self, node: &Self) -> io::Result<()> {
+        #[cfg(unix)]
+        if self.path.metadata()?.dev() != node.path.metadata()?.dev() {
+            return Ok(());
+        }
+        self.reserve = Arc::clone(&node.reserve);
+        Ok(())
     }
 
     pub(crate) fn path_of(&self, file: impl Display) -> PathBuf {
@@ -85,7 +102,7 @@ impl Directory {
     }
 
     pub(crate) fn create_file(&self, file: File) -> io::Result<fs::File> {
-        self.while_locked(|_| create_private(&self.path_of(file)))
+        self.while_locked(|_| create_with_mode(&self.path_of(file), self.mode))
     }
 
     pub(crate) fn remove_file(&self, file: File) -> io::Result<()> {
@@ -126,31 +143,50 @@ fn is_unfinished(name: &str) -> bool {
 }
 
 /// A new directory survives a power loss only if its parent is synced.
-fn create_durably(path: &Path) -> io::Result<()> {
+fn create_durably(path: &Path, mode: Option<u32>) -> io::Result<()> {
     let Some(parent) = path.parent() else {
         return Ok(());
     };
     if !parent.is_dir() {
-        create_durably(parent)?;
+        create_durably(parent, mode)?;
     }
     let mut builder = fs::DirBuilder::new();
     #[cfg(unix)]
     builder.mode(0o700);
-    builder.recursive(true).create(path)?;
+    if !path.is_dir() {
+        builder.recursive(true).create(path)?;
+        // Whoever may read the files may also list and enter the directory.
+        let readers = mode.map(|mode| mode & 0o044);
+        set_mode(path, readers.map(|readers| 0o700 | readers | readers >> 2))?;
+    }
     fs::File::open(parent)?.sync_all()
 }
 
-/// Creates or empties a file that only this user can read. The directory may be a volume that everyone can list.
-pub(crate) fn create_private(path: &Path) -> io::Result<fs::File> {
+/// Creates or empties a file. It is private by default, because the directory may be a volume that everyone can list.
+pub(crate) fn create_with_mode(path: &Path, mode: Option<u32>) -> io::Result<fs::File> {
     let mut options = fs::File::options();
     #[cfg(unix)]
     options.mode(0o600);
-    options
+    let file = options
         .read(true)
         .write(true)
         .create(true)
         .truncate(true)
-        .open(path)
+        .open(path)?;
+    set_mode(path, mode)?;
+    Ok(file)
+}
+
+/// Unlike the mode with which a file is created, this does not depend on the umask.
+#[cfg_attr(not(unix), allow(unused_variables, reason = "only Unix has modes"))]
+fn set_mode(path: &Path, mode: Option<u32>) -> io::Result<()> {
+    #[cfg(unix)]
+    if let Some(mode) = mode {
+        // A directory keeps the setgid bit, with which its files inherit the group of the volume.
+        let setgid = fs::metadata(path)?.permissions().mode() & 0o2000;
+        fs::set_permissions(path, fs::Permissions::from_mode(mode | setgid))?;
+    }
+    Ok(())
 }
 
 pub(crate) fn unusable(path: &Path, reason: io::Error) -> StartError {

@@ -14,7 +14,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{self, Instant};
 
 use crate::config::micros;
-use crate::machine::{Query, Work};
+use crate::machine::{Machine, Query, Work};
 use crate::net::{Connection, Network};
 use crate::storage::Storage;
 
@@ -70,6 +70,7 @@ pub(crate) struct Submission<M> {
 pub(crate) enum Action {
     Request(Request),
     LocalRead,
+    LowerVersion(u32),
     /// It shares the queue of the requests, so that it comes after those that were already made.
     Drain,
 }
@@ -108,7 +109,7 @@ pub(crate) struct Driver<M> {
     pub(crate) epoch: Instant,
     pub(crate) storage: Storage,
     pub(crate) network: Network,
-    pub(crate) machine: std::sync::mpsc::Sender<Work<M>>,
+    pub(crate) machine: Machine<M>,
     pub(crate) callers: BTreeMap<RequestId, Caller<M>>,
     pub(crate) last_request: u64,
     /// Set while the node listens on all interfaces, and does not know which of them its peers reach.
@@ -200,7 +201,8 @@ impl<M> Driver<M> {
                     deadline,
                 },
             ),
-            Action::LocalRead => self.assign(Task::Read(vec![id])),
+            Action::LocalRead => self.host.read_local(id, deadline),
+            Action::LowerVersion(version) => self.host.lower_version(id, version, deadline),
             Action::Drain => self.host.drain(id, deadline),
         }
     }
@@ -210,6 +212,7 @@ impl<M> Driver<M> {
         for input in self.network.congestion_changes() {
             self.host.handle(now, input);
         }
+        self.storage.set_reserve(self.host.disk_reserve());
         let mut stopped = None;
         while let Some(output) = self.host.poll(now) {
             stopped = stopped.or(self.perform(output));
@@ -274,7 +277,7 @@ impl<M> Driver<M> {
             }
         };
         // If the thread has failed, its `Input::Stop` is on the way.
-        let _ = self.machine.send(work);
+        let _ = self.machine.work.send(work);
     }
 
     fn respond(&mut self, request: RequestId, response: Result<Response, RequestError>) {
@@ -303,8 +306,7 @@ impl<M> Driver<M> {
         if reason != Stop::Closed {
             tracing::error!("the node has stopped: {reason}");
         }
-        drop(self.machine);
-        self.network.close().await;
+        tokio::join!(self.machine.close(), self.network.close());
         self.storage.close().await;
         self.lifecycle.send_modify(|it| it.stopped = Some(reason));
     }

@@ -95,7 +95,7 @@ pub enum StartError {
     },
     /// A certificate or the key is invalid.
     #[error(
-        "cannot set up TLS ({0}): pass the certificate chain, its key and the authorities as PEM"
+        "cannot set up TLS ({0}): pass a valid certificate chain for this node, its key and the authorities as PEM"
     )]
     Tls(String),
     /// The operating system did not supply a thread or random numbers.

@@ -40,7 +40,8 @@
 //! ```
 //!
 //! `examples/kv.rs` runs three processes. The guide `docs/guides/replicated-service.md` explains it, and
-//! `docs/guides/operating-raft.md` covers membership changes, upgrades and backups.
+//! `docs/guides/operating-raft.md` covers membership changes, upgrades and backups. For a state in a database,
+//! implement [`StateStore`], as `examples/database` does.
 //!
 //! # Tasks and threads
 //!
@@ -67,6 +68,7 @@ mod directory;
 mod driver;
 mod error;
 mod machine;
+mod metrics;
 mod net;
 mod node;
 mod start;
@@ -76,10 +78,11 @@ mod tls;
 
 pub use config::Config;
 pub use error::{Error, StartError};
+pub use metrics::Histogram;
 pub use node::{Node, SessionId};
 pub use quorate_base::{Micros, NodeId};
-pub use quorate_host::machine::{EncodingError, Snapshot, StateMachine};
+pub use quorate_host::machine::{EncodingError, Snapshot, StateMachine, StateStore};
 pub use quorate_host::{
-    Context, Divergence, Follower, OpenError, Refusal, Status, Stop, Uncertainty,
+    Context, Divergence, Follower, OpenError, Outdated, Refusal, Status, Stop, Uncertainty,
 };
 pub use quorate_raft::{Membership, Role};

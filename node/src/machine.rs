@@ -4,12 +4,43 @@ use std::panic::{self, AssertUnwindSafe};
 use std::sync::{Arc, mpsc};
 use std::{io, thread};
 
-use quorate_host::machine::{Executor, StateMachine, panic_message, verify_snapshot};
+use quorate_host::machine::{Executor, StateStore, panic_message, verify_snapshot};
 use quorate_host::{Batch, File, Input, Report, Stop};
+use tokio::sync::watch;
 
 use crate::directory::Directory;
 use crate::driver::{Event, Events};
 use crate::storage::PacedFile;
+
+/// Encoding, decoding and dropping a nested state are recursive. Only the part of a stack that is used takes memory.
+const STACK_BYTES: usize = if usize::BITS < 64 {
+    32 << 20
+} else {
+    256 << 20
+};
+
+/// Where a node's state comes from.
+pub(crate) enum Initial<M> {
+    Default(fn() -> M),
+    Store(M),
+}
+
+/// The driver's side of the threads.
+pub(crate) struct Machine<M> {
+    pub(crate) work: mpsc::Sender<Work<M>>,
+    /// For the application's own store, a channel of which each thread holds a receiver.
+    users: Option<watch::Sender<()>>,
+}
+
+impl<M> Machine<M> {
+    /// Waits until the application's store is dropped. A late command would corrupt it for the next node that uses it.
+    pub(crate) async fn close(self) {
+        drop(self.work);
+        if let Some(users) = self.users {
+            users.closed().await;
+        }
+    }
+}
 
 /// A read, which passes its result to the caller by itself. It returns whether it has finished, and otherwise runs
 /// again after the next change.
@@ -31,42 +62,58 @@ struct Worker<M> {
     directory: Arc<Directory>,
     events: Events,
     verifies_snapshots: bool,
+    in_use: watch::Receiver<()>,
 }
 
 /// Starts the thread. It ends when the sender is dropped, or after its first failure.
-pub(crate) fn start<M: StateMachine + Send + 'static>(
+pub(crate) fn start<M: StateStore + Send + 'static>(
+    initial: Initial<M>,
     directory: Arc<Directory>,
     events: Events,
     verifies_snapshots: bool,
-) -> io::Result<mpsc::Sender<Work<M>>> {
-    let (sender, queue) = mpsc::channel();
+) -> io::Result<Machine<M>> {
+    let (work, queue) = mpsc::channel();
+    let (users, in_use) = watch::channel(());
+    let users = matches!(initial, Initial::Store(_)).then_some(users);
     let run = move || {
         let result = guarded(|| {
+            let state = match initial {
+                Initial::Default(default) => default(),
+                Initial::Store(mut store) => {
+                    // The log is replayed, so the commands that the store already has would run twice.
+                    let failed =
+                        |error| io::Error::other(format!("the store cannot be cleared ({error})"));
+                    store.clear_state().map_err(failed)?;
+                    store
+                }
+            };
             let mut worker = Worker {
-                executor: Executor::default(),
+                executor: Executor::new(state),
                 waiting: Vec::new(),
                 directory,
                 events: events.clone(),
                 verifies_snapshots,
+                in_use,
             };
             Ok(queue.iter().try_for_each(|work| worker.perform(work)))
         });
-        let panicked = |error| {
+        let failed = |error| {
             Err(Stop::Machine(format!(
                 "{error}; fix it, and restart the node"
             )))
         };
-        if let Err(reason) = result.unwrap_or_else(panicked) {
+        if let Err(reason) = result.unwrap_or_else(failed) {
             events.blocking_send(Input::Stop(reason));
         }
     };
     thread::Builder::new()
         .name("quorate-machine".into())
+        .stack_size(STACK_BYTES)
         .spawn(run)?;
-    Ok(sender)
+    Ok(Machine { work, users })
 }
 
-impl<M: StateMachine + Send + 'static> Worker<M> {
+impl<M: StateStore + Send + 'static> Worker<M> {
     fn perform(&mut self, work: Work<M>) -> Result<(), Stop> {
         match work {
             Work::Apply(batch) => {
@@ -120,10 +167,12 @@ impl<M: StateMachine + Send + 'static> Worker<M> {
         write: impl FnOnce(&mut PacedFile) -> io::Result<Report> + Send + 'static,
     ) -> io::Result<()> {
         let (events, verifies) = (self.events.clone(), self.verifies_snapshots);
+        let in_use = self.in_use.clone();
         let finish = move || {
+            let _in_use = in_use;
             let report = write(&mut file)?;
             // Every node writes the same state, so a snapshot that cannot be read would destroy all copies of the data.
-            if verifies && let Err(error) = Executor::<M>::default().restore(0, file.contents()) {
+            if verifies && let Err(error) = Executor::<M>::check_snapshot(file.contents()) {
                 return Err(io::Error::other(format!(
                     "it cannot be read again: {error}"
                 )));
@@ -136,6 +185,7 @@ impl<M: StateMachine + Send + 'static> Worker<M> {
         };
         thread::Builder::new()
             .name("quorate-snapshot".into())
+            .stack_size(STACK_BYTES)
             .spawn(run)
             .map(drop)
     }
@@ -152,7 +202,7 @@ impl<M: StateMachine + Send + 'static> Worker<M> {
                 Stop::DamagedSnapshot(index)
             } else {
                 Stop::Machine(format!(
-                    "{context}: {error}; undo the change of type, or upgrade this node"
+                    "{context}: {error}; if a type has changed, undo the change, or upgrade this node"
                 ))
             }
         })

@@ -1,57 +1,53 @@
 //! Starts a node: recovers its directory, and connects the driver, the threads and the first handle.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::machine::{StateMachine, decode, encode_command};
-use quorate_host::{self as host, Options};
+use quorate_host::machine::{StateStore, decode, encode_command};
+use quorate_host::{self as host, OpenError, Options};
 use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::time::Instant;
 use tracing::Instrument;
 
+use crate::backup;
 use crate::config::{Config, Secret};
 use crate::directory::{Directory, rejected};
 use crate::driver::{Driver, Events, Lifecycle};
 use crate::error::StartError;
+use crate::machine::{self, Initial};
+use crate::metrics::Histogram;
 use crate::net::Network;
 use crate::node::Shared;
 use crate::storage::{Storage, blocking};
-use crate::{backup, machine};
+#[cfg(feature = "tls")]
+use crate::tls::Tls;
 
 pub(crate) enum Mode {
-    /// Founds a group with these voters, or joins one if there are none.
+    /// Founds a group with these voters.
     Create(Vec<NodeId>),
+    Join,
     Open,
     /// Founds a group of one from the data in this directory.
     Restore(PathBuf),
 }
 
-pub(crate) async fn start<M: StateMachine + Send + 'static>(
+pub(crate) async fn start<M: StateStore + Send + 'static>(
     config: Config,
     mode: Mode,
+    initial: Initial<M>,
 ) -> Result<Shared<M>, StartError> {
-    if config
-        .secrets
-        .iter()
-        .any(|it| it.0.len() < Secret::MIN_BYTES)
-    {
-        return Err(StartError::ShortSecret);
-    }
-    let seed = getrandom::u64().map_err(|error| StartError::System(error.into()))?;
-    let mut options = config.options(seed);
-    options.legacy_command = Some(|bytes| {
-        decode::<M::Command>(bytes)
-            .and_then(|command| encode_command(&command))
-            .map_err(|error| error.to_string())
-    });
+    let options = options::<M>(&config)?;
+    // A wrong certificate must be refused before a restore writes to the directory.
+    #[cfg(feature = "tls")]
+    let tls = Tls::new(&config, matches!(mode, Mode::Open))?.map(Arc::new);
     let (id, max_requests) = (options.raft.id, options.max_requests);
     let election_timeout = Duration::from_micros(options.raft.election_timeout.0);
-    let path = config.directory.clone();
-    let (directory, mut host) = blocking(move || recover(&path, options, &mode)).await?;
+    let settings = config.clone();
+    let (directory, mut host) = blocking(move || recover(&settings, options, &mode)).await?;
 
     let listener = TcpListener::bind(&config.listen).await;
     let bound = listener.and_then(|listener| Ok((listener.local_addr()?, listener)));
@@ -62,9 +58,7 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
 
     let is_specific = !local_addr.ip().is_unspecified();
     let address = config
-        .advertise
-        .as_ref()
-        .or(config.peers.get(&id))
+        .own_address()
         .cloned()
         .or(is_specific.then(|| local_addr.to_string()));
     let unadvertised_port = address.is_none().then_some(local_addr.port());
@@ -73,17 +67,24 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
     let (events, event_queue) = Events::channel();
     let (requests, request_queue) = mpsc::channel(max_requests);
     let verifies_snapshots = config.verifies_snapshots;
-    // If this fails, no thread may hold the directory yet, or the next attempt would find it locked.
     let network = Network::new(
         listener,
         config,
+        #[cfg(feature = "tls")]
+        tls.clone(),
         host.identity(),
         election_timeout,
         Arc::clone(&directory),
         events.clone(),
-    )?;
-    let storage = Storage::start(Arc::clone(&directory), events.clone());
-    let machine = machine::start(Arc::clone(&directory), events.clone(), verifies_snapshots);
+    );
+    let (recorder, sync_latency) = watch::channel(Histogram::new());
+    let storage = Storage::start(Arc::clone(&directory), events.clone(), recorder);
+    let machine = machine::start(
+        initial,
+        Arc::clone(&directory),
+        events.clone(),
+        verifies_snapshots,
+    );
     let driver = Driver {
         status: watch::Sender::new(host.status()),
         lifecycle: watch::Sender::new(Lifecycle::default()),
@@ -102,6 +103,9 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
         election_timeout,
         requests,
         events,
+        sync_latency,
+        #[cfg(feature = "tls")]
+        tls,
         reads: Arc::new(Semaphore::new(max_requests)),
         status: driver.status.subscribe(),
         lifecycle: driver.lifecycle.subscribe(),
@@ -122,16 +126,38 @@ pub(crate) async fn start<M: StateMachine + Send + 'static>(
     }
 }
 
+fn options<M: StateStore>(config: &Config) -> Result<Options, StartError> {
+    if config
+        .secrets
+        .iter()
+        .any(|it| it.0.len() < Secret::MIN_BYTES)
+    {
+        return Err(StartError::ShortSecret);
+    }
+    let seed = getrandom::u64().map_err(|error| StartError::System(error.into()))?;
+    let mut options = config.options(seed);
+    options.legacy_command = Some(|bytes| {
+        decode::<M::Command>(bytes)
+            .and_then(|command| encode_command(&command))
+            .map_err(|error| error.to_string())
+    });
+    Ok(options)
+}
+
 fn recover(
-    path: &Path,
+    config: &Config,
     options: Options,
     mode: &Mode,
 ) -> Result<(Arc<Directory>, host::Node), StartError> {
+    let path = &config.directory;
     let directory = match mode {
-        Mode::Create(_) => Directory::create(path)?,
-        Mode::Open => Directory::lock(path)?,
+        Mode::Create(voters) if voters.is_empty() => {
+            return Err(rejected(path, OpenError::NotAFounder(config.id)));
+        }
+        Mode::Create(_) | Mode::Join => Directory::create(path, config.file_mode)?,
+        Mode::Open => Directory::lock(path, config.file_mode)?,
         Mode::Restore(source) => {
-            let (directory, stored) = backup::restore(source, path, &options)?;
+            let (directory, stored) = backup::restore(source, config, &options)?;
             let host = host::Node::open(options, stored, Micros::ZERO)
                 .map_err(|reason| rejected(path, reason))?;
             return Ok((Arc::new(directory), host));
@@ -139,6 +165,7 @@ fn recover(
     };
     let host = directory.recover(|stored| match mode {
         Mode::Create(voters) => host::Node::create(options, stored, voters, Micros::ZERO),
+        Mode::Join => host::Node::create(options, stored, &[], Micros::ZERO),
         _ => host::Node::open(options, stored, Micros::ZERO),
     })?;
     Ok((Arc::new(directory), host))

@@ -4,32 +4,42 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
 #[cfg(unix)]
 use std::os::unix::fs::MetadataExt;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::thread;
+use std::time::Instant;
 
 use quorate_host::{File, Input, Job, Operation};
+use tokio::sync::watch;
 
-use crate::directory::{Directory, create_private};
+use crate::directory::{Directory, create_with_mode};
 use crate::driver::Events;
+use crate::metrics::Histogram;
 
 #[derive(Debug)]
 pub(crate) struct Storage {
     directory: Arc<Directory>,
     events: Events,
+    latency: watch::Sender<Histogram>,
     /// The host has at most one job for the journal in flight.
     journal: mpsc::Sender<Job>,
 }
 
 impl Storage {
-    pub(crate) fn start(directory: Arc<Directory>, events: Events) -> io::Result<Self> {
+    pub(crate) fn start(
+        directory: Arc<Directory>,
+        events: Events,
+        latency: watch::Sender<Histogram>,
+    ) -> io::Result<Self> {
         let (journal, jobs) = mpsc::channel();
-        let mut worker = Worker::new(&directory, &events);
+        let mut worker = Worker::new(&directory, &events, &latency);
         thread::Builder::new()
             .name("quorate-journal".into())
             .spawn(move || jobs.iter().for_each(|job| worker.run(&job)))?;
         Ok(Self {
             directory,
             events,
+            latency,
             journal,
         })
     }
@@ -40,9 +50,13 @@ impl Storage {
             let sent = self.journal.send(job);
             sent.expect("the journal's thread runs until the storage is dropped");
         } else {
-            let mut worker = Worker::new(&self.directory, &self.events);
+            let mut worker = Worker::new(&self.directory, &self.events, &self.latency);
             tokio::task::spawn_blocking(move || worker.run(&job));
         }
+    }
+
+    pub(crate) fn set_reserve(&self, bytes: u64) {
+        self.directory.reserve.store(bytes, Ordering::Relaxed);
     }
 
     /// Waits for the jobs in flight, and unlocks the directory.
@@ -51,13 +65,14 @@ impl Storage {
     }
 }
 
-/// A large file that is synced while it is written.
+/// A large file that is synced while it is written, and that leaves free space for the journal.
 ///
 /// One sync of the whole file would fill the disk's queue, and the journal's next sync would wait behind it.
 #[derive(Debug)]
 pub(crate) struct PacedFile {
     file: fs::File,
     unsynced_bytes: usize,
+    reserve: Arc<AtomicU64>,
 }
 
 impl PacedFile {
@@ -67,6 +82,7 @@ impl PacedFile {
         Ok(Self {
             file: directory.create_file(name)?,
             unsynced_bytes: 0,
+            reserve: Arc::clone(&directory.reserve),
         })
     }
 
@@ -82,7 +98,15 @@ impl Write for PacedFile {
             self.unsynced_bytes = 0;
         }
         let room = Self::MAX_UNSYNCED_BYTES - self.unsynced_bytes;
-        let written = self.file.write(&bytes[..bytes.len().min(room)])?;
+        let chunk = &bytes[..bytes.len().min(room)];
+        // If this file took the last block, the journal's next write would fail before it is removed.
+        let reserve = self.reserve.load(Ordering::Relaxed);
+        if free_bytes(&self.file).is_some_and(|free| free < reserve + chunk.len() as u64) {
+            let message =
+                format!("the last {reserve} free bytes of the disk are reserved for the journal");
+            return Err(io::Error::new(io::ErrorKind::StorageFull, message));
+        }
+        let written = self.file.write(chunk)?;
         self.unsynced_bytes += written;
         Ok(written)
     }
@@ -98,6 +122,18 @@ impl Seek for PacedFile {
     }
 }
 
+/// Returns the free space on the file system of `file`, if it reports one.
+#[cfg(unix)]
+fn free_bytes(file: &fs::File) -> Option<u64> {
+    let disk = rustix::fs::fstatvfs(file).ok()?;
+    (disk.f_blocks > 0).then(|| disk.f_bavail.saturating_mul(disk.f_frsize))
+}
+
+#[cfg(not(unix))]
+fn free_bytes(_: &fs::File) -> Option<u64> {
+    None
+}
+
 /// Runs `work` on Tokio's blocking pool.
 pub(crate) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
     match tokio::task::spawn_blocking(work).await {
@@ -111,15 +147,21 @@ pub(crate) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send 
 struct Worker {
     directory: Arc<Directory>,
     events: Events,
+    latency: watch::Sender<Histogram>,
     /// The file that was written last.
     open: Option<(File, fs::File)>,
 }
 
 impl Worker {
-    fn new(directory: &Arc<Directory>, events: &Events) -> Self {
+    fn new(
+        directory: &Arc<Directory>,
+        events: &Events,
+        latency: &watch::Sender<Histogram>,
+    ) -> Self {
         Self {
             directory: Arc::clone(directory),
             events: events.clone(),
+            latency: latency.clone(),
             open: None,
         }
     }
@@ -147,17 +189,22 @@ impl Worker {
     fn perform(&mut self, operation: &Operation, directory: &fs::File) -> io::Result<()> {
         match operation {
             Operation::Write { file, bytes } => {
-                create_private(&self.directory.path_of(*file))?;
+                create_with_mode(&self.directory.path_of(*file), self.directory.mode)?;
                 self.handle(*file)?.write_all(bytes)
             }
             Operation::Append { file, bytes } => self.handle(*file)?.write_all(bytes),
             Operation::Sync(file) => {
                 let handle = self.handle(*file)?;
+                let start = Instant::now();
                 handle.sync_data()?;
+                let elapsed = start.elapsed();
                 // A deleted file accepts writes until it is closed, and then they are lost.
                 #[cfg(unix)]
                 if handle.metadata()?.nlink() == 0 {
                     return Err(io::Error::other("the file was deleted"));
+                }
+                if *file == File::Journal {
+                    self.latency.send_modify(|it| it.record(elapsed));
                 }
                 Ok(())
             }
@@ -194,5 +241,24 @@ fn target(operation: &Operation) -> Option<File> {
         | Operation::Rename { to: file, .. }
         | Operation::Remove(file) => Some(*file),
         Operation::SyncDirectory => None,
+    }
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backup_beside_a_node_leaves_its_current_reserve() {
+        let root = tempfile::tempdir().unwrap();
+        let create = |name| Directory::create(&root.path().join(name), None).unwrap();
+        let (node, mut backup) = (create("node"), create("backup"));
+        backup.share_reserve(&node).unwrap();
+        let mut file = PacedFile::create(&backup, File::Temporary(1)).unwrap();
+        file.write_all(b"fits").unwrap();
+        node.reserve.store(1 << 62, Ordering::Relaxed);
+        let error = file.write_all(b"does not").unwrap_err();
+        assert_eq!(error.kind(), io::ErrorKind::StorageFull);
     }
 }

@@ -1,6 +1,9 @@
 //! Benchmarks of `quorate-node` in real processes. `docs/benchmarks/raft-node.md` has the method and the results.
 
 mod client;
+#[path = "../../../node/examples/database/store.rs"]
+#[expect(dead_code, reason = "the benchmark reads no values")]
+mod database;
 mod grpc;
 mod process;
 mod server;
@@ -14,8 +17,10 @@ async fn main() -> Result<()> {
     let arguments: Vec<_> = std::env::args().skip(1).collect();
     match &arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         ["writes"] => writes::run().await,
-        ["snapshot"] => snapshot::run().await,
-        ["serve", arguments @ ..] => server::run(arguments).await,
-        _ => Err("pass `writes` or `snapshot`".into()),
+        ["snapshot"] => snapshot::run("memory").await,
+        ["database"] => snapshot::run("database").await,
+        ["serve", "memory", arguments @ ..] => server::run::<server::Store>(arguments).await,
+        ["serve", "database", arguments @ ..] => server::run::<database::Store>(arguments).await,
+        _ => Err("pass `writes`, `snapshot` or `database`".into()),
     }
 }

@@ -41,6 +41,7 @@ pub(crate) struct Server(Child);
 impl Server {
     /// Starts the node at index `at`. The first `founders` addresses are those of the initial voters.
     pub(crate) fn quorate(
+        state: &str,
         mode: &str,
         at: usize,
         all: &[Addresses],
@@ -48,7 +49,7 @@ impl Server {
         root: &Path,
     ) -> Result<Self> {
         let child = Command::new(std::env::current_exe()?)
-            .args(["serve", mode, &(at + 1).to_string()])
+            .args(["serve", state, mode, &(at + 1).to_string()])
             .arg(root.join(format!("quorate-{at}")))
             .args([&all[at].clients, &all[at].peers])
             .args(all[..founders].iter().map(|it| &it.peers))

@@ -4,6 +4,7 @@
 //! the input ends.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,16 +12,16 @@ use bytes::Bytes;
 use h2::RecvStream;
 use h2::server::SendResponse;
 use http::{HeaderMap, HeaderValue, Request, Response};
-use quorate_node::{Config, Node, NodeId, StateMachine};
+use quorate_node::{Config, Node, NodeId, StateMachine, StateStore};
 use serde::{Deserialize, Serialize};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 
-use crate::Result;
 use crate::grpc::{self, Message};
+use crate::{Result, database};
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-struct Store {
+pub(crate) struct Store {
     values: BTreeMap<Arc<str>, Arc<str>>,
     revision: u64,
 }
@@ -40,7 +41,43 @@ impl StateMachine for Store {
     }
 }
 
-pub(crate) async fn run(arguments: &[&str]) -> Result<()> {
+/// A state that the server can run on.
+pub(crate) trait Service: StateStore<Command: Send, Reply = u64> + Send + 'static {
+    fn prepare(config: Config, directory: &str) -> Result<(Config, Self)>;
+    fn put(key: &str, value: &str) -> Self::Command;
+    fn revision(&self) -> u64;
+}
+
+impl Service for Store {
+    fn prepare(config: Config, _: &str) -> Result<(Config, Self)> {
+        Ok((config, Self::default()))
+    }
+
+    fn put(key: &str, value: &str) -> (Arc<str>, Arc<str>) {
+        (key.into(), value.into())
+    }
+
+    fn revision(&self) -> u64 {
+        self.revision
+    }
+}
+
+impl Service for database::Store {
+    fn prepare(config: Config, directory: &str) -> Result<(Config, Self)> {
+        let store = Self::create(Path::new(directory).parent().ok_or("no parent")?)?;
+        Ok((config.max_log_bytes(database::MAX_LOG_BYTES), store))
+    }
+
+    fn put(key: &str, value: &str) -> (String, String) {
+        (key.into(), value.into())
+    }
+
+    fn revision(&self) -> u64 {
+        self.revision
+    }
+}
+
+pub(crate) async fn run<S: Service>(arguments: &[&str]) -> Result<()> {
     let &[mode, id, directory, clients, listen, ref peers @ ..] = arguments else {
         return Err("too few arguments".into());
     };
@@ -49,10 +86,11 @@ pub(crate) async fn run(arguments: &[&str]) -> Result<()> {
         .listen(listen)
         .peers(ids().zip(peers.iter().copied()))
         .request_timeout(Duration::from_secs(300));
+    let (config, store) = S::prepare(config, directory)?;
     let node = match mode {
-        "create" => Node::create(config, ids()).await?,
-        "join" => Node::join(config).await?,
-        _ => Node::open(config).await?,
+        "create" => Node::create_with(config, ids(), store).await?,
+        "join" => Node::join_with(config, store).await?,
+        _ => Node::open_with(config, store).await?,
     };
     let listener = TcpListener::bind(clients).await?;
     tokio::select! {
@@ -62,7 +100,7 @@ pub(crate) async fn run(arguments: &[&str]) -> Result<()> {
     }
 }
 
-async fn obey(node: &Node<Store>) -> Result<()> {
+async fn obey(node: &Node<impl Service>) -> Result<()> {
     let (sender, mut lines) = mpsc::unbounded_channel();
     std::thread::spawn(move || {
         let mut lines = std::io::stdin().lines();
@@ -78,13 +116,13 @@ async fn obey(node: &Node<Store>) -> Result<()> {
     Ok(())
 }
 
-async fn accept(node: &Node<Store>, listener: TcpListener) -> Result<()> {
+async fn accept(node: &Node<impl Service>, listener: TcpListener) -> Result<()> {
     loop {
         tokio::spawn(serve(node.clone(), listener.accept().await?.0));
     }
 }
 
-async fn serve(node: Node<Store>, stream: TcpStream) -> Result<()> {
+async fn serve(node: Node<impl Service>, stream: TcpStream) -> Result<()> {
     stream.set_nodelay(true)?;
     let mut connection = h2::server::Builder::new()
         .initial_connection_window_size(grpc::WINDOW_BYTES)
@@ -97,20 +135,20 @@ async fn serve(node: Node<Store>, stream: TcpStream) -> Result<()> {
     Ok(())
 }
 
-async fn answer(
-    node: Node<Store>,
+async fn answer<S: Service>(
+    node: Node<S>,
     mut request: Request<RecvStream>,
     mut respond: SendResponse<Bytes>,
 ) -> Result<()> {
     let message = Message::from_body(request.body_mut()).await?;
-    let text = |field| str::from_utf8(message.bytes(field)).map(Arc::from);
+    let text = |field| str::from_utf8(message.bytes(field));
     let (header, mut response) = (Message::default(), Message::default());
     let header = match request.uri().path() {
         grpc::PUT => {
-            let command = (text(grpc::KEY)?, text(grpc::VALUE)?);
+            let command = S::put(text(grpc::KEY)?, text(grpc::VALUE)?);
             header.with_number(grpc::REVISION, node.propose(command).await?)
         }
-        grpc::RANGE => header.with_number(grpc::REVISION, node.read(|it| it.revision).await?),
+        grpc::RANGE => header.with_number(grpc::REVISION, node.read(S::revision).await?),
         grpc::STATUS => {
             let status = node.status();
             response = response.with_number(grpc::LEADER, status.leader.map_or(0, |it| it.0));

@@ -10,9 +10,9 @@ use crate::process::{Addresses, Server};
 const KEYS: usize = 10_000;
 const VALUE_BYTES: usize = 100_000;
 
-pub(crate) async fn run() -> Result<()> {
+pub(crate) async fn run(state: &str) -> Result<()> {
     let (root, addresses) = (tempfile::tempdir_in(".")?, Addresses::free(2)?);
-    let start = |mode, at| Server::quorate(mode, at, &addresses, 1, root.path());
+    let start = |mode, at| Server::quorate(state, mode, at, &addresses, 1, root.path());
     let mut leader = start("create", 0)?;
     let client = Client::connect(&addresses[0].clients).await?;
     println!("| step | seconds | writes meanwhile | longest write ms | peak resident MB |");

@@ -28,7 +28,7 @@ pub(crate) async fn run() -> Result<()> {
     let root = tempfile::tempdir_in(".")?;
     let addresses = Addresses::free(2 * NODES)?;
     let (ours, theirs) = addresses.split_at(NODES);
-    let quorate = |at| Server::quorate("create", at, ours, NODES, root.path());
+    let quorate = |at| Server::quorate("memory", "create", at, ours, NODES, root.path());
     let mut clusters = [
         Cluster::start(ours, quorate).await?,
         Cluster::start(theirs, |at| Server::etcd(at, theirs, root.path())).await?,

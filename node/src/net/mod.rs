@@ -27,7 +27,6 @@ use self::link::Link;
 use crate::config::{Config, Secret};
 use crate::directory::Directory;
 use crate::driver::Events;
-use crate::error::StartError;
 #[cfg(feature = "tls")]
 use crate::tls::Tls;
 
@@ -56,7 +55,7 @@ pub(crate) struct Network {
 struct Context {
     secrets: Vec<Secret>,
     #[cfg(feature = "tls")]
-    tls: Option<Tls>,
+    tls: Option<Arc<Tls>>,
     election_timeout: Duration,
     directory: Arc<Directory>,
     events: Events,
@@ -65,34 +64,26 @@ struct Context {
 }
 
 impl Network {
-    #[cfg_attr(
-        not(feature = "tls"),
-        expect(clippy::unnecessary_wraps, reason = "only TLS can fail")
-    )]
     pub(crate) fn new(
         listener: TcpListener,
         config: Config,
+        #[cfg(feature = "tls")] tls: Option<Arc<Tls>>,
         identity: Identity,
         election_timeout: Duration,
         directory: Arc<Directory>,
         events: Events,
-    ) -> Result<Self, StartError> {
+    ) -> Self {
         let context = Context {
             secrets: config.secrets,
             #[cfg(feature = "tls")]
-            tls: config
-                .tls
-                .as_ref()
-                .map(Tls::new)
-                .transpose()
-                .map_err(|error| StartError::Tls(error.to_string()))?,
+            tls,
             election_timeout,
             directory,
             events,
             identity: watch::Sender::new(identity),
             connected: watch::Sender::default(),
         };
-        Ok(Self {
+        Self {
             context: Arc::new(context),
             listener: Some(listener),
             configured: config.peers,
@@ -102,7 +93,7 @@ impl Network {
             link_tasks: JoinSet::new(),
             links: BTreeMap::new(),
             last_link: 0,
-        })
+        }
     }
 
     /// Starts to accept and to dial.
@@ -110,6 +101,10 @@ impl Network {
         let listener = self.listener.take().expect("the host gets ready once");
         let accept = connect::accept(listener, Arc::clone(&self.context));
         spawn(&mut self.connectors, accept);
+        #[cfg(feature = "tls")]
+        if let Some(tls) = &self.context.tls {
+            spawn(&mut self.connectors, Arc::clone(tls).watch_expiry());
+        }
         self.update_dialers();
     }
 

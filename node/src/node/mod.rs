@@ -1,6 +1,7 @@
 //! The handle through which an application uses its node.
 
 mod reads;
+mod starting;
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -9,27 +10,29 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use quorate_base::NodeId;
-use quorate_host::machine::{StateMachine, decode, encode_named};
-use quorate_host::{
-    Change, Divergence, Input, OpenError, Refusal, Request, Status, Stop, Uncertainty,
-};
+use quorate_host::machine::{StateStore, decode, encode_named};
+use quorate_host::{Change, Divergence, Input, Refusal, Request, Status, Stop, Uncertainty};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 
 use crate::backup;
-use crate::config::Config;
 use crate::directory::Directory;
 use crate::driver::{Action, Caller, Event, Events, Lifecycle, Response, Submission};
-use crate::error::{Error, StartError};
+use crate::error::Error;
 use crate::machine::Query;
-use crate::start::{Mode, start};
+use crate::metrics::Histogram;
 use crate::storage::blocking;
+#[cfg(feature = "tls")]
+use crate::{
+    error::StartError,
+    tls::{Pem, Tls},
+};
 
 /// A handle to a running node, whose replicated state is an `M`.
 ///
 /// Clones share the node. It runs until you [close](Self::close) it, it [fails](Self::closed), or you drop its last
-/// handle. Every request ends within its [timeout](Config::request_timeout). Dropping the future of a request does not
-/// cancel it.
+/// handle. Every request ends within its [timeout](crate::Config::request_timeout). Dropping the future of a request
+/// does not cancel it.
 pub struct Node<M> {
     shared: Arc<Shared<M>>,
     timeout: Duration,
@@ -39,76 +42,8 @@ pub struct Node<M> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SessionId(pub u64);
 
-/// Starting a node.
-impl<M: StateMachine + Send + 'static> Node<M> {
-    /// Starts a founder of a new group for the first time. Give every founder the same `voters`.
-    ///
-    /// It creates the directory if necessary, and does not wait for the other founders. Use [`Node::open`] for every
-    /// later start. Never fall back from `open` to `create`: nodes that have lost their disks would found a second
-    /// group.
-    ///
-    /// # Errors
-    ///
-    /// If the directory already holds a node, `voters` omits this node, or the directory or the address cannot be used.
-    pub async fn create(
-        config: Config,
-        voters: impl IntoIterator<Item = NodeId>,
-    ) -> Result<Self, StartError> {
-        let voters = Vec::from_iter(voters);
-        if voters.is_empty() {
-            return Err(StartError::Rejected {
-                reason: OpenError::NotAFounder(config.id),
-                directory: config.directory,
-            });
-        }
-        Self::start(config, Mode::Create(voters)).await
-    }
-
-    /// Starts a new node for an existing group for the first time. Its ID must never have been used in that group.
-    ///
-    /// The node connects to its [peers](Config::peers), and waits until you call [`Node::add_voter`] or
-    /// [`Node::add_learner`] on the leader. Use [`Node::open`] for every later start.
-    ///
-    /// # Errors
-    ///
-    /// If the directory already holds a node, or the directory or the address cannot be used.
-    pub async fn join(config: Config) -> Result<Self, StartError> {
-        Self::start(config, Mode::Create(Vec::new())).await
-    }
-
-    /// Restarts a node from its directory, and returns once its snapshot is loaded.
-    ///
-    /// # Errors
-    ///
-    /// If the directory is missing, empty, damaged, in use or another node's, or the address cannot be used.
-    pub async fn open(config: Config) -> Result<Self, StartError> {
-        Self::start(config, Mode::Open).await
-    }
-
-    /// Starts a new group from a [backup](Node::backup), or from the directory of a stopped member, which is not
-    /// changed.
-    ///
-    /// This node is the only voter, and needs a new directory. Add the others with [`Node::join`] and
-    /// [`Node::add_voter`], and use [`Node::open`] for every later start. The members and sessions of the old group are
-    /// refused. If a majority of the old group can still run, stop it first, or there are two services.
-    ///
-    /// # Errors
-    ///
-    /// If `source` is missing, damaged or in use, the node's directory already holds a node, or the directory or the
-    /// address cannot be used.
-    pub async fn restore(config: Config, source: impl Into<PathBuf>) -> Result<Self, StartError> {
-        Self::start(config, Mode::Restore(source.into())).await
-    }
-
-    async fn start(config: Config, mode: Mode) -> Result<Self, StartError> {
-        let timeout = config.request_timeout;
-        let shared = Arc::new(start(config, mode).await?);
-        Ok(Self { shared, timeout })
-    }
-}
-
 /// Commands. Any node accepts them.
-impl<M: StateMachine> Node<M> {
+impl<M: StateStore> Node<M> {
     /// Executes a command on all nodes, and returns its reply once a majority has stored it durably.
     ///
     /// The command is executed at most once, even if the node has to send it again to a new leader.
@@ -258,10 +193,24 @@ impl<M> Node<M> {
         self.perform(Request::Checkpoint).await
     }
 
+    /// Lowers the group's [version](Status::version), so that nodes of that version of your application can run again.
+    ///
+    /// All nodes take a snapshot, so the older code replays no newer command. Stop proposing such commands first, and
+    /// check that the older code can read the state. The version can rise again once all members have restarted.
+    ///
+    /// # Errors
+    ///
+    /// As for [`Node::checkpoint`], and if the group cannot commit a version yet.
+    pub async fn lower_version(&self, version: u32) -> Result<(), Error> {
+        self.request(Action::LowerVersion(version), None)
+            .await
+            .map(drop)
+    }
+
     /// Writes a backup to a new or empty directory, for [`Node::restore`]. Commands continue meanwhile.
     ///
     /// It includes every command that has finished before this call, on any node. The timeout does not limit the
-    /// copying.
+    /// copying. If the node's snapshot is damaged, it takes a [checkpoint](Node::checkpoint) first.
     ///
     /// # Errors
     ///
@@ -271,24 +220,59 @@ impl<M> Node<M> {
         let name = path.display().to_string();
         let failed = |error| Error::Backup(format!("{name}: {error}"));
         self.perform(Request::Read).await?;
-        let mut last_index = None;
+        let mut has_replaced_snapshot = false;
         loop {
             let (respond, response) = oneshot::channel();
             self.shared.events.send(Event::Backup(respond)).await;
             let backup = response.await.map_err(|_| Refusal::Stopped)?;
             let source = self.shared.directory.upgrade().ok_or(Refusal::Stopped)?;
-            let index = backup.snapshot_index;
-            match blocking(move || backup::open_snapshot(&source, index)).await {
+            let (index, opener) = (backup.snapshot_index, Arc::clone(&source));
+            match blocking(move || backup::open_snapshot(&opener, index)).await {
                 Ok(snapshot) => {
-                    return blocking(move || backup::write(&path, &backup, snapshot))
+                    return blocking(move || backup::write(&path, &source, &backup, snapshot))
                         .await
                         .map_err(failed);
                 }
-                Err(error) if last_index == Some(index) => return Err(failed(error)),
-                // A newer snapshot may have replaced it.
-                Err(_) => last_index = Some(index),
+                // A newer snapshot has replaced it.
+                Err(_) if self.status().snapshot_index > index => {}
+                Err(error) if has_replaced_snapshot => return Err(failed(error)),
+                Err(error) => {
+                    tracing::warn!("taking a new snapshot for the backup: {error}");
+                    self.checkpoint().await?;
+                    has_replaced_snapshot = true;
+                }
             }
         }
+    }
+
+    /// Replaces the settings of [`Config::tls`](crate::Config::tls) for new connections. Open connections continue.
+    ///
+    /// # Errors
+    ///
+    /// If the node was started without TLS, would not start with these settings, or the new certificate fails a check
+    /// that the current one passes. The node then keeps its settings.
+    #[cfg(feature = "tls")]
+    pub fn set_tls(
+        &self,
+        chain: impl Into<Vec<u8>>,
+        key: impl Into<Vec<u8>>,
+        authorities: impl Into<Vec<u8>>,
+    ) -> Result<(), StartError> {
+        let Some(tls) = &self.shared.tls else {
+            return Err(StartError::Tls(
+                "the node was started without `Config::tls`".into(),
+            ));
+        };
+        tls.replace(&Pem {
+            chain: chain.into(),
+            key: key.into(),
+            authorities: authorities.into(),
+        })
+    }
+
+    /// Returns how long the syncs of the log have taken since the node started. [`Node::status`] has other metrics.
+    pub fn sync_latency(&self) -> Histogram {
+        self.shared.sync_latency.borrow().clone()
     }
 
     /// Returns the node's role, leader, log indexes and members.
@@ -324,7 +308,7 @@ impl<M> Node<M> {
     /// port.
     ///
     /// New commands are refused. After four election timeouts, it fails the requests that are still open, and does not
-    /// wait for an `apply` that is still running.
+    /// wait for an `apply` that is still running. It does wait until your own [`StateStore`] is dropped.
     ///
     /// # Errors
     ///
@@ -386,6 +370,9 @@ pub(crate) struct Shared<M> {
     pub(crate) election_timeout: Duration,
     pub(crate) requests: mpsc::Sender<Submission<M>>,
     pub(crate) events: Events,
+    pub(crate) sync_latency: watch::Receiver<Histogram>,
+    #[cfg(feature = "tls")]
+    pub(crate) tls: Option<Arc<Tls>>,
     /// Limits the reads that wait for the state machine, which the host no longer counts.
     pub(crate) reads: Arc<Semaphore>,
     pub(crate) status: watch::Receiver<Status>,

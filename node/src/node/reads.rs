@@ -3,7 +3,7 @@
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
-use quorate_host::machine::StateMachine;
+use quorate_host::machine::StateStore;
 use quorate_host::{Refusal, Request};
 use tokio::sync::oneshot;
 use tokio::time::{self, Instant};
@@ -13,7 +13,7 @@ use crate::driver::Action;
 use crate::error::Error;
 
 /// Reads. Any node accepts them.
-impl<M: StateMachine> Node<M> {
+impl<M: StateStore> Node<M> {
     /// Runs `query` on a state that includes every command that has finished before this call, on any node.
     ///
     /// The query runs on the state machine's thread, so commands wait for it. If it panics, this call panics, and the
@@ -32,10 +32,11 @@ impl<M: StateMachine> Node<M> {
     /// Runs `query` like [`Node::read`], but on this node's current state, which may be out of date.
     ///
     /// It needs no majority. The state includes every command that has finished on this node since it started.
+    /// The read waits until the node is a member, and has replayed its log.
     ///
     /// # Errors
     ///
-    /// If the state machine is busy for too long, the queue is full, or the node stops.
+    /// If the state is not loaded in time, the state machine is busy for too long, the queue is full, or the node stops.
     pub async fn read_local<T: Send + 'static>(
         &self,
         query: impl FnOnce(&M) -> T + Send + 'static,

@@ -4,7 +4,7 @@ use std::fs;
 
 use quorate_node::{Error, Node, NodeId, StartError, Uncertainty};
 
-use crate::support::{Group, Store, put};
+use crate::support::{Command, Group, Store, get, put};
 
 #[tokio::test]
 async fn a_restored_group_has_the_backup_and_refuses_old_members_and_sessions() {
@@ -56,13 +56,32 @@ async fn a_damaged_backup_is_refused() {
         flipped[intact.len() / 2] ^= 1;
         for damaged in [&flipped, &intact[..intact.len() / 2]] {
             fs::write(&path, damaged).unwrap();
-            Node::<Store>::restore(group.config(2), &backup)
+            let error = Node::<Store>::restore(group.config(2), &backup)
                 .await
                 .unwrap_err();
+            assert!(matches!(error, StartError::Rejected { directory, .. } if directory == backup));
         }
         fs::write(&path, intact).unwrap();
     }
     Node::<Store>::restore(group.config(2), &backup)
         .await
         .unwrap();
+}
+
+#[tokio::test]
+async fn a_restore_up_to_an_index_escapes_a_command_that_stops_every_node() {
+    let group = Group::new(1).await;
+    let (node, source) = (group.node(1), group.directory(1));
+    node.propose(put("a", "1")).await.unwrap();
+    let last = node.status().applied_index;
+    node.propose(Command::Panic).await.unwrap_err();
+    node.closed().await;
+    Node::<Store>::restore(group.config(2), &source)
+        .await
+        .unwrap_err();
+    let restored = Node::restore(group.config(2).restore_up_to(last), &source)
+        .await
+        .unwrap();
+    assert_eq!(get(&restored, "a").await.unwrap(), "1");
+    assert!(restored.status().applied_index > node.status().commit_index + 1_000_000);
 }

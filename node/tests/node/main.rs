@@ -4,6 +4,7 @@
 
 mod backups;
 mod chaos;
+mod database;
 mod machine;
 mod members;
 mod requests;

@@ -75,7 +75,7 @@ async fn members_learn_addresses_and_versions_and_keep_them_over_a_restart() {
             .election_timeout(ELECTION_TIMEOUT)
             .version(version)
     };
-    let leader = Node::<Store>::create(config(1, 7), [NodeId(1)])
+    let leader = Node::<Store>::create(config(1, 6), [NodeId(1)])
         .await
         .unwrap();
     wait_for(&leader, |it| it.group.is_some()).await;
@@ -92,7 +92,10 @@ async fn members_learn_addresses_and_versions_and_keep_them_over_a_restart() {
     wait_for(&third, |it| it.version == 6).await;
     third.read(|_| ()).await.unwrap();
     third.close().await.unwrap();
-    let _third = Node::<Store>::open(config(3, 8)).await.unwrap();
+    let third = Node::<Store>::open(config(3, 8)).await.unwrap();
+    third.read(|_| ()).await.unwrap();
+    leader.close().await.unwrap();
+    let leader = Node::<Store>::open(config(1, 7)).await.unwrap();
     wait_for(&second, |it| it.version == 7).await;
 
     let same = leader.replace_member(NodeId(2), NodeId(2)).await;

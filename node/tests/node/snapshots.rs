@@ -106,6 +106,17 @@ async fn a_damaged_snapshot_is_replaced_instead_of_sent() {
 }
 
 #[tokio::test]
+async fn a_backup_to_a_new_volume_replaces_a_damaged_snapshot() {
+    let group = Group::new(1).await;
+    fill(&group.node(1)).await;
+    damage_snapshot(&group, 1);
+    fs::create_dir_all(group.directory(100).join("lost+found")).unwrap();
+    group.node(1).backup(group.directory(100)).await.unwrap();
+    let restored = Node::restore(group.config(2), group.directory(100)).await;
+    assert!(get(&restored.unwrap(), "7").await.is_some());
+}
+
+#[tokio::test]
 async fn a_damaged_snapshot_is_not_loaded() {
     let mut group = Group::new(1).await;
     fill(&group.node(1)).await;

@@ -3,9 +3,9 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 
-use quorate_node::{Config, Node, NodeId, OpenError, StartError, Stop};
+use quorate_node::{Config, Node, NodeId, OpenError, Refusal, StartError, Stop};
 
-use crate::support::{Group, SECRET, Store, eventually, get, put};
+use crate::support::{Group, SECRET, SHORT, Store, eventually, get, put, wait_for};
 
 fn rejection(result: Result<Node<Store>, StartError>) -> OpenError {
     match result {
@@ -110,4 +110,48 @@ async fn the_files_are_private_and_deleting_them_stops_the_node() {
     fs::remove_dir_all(directory).unwrap();
     node.propose(put("a", "2")).await.unwrap_err();
     assert!(matches!(node.closed().await, Stop::Storage(_)));
+}
+
+#[tokio::test]
+async fn the_file_mode_applies_to_the_node_and_its_backups() {
+    let group = Group::empty();
+    let node = Node::<Store>::create(group.config(1).file_mode(0o640), [NodeId(1)])
+        .await
+        .unwrap();
+    node.checkpoint().await.unwrap();
+    node.backup(group.directory(2)).await.unwrap();
+    node.close().await.unwrap();
+    for directory in [1, 2].map(|id| group.directory(id)) {
+        assert_eq!(directory.metadata().unwrap().mode() & 0o777, 0o750);
+        for file in fs::read_dir(directory).unwrap() {
+            assert_eq!(file.unwrap().metadata().unwrap().mode() & 0o777, 0o640);
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_rollback_needs_a_lowered_version() {
+    let group = Group::empty();
+    let config = |version| group.config(1).version(version);
+    let node = Node::<Store>::create(config(2), [NodeId(1)]).await.unwrap();
+    wait_for(&node, |it| it.version == 2).await;
+    node.close().await.unwrap();
+    assert!(matches!(
+        rejection(Node::open(config(1)).await),
+        OpenError::Outdated(_)
+    ));
+    let node = Node::<Store>::open(config(2)).await.unwrap();
+    node.lower_version(1).await.unwrap();
+    node.close().await.unwrap();
+    assert_eq!(get(&Node::open(config(1)).await.unwrap(), "a").await, None);
+}
+
+#[tokio::test]
+async fn a_node_that_was_never_added_answers_no_local_read() {
+    let mut group = Group::empty();
+    let node = group.join(1).await.with_timeout(SHORT);
+    assert_eq!(
+        node.read_local(|_| ()).await,
+        Err(Refusal::NotLoaded.into())
+    );
 }
