@@ -130,6 +130,12 @@ impl Stored {
         if restored.snapshot.position.index < restored.boundary.index {
             restored.snapshot.position = restored.boundary;
         }
+        // The damaged record may be the one with the term of the last entries.
+        let last_term = restored
+            .entries
+            .last()
+            .map_or(restored.boundary.term, Entry::term);
+        restored.hard_state.term = restored.hard_state.term.max(last_term);
         let index = restored.snapshot.position.index;
         let is_usable = last_index(&restored) > 0 && (index == 0 || snapshots.contains(&index));
         is_usable.then(|| Self {

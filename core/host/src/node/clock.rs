@@ -10,6 +10,7 @@ use quorate_base::Micros;
 use quorate_raft::Role;
 
 use super::Node;
+use super::peers::Link;
 use crate::entry;
 use crate::error::Warning;
 use crate::events::{LinkId, Output};
@@ -29,6 +30,8 @@ pub(super) struct Clock {
     /// The latest time in the log. If the clocks are behind it, time continues from here. Otherwise no lease would
     /// expire until they had caught up.
     log: Reading,
+    /// The time of the majority when this node was last connected to one.
+    agreed: Reading,
     announced: Option<Reading>,
     is_behind_log: bool,
 }
@@ -97,9 +100,24 @@ impl Node {
 
     /// Adds the time to an entry, if this node will append it and all members can read that.
     pub(super) fn stamp(&self, entry: &mut Arc<[u8]>) {
-        if self.group.id.is_some() && self.raft.role() == Role::Leader {
-            let agreed = self.agreed_time().unwrap_or_default();
+        // A follower can apply the ID of the group, and send commands, before the leader has applied it.
+        let knows_group = |link: &Link| link.is_trusted && link.group().is_some();
+        let is_founded = self.group.id.is_some() || self.peers.links.iter().any(knows_group);
+        if is_founded && self.raft.role() == Role::Leader {
+            let agreed = self
+                .agreed_time()
+                .unwrap_or(self.clock.agreed.advanced_to(self.now));
             *entry = entry::stamp(entry, agreed.max(self.clock.log.advanced_to(self.now)));
+        }
+    }
+
+    /// Call this before a link is lost. An entry that is appended without a majority can still be committed later.
+    pub(super) fn remember_agreed_time(&mut self) {
+        if let Some(value) = self.agreed_time() {
+            self.clock.agreed = Reading {
+                at: self.now,
+                value,
+            };
         }
     }
 

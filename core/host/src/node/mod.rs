@@ -180,7 +180,7 @@ impl Node {
             },
             now,
             phase: Phase::Opening,
-            needs_turn: false,
+            needs_turn: stored.is_new_group,
             has_stepped: false,
             outputs: VecDeque::new(),
             raft,
@@ -226,6 +226,7 @@ impl Node {
             Input::Connected { link, peer } => self.connect(link, peer),
             Input::Disconnected(link) => {
                 self.dismiss(link, None);
+                self.remember_agreed_time();
                 self.forget_link(link);
             }
             Input::Congested { link, is_congested } => self.peers.congest(link, is_congested),

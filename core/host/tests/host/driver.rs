@@ -39,7 +39,13 @@ pub(crate) fn read(files: &Files) -> Result<Stored, OpenError> {
 
 impl Driver {
     pub(crate) fn new(node: Node, files: Files) -> Self {
-        let mut driver = Self {
+        let mut driver = Self::unstarted(node, files);
+        assert_eq!(driver.settle(), [Output::Ready]);
+        driver
+    }
+
+    pub(crate) fn unstarted(node: Node, files: Files) -> Self {
+        Self {
             node,
             files,
             now: Micros::ZERO,
@@ -49,9 +55,7 @@ impl Driver {
             time: Micros::ZERO,
             sessions: Replicated::default(),
             requests: 0,
-        };
-        assert_eq!(driver.settle(), [Output::Ready]);
-        driver
+        }
     }
 
     pub(crate) fn create(options: Options, voters: &[u64]) -> Self {
@@ -92,7 +96,7 @@ impl Driver {
     }
 
     pub(crate) fn wait(&mut self, duration: Micros) -> Vec<Output> {
-        let (end, mut outputs) = (self.now + duration, Vec::new());
+        let (end, mut outputs) = (self.now + duration, self.settle());
         while self.now < end {
             self.now = self.node.deadline().min(end);
             outputs.extend(self.settle());
@@ -125,6 +129,11 @@ impl Driver {
                     self.files.insert(file, self.sessions.encode());
                     let (bytes, digest) = (0, None);
                     Input::Report(Report::SnapshotWritten { bytes, digest })
+                }
+                Output::Task(Task::Restore { index }) => {
+                    self.sessions =
+                        Replicated::decode(&self.files[&File::Snapshot(index)][4..]).unwrap();
+                    Input::Report(Report::Restored { index, bytes: 0 })
                 }
                 output => {
                     outputs.push(output);

@@ -136,14 +136,16 @@ fn a_blocked_state_machine_bounds_its_log_and_does_not_block_the_group() {
 }
 
 #[test]
-fn time_is_the_leaders_and_keeps_passing_under_a_slower_clock() {
+fn time_is_that_of_a_majority_and_keeps_passing_under_a_slower_clock() {
     let mut group = Group::new(|_| {});
-    for (driver, seconds) in group.nodes.iter_mut().zip([5_000, 9_000, 1_000]) {
+    for (driver, seconds) in group.nodes.iter_mut().zip([9_000, 5_000, 1_000]) {
         driver
             .node
             .set_clock(driver.now, Micros::from_secs(seconds));
     }
     let seconds = |group: &Group| group.nodes.each_ref().map(|it| it.time.0 / 1_000_000);
+    let is_skew = |it: &&Output| matches!(it, Output::Warning(Warning::ClockSkew { .. }));
+    assert_eq!(group.run(300).iter().filter(is_skew).count(), 6);
     group.write(1, 1);
     assert_eq!(seconds(&group), [5_000; 3]);
     group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(2))));

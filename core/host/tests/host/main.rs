@@ -9,4 +9,5 @@ mod groups;
 mod links;
 #[cfg(feature = "machine")]
 mod machines;
+mod mistakes;
 mod requests;
