@@ -20,6 +20,10 @@ pub(crate) struct Disk {
     /// Writes stop halfway and fail.
     pub(crate) is_full: bool,
     pub(crate) fails_next_sync: bool,
+    /// Snapshots are larger than the free space.
+    pub(crate) is_small: bool,
+    /// The file of such a snapshot, and the space that is left until it is removed.
+    oversized: Option<(File, u64)>,
 }
 
 #[derive(Debug, Default)]
@@ -48,8 +52,7 @@ impl Disk {
     pub(crate) fn perform(&mut self, operation: Operation) -> Result<(), &'static str> {
         match operation {
             Operation::Write { file, bytes } => {
-                self.inodes.push(Inode::default());
-                self.rename(None, Some((file, self.inodes.len() - 1)));
+                self.create(file);
                 self.append(file, &bytes)?;
             }
             Operation::Append { file, bytes } => self.append(file, &bytes)?,
@@ -67,7 +70,10 @@ impl Disk {
                 let inode = *self.names.get(&from).ok_or(NOT_FOUND)?;
                 self.rename(Some(from), Some((to, inode)));
             }
-            Operation::Remove(file) => self.rename(Some(file), None),
+            Operation::Remove(file) => {
+                self.oversized.take_if(|(it, _)| *it == file);
+                self.rename(Some(file), None);
+            }
             Operation::SyncDirectory if std::mem::take(&mut self.fails_next_sync) => {
                 return Err(SYNC_FAILED);
             }
@@ -79,9 +85,16 @@ impl Disk {
         Ok(())
     }
 
+    /// Creates a file that takes all free space except `reserve`.
+    pub(crate) fn fill(&mut self, file: File, reserve: u64) {
+        self.create(file);
+        self.oversized = Some((file, reserve));
+    }
+
     /// Keeps any of the unsynced changes to the directory, and a part of each file's unsynced end. Returns the number
     /// of renames that were lost.
     pub(crate) fn lose_power(&mut self, random: &mut Random) -> usize {
+        self.oversized = None;
         let mut lost_renames = 0;
         for (removed, added) in std::mem::take(&mut self.unsynced_names) {
             if random.chance(500) {
@@ -97,7 +110,17 @@ impl Disk {
         lost_renames
     }
 
+    fn create(&mut self, file: File) {
+        self.inodes.push(Inode::default());
+        self.rename(None, Some((file, self.inodes.len() - 1)));
+    }
+
     fn append(&mut self, file: File, bytes: &[u8]) -> Result<(), &'static str> {
+        if let Some((_, free)) = &mut self.oversized {
+            *free = free
+                .checked_sub(bytes.len() as u64)
+                .ok_or("a snapshot has taken the last free space")?;
+        }
         let fitting = bytes.len() / if self.is_full { 2 } else { 1 };
         self.inode(file)?.bytes.extend_from_slice(&bytes[..fitting]);
         if self.is_full { Err(FULL) } else { Ok(()) }

@@ -8,13 +8,13 @@
     reason = "the switches are independent"
 )]
 pub struct Faults {
-    /// Processes are killed and restarted. Their unsynced writes survive.
+    /// Processes are killed and restarted, also for upgrades and rollbacks. Their unsynced writes survive.
     pub crashes: bool,
     /// One machine or all lose power. Unsynced writes are torn or lost, and so are unsynced renames.
     pub power_failures: bool,
     /// Links are reset, stalled in one direction, or cut.
     pub partitions: bool,
-    /// Processes, their disks or their state machines stand still for a while.
+    /// Processes, their disks or their state machines stand still for a while. One clock may jump.
     pub pauses: bool,
     /// Disks fill up, and syncs fail. The data of a failed sync stays readable, but never becomes durable.
     pub disk_errors: bool,

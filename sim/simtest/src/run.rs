@@ -65,6 +65,12 @@ pub struct Coverage {
     pub backlogs: usize,
     /// Groups that were restored from a backup.
     pub restores: usize,
+    /// Nodes that refused the data of a newer application version.
+    pub refused_rollbacks: usize,
+    /// Clocks that were set wrong.
+    pub wrong_clocks: usize,
+    /// Snapshots that did not fit on their disk.
+    pub oversized_snapshots: usize,
 }
 
 /// A guarantee that the simulated nodes have broken. It is a bug in Quorate, whatever the state machine.

@@ -4,6 +4,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_host::{Input, Request, RequestError, RequestId, Uncertainty};
 
 use super::machine::{decode_list, encode};
+use super::mistakes::Release;
 use super::process::Life;
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 
@@ -35,6 +36,10 @@ pub(super) enum Caller {
     Client(usize),
     Operator,
     Fault,
+    /// It must see at least this many commands.
+    LocalRead {
+        floor: usize,
+    },
 }
 
 pub(super) enum Outcome {
@@ -71,12 +76,18 @@ impl World {
 
     pub(super) fn send_request(&mut self, number: usize) {
         let node = self.pick_node();
+        let process = self.server(node).process.as_ref();
+        let is_upgraded =
+            process.is_some_and(|it| it.node.status().version == Release::New.version());
         let client = &mut self.clients[number];
         if client.command.is_none() {
             let can_write = client.session.is_some() || !client.wants_session;
             client.floor = self.oracle.floor;
             client.command =
                 (can_write && self.random.chance(700)).then(|| self.oracle.new_command());
+            self.oracle
+                .new_commands
+                .extend(client.command.filter(|_| is_upgraded));
         }
         let request = match (client.command.map(encode), client.session) {
             (Some(command), None) => Request::Propose(command),
@@ -137,7 +148,14 @@ impl World {
                 self.finish_change(true);
             }
             (Caller::Operator, _) => self.finish_change(false),
-            (Caller::Fault, _) => {}
+            (Caller::LocalRead { floor }, _) if matches!(outcome, Outcome::Read(seen) if seen < floor) =>
+            {
+                return Err(format!(
+                    "{} answered a local read before it had the state",
+                    life.node
+                ));
+            }
+            (Caller::Fault | Caller::LocalRead { .. }, _) => {}
         }
         Ok(())
     }
@@ -151,7 +169,7 @@ impl World {
                 self.after(self.nemesis.think_time, Event::Client(number));
             }
             Caller::Operator => self.finish_change(false),
-            Caller::Fault => {}
+            Caller::Fault | Caller::LocalRead { .. } => {}
         }
     }
 

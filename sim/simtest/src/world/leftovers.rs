@@ -6,9 +6,12 @@ use quorate_raft::roster::{Disk, DiskId};
 
 use super::clients::Caller;
 use super::machine::encode;
+use super::mistakes::Release;
 use super::{Checked, ELECTION_TIMEOUT, World};
 
 const STRANGER: NodeId = NodeId(1_000);
+/// What the old group appends after the backup: a day at 100,000 entries a second.
+const LOST_ENTRIES: u64 = 86_400 * 100_000;
 
 impl World {
     /// A node of an earlier group with the same founders connects. It remembers other disks under their IDs.
@@ -65,6 +68,7 @@ impl World {
             .expect("the group has recovered")
             .node;
         let (backup, term) = (source.backup(), source.raft().term());
+        let last_index = source.raft().last_index();
         let file = File::Snapshot(backup.snapshot_index);
         let snapshot = server.disk.read(file).map(<[u8]>::to_vec);
         for node in (1..=self.servers.len() as u64).map(NodeId) {
@@ -72,9 +76,11 @@ impl World {
             self.kill(node, ELECTION_TIMEOUT);
         }
         self.oracle.forget_leaders_after(term);
+        self.oracle.lost_index = last_index + LOST_ENTRIES;
         self.coverage.restores += 1;
 
         let founder = self.add_server();
+        self.server_mut(founder).release = Release::New;
         let options = self.options(founder);
         let stored = Stored::read_backup(&backup.journal, [backup.snapshot_index])
             .and_then(|stored| stored.into_new_group(&options))

@@ -9,6 +9,7 @@ use quorate_host::{Batch, Execution, File, Framing, Input, Operation, Replicated
 use super::clients::Outcome;
 use super::process::Life;
 use super::{Checked, Event, World};
+use crate::disk::FULL;
 use crate::run::Instance;
 
 pub(super) struct Machine {
@@ -93,6 +94,7 @@ impl World {
             Task::Restore { index } => self.restore(life, index)?,
             Task::Read(requests) => {
                 let executed = machine.executed;
+                self.check_release(life.node, executed)?;
                 for request in requests {
                     self.finish(life, request, Outcome::Read(executed))?;
                 }
@@ -113,11 +115,25 @@ impl World {
     pub(super) fn write_snapshot(&mut self, life: Life, file: File, contents: Vec<u8>) {
         let (bytes, digest) = (contents.len() as u64, None);
         let report = Report::SnapshotWritten { bytes, digest };
-        let now = self.now;
-        if let Err(reason) = self.write_file(life, file, contents, Input::Report(report))
-            && let Some(process) = self.process(life)
+        let server = self.server_mut(life.node);
+        if server.disk.is_small
+            && let Some(process) = server.process.as_ref().filter(|it| it.life == life)
         {
-            process.node.abandon_snapshot(now, reason.into());
+            server.disk.fill(file, process.node.disk_reserve());
+            self.coverage.oversized_snapshots += 1;
+            self.after(self.task_delay.times(30), Event::FailedSnapshot(life));
+        } else if self
+            .write_file(life, file, contents, Input::Report(report))
+            .is_err()
+        {
+            self.fail_snapshot(life);
+        }
+    }
+
+    pub(super) fn fail_snapshot(&mut self, life: Life) {
+        let now = self.now;
+        if let Some(process) = self.process(life) {
+            process.node.abandon_snapshot(now, FULL.into());
             self.wake_at(life, now);
         }
     }
@@ -158,6 +174,8 @@ impl World {
         for (position, (command, context)) in (first..).zip(commands) {
             self.oracle.execute(instance, position, command)?;
             self.oracle.timed(position, context)?;
+            self.check_time(context.time)?;
+            self.check_release(life.node, position + 1)?;
         }
         let report = report.map_err(|error| format!("on {}, {error}", life.node))?;
         self.input(life, Input::Report(report));

@@ -3,6 +3,7 @@
 mod clients;
 mod leftovers;
 mod machine;
+mod mistakes;
 mod nemesis;
 mod network;
 mod oracle;
@@ -53,6 +54,7 @@ enum Event {
     Operation(Life, JobId),
     Task(Life),
     FrozenSnapshot(Life, File, Vec<u8>),
+    FailedSnapshot(Life),
     Packet(Life, LinkId, Packet),
     Start(NodeId),
     Dial,
@@ -130,6 +132,7 @@ impl World {
                 Event::Operation(life, job) => self.perform_operation(life, job),
                 Event::Task(life) => self.perform_task(life)?,
                 Event::FrozenSnapshot(life, file, bytes) => self.write_snapshot(life, file, bytes),
+                Event::FailedSnapshot(life) => self.fail_snapshot(life),
                 Event::Packet(life, link, packet) => self.deliver(life, link, packet)?,
                 Event::Start(node) => self.start(node)?,
                 Event::Dial => self.dial(),

@@ -7,6 +7,7 @@ use quorate_host::{Change, File, Operation, Request};
 use quorate_raft::Role;
 
 use super::clients::Caller;
+use super::mistakes::Release;
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 use crate::disk::Disk;
 use crate::faults::Setup;
@@ -26,6 +27,7 @@ pub(super) struct Nemesis {
     floor: usize,
     /// Whether the run ends with a restore.
     pub(super) restores: bool,
+    pub(super) has_slow_clock: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -49,12 +51,16 @@ enum Fault {
     Checkpoint,
     Stranger,
     StaleSessions,
+    Deploy,
+    WrongClock,
+    SmallDisk,
 }
 
 /// The second half of a fault.
 #[derive(Clone, Copy)]
 pub(super) enum Repair {
     FreeSpace(NodeId),
+    RollBack(NodeId),
     /// The node restarts with an empty disk, at the worst moment: while the leader is down.
     SwapDisk(NodeId),
 }
@@ -63,13 +69,17 @@ impl Nemesis {
     pub(super) fn new(setup: Setup, random: &mut Random) -> Self {
         use Fault as F;
         let allowed = setup.faults;
-        let kinds: [(bool, &[Fault]); 8] = [
-            (allowed.crashes, &[F::Crash]),
+        let kinds: [(bool, &[Fault]); 9] = [
+            (allowed.crashes, &[F::Crash, F::Deploy]),
+            (allowed.pauses && setup.nodes >= 3, &[F::WrongClock]),
             (allowed.power_failures, &[F::PowerFailure, F::Blackout]),
             (allowed.power_failures, &[F::TornWrite, F::LostRename]),
             (allowed.partitions, &[F::Isolate, F::Cut, F::Stall]),
             (allowed.pauses, &[F::Pause, F::SlowDisk, F::SlowMachine]),
-            (allowed.disk_errors, &[F::FullDisk, F::FailedSync]),
+            (
+                allowed.disk_errors,
+                &[F::FullDisk, F::SmallDisk, F::FailedSync],
+            ),
             (allowed.lost_disks && setup.nodes >= 3, &[F::LostDisk]),
             (
                 allowed.membership_changes,
@@ -89,6 +99,7 @@ impl Nemesis {
             changes: VecDeque::new(),
             is_changing: false,
             floor: 0,
+            has_slow_clock: false,
             restores: allowed.lost_disks && setup.nodes >= 3 && random.chance(300),
         }
     }
@@ -140,6 +151,18 @@ impl World {
                 server.disk.is_full = true;
                 self.at(until, Event::Repair(Repair::FreeSpace(node)));
             }
+            (Fault::SmallDisk, _) => {
+                server.disk.is_small = true;
+                self.at(until, Event::Repair(Repair::FreeSpace(node)));
+            }
+            (Fault::Deploy, _) => {
+                self.deploy(node, Release::New);
+                self.after(
+                    ELECTION_TIMEOUT.times(15),
+                    Event::Repair(Repair::RollBack(other)),
+                );
+            }
+            (Fault::WrongClock, _) => self.break_clock(),
             (Fault::FailedSync, _) => server.disk.fails_next_sync = true,
             (Fault::LostDisk, _) => self.doom_disk(node, other, until),
             (Fault::Replace, _) => self.replace(node),
@@ -156,7 +179,14 @@ impl World {
 
     pub(super) fn repair(&mut self, repair: Repair) {
         match repair {
-            Repair::FreeSpace(node) => self.server_mut(node).disk.is_full = false,
+            Repair::FreeSpace(node) => {
+                let disk = &mut self.server_mut(node).disk;
+                (disk.is_full, disk.is_small) = (false, false);
+            }
+            Repair::RollBack(node) if self.now < FAULTS_END => {
+                self.deploy(node, Release::RolledBack);
+            }
+            Repair::RollBack(_) => {}
             Repair::SwapDisk(node) => {
                 if let Some(leader) = self.leader().filter(|leader| *leader != node) {
                     self.kill(leader, ELECTION_TIMEOUT.times(10));
@@ -215,7 +245,9 @@ impl World {
 
     fn add_successor(&mut self) -> NodeId {
         self.nemesis.floor = self.oracle.floor;
-        self.add_server()
+        let node = self.add_server();
+        self.server_mut(node).release = [Release::New, Release::RolledBack][self.random.index(2)];
+        node
     }
 
     fn replace(&mut self, node: NodeId) {
@@ -264,7 +296,7 @@ impl World {
         self.coverage.lost_renames += self.server_mut(node).disk.lose_power(&mut random);
     }
 
-    fn active_nodes(&self) -> Vec<NodeId> {
+    pub(super) fn active_nodes(&self) -> Vec<NodeId> {
         let servers = (1..).map(NodeId).zip(&self.servers);
         let active = servers.filter(|(_, server)| !server.is_retired);
         active.map(|(node, _)| node).collect()

@@ -1,6 +1,6 @@
 //! Checks the guarantees from outside the nodes: from what state machines execute, clients see, and links carry.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_base::NodeId;
 use quorate_host::entry::{Contents, Entry};
@@ -24,6 +24,11 @@ pub(super) struct Oracle {
     fates: Vec<Fate>,
     /// The most executed commands that any finished request has seen. No later request may see fewer.
     pub(super) floor: usize,
+    /// The commands that only the new release understands, and the position of the first that was executed.
+    pub(super) new_commands: BTreeSet<usize>,
+    first_new: Option<usize>,
+    /// The last index that a group may have used after the backup from which it was restored.
+    pub(super) lost_index: u64,
     spans: Vec<Span>,
     leaders: BTreeMap<u64, NodeId>,
     read_ids: BTreeMap<(NodeId, u64), Life>,
@@ -49,6 +54,15 @@ impl Oracle {
         self.order.len()
     }
 
+    /// Returns the number of commands that were executed up to a log index.
+    pub(super) fn executed_at(&self, index: u64) -> usize {
+        self.contexts.partition_point(|it| it.index <= index)
+    }
+
+    pub(super) fn needs_upgrade(&self, executed: usize) -> bool {
+        self.first_new.is_some_and(|position| position < executed)
+    }
+
     pub(super) fn new_command(&mut self) -> usize {
         self.fates.push(Fate::Open);
         self.fates.len() - 1
@@ -68,6 +82,10 @@ impl Oracle {
         let last = self.contexts.last().copied().unwrap_or_default();
         match self.contexts.get(position) {
             Some(other) if *other == context => Ok(()),
+            None if context.index <= self.lost_index => Err(format!(
+                "the restored group uses index {} again",
+                context.index
+            )),
             None if last.time <= context.time && last.index <= context.index => {
                 self.contexts.push(context);
                 Ok(())
@@ -122,6 +140,9 @@ impl Oracle {
             (None, Fate::Open) => {
                 self.fates[command] = Fate::Executed;
                 self.order.push(command);
+                if self.new_commands.contains(&command) {
+                    self.first_new.get_or_insert(position);
+                }
                 Ok(())
             }
         }

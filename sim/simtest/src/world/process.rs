@@ -4,12 +4,14 @@ use std::collections::{BTreeMap, VecDeque};
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
-    File, Input, JobId, Node, Operation, Options, Output, RequestId, Stop, Stored, Warning,
+    File, Input, JobId, Node, OpenError, Operation, Options, Output, RequestId, Stop, Stored,
+    Warning,
 };
 use quorate_raft::{Role, StepError};
 
 use super::clients::{Caller, Outcome};
 use super::machine::Machine;
+use super::mistakes::Release;
 use super::{Checked, ELECTION_TIMEOUT, Event, World};
 use crate::disk::{Disk, FULL, SYNC_FAILED};
 
@@ -23,6 +25,9 @@ pub(super) struct Life {
 #[derive(Default)]
 pub(super) struct Server {
     pub(super) disk: Disk,
+    pub(super) release: Release,
+    /// The oracle's floor when it was set up.
+    pub(super) floor: usize,
     pub(super) process: Option<Process>,
     /// Whether the group may exclude it, because it has lost its disk or is being removed.
     pub(super) is_doomed: bool,
@@ -51,7 +56,10 @@ pub(super) struct Process {
 
 impl World {
     pub(super) fn add_server(&mut self) -> NodeId {
-        self.servers.push(Server::default());
+        self.servers.push(Server {
+            floor: self.oracle.floor,
+            ..Server::default()
+        });
         let node = NodeId(self.servers.len() as u64);
         self.after(ELECTION_TIMEOUT, Event::Start(node));
         node
@@ -87,6 +95,9 @@ impl World {
             .restored
             .take()
             .map_or_else(|| read(&mut server.disk), Ok);
+        let commit_index = stored
+            .as_ref()
+            .map_or(0, |it| it.raft().hard_state.commit_index);
         let started = stored.and_then(|stored| {
             self.coverage.torn_writes += usize::from(stored.torn_bytes() > 0);
             if stored.is_created() {
@@ -95,9 +106,12 @@ impl World {
                 Node::create(options, stored, voters, now)
             }
         });
+        if let Err(OpenError::Outdated(_)) = started {
+            return self.undo_rollback(id);
+        }
         let mut node = started.map_err(|error| format!("{id} cannot start: {error}"))?;
         // Each process has another clock, and sometimes another address.
-        node.set_clock(now, now + self.delay(Micros::from_secs(60)));
+        node.set_clock(now, self.correct_clock());
         node.advertise(self.random.below(2).to_string());
         let mut machine = Machine::new(self.oracle.start(id));
         if voters.is_empty() && self.setup.faults.pauses {
@@ -118,6 +132,7 @@ impl World {
             jobs: BTreeMap::new(),
             wakes_at: now,
         });
+        self.read_at_start(id, commit_index);
         self.at(now, Event::Wake(life));
         Ok(())
     }
@@ -229,6 +244,7 @@ impl World {
             Output::Warning(Warning::SnapshotFailed(_)) => self.coverage.failed_snapshots += 1,
             Output::Warning(Warning::Backlog(_)) => self.coverage.backlogs += 1,
             Output::Warning(Warning::OtherGroup(_)) if self.coverage.restores > 0 => {}
+            Output::Warning(Warning::TimeAhead(_)) if self.nemesis.has_slow_clock => {}
             Output::Warning(warning) if is_expected(&warning) => {}
             Output::Warning(warning) => return Err(format!("{} {warning}", life.node)),
             Output::Diverged(found) => {
@@ -244,6 +260,7 @@ impl World {
             Stop::Storage(cause) if cause == FULL || cause == SYNC_FAILED => {
                 self.coverage.storage_failures += 1;
             }
+            Stop::Outdated(_) => self.undo_rollback(node)?,
             Stop::Excluded(_) if self.server(node).is_doomed => {
                 self.server_mut(node).is_retired = true;
             }
@@ -276,6 +293,7 @@ impl World {
         let options = Options::new(id, self.random.next_u64());
         let mut options = options.with_election_timeout(ELECTION_TIMEOUT);
         options.snapshot_bytes = self.nemesis.snapshot_bytes;
+        options.version = self.server(id).release.version();
         options.piece_bytes = [48, 8 << 10][self.random.index(2)];
         options.max_backlog_bytes = [500, 64 << 20][self.random.index(2)];
         options.raft.max_append_entries = [1, 4, 1024][self.random.index(3)];
@@ -287,7 +305,7 @@ impl World {
     }
 }
 
-fn read(disk: &mut Disk) -> Result<Stored, quorate_host::OpenError> {
+fn read(disk: &mut Disk) -> Result<Stored, OpenError> {
     let mut snapshots = Vec::new();
     for file in disk.files() {
         match file {
@@ -299,11 +317,14 @@ fn read(disk: &mut Disk) -> Result<Stored, quorate_host::OpenError> {
     Stored::read(disk.read(File::Journal), disk.read(File::Roster), snapshots)
 }
 
-/// Nodes that have lost their disk or their membership keep trying for a while.
+/// Nodes that have lost their disk or their membership keep trying for a while, and no two clocks agree.
 fn is_expected(warning: &Warning) -> bool {
     match warning {
         Warning::Rejected { error, .. } => matches!(error, StepError::UnknownSender { .. }),
-        warning => matches!(warning, Warning::Excluded(_) | Warning::Stranger(_)),
+        warning => matches!(
+            warning,
+            Warning::Excluded(_) | Warning::Stranger(_) | Warning::ClockSkew { .. }
+        ),
     }
 }
 

@@ -33,7 +33,7 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    let situations: [(&str, Count); 13] = [
+    let situations: [(&str, Count); 16] = [
         ("commands", |it| it.commands),
         ("reads", |it| it.reads),
         ("refusals", |it| it.refusals),
@@ -44,6 +44,9 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         ("failed snapshots", |it| it.failed_snapshots),
         ("backlogs", |it| it.backlogs),
         ("restores", |it| it.restores),
+        ("refused rollbacks", |it| it.refused_rollbacks),
+        ("wrong clocks", |it| it.wrong_clocks),
+        ("oversized snapshots", |it| it.oversized_snapshots),
         ("lost disks", |it| it.lost_disks),
         ("installed snapshots", |it| it.installed_snapshots),
         ("membership changes", |it| it.membership_changes),
@@ -88,12 +91,12 @@ fn every_broken_rule_is_caught() {
         setup.broken_rule = Some(*rule);
         let recorded = match rule {
             Rule::SyncsBeforeReporting => 3,
-            Rule::ExcludesLostDisks | Rule::RetriesInSession => 1,
-            Rule::RandomGroupId => 5,
+            Rule::ExcludesLostDisks => 2,
+            Rule::StopsOnFailure | Rule::IgnoresStrangers => 1,
             Rule::AbandonsCommands => 24,
             _ => 0,
         };
-        let caught = quorate_testing::catch_bug(rule, recorded, 0..SEEDS, |seed| {
+        let caught = quorate_testing::catch_bug(rule, recorded, 0..10 * SEEDS, |seed| {
             Some((seed, simulate(setup, seed).err()?))
         });
         let (seed, violation) = caught.unwrap_or_else(|| panic!("{rule:?} is not caught"));
