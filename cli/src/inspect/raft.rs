@@ -9,7 +9,7 @@ use quorate::raft::{self, Config, EntryKind, Input, Raft};
 use quorate::{Micros, NodeId};
 use quorate_host::entry::{CHECKPOINT, Contents, Entry};
 use quorate_host::machine::verify_snapshot;
-use quorate_host::{Backup, File, Stored};
+use quorate_host::{Backup, File, OpenError, Stored};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -33,6 +33,7 @@ struct Report {
     last_term: u64,
     commit_index: u64,
     torn_bytes: usize,
+    is_journal_intact: bool,
     entries: Vec<Row>,
 }
 
@@ -67,7 +68,16 @@ pub(super) fn run(arguments: &InspectArguments) -> Result<ExitCode, Failure> {
             arguments.entry.map_or(SHOWN, |_| (usize::MAX, usize::MAX)),
         );
     }
-    Ok(ExitCode::SUCCESS)
+    if report.snapshot.is_some_and(|it| !it.is_intact) {
+        eprintln!(
+            "error: the snapshot is damaged, so this directory cannot be restored: use another"
+        );
+    } else if !report.is_journal_intact {
+        eprintln!("error: {}", OpenError::DamagedSource(report.last_index));
+    } else {
+        return Ok(ExitCode::SUCCESS);
+    }
+    Ok(ExitCode::FAILURE)
 }
 
 fn read(arguments: &InspectArguments) -> Result<Report, Box<dyn std::error::Error>> {
@@ -78,22 +88,22 @@ fn read(arguments: &InspectArguments) -> Result<Report, Box<dyn std::error::Erro
                 .into(),
         );
     }
-    let files = fs::read_dir(&arguments.file)?.flatten();
-    let snapshots = files.filter_map(|it| File::snapshot_index(it.file_name().to_str()?));
-    let stored = match optional(&arguments.file.join(Backup::JOURNAL))? {
-        Some(backup) => Stored::read_backup(&backup, snapshots)?,
-        None => Stored::read(
-            optional(&path(File::Journal))?.as_deref(),
-            optional(&path(File::Roster))?.as_deref(),
-            snapshots,
-        )?,
-    };
+    let (stored, is_journal_intact) = read_stored(&arguments.file)?;
     // Raft derives the members from the committed entries. With an outsider's ID, it starts no election.
     let mut raft = Raft::new(
         Config::new(NodeId(u64::MAX)),
         stored.raft().clone(),
         Micros::ZERO,
-    )?;
+    )
+    .map_err(|error| {
+        // The damage may have taken the record of the members, which a restore does not need.
+        let log = stored.raft();
+        if is_journal_intact {
+            OpenError::Config(error)
+        } else {
+            OpenError::DamagedSource(log.boundary.index + log.entries.len() as u64)
+        }
+    })?;
     let commit_index = raft.commit_index();
     raft.step(Micros::ZERO, Input::Tick)?;
     raft.step(
@@ -139,10 +149,40 @@ fn read(arguments: &InspectArguments) -> Result<Report, Box<dyn std::error::Erro
         last_term: log.last_term(),
         commit_index,
         torn_bytes: stored.torn_bytes(),
+        is_journal_intact,
         entries: log
             .range(shown)
             .map(|(index, entry)| row(index, entry))
             .collect(),
+    })
+}
+
+/// Also returns whether the journal is intact. If not, the result is the part that can be restored.
+fn read_stored(directory: &Path) -> Result<(Stored, bool), Box<dyn std::error::Error>> {
+    let files = fs::read_dir(directory)?.flatten();
+    let snapshots: Vec<_> = files
+        .filter_map(|it| File::snapshot_index(it.file_name().to_str()?))
+        .collect();
+    let backup = optional(&directory.join(Backup::JOURNAL))?;
+    let journal = optional(&directory.join(File::Journal.to_string()))?;
+    let source = |up_to| {
+        Stored::read_source(
+            journal.as_deref(),
+            backup.as_deref(),
+            snapshots.clone(),
+            up_to,
+        )
+    };
+    Ok(match source(None) {
+        Err(OpenError::DamagedSource(index)) => (source(Some(index))?, false),
+        stored if backup.is_some() => (stored?, true),
+        _ => {
+            let roster = optional(&directory.join(File::Roster.to_string()))?;
+            (
+                Stored::read(journal.as_deref(), roster.as_deref(), snapshots)?,
+                true,
+            )
+        }
     })
 }
 
@@ -157,6 +197,8 @@ fn row(index: u64, entry: &raft::Entry) -> Row {
         (EntryKind::NoOp, _) => "empty",
         (EntryKind::Membership, _) => "membership change",
         (_, Some(Contents::Founding(_))) => "group ID",
+        (_, Some(Contents::RaiseVersion(_))) => "raise version",
+        (_, Some(Contents::LowerVersion(_))) => "lower version",
         (_, Some(Contents::Session(CHECKPOINT | Command::Close { session: 0 }))) => "checkpoint",
         (_, Some(Contents::Session(Command::Open))) => "open session",
         (_, Some(Contents::Session(Command::Close { .. }))) => "close session",
@@ -185,6 +227,7 @@ fn print(report: &Report, (commands, characters): (usize, usize)) {
             .join(", "),
     };
     match (report.node, &report.group) {
+        _ if !report.is_journal_intact => println!("The intact part of a DAMAGED Raft journal"),
         (None, _) => println!("Backup of a Raft group"),
         (Some(id), None) => println!("Raft node {}", id.0),
         (Some(id), Some(group)) => println!("Raft node {} of group {group}", id.0),
