@@ -32,6 +32,8 @@ pub(crate) enum Event {
     /// Sets or removes the address of a peer.
     Address(NodeId, Option<String>),
     SnapshotFailed(String),
+    /// A snapshot has failed, but may succeed without field names.
+    UnreadableNames(String),
     Backup(oneshot::Sender<host::Backup>),
 }
 
@@ -178,6 +180,9 @@ impl<M> Driver<M> {
                 self.network.start_link(*connection)
             }
             Event::SnapshotFailed(reason) => return self.host.abandon_snapshot(now, reason),
+            Event::UnreadableNames(reason) => {
+                return drop(self.machine.work.send(Work::CheckNames(reason)));
+            }
             Event::Backup(respond) => return drop(respond.send(self.host.backup())),
             Event::Address(peer, address) => return self.network.set_address(peer, address),
         };

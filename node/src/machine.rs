@@ -4,20 +4,15 @@ use std::panic::{self, AssertUnwindSafe};
 use std::sync::{Arc, mpsc};
 use std::{io, thread};
 
-use quorate_host::machine::{Executor, StateStore, panic_message, verify_snapshot};
+use quorate_host::machine::{
+    Executor, STACK_BYTES, StateStore, is_unknown_name, panic_message, verify_snapshot,
+};
 use quorate_host::{Batch, File, Input, Report, Stop};
 use tokio::sync::watch;
 
 use crate::directory::Directory;
 use crate::driver::{Event, Events};
 use crate::storage::PacedFile;
-
-/// Encoding, decoding and dropping a nested state are recursive. Only the part of a stack that is used takes memory.
-const STACK_BYTES: usize = if usize::BITS < 64 {
-    32 << 20
-} else {
-    256 << 20
-};
 
 /// Where a node's state comes from.
 pub(crate) enum Initial<M> {
@@ -52,6 +47,8 @@ pub(crate) type Query<M> = Box<dyn FnMut(&M) -> bool + Send>;
 pub(crate) enum Work<M> {
     Apply(Batch),
     Snapshot(File),
+    /// The last snapshot failed its check for this reason, because the types cannot read the names that they write.
+    CheckNames(String),
     Restore(u64),
     Read(Vec<Query<M>>),
 }
@@ -59,6 +56,8 @@ pub(crate) enum Work<M> {
 struct Worker<M> {
     executor: Executor<M>,
     waiting: Vec<Query<M>>,
+    /// The file of the last snapshot, until the state changes.
+    repeatable: Option<File>,
     directory: Arc<Directory>,
     events: Events,
     verifies_snapshots: bool,
@@ -90,6 +89,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
             let mut worker = Worker {
                 executor: Executor::new(state),
                 waiting: Vec::new(),
+                repeatable: None,
                 directory,
                 events: events.clone(),
                 verifies_snapshots,
@@ -121,11 +121,16 @@ impl<M: StateStore + Send + 'static> Worker<M> {
                 self.changed(report.map_err(|error| Stop::Machine(error.to_string()))?);
             }
             Work::Snapshot(name) => {
+                self.repeatable = Some(name);
                 if let Err(error) = guarded(|| self.snapshot(name)) {
                     self.events
                         .blocking_send(Event::SnapshotFailed(error.to_string()));
                 }
             }
+            Work::CheckNames(reason) => match (self.executor.check_names(), self.repeatable) {
+                (true, Some(name)) => self.perform(Work::Snapshot(name))?,
+                _ => self.events.blocking_send(Event::SnapshotFailed(reason)),
+            },
             Work::Restore(index) => {
                 let report = self.restore(index)?;
                 self.changed(report);
@@ -143,6 +148,7 @@ impl<M: StateStore + Send + 'static> Worker<M> {
     }
 
     fn changed(&mut self, report: Report) {
+        self.repeatable = None;
         self.events.blocking_send(Input::Report(report));
         self.run_waiting();
     }
@@ -173,14 +179,17 @@ impl<M: StateStore + Send + 'static> Worker<M> {
             let report = write(&mut file)?;
             // Every node writes the same state, so a snapshot that cannot be read would destroy all copies of the data.
             if verifies && let Err(error) = Executor::<M>::check_snapshot(file.contents()) {
-                return Err(io::Error::other(format!(
-                    "it cannot be read again: {error}"
-                )));
+                let reason = format!("it cannot be read again: {error}");
+                return Ok(if is_unknown_name(&error) {
+                    Event::UnreadableNames(reason)
+                } else {
+                    Event::SnapshotFailed(reason)
+                });
             }
-            Ok(report)
+            Ok(Input::Report(report).into())
         };
         let run = move || match guarded(finish) {
-            Ok(report) => events.blocking_send(Input::Report(report)),
+            Ok(event) => events.blocking_send(event),
             Err(error) => events.blocking_send(Event::SnapshotFailed(error.to_string())),
         };
         thread::Builder::new()

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
 
-use quorate_node::{Node, NodeId, Snapshot, StartError, StateMachine};
+use quorate_node::{Error, Node, NodeId, Snapshot, StartError, StateMachine};
 
 use crate::support::{Command, Gate, Group, Store, eventually, get, put, wait_for};
 
@@ -205,4 +205,63 @@ async fn an_unreadable_snapshot_keeps_the_log_and_is_retried() {
     assert_eq!(node.status().snapshot_index, 0);
     node.propose(7).await.unwrap();
     wait_for(&node, |it| it.snapshot_index > 0).await;
+}
+
+/// Checks that the state after one command survives a checkpoint, if that succeeds, and a restart.
+async fn checkpoint_and_restart<M>(size: usize, measure: fn(&M) -> usize) -> Result<(), Error>
+where
+    M: StateMachine<Command = usize> + Send + 'static,
+{
+    let group = Group::empty();
+    let node = Node::<M>::create(group.config(1), [NodeId(1)])
+        .await
+        .unwrap();
+    node.propose(size).await.unwrap();
+    let checkpoint = node.checkpoint().await;
+    node.close().await.unwrap();
+    let node = Node::<M>::open(group.config(1)).await.unwrap();
+    assert_eq!(node.read(measure).await, Ok(size));
+    checkpoint
+}
+
+#[tokio::test]
+async fn a_deeply_nested_state_overflows_no_stack() {
+    #[derive(Default, serde::Serialize, serde::Deserialize)]
+    struct Tree(Vec<Tree>);
+
+    impl StateMachine for Tree {
+        type Command = usize;
+        type Reply = ();
+
+        fn apply(&mut self, depth: usize) {
+            *self = (1..depth).fold(Self::default(), |child, _| Self(vec![child]));
+        }
+    }
+
+    let depth = |tree: &Tree| std::iter::successors(Some(tree), |it| it.0.first()).count();
+    checkpoint_and_restart(3_000, depth).await.unwrap();
+    checkpoint_and_restart(500_000, depth).await.unwrap_err();
+}
+
+#[tokio::test]
+async fn a_one_way_rename_at_the_end_of_a_large_state_is_stored_without_names() {
+    #[derive(Default, serde::Serialize, serde::Deserialize)]
+    struct Stock {
+        notes: String,
+        #[serde(rename(serialize = "itemCount"))]
+        item_count: usize,
+    }
+
+    impl StateMachine for Stock {
+        type Command = usize;
+        type Reply = ();
+
+        fn apply(&mut self, count: usize) {
+            (self.notes, self.item_count) = ("x".repeat(count), count);
+        }
+    }
+
+    checkpoint_and_restart(1 << 20, |it: &Stock| it.item_count)
+        .await
+        .unwrap();
 }

@@ -135,6 +135,7 @@ async fn a_rollback_needs_a_lowered_version() {
     let config = |version| group.config(1).version(version);
     let node = Node::<Store>::create(config(2), [NodeId(1)]).await.unwrap();
     wait_for(&node, |it| it.version == 2).await;
+    node.propose(put("a", "1")).await.unwrap();
     node.close().await.unwrap();
     assert!(matches!(
         rejection(Node::open(config(1)).await),
@@ -143,7 +144,8 @@ async fn a_rollback_needs_a_lowered_version() {
     let node = Node::<Store>::open(config(2)).await.unwrap();
     node.lower_version(1).await.unwrap();
     node.close().await.unwrap();
-    assert_eq!(get(&Node::open(config(1)).await.unwrap(), "a").await, None);
+    let node = Node::open(config(1)).await.unwrap();
+    assert_eq!(get(&node, "a").await.unwrap(), "1");
 }
 
 #[tokio::test]

@@ -19,6 +19,7 @@ use crate::task::{Batch, Report};
 pub struct Executor<M> {
     sessions: Replicated,
     machine: M,
+    checks_names: bool,
 }
 
 /// A copy of an [`Executor`]'s state, from which a snapshot is written while commands continue.
@@ -26,13 +27,18 @@ pub struct Executor<M> {
 pub struct Frozen<M> {
     sessions: Replicated,
     machine: M,
+    checks_names: bool,
 }
 
 impl<M: StateStore> Executor<M> {
     /// Wraps a state to which no command has been applied.
     pub fn new(machine: M) -> Self {
         let sessions = Replicated::default();
-        Self { sessions, machine }
+        Self {
+            sessions,
+            machine,
+            checks_names: false,
+        }
     }
 
     /// Checks that a new snapshot file can be restored.
@@ -43,6 +49,12 @@ impl<M: StateStore> Executor<M> {
     pub fn check_snapshot(file: &mut (impl Read + Seek)) -> io::Result<()> {
         snapshot_file::verify_snapshot(file)?;
         snapshot_file::read::<M>(file, None).map(drop)
+    }
+
+    /// Makes later snapshots check all names, and omit them if necessary. Returns whether that is a change.
+    #[doc(hidden)]
+    pub fn check_names(&mut self) -> bool {
+        !core::mem::replace(&mut self.checks_names, true)
     }
 
     /// Returns the state, for [`Task::Read`](crate::Task::Read).
@@ -68,6 +80,7 @@ impl<M: StateStore> Executor<M> {
         Some(Frozen {
             machine: self.machine.freeze_state()?,
             sessions: self.sessions.clone(),
+            checks_names: self.checks_names,
         })
     }
 
@@ -77,7 +90,7 @@ impl<M: StateStore> Executor<M> {
     ///
     /// If the file cannot be written, or the state cannot be encoded.
     pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
-        snapshot_file::write(file, &self.sessions, &self.machine).map(written)
+        snapshot_file::write(file, &self.sessions, &self.machine, self.checks_names).map(written)
     }
 
     /// Performs [`Task::Restore`](crate::Task::Restore). The old state is dropped first, so that memory does not
@@ -101,7 +114,7 @@ impl<M: StateStore> Frozen<M> {
     ///
     /// If the file cannot be written, or the state cannot be encoded.
     pub fn write_snapshot(&self, file: &mut (impl Write + Seek)) -> io::Result<Report> {
-        snapshot_file::write(file, &self.sessions, &self.machine).map(written)
+        snapshot_file::write(file, &self.sessions, &self.machine, self.checks_names).map(written)
     }
 }
 

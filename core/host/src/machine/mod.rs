@@ -103,7 +103,13 @@ pub trait Snapshot: Sized {
         self.write_snapshot(out)
     }
 
-    /// Reads a state that `write_named` wrote.
+    /// Writes like `write_named`, but checks all names, and omits them if the types cannot read one.
+    #[doc(hidden)]
+    fn write_checked(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_snapshot(out)
+    }
+
+    /// Reads a state that `write_named` or `write_checked` wrote.
     #[doc(hidden)]
     fn read_named(input: &mut dyn Read) -> io::Result<Self> {
         Self::read_snapshot(input)
@@ -129,6 +135,10 @@ impl<T: Serialize + DeserializeOwned> Snapshot for T {
 
     fn write_named(&self, out: &mut dyn Write) -> io::Result<()> {
         state::write(self, out)
+    }
+
+    fn write_checked(&self, out: &mut dyn Write) -> io::Result<()> {
+        state::write_checked(self, out)
     }
 
     fn read_named(input: &mut dyn Read) -> io::Result<Self> {

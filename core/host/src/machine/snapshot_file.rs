@@ -36,11 +36,13 @@ pub(super) fn write(
     file: &mut (impl Write + Seek),
     sessions: &Replicated,
     state: &impl StateStore,
+    checks_names: bool,
 ) -> io::Result<u64> {
     file.write_all(&[0; HASH_BYTES])?;
     let mut out = BufWriter::with_capacity(BUFFER_BYTES, Hashing(Sha256::new(), &mut *file));
     out.write_all(&sessions.encode())?;
     match sessions.group() {
+        Some(_) if checks_names => state.write_checked_state(&mut out)?,
         Some(_) => state.write_state(&mut out)?,
         None => state.write_legacy_state(&mut out)?,
     }

@@ -23,23 +23,39 @@ pub(super) fn write<T: Serialize + DeserializeOwned>(
     let written = cbor::write(state, &mut sample, Stack::for_writing());
     let (sample, stack) = (sample.0.as_slice(), Stack::for_reading());
     if written.is_ok() {
-        let read = cbor::read_exactly::<T>(&mut &*sample, stack);
-        if read.is_err_and(|error| is_unknown_name(&error))
-            && without_names(state, sample, stack).is_some()
-        {
-            return write_unnamed(state, out);
-        }
-        return out.write_all(sample);
+        return write_readable(state, sample, out);
     }
     if cbor::read::<T>(&mut &*sample, stack).is_err_and(|error| is_unknown_name(&error)) {
-        return write_unnamed(state, out);
+        return write_checked(state, out);
     }
     cbor::write(state, out, Stack::for_writing())
 }
 
-pub(super) fn write_unnamed(state: &impl Snapshot, out: &mut dyn Write) -> io::Result<()> {
-    out.write_all(&[UNNAMED])?;
-    state.write_snapshot(out)
+/// Chooses the encoding by the whole state, which takes more memory than a sample.
+pub(super) fn write_checked<T: Serialize + DeserializeOwned>(
+    state: &T,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let mut item = Vec::new();
+    cbor::write(state, &mut item, Stack::for_writing())?;
+    write_readable(state, &item, out)
+}
+
+/// Writes `item`, which is the CBOR of `state`, unless only the encoding without names preserves the state.
+fn write_readable<T: Serialize + DeserializeOwned>(
+    state: &T,
+    item: &[u8],
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let stack = Stack::for_reading();
+    let read = cbor::read_exactly::<T>(&mut &*item, stack);
+    if read.is_err_and(|error| is_unknown_name(&error))
+        && without_names(state, item, stack).is_some()
+    {
+        out.write_all(&[UNNAMED])?;
+        return state.write_snapshot(out);
+    }
+    out.write_all(item)
 }
 
 pub(super) fn read<T: Serialize + DeserializeOwned>(input: &mut dyn Read) -> io::Result<T> {

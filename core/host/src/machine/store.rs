@@ -71,6 +71,12 @@ pub trait StateStore: Sized {
         None
     }
 
+    /// Writes a state whose types may not read their own names, for `restore_state`.
+    #[doc(hidden)]
+    fn write_checked_state(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_state(out)
+    }
+
     /// Writes the state of a group that still has the encoding of version 0.2.0.
     #[doc(hidden)]
     fn write_legacy_state(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -118,6 +124,10 @@ impl<M: StateMachine> StateStore for M {
 
     fn freeze_state(&self) -> Option<Self> {
         self.freeze()
+    }
+
+    fn write_checked_state(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_checked(out)
     }
 
     fn write_legacy_state(&self, out: &mut dyn Write) -> io::Result<()> {
