@@ -5,12 +5,11 @@ use alloc::vec::Vec;
 
 use quorate_base::Random;
 use quorate_base::codec::hash;
-use quorate_raft::{
-    Entries, Entry, EntryKind, HardState, JournalProblem, Membership, Raft, Record, Restored,
-};
+use quorate_raft::{Entry, EntryKind, HardState, JournalProblem, Membership, Raft, Restored};
 
 use crate::entry::encode_founding;
 use crate::error::OpenError;
+use crate::journal;
 use crate::options::Options;
 use crate::stored::Stored;
 
@@ -32,26 +31,11 @@ impl Backup {
     pub const JOURNAL: &str = "backup";
 
     pub(crate) fn of(raft: &Raft) -> Self {
-        let snapshot = raft.snapshot().as_ref().clone();
-        let position = snapshot.position;
-        let first_index = position.index + 1;
-        let committed = raft.log().range(first_index..raft.commit_index() + 1);
-        let entries: Vec<_> = committed.map(|(_, entry)| entry.clone()).collect();
-        let mut journal = Record::Snapshot(snapshot).encode();
-        if !entries.is_empty() {
-            let entries =
-                Entries::new(position.prefix_hash, entries).expect("a log is a chain of hashes");
-            Record::Entries {
-                first_index,
-                entries,
-            }
-            .encode_into(&mut journal);
-        }
-        raft.seal().encode_into(&mut journal);
+        let mut journal = journal::encode(raft, raft.commit_index());
         // Without the hash, a truncated copy would pass for a write that a crash interrupted.
         journal.extend(hash(&journal).to_be_bytes());
         Self {
-            snapshot_index: position.index,
+            snapshot_index: raft.snapshot().position.index,
             journal,
         }
     }
@@ -126,7 +110,7 @@ impl Stored {
             }
             Err(error) => Restored::replay(&journal[..error.byte]).ok()?,
         };
-        // A rewritten journal starts at its snapshot, but has the record of that snapshot after its entries.
+        // Quorate 0.3.0 wrote the record of the snapshot after the entries that follow it.
         if restored.snapshot.position.index < restored.boundary.index {
             restored.snapshot.position = restored.boundary;
         }
@@ -137,6 +121,7 @@ impl Stored {
             .map_or(restored.boundary.term, Entry::term);
         restored.hard_state.term = restored.hard_state.term.max(last_term);
         let index = restored.snapshot.position.index;
+        restored.hard_state.commit_index = restored.hard_state.commit_index.max(index);
         let is_usable = last_index(&restored) > 0 && (index == 0 || snapshots.contains(&index));
         is_usable.then(|| Self {
             restored,

@@ -96,6 +96,7 @@ mod events;
 mod files;
 mod frame;
 mod framing;
+mod journal;
 #[cfg(feature = "machine")]
 pub mod machine;
 mod node;

@@ -12,6 +12,7 @@ use super::peers::Sender;
 use crate::error::Stop;
 use crate::events::Output;
 use crate::files::{File, Job, JobId, Operation};
+use crate::journal;
 use crate::options::Rule;
 use crate::roster_file::RosterFile;
 
@@ -108,7 +109,7 @@ impl Node {
     /// The journal is written again, not just synced. After a failed sync, Linux keeps the data readable but never
     /// writes it, so a journal that was only continued would have a hole after the next power failure.
     pub(super) fn open_files(&mut self) {
-        let journal = self.raft.journal_after(0);
+        let journal = self.encode_journal(0);
         let mut operations = self.replace_file(File::Journal, journal);
         self.seal_journal(&mut operations);
         // `node.json` comes second, because without a journal it means that the journal was lost.
@@ -129,7 +130,7 @@ impl Node {
         let (file, io, rewrite) = (File::Journal, storage.io, storage.rewrite.take());
         let bytes = core::mem::take(&mut storage.records);
         let mut operations = if rewrite.is_some() {
-            self.replace_file(file, self.raft.journal_after(u64::MAX))
+            self.replace_file(file, self.encode_journal(u64::MAX))
         } else if self.options.keeps(Rule::SyncsBeforeReporting) {
             vec![Operation::Append { file, bytes }, Operation::Sync(file)]
         } else {
@@ -137,6 +138,14 @@ impl Node {
         };
         self.seal_journal(&mut operations);
         self.start_job(Purpose::Journal { io, rewrite }, operations);
+    }
+
+    /// Only a laboratory, which shows them, keeps the entries between `kept_after` and the snapshot.
+    fn encode_journal(&self, kept_after: u64) -> Vec<u8> {
+        match self.options.laboratory {
+            Some(_) => self.raft.journal_after(kept_after),
+            None => journal::encode(&self.raft, self.raft.last_index()),
+        }
     }
 
     /// Ends the operations of a journal write with a seal, and accounts for their size.

@@ -83,9 +83,12 @@ fn older_code_refuses_newer_data_until_the_version_is_lowered() {
 fn a_damaged_journal_is_restored_up_to_an_index() {
     let mut old = Driver::leader(options(1));
     (0..3).for_each(|_| write(&mut old));
+    // A restart writes the whole journal again.
+    let mut old = open(&old.files, 0).unwrap();
+    old.settle();
     let journal = old.files.get_mut(&File::Journal).unwrap();
     assert_eq!(old.node.status().log_bytes, journal.len() as u64);
-    *journal.iter_mut().nth_back(100).unwrap() ^= 1;
+    *journal.iter_mut().nth_back(120).unwrap() ^= 1;
     let last = old.node.raft().last_index() - 1;
     for (up_to, expected) in [
         (None, Err(OpenError::DamagedSource(last))),

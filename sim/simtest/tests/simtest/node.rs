@@ -91,9 +91,11 @@ fn every_broken_rule_is_caught() {
         setup.broken_rule = Some(*rule);
         let recorded = match rule {
             Rule::SyncsBeforeReporting => 3,
-            Rule::ExcludesLostDisks => 2,
-            Rule::StopsOnFailure | Rule::IgnoresStrangers => 1,
-            Rule::AbandonsCommands => 24,
+            Rule::ExcludesLostDisks | Rule::SkipsIndexes => 2,
+            Rule::StopsOnFailure | Rule::IgnoresStrangers | Rule::StampsMajorityTime => 1,
+            Rule::AbandonsCommands => 152,
+            Rule::RaisesVersionWithAll => 9,
+            Rule::ReservesDiskSpace => 8,
             _ => 0,
         };
         let caught = quorate_testing::catch_bug(rule, recorded, 0..10 * SEEDS, |seed| {
