@@ -179,7 +179,8 @@ impl Config {
     /// Limits the growth of the log between two snapshots, however large they are. By default, there is no limit.
     ///
     /// The log is kept in memory, so set this for a state that is not. A lower limit causes more snapshots. Commands
-    /// wait if the log reaches it while the previous snapshot is still being written.
+    /// wait if the log reaches it while the previous snapshot is still being written. A new member catches up only
+    /// if the log grows by less than this, or 64 MiB, while it receives the snapshot.
     pub fn max_log_bytes(mut self, bytes: u64) -> Self {
         self.max_log_bytes = Some(bytes);
         self

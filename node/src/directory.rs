@@ -155,7 +155,7 @@ fn create_durably(path: &Path, mode: Option<u32>) -> io::Result<()> {
     builder.mode(0o700);
     if !path.is_dir() {
         builder.recursive(true).create(path)?;
-        // Whoever may read the files may also list and enter the directory.
+        // Users who may read the files may also list and enter the directory.
         let readers = mode.map(|mode| mode & 0o044);
         set_mode(path, readers.map(|readers| 0o700 | readers | readers >> 2))?;
     }

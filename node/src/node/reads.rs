@@ -36,7 +36,7 @@ impl<M: StateStore> Node<M> {
     ///
     /// # Errors
     ///
-    /// If the state is not loaded in time, the state machine is busy for too long, the queue is full, or the node stops.
+    /// If the state machine is loading or busy for too long, the queue is full, or the node stops.
     pub async fn read_local<T: Send + 'static>(
         &self,
         query: impl FnOnce(&M) -> T + Send + 'static,
