@@ -78,6 +78,8 @@ export type LaterErrorCode =
   | "bad-result"
   /** The membership change would leave no majority among the voters that respond. It was not made. */
   | "unsafe-change"
+  /** The data of the group needs a higher application version than this node has. */
+  | "outdated"
   /** The snapshot of a checkpoint could not be written. The node keeps running. */
   | "snapshot-failed"
   /** The node's state machine disagrees with a majority of the voters, and the node has stopped. */

@@ -39,7 +39,7 @@ export class Nodes {
   }
 
   /** Starts a node. One beyond the first waits to be added. With `source`, it founds a restored group. */
-  async open(id, options, source) {
+  async open(id, options, source, restoring) {
     const scheme = this.options.tls ? "wss" : "ws";
     const urls = this.ports.map((port, at) => [at + 1, `${scheme}://127.0.0.1:${port}`]);
     const peers = urls.filter(([peer]) => peer !== id);
@@ -55,7 +55,7 @@ export class Nodes {
       ...this.options,
       ...options,
     };
-    const node = await (source ? RaftNode.restore(all, source) : RaftNode.open(all));
+    const node = await (source ? RaftNode.restore(all, source, restoring) : RaftNode.open(all));
     this.#open.add(node);
     node.closed.catch(() => {});
     return node;

@@ -1,10 +1,11 @@
 // Copies files to a backup, and from a backup or a surviving directory to a new group.
 
-import { readFile, readdir } from "node:fs/promises";
+import { readFile, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 
 import { JOURNAL } from "../../disk/directory.js";
 import { lock } from "../../disk/lock.js";
+import { QuorateError } from "../../error.js";
 import { refuse } from "./options.js";
 import { SnapshotFiles, readSnapshot, snapshotName } from "./snapshot-files.js";
 import { Storage } from "./storage.js";
@@ -14,20 +15,31 @@ export const BACKUP = "backup";
 const TEMPORARY = "new-0";
 const COPY_BYTES = 1 << 20;
 
-/** @param {import("../../quorate_host.js").Host} host @param {string} from @param {string} to */
-export async function writeBackup(host, from, to) {
-  const target = await Storage.open(to);
+/**
+ * @param {import("../../quorate_host.js").Host} host @param {Storage} storage @param {string} to
+ * @param {() => Promise<void>} checkpoint Replaces the node's snapshot.
+ */
+export async function writeBackup(host, storage, to, checkpoint) {
+  const from = storage.path(".");
+  const target = await Storage.open(to, storage.mode);
   try {
     await requireUnused(target);
-    for (;;) {
+    const sharesVolume = (await stat(from)).dev === (await stat(to)).dev;
+    const files = new SnapshotFiles(target, () => (sharesVolume ? host.diskReserve : 0));
+    for (let isRepaired = false; ; ) {
       const { index, journal } = host.backup();
       try {
-        await copySnapshot(from, target, index);
+        await copySnapshot(from, target, index, files);
       } catch (error) {
+        if (!["ENOENT", "bad-bytes"].includes(Object(error).code)) throw error;
         // A newer snapshot may have replaced it.
-        if (Object(error).code === "ENOENT" && host.status().snapshotIndex > index) continue;
-        throw error;
+        if (host.status().snapshotIndex > index) continue;
+        if (isRepaired) throw error;
+        await checkpoint();
+        isRepaired = true;
+        continue;
       }
+      files.requireSpace(journal.length);
       return await target.run([{ do: "write", file: TEMPORARY, bytes: journal }, ...commit(BACKUP)]);
     }
   } finally {
@@ -58,12 +70,19 @@ export async function requireUnused(target) {
   refuse(names.includes(JOURNAL) || names.includes(BACKUP), `${target.path(".")} holds data: choose a new directory`);
 }
 
-/** Verifies a snapshot, and copies it durably. @param {string} from @param {Storage} target @param {number} index */
-export async function copySnapshot(from, target, index) {
+/**
+ * Verifies a snapshot, and copies it durably.
+ *
+ * @param {string} from @param {Storage} target @param {number} index @param {SnapshotFiles} files Those of `target`.
+ */
+export async function copySnapshot(from, target, index, files) {
   if (index === 0) return;
-  await readSnapshot(join(from, snapshotName(index)), async (snapshot) => {
-    await snapshot.verify();
-    await new SnapshotFiles(target).write(TEMPORARY, snapshot.pieces(0, COPY_BYTES));
+  const path = join(from, snapshotName(index));
+  await readSnapshot(path, async (snapshot) => {
+    await snapshot.verify().catch((error) => {
+      throw error.code === "bad-bytes" ? new QuorateError(error.code, `${path} is damaged: use another source`) : error;
+    });
+    await files.write(TEMPORARY, snapshot.pieces(0, COPY_BYTES));
   });
   await target.run(commit(snapshotName(index)));
 }

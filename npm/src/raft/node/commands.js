@@ -1,6 +1,7 @@
 // What `RaftNode` and `checkMachine` ask of a state machine, and how both execute a command.
 
 import { QuorateError } from "../../error.js";
+import { secondParameter } from "./second-parameter.js";
 
 /**
  * Where and when a command is executed. It is the same on every node, also after a restart.
@@ -33,7 +34,7 @@ import { QuorateError } from "../../error.js";
  *   snapshot. The stream has the same bytes, in chunks of other sizes.
  */
 /**
- * A node always passes the context. It is optional so that your own code can call `apply` without one.
+ * A node passes the context. It is optional so that your own code can call `apply` without one.
  *
  * @template Command, Result
  * @typedef {{ apply(command: Command, context?: ApplyContext): Result }["apply"]} Apply
@@ -54,7 +55,7 @@ export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 export function execute(machine, command, context) {
   let executed;
   try {
-    const value = machine.apply(command, context);
+    const value = secondParameter(machine.apply) === "own" ? machine.apply(command) : machine.apply(command, context);
     executed = true;
     if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
     return JSON.stringify({ value });

@@ -4,24 +4,26 @@ import { QuorateError } from "../../error.js";
 
 /** Node fires a longer timer at once. In milliseconds. */
 export const LONGEST_TIMER = 2 ** 31 - 1;
+const UNMET = "the state did not meet the condition in time";
+const LOADING = "the node has not loaded its state: wait, and check that it was added to the group";
 
 /**
  * @typedef {object} Waiter
  * @property {() => unknown} condition
- * @property {number} [checkedAt] The number of changes at its last check.
+ * @property {number} [checkedAt] The applied index at its last check.
  * @property {(value: any) => void} resolve
  * @property {(error: unknown) => void} reject
  */
 
 export class Conditions {
-  #machine;
+  #host;
   #signal;
   /** @type {Set<Waiter>} */
   #waiters = new Set();
 
-  /** @param {import("./machine.js").Machine} machine @param {AbortSignal} signal Aborted when the node stops. */
-  constructor(machine, signal) {
-    this.#machine = machine;
+  /** @param {import("../../quorate_host.js").Host} host @param {AbortSignal} signal Aborted when the node stops. */
+  constructor(host, signal) {
+    this.#host = host;
     this.#signal = signal;
     signal.addEventListener("abort", () => this.check());
   }
@@ -31,7 +33,7 @@ export class Conditions {
     /** @type {Waiter} */
     let waiter;
     const result = new Promise((resolve, reject) => this.#waiters.add((waiter = { condition, resolve, reject })));
-    const expire = () => waiter.reject(new QuorateError("timeout", "the state did not meet the condition in time"));
+    const expire = () => waiter.reject(new QuorateError("timeout", waiter.checkedAt === undefined ? LOADING : UNMET));
     const timer = timeout / 1000 <= LONGEST_TIMER ? setTimeout(expire, timeout / 1000) : undefined;
     // The caller may be `apply`, in the middle of a change.
     queueMicrotask(() => this.check());
@@ -43,12 +45,13 @@ export class Conditions {
 
   /** Runs the conditions that have not seen the current state. */
   check() {
-    const { changes, isRestoring } = this.#machine;
+    if (this.#waiters.size === 0) return;
+    const index = this.#host.loadedIndex;
     for (const waiter of this.#waiters) {
       try {
         if (this.#signal.aborted) throw new QuorateError("closed", "the node is closed");
-        if (isRestoring || waiter.checkedAt === changes) continue;
-        waiter.checkedAt = changes;
+        if (index === undefined || waiter.checkedAt === index) continue;
+        waiter.checkedAt = index;
         const value = waiter.condition();
         if (value) waiter.resolve(value);
       } catch (error) {

@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import { QuorateError } from "../../error.js";
 import { Host } from "../../quorate_host.js";
 import { BACKUP, copySnapshot, lockSource, readSource, requireUnused, writeBackup } from "./backup.js";
+import { Certificate } from "./certificate.js";
 import { Conditions, LONGEST_TIMER } from "./conditions.js";
 import { Divergences } from "./divergences.js";
 import { Machine } from "./machine.js";
@@ -19,6 +20,7 @@ import { Storage } from "./storage.js";
 import { Transport } from "./transport.js";
 
 /** @typedef {import("./options.js").Options} Options */
+/** @typedef {ReturnType<typeof import("./options.js").checkedSource>} Source */
 
 export class Driver {
   #storage;
@@ -34,18 +36,21 @@ export class Driver {
   #ready = deferred();
   #stopped = deferred();
 
-  /** Starts a node, or a new group from `source`. @param {Options} options @param {string} [source] */
+  /** Starts a node, or a new group from `source`. @param {Options} options @param {Source} [source] */
   static async open(options, source) {
-    const storage = await Storage.open(options.dir);
+    const certificate = new Certificate(options);
+    if (options.tls) await certificate.set(options.tls);
+    const storage = await Storage.open(options.dir, options.fileMode);
     let driver;
     try {
       const host = await (source === undefined ? openHost(options, storage) : restoreHost(options, storage, source));
       const torn = host.tornBytes;
       if (torn > 0) options.warn(`discarded ${torn} bytes in ${options.dir}: a crash interrupted the last write`);
-      driver = new Driver(options, storage, host);
+      const isRestart = !source && host.status().term > 0;
+      driver = new Driver(options, storage, host, certificate);
       driver.#turn();
       await Promise.race([driver.#ready.promise, driver.#stopped.promise]);
-      await driver.#transport.open();
+      await driver.#transport.open(isRestart);
       // This turn applies the entries that were committed before the restart.
       driver.#takeOutputs();
       return driver;
@@ -55,21 +60,21 @@ export class Driver {
     }
   }
 
-  /** @param {Options} options @param {Storage} storage @param {Host} host */
-  constructor(options, storage, host) {
+  /** @param {Options} options @param {Storage} storage @param {Host} host @param {Certificate} certificate */
+  constructor(options, storage, host, certificate) {
     const { signal } = this.#stopping;
     const schedule = () => this.#schedule();
     const fail = (/** @type {unknown} */ error) => void this.stop(error);
-    const files = new SnapshotFiles(storage);
+    const files = new SnapshotFiles(storage, () => host.diskReserve);
     this.host = host;
     this.requests = new Requests(schedule);
     this.divergences = new Divergences(options, fail);
     this.#storage = storage;
     this.#peers = new Peers(options, { host, files, signal, schedule, fail });
     const disk = host.disk.toString(16).padStart(16, "0");
-    this.#transport = new Transport({ id: options.id, disk }, options, this.#peers);
+    this.#transport = new Transport({ id: options.id, disk }, options, this.#peers, certificate);
     const machine = new Machine(options.machine, { host, files, signal });
-    this.conditions = new Conditions(machine, signal);
+    this.conditions = new Conditions(host, signal);
     this.#outputs = this.#routeOutputs(options, machine);
   }
 
@@ -92,7 +97,7 @@ export class Driver {
       reject: (id, code, message) => requests.reject(id, code, message),
       diverged: (kind, index, peer, outvoted) => divergences.report({ kind, index, peer, outvoted }),
       warn: (message) => options.warn(message),
-      excluded: (message) => void this.stop(new QuorateError("excluded", message)),
+      stopped: (code, message) => void this.stop(new QuorateError(code, message)),
     };
   }
 
@@ -109,9 +114,14 @@ export class Driver {
     return this.#stopping.signal.aborted;
   }
 
-  /** @param {string} directory */
-  backup(directory) {
-    return writeBackup(this.host, this.#storage.path("."), directory);
+  /** @param {string} directory @param {() => Promise<void>} checkpoint */
+  backup(directory, checkpoint) {
+    return writeBackup(this.host, this.#storage, directory, checkpoint);
+  }
+
+  /** @param {import("./certificate.js").Tls} tls */
+  setTls(tls) {
+    return this.#transport.setTls(tls);
   }
 
   /** @param {number} job @param {import("./storage.js").Operation[]} operations */
@@ -197,16 +207,20 @@ async function openHost(options, storage) {
   const contents = await storage.read();
   const isBackup = !contents.journal && contents.names.includes(BACKUP);
   refuse(isBackup, `${options.dir} holds a backup: pass it to RaftNode.restore`);
-  return new Host(settings(options), contents);
+  const host = new Host(settings(options), contents);
+  for (const name of contents.names.filter((it) => /^(journal|node\.json|snapshot-\d+)$/.test(it))) {
+    storage.setMode(name);
+  }
+  return host;
 }
 
-/** @param {Options} options @param {Storage} storage @param {string} source */
-async function restoreHost(options, storage, source) {
+/** @param {Options} options @param {Storage} storage @param {Source} source */
+async function restoreHost(options, storage, { directory, ...restoring }) {
   await requireUnused(storage);
-  const held = await lockSource(source);
+  const held = await lockSource(directory);
   try {
-    const host = new Host({ ...settings(options), restores: true }, await readSource(source));
-    await copySnapshot(source, storage, host.status().snapshotIndex);
+    const host = new Host({ ...settings(options), ...restoring, restores: true }, await readSource(directory));
+    await copySnapshot(directory, storage, host.status().snapshotIndex, new SnapshotFiles(storage, () => 0));
     return host;
   } finally {
     await held?.release();
@@ -218,7 +232,7 @@ function settings({ id, peers, join, electionTimeout, snapshotBytes, divergence,
   const voters = join ? [] : [id, ...Object.keys(peers).map(Number)];
   const seed = randomBytes(8).readBigUInt64BE();
   const audits = divergence !== "ignore";
-  return { id, voters, seed, electionTimeout, snapshotBytes, audits, version, restores: false };
+  return { id, voters, seed, electionTimeout, snapshotBytes, audits, version, restores: false, resetTime: false };
 }
 
 /** Like `Promise.withResolvers`, which Node 20 lacks. */

@@ -1,9 +1,10 @@
 // `quorate/raft/node`: a member of a group as a Node program.
 
+import { QuorateError } from "../../error.js";
 import { init } from "../index-node.js";
 import { Driver } from "./driver.js";
 import { loadHost } from "./module.js";
-import { checked, refuse } from "./options.js";
+import { checked, checkedSource, refuse, requireVersion } from "./options.js";
 import { MOST_BYTES } from "./transport.js";
 
 export * from "../../error.js";
@@ -55,7 +56,7 @@ const TIMEOUTS = {
  * @typedef {object} GroupStatus
  * @property {string} [group] The random ID of the group. It is missing at the first start, and while a member has
  *   version 0.2.0 or earlier.
- * @property {number} version The lowest application version among the members. An unknown version counts as 0.
+ * @property {number} version The application version that the group has committed.
  * @property {{ node: number, lag: number, applyLag?: number }[]} followers On the leader, the committed entries that
  *   each other member has not stored, and has not applied.
  */
@@ -104,13 +105,14 @@ export class RaftNode {
    * @template Command, Result
    * @param {RaftNodeOptions<Command, Result> | StreamingRaftNodeOptions<Command, Result>} options
    * @param {string} source
+   * @param {import("./options.js").RestoreOptions} [restoring]
    * @returns {Promise<RaftNode<Command, Result>>}
    */
-  static async restore(options, source) {
+  static async restore(options, source, restoring = {}) {
     const all = checked(options);
-    refuse(typeof source !== "string" || source === "", "the source must name a directory");
+    const from = checkedSource(source, restoring);
     await Promise.all([loadHost(), init()]);
-    return new RaftNode(await Driver.open(all, source), all);
+    return new RaftNode(await Driver.open(all, from), all);
   }
 
   /** @private @param {Driver} driver @param {import("./options.js").Options} options */
@@ -121,8 +123,8 @@ export class RaftNode {
   }
 
   /**
-   * Resolves after `close()`. Rejects if the node stops by itself, after a disk failure or with the code `excluded` or
-   * `diverged`. If you do not handle the rejection, it ends the process.
+   * Resolves after `close()`. Rejects if the node stops by itself, after a disk failure or with the code `excluded`,
+   * `outdated` or `diverged`. If you do not handle the rejection, it ends the process.
    */
   get closed() {
     return this.#closed;
@@ -157,7 +159,32 @@ export class RaftNode {
   async backup(directory) {
     refuse(typeof directory !== "string" || directory === "", "a backup needs the name of a directory");
     await this.read(() => {});
-    await this.#driver.backup(directory);
+    await this.#driver.backup(directory, () => this.checkpoint());
+  }
+
+  /**
+   * Lowers the group's application version, so that you can roll back. Call it only if the older release handles every
+   * command that was used since, and the current state.
+   *
+   * @param {number} version
+   * @param {{ timeout?: Micros }} [options] A minute by default.
+   * @returns {Promise<void>}
+   */
+  async lowerVersion(version, { timeout = 60_000_000 } = {}) {
+    requireVersion(version, "the version");
+    const { host, requests } = this.#driver;
+    return requests.add(timeout, (id, time) => host.lowerVersion(id, time, version));
+  }
+
+  /**
+   * Replaces the option `tls` for new connections. If the peers would refuse the certificate, it rejects instead.
+   *
+   * @param {NonNullable<RaftNodeOptions<Command, Result>["tls"]>} tls
+   * @returns {Promise<void>}
+   */
+  async setTls(tls) {
+    refuse(!this.#options.tls || !tls, "setTls cannot switch TLS on or off: restart all nodes with other options");
+    await this.#driver.setTls(tls);
   }
 
   /** Returns the differences between this node's state machine and its peers' that were found since it started. */
@@ -187,7 +214,7 @@ export class RaftNode {
    * @returns {Promise<Result>}
    */
   async propose(command, { session, sequence = 0, timeout = this.#options.timeout } = {}) {
-    const text = JSON.stringify(command);
+    const text = stringify(command);
     refuse(text === undefined, "a command must be a JSON value");
     refuse(text.length > COMMAND_LENGTH, `the command has ${text.length} characters; the limit is ${COMMAND_LENGTH}`);
     const [{ host, requests }, bytes] = [this.#driver, Buffer.from(text)];
@@ -220,7 +247,8 @@ export class RaftNode {
   }
 
   /**
-   * Calls `view` on this node's current state, which may be out of date but is never partly restored.
+   * Calls `view` on this node's current state, which may be out of date. It waits until the node is a member, and has
+   * loaded its state.
    *
    * @template T
    * @param {() => T} view
@@ -269,5 +297,15 @@ export class RaftNode {
     await requests.add(this.#options.electionTimeout, (id, time) => host.transferLeadership(id, time)).catch(() => {});
     await this.#driver.stop();
     await this.closed.catch(() => {});
+  }
+}
+
+/** @param {unknown} command */
+function stringify(command) {
+  try {
+    return JSON.stringify(command);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new QuorateError("bad-argument", "the command is nested too deeply, or is too long: flatten or split it");
   }
 }

@@ -37,7 +37,11 @@ export class Link {
   #lastPing = 0;
   #bytesRead = 0;
   #silentProbes = 0;
-  /** The connection under the WebSocket. @type {{ bytesRead: number, localAddress?: string } | undefined} */
+  /**
+   * The connection under the WebSocket.
+   *
+   * @type {{ bytesRead: number, localAddress?: string, servername?: string } | undefined}
+   */
   stream;
   /** @type {Identity & { batches: boolean } | undefined} */
   peer;

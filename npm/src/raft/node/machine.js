@@ -14,10 +14,6 @@ export class Machine {
   #machine;
   #parts;
   #isAsync;
-  /** Counts the changes of the state. */
-  changes = 0;
-  /** While this is set, the state is incomplete. */
-  isRestoring = false;
 
   /**
    * @param {import("./options.js").Options["machine"]} machine
@@ -36,7 +32,6 @@ export class Machine {
    * @returns {import("../../quorate_host.js").Executed}
    */
   execute(list, index, time) {
-    this.changes += 1;
     /** @type {unknown[]} */
     const commands = JSON.parse(text(list));
     const answers = commands.map((command, position) => this.#apply(command, { index, position, time }));
@@ -82,10 +77,7 @@ export class Machine {
       await snapshot.verify();
       const length = (await snapshot.fill(Buffer.alloc(LENGTH_BYTES), 0)).readUInt32BE();
       const sessions = await snapshot.fill(Buffer.alloc(length), LENGTH_BYTES);
-      this.isRestoring = true;
       await this.#restoreState(snapshot, LENGTH_BYTES + length);
-      this.isRestoring = false;
-      this.changes += 1;
       if (!signal.aborted) host.restored(index, snapshot.size, sessions);
     });
   }

@@ -2,6 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 import { requireMethods } from "./commands.js";
+import { secondParameter } from "./second-parameter.js";
 
 /**
  * @template Command, Result
@@ -18,8 +19,9 @@ import { requireMethods } from "./commands.js";
  * @property {string} [advertise] The URL that the other members learn for this node, or "" for none. By default, it is
  *   where the node listens; in place of `0.0.0.0`, the local address of its first connection.
  * @property {string[]} [acceptSecrets] Further secrets that peers may use, while you rotate the secret.
- * @property {number} [version] The version of your application, 0 by default. `status().version` is the lowest in the
- *   group.
+ * @property {number} [version] The version of your application, 0 by default. The group commits it once all members
+ *   have it, and then refuses lower ones.
+ * @property {number} [fileMode] The permissions of the node's files and backups: `0o600` by default.
  * @property {{ cert: string | Buffer, key: string | Buffer, ca?: string | Buffer }} [tls] The certificate of this
  *   node, and the authority that signed the certificates of its peers.
  * @property {import("../../types.js").Micros} [timeout] How long `propose`, `read` and `openSession` wait: 10 seconds
@@ -39,6 +41,14 @@ import { requireMethods } from "./commands.js";
  * }} StreamingRaftNodeOptions
  */
 /** @typedef {ReturnType<typeof checked<any, any>>} Options */
+/**
+ * @typedef {object} RestoreOptions
+ * @property {number} [upTo] The last log index to keep. Later entries are dropped, and may be damaged.
+ * @property {boolean} [resetTime] Sets the group's time to this node's clock, even if that is earlier.
+ */
+
+/** The values of `host` with which a node listens on all interfaces. */
+export const ANY_HOST = ["0.0.0.0", "::", "", undefined];
 
 const DEFAULTS = {
   join: false,
@@ -48,6 +58,7 @@ const DEFAULTS = {
   advertise: undefined,
   acceptSecrets: undefined,
   version: 0,
+  fileMode: undefined,
   timeout: 10_000_000,
   electionTimeout: 500_000,
   snapshotBytes: 16 << 20,
@@ -81,18 +92,37 @@ export function checked(options) {
     refuse(!isWhole(Number(peer)) || Number(peer) === id, `options.peers: \`${peer}\` is not the ID of another node`);
     refuse(!isPeerUrl(url, all), `options.peers[${peer}] must begin with ${schemes}, not ${url}`);
   }
-  const { advertise, acceptSecrets = [], version } = all;
+  const { advertise, acceptSecrets = [], version, fileMode = 0o600 } = all;
   refuse(advertise && !isPeerUrl(advertise, all), `options.advertise must be a URL that begins with ${schemes}`);
   refuse(!Array.isArray(acceptSecrets), "options.acceptSecrets must be an array");
   refuse(!acceptSecrets.every(isSecret), "each of options.acceptSecrets must have at least 16 characters");
-  refuse(!isWhole(version) || version >= 2 ** 32, `options.version must be a whole number below 2^32, not ${version}`);
+  requireVersion(version, "options.version");
+  const isMode = isWhole(fileMode) && fileMode >= 0o600 && fileMode <= 0o777;
+  refuse(!isMode, "options.fileMode must let the owner read and write, as 0o640 does");
   requireMethods(machine, "options.machine");
+  if (secondParameter(machine.apply) === "unclear") {
+    all.warn("`apply` gets the context in place of the default of its second parameter: remove that default");
+  }
   for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
     if (key === "timeout" && all.timeout === Infinity) continue;
     refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);
   }
   refuse(!["warn", "stop", "ignore"].includes(all.divergence), "options.divergence must be warn, stop or ignore");
   return all;
+}
+
+/** @param {number} version @param {string} name */
+export function requireVersion(version, name) {
+  refuse(!isWhole(version) || version >= 2 ** 32, `${name} must be a whole number below 2^32, not ${version}`);
+}
+
+/** @param {string} directory @param {RestoreOptions} options */
+export function checkedSource(directory, { upTo, resetTime = false, ...unknown }) {
+  refuse(typeof directory !== "string" || directory === "", "the source must name a directory");
+  refuse(Object.keys(unknown).length > 0, "a restore has only the options upTo and resetTime");
+  refuse(upTo !== undefined && !isWhole(upTo), `upTo must be a log index, not ${upTo}`);
+  refuse(typeof resetTime !== "boolean", "resetTime must be true or false");
+  return { directory, upTo, resetTime };
 }
 
 /** A node with TLS never dials without it. @param {string} url @param {{ tls?: unknown }} options */

@@ -1,6 +1,7 @@
 // Reads and writes snapshot files piece by piece. A file holds a SHA-256 hash, and then the bytes that it covers.
 
 import { createHash } from "node:crypto";
+import { statfsSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 
 import { QuorateError } from "../../error.js";
@@ -12,10 +13,15 @@ const READ_BYTES = 1 << 20;
 
 export class SnapshotFiles {
   #storage;
+  #reserve;
   #lastIncoming = 0;
 
-  /** @param {import("./storage.js").Storage} storage */
-  constructor(storage) {
+  /**
+   * @param {import("./storage.js").Storage} storage
+   * @param {() => number} reserve Returns the free bytes that a journal on the same volume needs.
+   */
+  constructor(storage, reserve) {
+    this.#reserve = reserve;
     this.#storage = storage;
   }
 
@@ -29,8 +35,11 @@ export class SnapshotFiles {
     const file = await open(path, "wx", PRIVATE);
     let size = 0;
     try {
+      this.#storage.setMode(name);
+      this.requireSpace(HASH_BYTES);
       await file.writeFile(Buffer.alloc(HASH_BYTES));
       for await (const piece of pieces) {
+        this.requireSpace(piece.length);
         hash.update(piece);
         size += piece.length;
         await file.writeFile(piece);
@@ -43,6 +52,14 @@ export class SnapshotFiles {
     } finally {
       await file.close();
     }
+  }
+
+  /** A failed snapshot is retried, but a failed write to the journal stops the node. @param {number} bytes */
+  requireSpace(bytes) {
+    const reserve = this.#reserve();
+    if (freeBytes(this.#storage.path(".")) >= bytes + reserve) return;
+    const message = `ENOSPC: the disk is almost full, and ${reserve} bytes are kept for the journal; free some space`;
+    throw Object.assign(new Error(message), { code: "ENOSPC" });
   }
 
   /** Writes a peer's snapshot, and resolves with the number of its file. @param {AsyncIterable<Uint8Array>} pieces */
@@ -61,6 +78,16 @@ export class SnapshotFiles {
    */
   read(index, use) {
     return readSnapshot(this.#storage.path(snapshotName(index)), use);
+  }
+}
+
+/** A file system that does not report its size counts as unlimited. @param {string} path */
+function freeBytes(path) {
+  try {
+    const { blocks, bavail, bsize } = statfsSync(path);
+    return blocks > 0 ? bavail * bsize : Infinity;
+  } catch {
+    return Infinity;
   }
 }
 

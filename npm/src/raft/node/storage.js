@@ -4,7 +4,7 @@
 // the roster short, during which the node is silent. Syncs do not block, and neither does freeing the space of a file.
 
 import {
-  close, closeSync, constants, fdatasync, fstatSync, fsync, openSync, renameSync, writeFileSync, writeSync,
+  chmodSync, close, closeSync, constants, fdatasync, fstatSync, fsync, openSync, renameSync, writeFileSync, writeSync,
 } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { Directory } from "../../disk/directory.js";
 
 /** What the operator does about a node that cannot run again. */
 export const REPLACE = "remove this node from its group, and add one with a new ID";
-/** The mode of every file: only this user can read it. */
+/** The default mode of a file: only this user can read it. */
 export const PRIVATE = 0o600;
 
 const closeDescriptor = promisify(close);
@@ -30,14 +30,20 @@ export class Storage {
   /** @type {Set<Promise<void>>} */
   #work = new Set();
 
-  /** @param {Directory} directory */
-  constructor(directory) {
+  /** @param {Directory} directory @param {number} [mode] */
+  constructor(directory, mode) {
+    this.mode = mode;
     this.#directory = directory;
   }
 
-  /** @param {string} path */
-  static async open(path) {
-    return new Storage(await Directory.open(path));
+  /** @param {string} path @param {number} [mode] The permissions of the files. */
+  static async open(path, mode) {
+    return new Storage(await Directory.open(path), mode);
+  }
+
+  /** Gives a file the configured mode, whatever the umask is. @param {string} file */
+  setMode(file) {
+    if (this.mode !== undefined) chmodSync(this.path(file), this.mode);
   }
 
   /** @param {string} file */
@@ -68,7 +74,8 @@ export class Storage {
       case "sync":
         return this.#sync(operation.file);
       case "write":
-        return writeFileSync(this.path(operation.file), operation.bytes, { mode: PRIVATE });
+        writeFileSync(this.path(operation.file), operation.bytes, { mode: PRIVATE });
+        return this.setMode(operation.file);
       case "rename":
         return this.#rename(operation.file, operation.to);
       case "remove":

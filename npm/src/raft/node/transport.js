@@ -6,8 +6,9 @@ import { createServer as createSecureServer } from "node:https";
 import { isIPv6 } from "node:net";
 import { WebSocket, WebSocketServer } from "ws";
 
+import { Certificate } from "./certificate.js";
 import { Link } from "./link.js";
-import { isPeerUrl } from "./options.js";
+import { ANY_HOST, isPeerUrl } from "./options.js";
 
 /** The largest frame: an append with one large command. */
 export const MOST_BYTES = 8 << 20;
@@ -20,7 +21,6 @@ const PAUSE = 200;
 const LONGEST_PAUSE = 5_000;
 /** What happens while a peer is down. */
 const DOWN = ["ECONNREFUSED", "ECONNRESET"];
-const ANY_HOST = ["0.0.0.0", "::", "", undefined];
 
 /**
  * @typedef {import("./link.js").Identity} Identity
@@ -44,9 +44,13 @@ export class Transport {
   /** @type {Set<number>} */
   #dialing = new Set();
   #isAdvertised = false;
+  #certificate;
+  /** Set while the certificate looks wrong, and no peer has accepted it. */
+  #isInDoubt = false;
 
   /** @param {Identity} own @param {import("./options.js").Options} options @param {Owner} owner */
-  constructor(own, options, owner) {
+  constructor(own, options, owner, certificate = new Certificate(options)) {
+    this.#certificate = certificate;
     this.#own = own;
     this.#options = options;
     this.#owner = owner;
@@ -54,7 +58,10 @@ export class Transport {
     const refuse = (_, response) => void response.writeHead(426).end("This is a Raft node. Connect by WebSocket.\n");
     this.#server = options.tls ? createSecureServer(options.tls, refuse) : createPlainServer(refuse);
     const sockets = new WebSocketServer({ server: this.#server, maxPayload: MOST_BYTES, perMessageDeflate: false });
-    sockets.on("connection", (socket, request) => (this.#link(socket).stream = request.socket));
+    sockets.on("connection", (socket, request) => {
+      this.#isInDoubt = false;
+      this.#link(socket).stream = request.socket;
+    });
     sockets.on("error", ({ message }) => {
       if (this.#server.listening) options.warn(`the WebSocket server reported an error: ${message}`);
     });
@@ -63,15 +70,25 @@ export class Transport {
   }
 
   /** Listens, and begins to dial the peers. */
-  async open() {
-    const { port, host, peers } = this.#options;
+  async open(isRestart = false) {
+    const { port, host, peers, advertise } = this.#options;
+    // Only the peers can tell, but they dial neither a new node nor one without an address.
+    this.#isInDoubt = isRestart && advertise !== "" && this.#certificate.doubt !== "";
+    this.#certificate.watch();
     await once(this.#server.listen(port, host), "listening").catch((error) => {
       const hint = port === 7000 ? " (on macOS, AirPlay uses port 7000)" : "";
       if (error.code === "EADDRINUSE") error.message += `; set options.port to a free port${hint}`;
       throw error;
     });
-    if (this.#options.advertise !== undefined || !ANY_HOST.includes(host)) this.#advertise(host);
+    if (advertise !== undefined || !ANY_HOST.includes(host)) this.#advertise(host);
     for (const peer of [...Object.keys(peers), ...this.#learned.keys()]) this.#startDialing(Number(peer));
+  }
+
+  /** @param {import("./certificate.js").Tls} tls */
+  async setTls(tls) {
+    await this.#certificate.set(tls);
+    /** @type {import("node:https").Server} */ (this.#server).setSecureContext(tls);
+    this.#isInDoubt &&= this.#certificate.doubt !== "";
   }
 
   /** Sets the URL that the group has passed on for a peer, or removes it. @param {number} peer @param {string} url */
@@ -106,13 +123,17 @@ export class Transport {
     const url = this.#options.peers[peer] ?? this.#learned.get(peer);
     if (this.#isClosed || !url) return void this.#dialing.delete(peer);
     if (this.#owner.isConnected(peer)) return void setTimeout(() => this.#dial(peer), PAUSE).unref();
-    const { tls, warn } = this.#options;
+    const { warn } = this.#options;
+    const { tls } = this.#certificate;
     const socket = new WebSocket(url, { maxPayload: MOST_BYTES, perMessageDeflate: false, ca: tls?.ca });
     socket.on("error", (/** @type {NodeJS.ErrnoException} */ { code, message }) => {
       if (!this.#isClosed && !DOWN.includes(`${code}`)) warn(`node ${peer} cannot be reached: ${message}`);
     });
     const link = this.#link(socket, peer);
     socket.on("upgrade", (response) => (link.stream = response.socket));
+    // A node that can only dial would look healthy, and a rollout would continue until no node can be dialed.
+    // It connects first, so that two nodes in doubt confirm each other.
+    socket.on("open", () => this.#isInDoubt && socket.terminate());
     socket.on("close", () => {
       const next = link.isProven ? PAUSE : Math.min(2 * pause, LONGEST_PAUSE);
       setTimeout(() => this.#dial(peer, next), pause).unref();
@@ -130,6 +151,7 @@ export class Transport {
     const link = new Link(socket, dialed !== undefined, [secret, ...acceptSecrets], this.#own, {
       refused: (reason) => warn(`${name} was refused: ${reason}`),
       open: (peer) => {
+        if (dialed === undefined && link.stream?.servername) this.#certificate.dialedAs = link.stream.servername;
         // The node listens on all interfaces, and this one reaches its peers.
         if (!this.#isAdvertised && link.stream?.localAddress) this.#advertise(link.stream.localAddress);
         if (dialed === undefined || dialed === peer.id) return this.#owner.accept(peer, link);
@@ -146,6 +168,7 @@ export class Transport {
   async close() {
     this.#isClosed = true;
     clearInterval(this.#probes);
+    this.#certificate.close();
     for (const link of this.#links) link.terminate();
     const closed = this.#server.listening && once(this.#server, "close");
     this.#server.close();

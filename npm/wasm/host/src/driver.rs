@@ -28,7 +28,7 @@ export interface Driver {
   reject(request: number, code: any, message: string): void;
   diverged(kind: "result" | "snapshot", index: number, peer: number, outvoted: boolean): void;
   warn(message: string): void;
-  excluded(message: string): void;
+  stopped(code: any, message: string): void;
 }
 export interface Executed {
   /** One JSON value for each command, joined by commas. */
@@ -94,7 +94,7 @@ extern "C" {
     #[wasm_bindgen(method, catch)]
     fn warn(this: &Driver, message: &str) -> Result<(), JsValue>;
     #[wasm_bindgen(method, catch)]
-    fn excluded(this: &Driver, message: &str) -> Result<(), JsValue>;
+    fn stopped(this: &Driver, code: &str, message: &str) -> Result<(), JsValue>;
 
     pub(crate) type Executed;
     #[wasm_bindgen(method, getter)]
@@ -160,11 +160,16 @@ impl Host {
                 driver.diverged(kind, index, peer, found.is_outvoted)
             }
             Output::Warning(warning) => driver.warn(&warning.to_string()),
-            Output::Stopped(reason @ (Stop::Excluded(_) | Stop::Contradicted(_))) => {
-                driver.excluded(&reason.to_string())
+            Output::Stopped(reason) => {
+                let code = match reason {
+                    Stop::Excluded(_) | Stop::Contradicted(_) => "excluded",
+                    Stop::Outdated(_) => "outdated",
+                    Stop::RestoreFailed(_) => "snapshot-failed",
+                    // The driver has asked for every other stop.
+                    _ => return Ok(()),
+                };
+                driver.stopped(code, &reason.to_string())
             }
-            // The driver has asked for every other stop.
-            Output::Stopped(_) => Ok(()),
         }
     }
 }

@@ -17,6 +17,8 @@ pub(crate) fn of_open(error: OpenError) -> JsValue {
         OpenError::Config(error) => error.into(),
         OpenError::OtherNode { .. } => QuorateError::bad_argument(format!("options.dir: {error}")),
         OpenError::Membership(_) => QuorateError::bad_argument(format!("options.peers: {error}")),
+        OpenError::IndexOutOfRange { .. } => QuorateError::bad_argument(error.to_string()),
+        OpenError::Outdated(_) => QuorateError::new(Code::Outdated, error.to_string()),
         _ => bad_bytes(error),
     }
     .into()

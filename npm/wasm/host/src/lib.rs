@@ -92,7 +92,21 @@ impl Host {
         !self.node.borrow().is_stopped()
     }
 
-    /// The lowest application version among the members.
+    /// The applied index, if the state can answer a local read.
+    #[wasm_bindgen(getter, js_name = loadedIndex)]
+    pub fn loaded_index(&self) -> Option<f64> {
+        let node = self.node.borrow();
+        node.is_loaded()
+            .then(|| number(node.status().applied_index))
+    }
+
+    /// The free bytes that a snapshot must leave for the journal.
+    #[wasm_bindgen(getter, js_name = diskReserve)]
+    pub fn disk_reserve(&self) -> f64 {
+        number(self.node.borrow().disk_reserve())
+    }
+
+    /// The application version that the group has committed.
     #[wasm_bindgen(getter)]
     pub fn version(&self) -> u32 {
         self.node.borrow().status().version

@@ -25,6 +25,8 @@ export interface Settings {
   version: number;
   /** Whether the contents are those of another directory, from which this node founds a new group. */
   restores: boolean;
+  upTo?: number;
+  resetTime: boolean;
 }
 export interface Contents {
   names: string[];
@@ -54,6 +56,10 @@ extern "C" {
     fn version(this: &Settings) -> u32;
     #[wasm_bindgen(method, getter)]
     fn restores(this: &Settings) -> bool;
+    #[wasm_bindgen(method, getter, js_name = upTo)]
+    fn up_to(this: &Settings) -> Option<f64>;
+    #[wasm_bindgen(method, getter, js_name = resetTime)]
+    fn reset_time(this: &Settings) -> bool;
 
     #[wasm_bindgen(typescript_type = "Contents")]
     pub type Contents;
@@ -72,7 +78,7 @@ impl Host {
     /// Creates a node in an unused directory, and otherwise restarts the one that the directory holds.
     #[wasm_bindgen(constructor)]
     pub fn new(settings: &Settings, contents: &Contents) -> Result<Host, JsValue> {
-        let (options, stored) = (options(settings), read(contents)?);
+        let (options, stored) = (options(settings), read(settings, contents)?);
         let torn_bytes = stored.torn_bytes();
         let node = if settings.restores() {
             stored
@@ -106,18 +112,26 @@ fn options(settings: &Settings) -> Options {
     options.framing = Framing::Json;
     options.snapshot_bytes = whole(settings.snapshot_bytes());
     options.version = settings.version();
+    options.resets_time = settings.reset_time();
     options.audits = settings.audits();
     // `RaftNode` queues any number of requests, and only their timeouts end them.
     (options.max_requests, options.max_queued_bytes) = (usize::MAX, usize::MAX);
     options
 }
 
-fn read(contents: &Contents) -> Result<Stored, JsValue> {
+fn read(settings: &Settings, contents: &Contents) -> Result<Stored, JsValue> {
     let (names, journal, roster) = (contents.names(), contents.journal(), contents.roster());
     let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
-    let stored = match contents.backup() {
-        Some(backup) => Stored::read_backup(&backup, snapshots),
-        None => Stored::read(journal.as_deref(), roster.as_deref(), snapshots),
+    let stored = if settings.restores() {
+        let up_to = settings.up_to().map(whole);
+        Stored::read_source(
+            journal.as_deref(),
+            contents.backup().as_deref(),
+            snapshots,
+            up_to,
+        )
+    } else {
+        Stored::read(journal.as_deref(), roster.as_deref(), snapshots)
     }
     .map_err(errors::of_open)?;
     exact::check_restored(stored.raft())?;

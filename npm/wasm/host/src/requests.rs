@@ -71,6 +71,15 @@ impl Host {
             .drain(RequestId(whole(id)), now() + Micros(whole(timeout)));
     }
 
+    /// Lowers the group's application version.
+    #[wasm_bindgen(js_name = lowerVersion)]
+    pub fn lower_version(&self, id: f64, timeout: f64, version: u32) {
+        let deadline = now() + Micros(whole(timeout));
+        self.node
+            .borrow_mut()
+            .lower_version(RequestId(whole(id)), version, deadline);
+    }
+
     /// Transfers leadership to the voter with the longest log, if this node leads.
     #[wasm_bindgen(js_name = transferLeadership)]
     pub fn transfer_leadership(&self, id: f64, timeout: f64) {

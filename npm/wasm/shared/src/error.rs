@@ -69,6 +69,8 @@ pub enum Code {
     Busy,
     /// A message says what no member that keeps the rules says to this one.
     BadMessage,
+    /// The data of a group needs a higher application version.
+    Outdated,
 }
 
 impl QuorateError {
@@ -130,6 +132,7 @@ impl Code {
             Self::NotLeader => "not-leader",
             Self::Busy => "busy",
             Self::BadMessage => "bad-message",
+            Self::Outdated => "outdated",
         }
     }
 }

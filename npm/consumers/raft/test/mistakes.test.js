@@ -1,0 +1,145 @@
+// An operator's mistakes: rollbacks, wrong clocks and certificates, full disks, and damaged files.
+
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { cert, key, otherCert } from "../certificate.js";
+import { LIMIT, Nodes, counter } from "../nodes.js";
+
+function damage(directory, prefix, fraction) {
+  const path = join(directory, fs.readdirSync(directory).find((name) => name.startsWith(prefix)));
+  const bytes = fs.readFileSync(path);
+  bytes[Math.floor(bytes.length * fraction)] ^= 1;
+  fs.writeFileSync(path, bytes);
+}
+
+test("older code refuses a newer log, snapshot and backup, until the version is lowered", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { version: 2 });
+  let [node] = nodes.all;
+  await node.waitFor(() => node.status().version === 2);
+  await node.propose(5);
+  for (const backup of ["log", "snapshot"]) {
+    await node.backup(nodes.path(backup));
+    await node.close();
+    await assert.rejects(nodes.open(1, { version: 1 }), { code: "outdated" });
+    await assert.rejects(nodes.open(2, { version: 1 }, nodes.path(backup)), { code: "outdated" });
+    node = await nodes.open(1);
+    await node.checkpoint();
+  }
+  await node.lowerVersion(1);
+  await node.close();
+  assert.equal(await (await nodes.open(1, { version: 1 })).propose(1), 6);
+});
+
+test("a restore skips ahead in indexes, and can reset the time", LIMIT, async (t) => {
+  const clock = t.mock.method(Date, "now", () => 4e12);
+  const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply: (_, context) => context } });
+  const [node] = nodes.all;
+  await node.propose(0);
+  await node.backup(nodes.path("backup"));
+  for (let count = 0; count < 10; count++) await node.propose(0);
+  const last = await node.propose(0);
+  clock.mock.mockImplementation(() => 2e12);
+  const next = await (await nodes.open(2, { peers: {} }, nodes.path("backup"), { resetTime: true })).propose(0);
+  assert.ok(next.index > last.index && next.time < last.time);
+});
+
+test("a backup gets past a damaged snapshot, and a restore past a damaged journal", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  const [[node], backup] = [nodes.all, nodes.path("backup")];
+  await node.checkpoint();
+  damage(nodes.path(1), "snapshot", 0.5);
+  fs.mkdirSync(join(backup, "lost+found"), { recursive: true });
+  await node.backup(backup);
+  await node.propose(5);
+  const upTo = node.status().appliedIndex;
+  for (let count = 0; count < 20; count++) await node.propose(1);
+  await node.close();
+  damage(backup, "snapshot", 0.5);
+  await assert.rejects(nodes.open(2, {}, backup), /backup.snapshot-\d+ is damaged: use another source/);
+  damage(nodes.path(1), "journal", 0.8);
+  await assert.rejects(nodes.open(2, {}, nodes.path(1)), /restore up to index/);
+  await assert.rejects(nodes.open(2, {}, nodes.path(1), { upTo: 1000 }), { code: "bad-argument" });
+  assert.equal(await (await nodes.open(2, {}, nodes.path(1), { upTo })).propose(0), 5);
+});
+
+test("snapshots and backups leave the last free space to the journal", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  const space = t.mock.method(fs, "statfsSync", () => ({ blocks: 1e6, bavail: 4, bsize: 4096 }));
+  syncBuiltinESMExports();
+  t.after(() => {
+    space.mock.restore();
+    syncBuiltinESMExports();
+  });
+  await assert.rejects(nodes.all[0].checkpoint(), /kept for the journal/);
+  await assert.rejects(nodes.all[0].backup(nodes.path("backup")), /kept for the journal/);
+  assert.equal(await nodes.all[0].propose(1), 1);
+});
+
+test("a node answers local reads only after it was added", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  await nodes.all[0].propose(5);
+  const machine = counter();
+  const read = (await nodes.open(2, { machine })).readLocal(() => machine.apply(0));
+  await nodes.all[0].changeMembers({ learner: 2 });
+  assert.equal(await read, 5);
+});
+
+test("a command that is nested too deeply is refused", LIMIT, async (t) => {
+  const { all } = await Nodes.start(t, 1);
+  await assert.rejects(all[0].propose(JSON.parse("[".repeat(1.1e6) + "]".repeat(1.1e6))), { code: "bad-argument" });
+});
+
+test("a node with a wrong certificate stays out of its group until that is replaced", LIMIT, async (t) => {
+  const tls = { cert, key, ca: cert + otherCert };
+  const wrong = { ...tls, cert: otherCert };
+  const nodes = await Nodes.start(t, 2, { tls });
+  await nodes.all[1].propose(1);
+  await assert.rejects(nodes.all[1].setTls(wrong), /would refuse.*127.0.0.1/);
+  await assert.rejects(nodes.all[1].setTls({ ...tls, ca: otherCert }), /would refuse.*SELF_SIGNED/);
+  await nodes.all[1].close();
+  await assert.rejects(nodes.open(2, { tls: wrong, advertise: `wss://127.0.0.1:${nodes.ports[1]}` }), /would refuse/);
+  const node = await nodes.open(2, { tls: wrong });
+  await nodes.warning(/^1: node 2 cannot be reached.*altnames/);
+  assert.equal(node.status().leader, undefined);
+  await node.setTls(tls);
+  await nodes.all[0].close();
+  assert.equal(await (await nodes.open(1)).propose(1), 2);
+});
+
+test("a node warns before its certificate expires", LIMIT, async (t) => {
+  t.mock.method(Date, "now", () => Date.UTC(2119, 11, 30));
+  const nodes = await Nodes.start(t, 1, { tls: { cert, key, ca: cert } });
+  await nodes.warning(/expires in 48 hours/);
+});
+
+test("a second parameter of `apply` keeps its default, unless it is the context", LIMIT, async (t) => {
+  const state = { count: 7 };
+  for (const [apply, expected] of [
+    [(_, s = state) => s.count, 7],
+    [({ a = 1, b = 2 }, factor = 2) => (a + b) * factor, 6],
+    [(_, context = state) => context.position, 0],
+    [(_, { position } = {}) => position, 0],
+    [(...all) => all[1].position, 0],
+  ]) {
+    const { all } = await Nodes.start(t, 1, { machine: { ...counter(), apply } });
+    assert.equal(await all[0].propose({}), expected);
+  }
+  const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply: (_, s = state) => String(s) } });
+  await nodes.warning(/second parameter/);
+});
+
+test("the file mode applies to old files, new files and backups", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1);
+  await nodes.all[0].checkpoint();
+  await nodes.all[0].close();
+  const node = await nodes.open(1, { fileMode: 0o660 });
+  await node.backup(nodes.path("backup"));
+  const snapshot = `snapshot-${node.status().snapshotIndex}`;
+  for (const file of ["1/journal", "1/node.json", `1/${snapshot}`, "backup/backup", `backup/${snapshot}`]) {
+    assert.equal(fs.statSync(nodes.path(file)).mode & 0o777, 0o660, file);
+  }
+});
