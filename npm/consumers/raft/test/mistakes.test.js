@@ -1,8 +1,10 @@
 // An operator's mistakes: rollbacks, wrong clocks and certificates, full disks, and damaged files.
 
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 
@@ -142,4 +144,12 @@ test("the file mode applies to old files, new files and backups", LIMIT, async (
   for (const file of ["1/journal", "1/node.json", `1/${snapshot}`, "backup/backup", `backup/${snapshot}`]) {
     assert.equal(fs.statSync(nodes.path(file)).mode & 0o777, 0o660, file);
   }
+});
+
+test("an unfinished TLS handshake does not keep a node from closing", LIMIT, async (t) => {
+  const { all } = await Nodes.start(t, 1, { tls: { cert, key, ca: cert } });
+  const socket = connect(all[0].port, "127.0.0.1");
+  await once(socket, "connect");
+  await all[0].propose(1);
+  await Promise.all([all[0].close(), once(socket, "close")]);
 });

@@ -37,6 +37,8 @@ export class Transport {
   #server;
   /** @type {Set<Link>} */
   #links = new Set();
+  /** The server's own list lacks unfinished TLS handshakes. @type {Set<import("node:stream").Duplex>} */
+  #accepted = new Set();
   #probes;
   #isClosed = false;
   /** The URLs that the group has passed on. A configured one takes precedence. @type {Map<number, string>} */
@@ -57,6 +59,10 @@ export class Transport {
     /** @type {import("node:http").RequestListener} */
     const refuse = (_, response) => void response.writeHead(426).end("This is a Raft node. Connect by WebSocket.\n");
     this.#server = options.tls ? createSecureServer(options.tls, refuse) : createPlainServer(refuse);
+    this.#server.on("connection", (stream) => {
+      this.#accepted.add(stream);
+      stream.on("close", () => this.#accepted.delete(stream));
+    });
     const sockets = new WebSocketServer({ server: this.#server, maxPayload: MOST_BYTES, perMessageDeflate: false });
     sockets.on("connection", (socket, request) => {
       this.#isInDoubt = false;
@@ -172,7 +178,7 @@ export class Transport {
     for (const link of this.#links) link.terminate();
     const closed = this.#server.listening && once(this.#server, "close");
     this.#server.close();
-    this.#server.closeAllConnections();
+    for (const stream of this.#accepted) stream.destroy();
     await closed;
   }
 }
