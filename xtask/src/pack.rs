@@ -91,8 +91,8 @@ const MODULES: [Module; 8] = [
         name: "quorate_host",
         directory: "host",
         compiled: "'s'",
-        linked: &[],
-        optimised: &["-O3"],
+        linked: &[FEW_LOCALS, SMALL_FRAMES],
+        optimised: &["-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
     Module {
         name: "quorate_raft",
