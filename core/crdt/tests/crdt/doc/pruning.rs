@@ -286,3 +286,8 @@ fn no_seed_shows_other_contents_after_pruning_saving_or_loading() {
     };
     chosen_seeds().unwrap_or(0..scaled(full)).for_each(check);
 }
+
+#[test]
+fn a_counter_is_counted_again_after_it_was_deleted_with_one_nested_under_its_key() {
+    check(7_480);
+}

@@ -9,7 +9,7 @@ use super::sums::{UNNAMED, each_row, is_in_counter, rows, total};
 use crate::by_path::ByPath;
 use crate::doc::Doc;
 use crate::doc::notes::Note;
-use crate::doc::paths::layout::parent;
+use crate::doc::paths::layout::{ROW, parent};
 use crate::encoding::sorted;
 use crate::text::distinct;
 use crate::{Dot, Live, Path, Store};
@@ -231,5 +231,9 @@ fn group_of(event: Live<'_>) -> u64 {
 
 /// It has an odd number of segments, so it is the path of no counter.
 fn key_of(counter: &Path, group: u64) -> Path {
-    counter.child(&group.to_le_bytes())
+    // A map can share the counter's path. Without the prefix, the keys of a counter in that map would sort among these,
+    // and `update` would drop the counter before it has seen all of its groups.
+    let mut segment = [ROW; 9];
+    segment[1..].copy_from_slice(&group.to_le_bytes());
+    counter.child(&segment)
 }

@@ -134,9 +134,14 @@ impl Doc {
         }
         let dots = sorted(dots);
         sort(&mut labels);
+        let own = self.store.replica();
         self.record(now, counter, None, &|live| {
+            // All markers of a kind are equal, and another replica's may be the last that shows its container.
+            let is_foreign = live.dot.replica != own && Label::from_time(live.at).is_marker();
             dots.binary_search(&live.dot).is_ok()
-                || is_in_counter(live, counter) && labels.binary_search(&live.at.0.into()).is_ok()
+                || !is_foreign
+                    && is_in_counter(live, counter)
+                    && labels.binary_search(&live.at.0.into()).is_ok()
         })
     }
 

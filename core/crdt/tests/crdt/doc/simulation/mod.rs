@@ -78,6 +78,11 @@ fn no_seed_violates_a_property_with_many_servers() {
     sweep(many_servers, cluster::SITUATIONS);
 }
 
+#[test]
+fn undo_keeps_the_marker_with_which_another_replica_shows_a_container() {
+    one_server(17_359, None).0.unwrap();
+}
+
 fn sweep(topology: Topology, expected: &[&str]) {
     let full = if cfg!(target_arch = "wasm32") {
         4
