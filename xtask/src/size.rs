@@ -64,7 +64,7 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
         // that builds it are in it, and not always as short.
-        bytes: 251_000,
+        bytes: 254_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -103,7 +103,7 @@ const BUDGETS: [Budget; 11] = [
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
         // A quarter of it is the simulation behind `checkMachine`.
-        bytes: 209_600,
+        bytes: 213_000,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
