@@ -13,7 +13,7 @@ import { checkFunction, shownType } from "./values.js";
 export const SHAPES = { map: 77, list: 76, set: 83, counter: 67, flag: 70, text: 84 };
 
 /** The kind of the container at an address. @param {Uint8Array} address */
-export function kindAt([shape]) {
+export function kindAt([shape = 0]) {
   return /** @type {keyof typeof SHAPES} */ (Object.keys(SHAPES)[Object.values(SHAPES).indexOf(shape)]);
 }
 
