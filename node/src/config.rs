@@ -28,7 +28,7 @@ pub struct Config {
     #[cfg(feature = "tls")]
     pub(crate) tls: Option<crate::tls::Pem>,
     pub(crate) file_mode: Option<u32>,
-    version: u32,
+    pub(crate) version: u32,
     pub(crate) listen: String,
     pub(crate) peers: BTreeMap<NodeId, String>,
     pub(crate) request_timeout: Duration,

@@ -61,6 +61,7 @@ struct Worker<M> {
     directory: Arc<Directory>,
     events: Events,
     verifies_snapshots: bool,
+    version: u32,
     in_use: watch::Receiver<()>,
 }
 
@@ -70,6 +71,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
     directory: Arc<Directory>,
     events: Events,
     verifies_snapshots: bool,
+    version: u32,
 ) -> io::Result<Machine<M>> {
     let (work, queue) = mpsc::channel();
     let (users, in_use) = watch::channel(());
@@ -93,6 +95,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
                 directory,
                 events: events.clone(),
                 verifies_snapshots,
+                version,
                 in_use,
             };
             Ok(queue.iter().try_for_each(|work| worker.perform(work)))
@@ -150,7 +153,10 @@ impl<M: StateStore + Send + 'static> Worker<M> {
     fn changed(&mut self, report: Report) {
         self.repeatable = None;
         self.events.blocking_send(Input::Report(report));
-        self.run_waiting();
+        // This code may have misread a newer version's snapshot. The host is about to stop the node.
+        if self.executor.version() <= self.version {
+            self.run_waiting();
+        }
     }
 
     fn run_waiting(&mut self) {

@@ -66,6 +66,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
 
     let (events, event_queue) = Events::channel();
     let (requests, request_queue) = mpsc::channel(max_requests);
+    let version = config.version;
     let verifies_snapshots = config.verifies_snapshots;
     let network = Network::new(
         listener,
@@ -84,6 +85,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
         Arc::clone(&directory),
         events.clone(),
         verifies_snapshots,
+        version,
     );
     let driver = Driver {
         status: watch::Sender::new(host.status()),

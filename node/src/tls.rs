@@ -85,6 +85,8 @@ impl Tls {
         {
             return Err(invalid(doubt));
         }
+        self.is_in_doubt
+            .fetch_and(new.doubt(self.host.as_ref()).is_some(), Ordering::Relaxed);
         self.current.send_replace(new);
         Ok(())
     }
@@ -138,7 +140,8 @@ impl Tls {
         // The handshake comes first, so that two nodes in doubt confirm each other.
         if self.is_in_doubt.load(Ordering::Relaxed) {
             return Err(io::Error::other(
-                "no peer has accepted this node's certificate yet; check its host and its authority",
+                "no peer has accepted this node's certificate yet; check its host and its authority, \
+                 or advertise an empty address if no peer can dial this node",
             ));
         }
         Ok(connected.into())

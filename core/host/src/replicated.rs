@@ -64,7 +64,7 @@ pub struct Replicated {
     sessions: Sessions,
     group: Option<Group>,
     time: Micros,
-    version: u32,
+    pub(crate) version: u32,
 }
 
 /// Maps session IDs to the indexes of the entries that opened them.

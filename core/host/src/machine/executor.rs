@@ -57,6 +57,12 @@ impl<M: StateStore> Executor<M> {
         !core::mem::replace(&mut self.checks_names, true)
     }
 
+    /// Returns the application version that the state needs.
+    #[doc(hidden)]
+    pub fn version(&self) -> u32 {
+        self.sessions.version
+    }
+
     /// Returns the state, for [`Task::Read`](crate::Task::Read).
     pub fn machine(&self) -> &M {
         &self.machine

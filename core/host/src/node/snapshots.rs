@@ -230,6 +230,8 @@ impl Node {
             let catch_up = CATCH_UP_BYTES.max(self.snapshots.bytes.min(self.options.max_log_bytes));
             let index = match self.options.laboratory {
                 Some(laboratory) => index.saturating_sub(laboratory.keep_entries),
+                // An older node that joins must get the snapshot, and not the entry that raised the version.
+                None if self.version.awaits_rollback => index,
                 None => self.raft.compaction_index(trailing, catch_up),
             };
             self.tell(raft::Input::Compact { index });

@@ -69,6 +69,8 @@ fn older_code_refuses_newer_data_until_the_version_is_lowered() {
     write(&mut new);
     new.node.lower_version(RequestId(99), 1, Micros::MAX);
     assert_eq!(new.wait(TIMEOUT), [Output::Done(RequestId(99))]);
+    let raft = new.node.raft();
+    assert_eq!(raft.log().first_index(), raft.snapshot().position.index + 1);
     for mut old in rollbacks(&new).map(Result::unwrap) {
         write(&mut old);
         assert_eq!((old.node.status().version, old.executions), (1, 1));

@@ -124,6 +124,7 @@ test("a second parameter of `apply` keeps its default, unless it is the context"
     [(_, s = state) => s.count, 7],
     [({ a = 1, b = 2 }, factor = 2) => (a + b) * factor, 6],
     [(_, context = state) => context.position, 0],
+    [(_, context = {}) => context["position"], 0],
     [(_, { position } = {}) => position, 0],
     [(...all) => all[1].position, 0],
   ]) {

@@ -22,6 +22,8 @@ function classify(source) {
   const accesses = [...source.matchAll(/(?<![\w$.])([\w$]+)\??(?:\.([\w$]+)|\[)/g)].filter((it) => it[1] === name);
   const isOfContext = accesses.map((it) => ["index", "position", "time"].includes(it[2] ?? ""));
   if (isOfContext.includes(true)) return isOfContext.includes(false) ? "unclear" : "context";
+  // A computed key may name a field of the context, and an object literal is the usual default for one.
+  if (initial.startsWith("{") && accesses.some((it) => !it[2])) return "unclear";
   return accesses.length > 0 || /^(["'\d-]|true\b|false\b)/.test(initial) ? "own" : "unclear";
 }
 
