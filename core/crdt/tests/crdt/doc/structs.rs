@@ -32,7 +32,7 @@ struct Task {
     size: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 enum Due {
     Day(u8),
     Week { number: u8 },
@@ -151,8 +151,7 @@ fn any_changed_struct_reads_back_and_keeps_its_containers() {
             }));
             card.steps.retain(|_| random.chance(700));
             card.steps.sort_by_cached_key(|_| random.below(2));
-            card.due =
-                [None, Some(Due::Day(1)), Some(Due::Week { number: 2 })][random.index(3)].clone();
+            card.due = [None, Some(Due::Day(1)), Some(Due::Week { number: 2 })][random.index(3)];
             card.weight += 0.1;
             card.votes -= 3;
             let expected = Card::clone(&card);
