@@ -154,7 +154,8 @@ impl<M: StateStore + Send + 'static> Worker<M> {
         self.repeatable = None;
         self.events.blocking_send(Input::Report(report));
         // This code may have misread a newer version's snapshot. The host is about to stop the node.
-        if self.executor.version() <= self.version {
+        // A program that declares no version may restore any.
+        if self.version == 0 || self.executor.version() <= self.version {
             self.run_waiting();
         }
     }

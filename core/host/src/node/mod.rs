@@ -136,7 +136,7 @@ impl Node {
         Self::start(options, stored, now)
     }
 
-    fn start(options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
+    fn start(mut options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
         let id = options.raft.id;
         let mut random = Random::new(options.seed);
         let (new_disk, mark, read) = (random.next_u64(), random.next_u64(), random.below(1 << 48));
@@ -158,6 +158,9 @@ impl Node {
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
+        // Since 0.3.0, a program may restore without declaring a version. The data keeps its own for the next start.
+        options.ignores_version =
+            options.version == 0 && stored.roster.is_none() && random_id.is_some();
         let mut version = Version::recover(&raft, &options)?;
         let reads = Reads::new(read * u64::from(options.keeps(Rule::UniqueReadIds)), &raft);
         let mut profiles = Vec::new();

@@ -25,6 +25,8 @@ pub(super) struct Version {
     pub(super) awaits_rollback: bool,
     /// Whether a member may run Quorate 0.3.0 or earlier, so that the version can only be derived from the profiles.
     pub(super) is_derived: bool,
+    /// See [`Node::defer_version`].
+    is_deferred: bool,
 }
 
 impl Version {
@@ -56,7 +58,7 @@ pub(super) fn required_version(entry: &raft::Entry) -> Option<u32> {
 
 pub(super) fn check_version(required: u32, options: &Options) -> Result<(), Outdated> {
     let own = options.version;
-    if own < required && options.keeps(Rule::RefusesNewerVersions) {
+    if own < required && !options.ignores_version && options.keeps(Rule::RefusesNewerVersions) {
         return Err(Outdated { own, required });
     }
     Ok(())
@@ -78,8 +80,17 @@ impl Node {
         self.submit_contents(&entry::lower_version(version), Waiter::Checkpoint(id));
     }
 
+    /// While this is set, the node proposes no first version for its group, and reports the lowest among the members.
+    /// Older members can then still join a group that is being assembled.
+    #[doc(hidden)]
+    pub fn defer_version(&mut self, is_deferred: bool) {
+        // The status must not fall until the version is committed.
+        self.version.is_derived |= self.version.is_deferred && self.version.committed == 0;
+        self.version.is_deferred = is_deferred;
+    }
+
     pub(super) fn group_version(&self, members: &[NodeId]) -> u32 {
-        if !self.version.is_derived || self.version.committed > 0 {
+        if !(self.version.is_derived || self.version.is_deferred) || self.version.committed > 0 {
             return self.version.committed;
         }
         let version = |id: &NodeId| self.group.profile(*id).map_or(0, |it| it.version);
@@ -105,6 +116,7 @@ impl Node {
             && self.raft.role() == Role::Leader
             && self.raft.log().term_at(applied) == Some(term)
             && self.version.proposed <= (term, applied)
+            && (self.version.committed > 0 || !self.version.is_deferred)
             && !self.is_rollback_awaited()
             && let Some(version) = self.announced_version()
             && version > self.version.committed

@@ -66,6 +66,10 @@ fn older_code_refuses_newer_data_until_the_version_is_lowered() {
         ));
     }
 
+    let mut undeclared = restore(&new, release(0), None, TODAY).unwrap();
+    write(&mut undeclared);
+    assert_eq!(undeclared.node.status().version, 2);
+
     write(&mut new);
     new.node.lower_version(RequestId(99), 1, Micros::MAX);
     assert_eq!(new.wait(TIMEOUT), [Output::Done(RequestId(99))]);

@@ -71,6 +71,8 @@ export class RaftNode {
   #driver;
   #options;
   #closed;
+  /** Whether `status` has reported a version, so that commands may use its additions. */
+  #hasShownVersion = false;
 
   /**
    * Starts a node whose state machine streams its snapshots, and recovers its state from `options.dir`.
@@ -143,6 +145,7 @@ export class RaftNode {
   status() {
     const { host, isStopped } = this.#driver;
     const status = host.status();
+    this.#hasShownVersion ||= host.version > 0;
     if (isStopped) Object.assign(status, { role: "follower", leader: undefined, progress: [] });
     const followers = status.progress.map(({ node, matchIndex }) => {
       return { node, lag: Math.max(0, status.commitIndex - matchIndex), applyLag: host.applyLag(node) };
@@ -218,6 +221,7 @@ export class RaftNode {
     refuse(text === undefined, "a command must be a JSON value");
     refuse(text.length > COMMAND_LENGTH, `the command has ${text.length} characters; the limit is ${COMMAND_LENGTH}`);
     const [{ host, requests }, bytes] = [this.#driver, Buffer.from(text)];
+    if (this.#hasShownVersion) host.commitVersion();
     if (session === undefined) return requests.add(timeout, (id, time) => host.propose(id, time, bytes));
     return requests.add(timeout, (id, time) => host.call(id, time, bytes, session, sequence), TIMEOUTS.session);
   }

@@ -86,7 +86,14 @@ impl Host {
                 .and_then(|stored| Node::open(options, stored, now()))
         } else if stored.is_unused() {
             let voters = settings.voters().into_iter().map(whole).map(NodeId);
-            Node::create(options, stored, &voters.collect::<Vec<_>>(), now())
+            let voters: Vec<_> = voters.collect();
+            Node::create(options, stored, &voters, now()).map(|mut node| {
+                // Since 0.3.0, a group that grows from one node accepts members of any version.
+                if voters.len() <= 1 {
+                    node.defer_version(true);
+                }
+                node
+            })
         } else {
             Node::open(options, stored, now())
         };
