@@ -53,6 +53,13 @@ const LIBRARIES: [&str; 13] = [
     "quorate-testkit",
 ];
 
+/// LLVM does not inline a function with a larger stack frame, even into its only caller. Small offsets compress better.
+pub(crate) const SMALL_FRAMES: &str = "-inline-max-stacksize=96";
+
+/// These passes of LLVM keep values in more locals, which compress badly. Engines optimize loops again anyway.
+pub(crate) const FEW_LOCALS: &str =
+    "-disable-machine-licm -disable-lsr -enable-pre=false -enable-load-pre=false";
+
 /// How the page and the npm package are built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Profile {
@@ -89,13 +96,22 @@ pub(crate) fn command(workspace: &Workspace) -> Command {
 }
 
 /// Keeps the builder's directories out of a release build, whose panic messages name the sources of dependencies.
-///
+pub(crate) fn hide_home(command: &mut Command, target: &str) {
+    set_release_flags(command, target, Vec::new());
+}
+
+/// Hides the builder's directories in the release build of a page, and makes its modules compress better.
+pub(crate) fn release_page(command: &mut Command) {
+    let options = FEW_LOCALS.split(' ').chain([SMALL_FRAMES]);
+    let flags = options.map(|option| format!("-Cllvm-args={option}"));
+    set_release_flags(command, WASM, flags.collect());
+}
+
 /// This sets a variable, because trunk passes no arguments to Cargo. Cargo adds it to the flags in
 /// `.cargo/config.toml`.
-pub(crate) fn hide_home(command: &mut Command, target: &str) {
+fn set_release_flags(command: &mut Command, target: &str, mut flags: Vec<String>) {
     let home = env::home_dir();
     let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
-    let mut flags = Vec::new();
     // The last match wins.
     for (directory, name) in [(home, "~"), (cargo_home, "~/.cargo")] {
         let Some(directory) = directory else { continue };

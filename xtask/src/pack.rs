@@ -12,7 +12,7 @@ use std::thread;
 
 use clap::Args;
 
-use crate::cargo::{self, Profile};
+use crate::cargo::{self, FEW_LOCALS, Profile, SMALL_FRAMES};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
@@ -109,13 +109,6 @@ const MODULES: [Module; 8] = [
         optimised: &["-Oz"],
     },
 ];
-
-/// A function with a larger stack frame is not inlined, even into its only caller. Small offsets compress better.
-const SMALL_FRAMES: &str = "-inline-max-stacksize=96";
-
-/// These passes keep values in more locals, which compress badly. Engines optimize loops again anyway.
-const FEW_LOCALS: &str =
-    "-disable-machine-licm -disable-lsr -enable-pre=false -enable-load-pre=false";
 
 /// Otherwise `wasm-opt` puts every function that has one caller into it. The functions that come of
 /// that are so large that engines compile them badly: the simulator was a fifteenth slower, and larger

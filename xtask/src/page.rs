@@ -108,7 +108,7 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
                 let mut cargo = cargo::command(workspace);
                 cargo.args(["build", "--locked"]);
                 if profile == Profile::Release {
-                    cargo::hide_home(&mut cargo, cargo::WASM);
+                    cargo::release_page(&mut cargo);
                 }
                 // Trunk reports a compile error again, and then waits for the fix.
                 let _ = process::run(cargo.args(cargo::front(profile)).args(targets));
@@ -134,7 +134,7 @@ fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile)
 pub(crate) fn configure(trunk: &mut Command, action: &str, profile: Profile) {
     trunk.arg(action);
     if profile == Profile::Release {
-        cargo::hide_home(trunk.arg("--release"), cargo::WASM);
+        cargo::release_page(trunk.arg("--release"));
     }
     // Trunk reads `NO_COLOR` as a boolean and refuses the customary `NO_COLOR=1`.
     if std::env::var_os("NO_COLOR").is_some() {

@@ -31,7 +31,7 @@ const NAME: &str = "quorate-workbench";
 pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Result<(), Error> {
     let mut cargo = cargo::command(workspace);
     if profile == Profile::Release {
-        cargo::hide_home(&mut cargo, cargo::WASM);
+        cargo::release_page(&mut cargo);
     }
     process::run(
         cargo
