@@ -18,12 +18,7 @@ pub(in crate::machine) fn write<T: Serialize>(
     out: &mut dyn Write,
     stack: Stack,
 ) -> io::Result<()> {
-    Ok(value.serialize(&mut Writer {
-        out,
-        somes: 0,
-        stack,
-        is_canonical: false,
-    })?)
+    Ok(value.serialize(&mut Writer::new(out, stack, false))?)
 }
 
 /// Appends bytes for comparing values. They depend neither on empty fields, nor on the order of fields or map entries.
@@ -32,12 +27,7 @@ pub(in crate::machine) fn canonical<T: Serialize + ?Sized>(
     out: &mut Vec<u8>,
     stack: Stack,
 ) -> io::Result<()> {
-    Ok(value.serialize(&mut Writer {
-        out,
-        somes: 0,
-        stack,
-        is_canonical: true,
-    })?)
+    Ok(value.serialize(&mut Writer::new(out, stack, true))?)
 }
 
 struct Writer<'w> {
@@ -49,6 +39,15 @@ struct Writer<'w> {
 }
 
 impl<'w> Writer<'w> {
+    fn new(out: &'w mut dyn Write, stack: Stack, is_canonical: bool) -> Self {
+        Self {
+            out,
+            somes: 0,
+            stack,
+            is_canonical,
+        }
+    }
+
     fn header(&mut self, header: Header) -> Written {
         self.stack.check()?;
         let mut encoder = Encoder::from(&mut self.out);
