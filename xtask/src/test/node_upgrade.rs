@@ -1,13 +1,16 @@
-//! Runs the tests of `quorate-node` with TLS, and starts their drill on processes of version 0.2.0.
+//! Runs the tests of `quorate-node` with TLS, and starts their drill on processes of earlier releases.
 
 use super::context::{Context, Ran, before_counting};
 use crate::counts::Counts;
 use crate::process;
 
-/// The test program of that commit also serves as its node process.
+/// The commits of versions 0.2.0 and 0.3.0.
+const RELEASES: [&str; 2] = ["4ff385a6", "e60f87ff"];
+
+/// The test program of a release also serves as its node process.
 const SCRIPT: &str = r#"set -e
 mkdir -p "$RELEASED"
-git archive 4ff385a6 | tar -x -C "$RELEASED"
+git archive "$COMMIT" | tar -x -C "$RELEASED"
 QUORATE_RELEASED_NODE=$(cd "$RELEASED" &&
     cargo test --locked --target-dir=target --package=quorate-node --test=node --no-run --message-format=json |
     sed -n 's/.*"executable":"\([^"]*\)".*/\1/p')
@@ -16,11 +19,17 @@ export QUORATE_RELEASED_NODE
 cargo test --locked --package=quorate-node --features=tls --test=node"#;
 
 pub(super) fn run(context: &Context) -> Ran {
-    let mut shell = context.in_background("sh");
-    shell
-        .args(["-c", SCRIPT])
-        .current_dir(context.workspace.root())
-        .env("RELEASED", context.workspace.target().join("released-node"));
-    process::run(&mut shell).map_err(before_counting)?;
-    Ok(Counts::one(true))
+    let mut counts = Counts::default();
+    for commit in RELEASES {
+        let directory = context.workspace.target().join("released-node");
+        let mut shell = context.in_background("sh");
+        shell
+            .args(["-c", SCRIPT])
+            .current_dir(context.workspace.root())
+            .env("COMMIT", commit)
+            .env("RELEASED", directory.join(commit));
+        process::run(&mut shell).map_err(before_counting)?;
+        counts += Counts::one(true);
+    }
+    Ok(counts)
 }

@@ -1,6 +1,6 @@
 //! The life of a service under load: upgrades, a replaced member, a backup, the loss of two disks, and recovery.
 //!
-//! `QUORATE_RELEASED_NODE` names these tests as version 0.2.0 built them. The group then starts on that version.
+//! `QUORATE_RELEASED_NODE` names these tests as an earlier release built them. The group then starts on that version.
 
 use std::{env, fs};
 
