@@ -4,10 +4,11 @@
 
 import { QuorateError } from "../error.js";
 import { Container, SHAPES, pathOf, within } from "./container.js";
-import { SharedText, checkCount } from "./text.js";
+import { SharedText } from "./text.js";
 import {
   NewContainer,
   checkAmount,
+  checkCount,
   checkFlag,
   checkText,
   depthOf,

@@ -10,7 +10,7 @@ import { History } from "./history.js";
 import { Presence } from "./presence.js";
 import { Session, sessions } from "./session.js";
 import { SharedText } from "./text.js";
-import { bytesOf, checkFunction, checkText } from "./values.js";
+import { bytesOf, checkFunction, checkRecord, checkText } from "./values.js";
 
 /** @import { ItemOf, KeyFor } from "./schema-types.js" */
 /** @typedef {import("../types.js").Bytes} Bytes */
@@ -140,6 +140,25 @@ export class Doc {
    */
   flag(name) {
     return new Flag(this.#session, place(name, SHAPES.flag), name);
+  }
+
+  /**
+   * Sets whether typing at the end of an attribute continues it. The default is `"after"`, except for `link` and
+   * `comment`. The setting is local, and applies to the part of a name before `:`.
+   *
+   * @param {Record<string, { expand: "after" | "none" }>} marks
+   */
+  configureMarks(marks) {
+    checkRecord(marks, "the marks");
+    const entries = Object.entries(marks);
+    for (const [name, mark] of entries) {
+      if (mark?.expand !== "after" && mark?.expand !== "none") {
+        throw new QuorateError("bad-argument", `${name}.expand must be "after" or "none"`);
+      }
+    }
+    this.transact(() => {
+      for (const [name, { expand }] of entries) this.#session.state.configureMark(name, expand === "after");
+    });
   }
 
   /**
@@ -273,8 +292,8 @@ export class Doc {
   }
 
   /**
-   * Deletes the edits that are hidden in deleted containers, so that no undo brings them back, and the keys of empty
-   * containers whose creation was undone. Returns whether there were any.
+   * Deletes the edits that are hidden in deleted containers, so that no undo brings them back, the keys of empty
+   * containers whose creation was undone, and formatting without effect. Returns whether there were any.
    *
    * @returns {boolean}
    */

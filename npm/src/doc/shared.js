@@ -3,8 +3,18 @@
 import { QuorateError } from "../error.js";
 import { SHAPES, kindAt, locate } from "./container.js";
 import { insertAll, putAll } from "./containers.js";
-import { checkString } from "./text.js";
-import { NewContainer, checkAmount, checkFlag, checkText, depthOf, pack, packFields, shownType } from "./values.js";
+import { packDelta } from "./delta.js";
+import {
+  NewContainer,
+  checkAmount,
+  checkFlag,
+  checkString,
+  checkText,
+  depthOf,
+  pack,
+  packFields,
+  shownType,
+} from "./values.js";
 
 /**
  * Values that become containers when you write them to a map or a list:
@@ -59,7 +69,8 @@ export const shared = {
   },
 
   /**
-   * Copies the current contents of a container of any document. The containers inside it keep their kinds.
+   * Copies the current contents of a container of any document. Containers keep their kinds, and texts their
+   * formatting.
    *
    * @param {import("./container.js").Container} container
    * @returns {NewContainer}
@@ -92,6 +103,10 @@ function copyOf(session, address) {
   const kind = kindAt(address);
   if (kind === "map") return newMap(session.names(address).map((key) => [key, valueAt(key)]));
   if (kind === "list") return newList(state.ids(address).split(" ").slice(0, -1).map(valueAt));
+  if (kind === "text") {
+    const parts = packDelta(JSON.parse(state.toDelta(address, 0, state.length(address))));
+    return new NewContainer(SHAPES.text, (target, copy) => target.applyDelta(copy, parts));
+  }
   return /** @type {(contents: any) => NewContainer} */ (shared[kind])(session.json(address));
 }
 

@@ -1,17 +1,24 @@
-// Collaborative plain text.
+// Collaborative text, with formatting.
 
 import { QuorateError } from "../error.js";
 import { Container, locate } from "./container.js";
-import { checkFunction, shownType } from "./values.js";
+import { packDelta } from "./delta.js";
+import { checkCount, checkFunction, checkRecord, checkString } from "./values.js";
 
 /**
- * A change to a text. Apply its parts in order, from the start of the text. Each part has exactly one field.
+ * The formatting of text: names such as `bold`, with JSON values. In a change, `null` removes an attribute.
  *
- * @typedef {{ retain?: number, insert?: string, delete?: number }[]} TextDelta
+ * @typedef {Record<string, any>} TextAttributes
  */
 
 /**
- * Plain text in which concurrent edits merge. Indices and lengths count UTF-16 code units, as those of strings do.
+ * A change to a text. Apply its parts in order, from the start of the text. Each part retains, inserts or deletes.
+ *
+ * @typedef {{ retain?: number, insert?: string, delete?: number, attributes?: TextAttributes }[]} TextDelta
+ */
+
+/**
+ * Text in which concurrent edits merge. Indices and lengths count UTF-16 code units, as those of strings do.
  *
  * @extends {Container<string, TextDelta>}
  */
@@ -32,17 +39,52 @@ export class SharedText extends Container {
   /**
    * Inserts a string. A lone surrogate in it becomes U+FFFD. Throws if the index is inside a surrogate pair.
    *
-   * @overload
    * @param {number} index
    * @param {string} string
-   * @returns {void}
+   * @param {TextAttributes} [attributes] The string gets exactly these. Without them, it inherits the expanding
+   *   attributes on its left, and the others that both neighbours share.
    */
-  /** @param {number} index @param {string} string @param {unknown} [attributes] Where Yjs takes formatting. */
   insert(index, string, attributes) {
-    if (attributes && typeof attributes === "object" && Object.keys(attributes).length > 0) {
-      throw new QuorateError("unsupported", "a text cannot store formatting: call insert without attributes");
-    }
-    this.splice(index, 0, string);
+    // As a callback of `forEach`, a bound `insert` gets an index here.
+    if (!attributes || typeof attributes === "number") this.splice(index, 0, string);
+    else this.applyDelta([{ retain: index }, { insert: string, attributes }]);
+  }
+
+  /**
+   * Sets attributes on a range. Only `null` removes one. A call that changes nothing writes nothing.
+   *
+   * @param {number} index
+   * @param {number} length
+   * @param {TextAttributes} attributes
+   */
+  format(index, length, attributes) {
+    checkCount(index, "the index");
+    checkCount(length, "the length");
+    checkRecord(attributes, "the attributes");
+    this.applyDelta([{ retain: index }, { retain: length, attributes }]);
+  }
+
+  /**
+   * Applies a Quill delta as one step. Its insertions inherit nothing. An invalid delta changes nothing.
+   *
+   * @param {Readonly<TextDelta>} delta
+   */
+  applyDelta(delta) {
+    const parts = packDelta(delta);
+    this.write((state, address) => state.applyDelta(address, parts));
+  }
+
+  /**
+   * Returns the text or a range of it, with its attributes. Neighbours with equal attributes are joined.
+   *
+   * @param {number} [index]
+   * @param {number} [length] By default, the rest of the text.
+   * @returns {{ insert: string, attributes?: TextAttributes }[]}
+   */
+  toDelta(index = 0, length = Math.max(0, this.length - index)) {
+    checkCount(index, "the index");
+    checkCount(length, "the length");
+    return JSON.parse(this.read((state, address) => state.toDelta(address, index, length)));
   }
 
   /**
@@ -56,7 +98,7 @@ export class SharedText extends Container {
   }
 
   /**
-   * Replaces a range by a string, as one step.
+   * Replaces a range by a string, as one step. The string inherits attributes as in `insert`.
    *
    * @param {number} index
    * @param {number} length
@@ -95,7 +137,8 @@ export class SharedText extends Container {
   }
 
   /**
-   * Calls a listener after each step that changes this text, or deletes or restores a container around it.
+   * Calls a listener after each step that changes this text or its formatting, or that deletes or restores a container
+   * around it.
    *
    * @override
    * @param {(delta: TextDelta, origin: unknown) => void} listener
@@ -114,16 +157,4 @@ export class SharedText extends Container {
  */
 export function idOfText(text) {
   return Array.from(locate(text).address, (byte) => byte.toString(16).padStart(2, "0")).join("");
-}
-
-/** @param {unknown} count @param {string} what */
-export function checkCount(count, what) {
-  if (typeof count === "number" && count >>> 0 === count) return;
-  throw new QuorateError("bad-argument", `${what} must be a non-negative 32-bit integer, not ${shownType(count)}`);
-}
-
-/** @param {unknown} string @param {string} what */
-export function checkString(string, what) {
-  if (typeof string === "string") return;
-  throw new QuorateError("bad-argument", `${what} must be a string, not ${shownType(string)}`);
 }

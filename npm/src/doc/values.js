@@ -183,7 +183,7 @@ export function checkPlain(value, where, depth = 0) {
  * @param {unknown} value
  * @param {string} where
  */
-function checkRecord(value, where) {
+export function checkRecord(value, where) {
   const prototype = typeof value === "object" && value && Object.getPrototypeOf(value);
   // That of another realm, such as a frame's or a test runner's, is another object.
   if (prototype === null ? value : prototype && !Object.getPrototypeOf(prototype)) return;
@@ -197,6 +197,18 @@ function checkRecord(value, where) {
 export function checkFunction(value, what) {
   if (typeof value === "function") return;
   throw new QuorateError("bad-argument", `${what} must be a function, not ${shownType(value)}`);
+}
+
+/** @param {unknown} count @param {string} what */
+export function checkCount(count, what) {
+  if (typeof count === "number" && count >>> 0 === count) return;
+  throw new QuorateError("bad-argument", `${what} must be a non-negative 32-bit integer, not ${shownType(count)}`);
+}
+
+/** @param {unknown} string @param {string} what */
+export function checkString(string, what) {
+  if (typeof string === "string") return;
+  throw new QuorateError("bad-argument", `${what} must be a string, not ${shownType(string)}`);
 }
 
 /** @param {number} amount */

@@ -19,6 +19,7 @@ impl Doc {
         self.cache.existing.check_invariants(&self.store);
         self.counters.check_invariants(&self.store);
         let (rebuilt, root) = (Self::of(self.store.clone()), Path::root());
+        self.marks.check_invariants(&rebuilt.marks);
         let mut expected = rebuilt.lists.under(&root);
         for (path, list) in self.lists.under(&root) {
             list.check_invariants();

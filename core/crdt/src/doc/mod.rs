@@ -37,6 +37,8 @@
 //! - An item of a list has one position: the last that it was moved to. Items that one replica inserts one after the
 //!   other stay together.
 //! - Concurrent edits of a text are all kept, and a passage that one session types stays together.
+//! - [Formatting](Doc::format_text) also covers text that is typed inside it concurrently. Each attribute of a
+//!   character merges like a key of a map.
 //! - Concurrent additions to a counter add up. Clearing it removes only the amounts that its replica has seen.
 //! - Containers of different shapes can have the same top-level name. [`Doc::to_json`] shows them all.
 //!
@@ -88,13 +90,14 @@ pub use containers::map::handle::MapMut;
 pub use containers::set::handle::SetMut;
 #[cfg(feature = "serde")]
 pub use containers::text::handle::TextMut;
+pub use containers::text::marks::attributes::{Attributes, Expand, FormattedOp};
 pub use containers::text::text_diff::TextOp;
 pub use containers::text::{Cursor, Stick};
 pub use error::DocError;
 pub(crate) use format::packed::decode_store;
 pub(crate) use format::packed_update::PackedUpdate;
 pub use format::preview::Preview;
-pub use history::changes::{Change, Patch, Step};
+pub use history::patch::{Change, Patch, Step};
 pub use history::undo::Undo;
 pub use json::Json;
 pub use paths::layout::Held;
@@ -113,6 +116,7 @@ use containers::list::order::Orders;
 use containers::list::position::Positions;
 use containers::list::sequence::Sequence;
 use containers::list::trail::Trail;
+use containers::text::marks::Marks;
 use history::undone::Undone;
 use notes::Note;
 use paths::existing::Existing;
@@ -175,6 +179,7 @@ pub struct Doc {
     cache: Cache,
     adder: Adder,
     counters: CounterIndex,
+    marks: Marks,
     undone: Undone,
     repairs: Repairs,
     /// Whether the edits are those of a [template](super::sync::SyncedDoc::template).
@@ -240,6 +245,7 @@ impl Doc {
             cache: Cache::default(),
             adder: Adder::default(),
             counters: CounterIndex::default(),
+            marks: Marks::default(),
             undone: Undone::default(),
             repairs: Repairs::default(),
             is_template: false,
@@ -253,12 +259,14 @@ impl Doc {
     /// Builds everything that is derived from the store, in one pass over it.
     fn build_indexes(&mut self) {
         let (mut orders, mut labelled) = (Orders::default(), Vec::new());
+        self.marks.clear_index();
         self.store.each(&mut |events| {
             for &event in events {
                 if is_labelled(event) {
                     labelled.push(LiveEvent::from(event));
                 } else {
                     orders.add(event);
+                    self.marks.follow(event, true);
                 }
             }
         });

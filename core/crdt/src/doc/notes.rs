@@ -6,17 +6,19 @@ use alloc::vec::Vec;
 use super::compat::repair::{is_labelled, is_repair};
 use super::containers::counter::label::is_row;
 use super::paths::layout::{is_container, item_entry};
+use super::paths::mark::{marked_text, may_be_mark};
 use super::paths::register::{REGISTER, UNSTAMPED, is_stand_in};
 use super::{Doc, DocError, DocRule};
 use crate::Micros;
 use crate::path_order::order_of;
 use crate::stepwise::stepwise;
-use crate::text::{self, Run, Span, placeholder};
+use crate::text::{self, Run, Span, is_text_path, placeholder};
 use crate::{Dot, Live, LiveEvent, Path, PathRef};
 
 /// An event that became live, or stopped being live.
 #[derive(Clone, Debug)]
 pub(super) struct Note {
+    /// A mark has the path of its text here, so that it is compared and undone with the characters.
     pub(super) event: LiveEvent,
     pub(super) is_added: bool,
     /// Whether an edit of this replica did it, as opposed to a merge or maintenance.
@@ -29,22 +31,38 @@ pub(super) struct Note {
 }
 
 impl Note {
-    /// Whether an event other than a character was removed.
+    /// Whether it is about characters or a mark.
+    pub(super) fn is_in_text(&self) -> bool {
+        is_text_path(self.event.path.as_ref())
+    }
+
+    pub(super) fn is_mark(&self) -> bool {
+        self.run.is_none() && self.is_in_text()
+    }
+
+    /// Whether an event outside a text was removed.
     pub(super) fn is_removal(&self) -> bool {
-        !self.is_added && self.run.is_none()
+        !self.is_added && !self.is_in_text()
     }
 
     pub(super) fn of(live: Live<'_>, is_added: bool, is_local: bool) -> Self {
         // Replicas differ in which repairs they have, so undo must not depend on them.
         let is_local = is_local && !is_repair(live);
-        // The store has the payload of an added event. Only undo needs it later.
-        let payload = if is_added && !is_local {
-            &[]
-        } else {
-            live.payload
+        let text = marked_text(live);
+        let event = match &text {
+            Some(text) => Live {
+                path: text.as_ref(),
+                ..live
+            },
+            // The store has the payload of an added event. Only undo needs it later.
+            None if is_added && !is_local => Live {
+                payload: &[],
+                ..live
+            },
+            None => live,
         };
         Self {
-            event: Live { payload, ..live }.into(),
+            event: event.into(),
             is_added,
             is_local,
             is_reversal: false,
@@ -87,6 +105,7 @@ impl Doc {
         let live = self.store.live_under(path).filter(|live| selects(*live));
         let kills = live.map(|live| {
             if self.notes.is_some()
+                || may_be_mark(live.path)
                 || is_container(live)
                 || payload.is_none() && item_entry(live.path).is_some()
                 || is_row(live.path)
@@ -107,6 +126,7 @@ impl Doc {
             self.cache.existing.update(&self.store, Live::from(&event));
             self.note(Live::from(&event), false, true);
             self.touch_row((&event).into());
+            self.marks.follow((&event).into(), false);
         }
         if let Some(payload) = payload {
             let path = path.as_ref();
@@ -119,6 +139,7 @@ impl Doc {
             self.cache.existing.update(&self.store, added);
             self.note(added, true, true);
             self.touch_row(added);
+            self.marks.follow(added, true);
         }
         self.update_undone();
         Ok(())
@@ -141,6 +162,10 @@ impl Doc {
         let bytes = [entry.as_bytes(), &UNSTAMPED, value].concat();
         let (path, payload) = bytes.split_at(entry.as_bytes().len() + REGISTER.len());
         let (path, entry) = (PathRef::trusted(path), entry.as_ref());
+        // Only `record` keeps the index of marks up to date.
+        if may_be_mark(path) {
+            return Ok(false);
+        }
         let mut is_new = true;
         let mut replaced = None;
         let written = self
@@ -207,6 +232,7 @@ impl Doc {
                     || item_entry(live.path).is_some()
                     || is_container(*live)
                     || is_labelled(*live)
+                    || may_be_mark(live.path)
                     || is_row(live.path)
                     || !self.undone.shown.is_empty()
             };
@@ -241,7 +267,7 @@ pub(super) fn text_listener(
     }
 }
 
-/// The notes sorted by path, without the events that were both added and removed. Those of texts all stay.
+/// The notes sorted by path, without the events that were both added and removed. Those of characters all stay.
 pub(super) fn net(notes: &[Note], only_local: bool) -> Vec<&Note> {
     let paths: Vec<&[u8]> = notes
         .iter()

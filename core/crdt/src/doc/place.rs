@@ -7,9 +7,10 @@ use super::paths::layout::{
     DEPTH_MAX, ITEM, Part, item_of, item_segment, outermost_shape, parent, part_of, prefix,
     shape_of_key,
 };
+use super::paths::mark::marked_text;
 use super::paths::position::is_position;
 use super::shape::Shape;
-use crate::{Path, PathRef};
+use crate::{Live, Path, PathRef};
 
 /// The address and type of a container in a document, whether or not the container exists yet.
 ///
@@ -112,6 +113,11 @@ impl Place {
         })
     }
 
+    /// The container that an event belongs to. For a mark, that is its text.
+    pub(super) fn of(event: Live<'_>) -> Option<Self> {
+        Self::around(marked_text(event).as_ref().map_or(event.path, Path::as_ref))
+    }
+
     /// The top-level container that an event belongs to.
     pub(super) fn outermost(event: PathRef<'_>) -> Option<Self> {
         let (path, shape) = (prefix(event, 2).to_path(), outermost_shape(event)?);
@@ -125,6 +131,11 @@ impl Place {
             let key = rest.as_bytes();
             self.shape.segment() != Shape::Map.segment() || shape_of_key(key) == Some(self.shape)
         })
+    }
+
+    /// The same, but a mark belongs to its text instead of the map that stores it.
+    pub(super) fn owns(&self, event: Live<'_>) -> bool {
+        self.holds(marked_text(event).as_ref().map_or(event.path, Path::as_ref))
     }
 
     pub(super) fn expect(&self, shape: Shape) -> Result<(), DocError> {

@@ -18,7 +18,7 @@ pub enum Shape {
     Counter,
     /// A boolean flag, in which enabling wins over a concurrent disabling.
     Flag,
-    /// Plain text, in which concurrent edits merge.
+    /// Text with optional formatting, in which concurrent edits merge.
     Text,
 }
 

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::doc::{Patch, Place, TextOp};
+use crate::doc::{FormattedOp, Patch, Place, TextOp};
 
 /// A tag of your choice that identifies the source of a step (transaction). Events carry it, and undo histories filter
 /// by it.
@@ -89,6 +89,17 @@ pub enum Event {
         link: LinkId,
         /// The local revision that the other side was asked to confirm.
         revision: u64,
+    },
+    /// An edit or a merge changed a text's formatting, or inserted formatted text. This is reported instead of
+    /// [`Text`](Self::Text) after [`subscribe_formatting`](super::SyncedDoc::subscribe_formatting).
+    #[non_exhaustive]
+    FormattedText {
+        /// The address of the text that changed.
+        place: Place,
+        /// The operations that bring a copy of the text and its attributes up to date.
+        ops: Vec<FormattedOp>,
+        /// The tag that identifies the source of the change.
+        origin: Origin,
     },
 }
 

@@ -145,10 +145,12 @@ pub struct SyncedDoc {
 }
 
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 struct Subscriptions {
     updates: bool,
     changes: bool,
     text: bool,
+    formatting: bool,
 }
 
 impl SyncedDoc {
@@ -265,6 +267,11 @@ impl SyncedDoc {
         self.watch();
     }
 
+    /// Selects whether those notifications include attributes ([`Event::FormattedText`]). By default they do not.
+    pub fn subscribe_formatting(&mut self, is_reported: bool) {
+        self.reports.formatting = is_reported;
+    }
+
     /// Removes and returns the oldest pending event.
     pub fn next_event(&mut self) -> Option<Event> {
         self.events.pop_front()
@@ -368,9 +375,16 @@ impl SyncedDoc {
             source.origin,
         );
         if self.reports.text {
-            for (place, ops) in self.doc.text_changes() {
-                self.events.push_back(Event::Text { place, ops, origin });
-            }
+            self.doc.visit_text_edits(&mut |place, edits| {
+                if self.reports.formatting && !edits.formatted.is_empty() {
+                    let ops = edits.formatted;
+                    self.events
+                        .push_back(Event::FormattedText { place, ops, origin });
+                } else if !edits.plain.is_empty() {
+                    let ops = edits.plain;
+                    self.events.push_back(Event::Text { place, ops, origin });
+                }
+            });
         }
         if self.reports.changes {
             let patches = self.doc.patches();

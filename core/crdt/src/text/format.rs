@@ -93,13 +93,32 @@ pub(crate) fn visible_text(payload: &[u8]) -> Option<&str> {
 
 impl Position {
     pub(crate) fn put(&self, out: &mut Vec<u8>) {
-        Writers::new(ReplicaId::default()).put_position(out, None, self.at());
+        self.put_range(self, out);
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+        let (first, last) = Self::decode_range(bytes)?;
+        first.at().compare(last.at()).is_eq().then_some(first)
+    }
+
+    /// Writes this position, and then `last` if that is a later one.
+    pub(crate) fn put_range(&self, last: &Self, out: &mut Vec<u8>) {
+        let mut writers = Writers::new(ReplicaId::default());
+        writers.put_position(out, None, self.at());
+        if self.at().compare(last.at()).is_lt() {
+            writers.put_position(out, Some(self.at()), last.at());
+        }
+    }
+
+    pub(crate) fn decode_range(bytes: &[u8]) -> Option<(Self, Self)> {
         let mut reader = Reader::new(bytes);
-        let (position, _) = Writers::new(ReplicaId::default()).read_position(&mut reader, None)?;
-        (reader.rest() == 0).then_some(position)
+        let mut writers = Writers::new(ReplicaId::default());
+        let (first, _) = writers.read_position(&mut reader, None)?;
+        let last = match reader.rest() {
+            0 => first.clone(),
+            _ => writers.read_position(&mut reader, Some(first.at()))?.0,
+        };
+        (reader.rest() == 0).then_some((first, last))
     }
 }
 

@@ -267,6 +267,10 @@ impl Sequence {
         Some(self.chunks.get(gap.chunk)?.runs[gap.run].at(gap.offset))
     }
 
+    pub(crate) fn dot_after(&self, gap: Gap) -> Option<Dot> {
+        Some(self.chunks.get(gap.chunk)?.runs[gap.run].dot_at(gap.offset))
+    }
+
     /// Of the two characters around a run of this sequence, the one in `version` that shares more of its path.
     pub(super) fn closest_neighbour(
         &self,
@@ -278,7 +282,7 @@ impl Sequence {
         for position in [self.before(start), self.after(self.skip(start, run.chars))] {
             let Some(position) = position else { continue };
             let (gap, shared) = (self.find(position), position.fork(run.at(0)).0.depth());
-            let dot = self.chunks[gap.chunk].runs[gap.run].dot_at(gap.offset);
+            let dot = self.dot_after(gap)?;
             if shared > depth && version.contains(dot) {
                 (closest, depth) = (Some((dot, position.into())), shared);
             }

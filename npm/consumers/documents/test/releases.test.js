@@ -144,3 +144,21 @@ for (const file of early) {
     assert.equal(author.counter("votes").value, 113);
   });
 }
+
+for (const file of later) {
+  test(`${file} relays formatted text, and keeps the formatting when it edits, sweeps and prunes`, async (t) => {
+    const release = await unpack(t, file);
+    for (const open of [(doc) => doc.text("body"), (doc) => doc.map("card").text("body")]) {
+      const [author, older, reader] = [new Doc(), new release.Doc(), new Doc()];
+      open(author).applyDelta([{ insert: "ac", attributes: { bold: true } }, { insert: "de" }]);
+      send(author, older);
+      open(older).insert(1, "b");
+      open(older).delete(4, 1);
+      older.sweep();
+      older.prune();
+      assert.equal(older.toJSON().body ?? older.toJSON().card.body, "abcd");
+      send(release.Doc.load(older.encodePacked()), reader);
+      assert.deepEqual(open(reader).toDelta(), [{ insert: "abc", attributes: { bold: true } }, { insert: "d" }]);
+    }
+  });
+}

@@ -164,10 +164,3 @@ test("the server inserts initial text once, merges edits, and has them after a r
   await server.close();
   assert.deepEqual(await contentsOf(await serve(t, { dir: server.dir }), "notes"), { t: "😀-b" });
 });
-
-test("formatting attributes are refused, unless they are empty", () => {
-  const [text] = textOf("a");
-  assert.throws(() => text.insert(0, "b", { bold: true }), { code: "unsupported", message: /without attributes/ });
-  for (const attributes of [{}, null, undefined]) text.insert(1, "c", attributes);
-  assert.equal(text.toString(), "accc");
-});

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use crate::doc::json::{json_key, text};
 use crate::doc::paths::layout::{item_of, prefix, register_path, shape_of_key};
+use crate::doc::paths::mark::is_mark;
 use crate::doc::paths::register::{REGISTER, Written, value_of};
 use crate::doc::{Doc, Held, Place, Shape};
 use crate::{Live, PathRef, ReplicaId, StoreError};
@@ -141,7 +142,7 @@ impl Doc {
     /// The key in [`to_json`](Self::to_json) of the top-level container of a path. `shape` is its type, if known.
     pub(crate) fn top_key(&self, path: PathRef<'_>, shape: Option<Shape>) -> String {
         let name = prefix(path, 1).to_path();
-        let first = self.store.live_under(&name).next();
+        let first = self.store.live_under(&name).find(|&live| !is_mark(live));
         let first = first.and_then(|first| Place::outermost(first.path));
         let is_first = first.is_none_or(|first| shape.is_none_or(|shape| shape == first.shape));
         let shape = shape.unwrap_or(Shape::Map);

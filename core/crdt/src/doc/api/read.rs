@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use crate::doc::compat::repair::is_labelled;
 use crate::doc::json::{json_key, put_string, text};
 use crate::doc::paths::layout::entry_and_outer;
+use crate::doc::paths::mark::is_mark;
 use crate::doc::{Doc, Held, Json, Place, Shape};
 use crate::{Path, PathRef};
 
@@ -42,21 +43,23 @@ impl Doc {
             .filter(|(_, place)| !self.is_blank(place))
     }
 
-    /// Whether a top-level container has nothing but cleared sums and the markers of undone containers.
+    /// Whether a top-level container has nothing but marks, cleared sums and the markers of undone containers.
     pub(crate) fn is_blank(&self, place: &Place) -> bool {
         if place.shape == Shape::Counter {
             return self.total(&place.path).is_none();
         }
         let mut events = self.store.live_under(&place.path);
-        events.all(|live| is_labelled(live) || !place.holds(live.path)) && !self.has_contents(place)
+        events.all(|live| is_labelled(live) || is_mark(live) || !place.holds(live.path))
+            && !self.has_contents(place)
     }
 
-    /// The top-level containers that have live events.
+    /// The top-level containers that have live events other than marks.
     fn stored_places(&self) -> impl Iterator<Item = (String, Place)> + '_ {
         let mut live = self.store.iter().peekable();
         let texts = self.store.texts.placeholders(&Path::root());
         let mut texts = texts.filter(|text| text.path.below(3).is_none()).peekable();
         core::iter::from_fn(move || {
+            while live.next_if(|&next| is_mark(next)).is_some() {}
             let next_text =
                 texts.next_if(|text| live.peek().is_none_or(|next| text.path < next.path));
             let first = next_text.or_else(|| live.next())?.path;

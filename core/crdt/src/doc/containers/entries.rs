@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use crate::doc::json::is_json;
 use crate::doc::notes::ALL;
 use crate::doc::paths::layout::{moved_path, register_path, shape_of_key};
+use crate::doc::paths::mark::is_mark;
 use crate::doc::paths::register::{REGISTER, compete, latest_time, payload};
 use crate::doc::{Doc, DocError, DocRule, Held, Json, Key, Place, Shape};
 use crate::{Live, Micros, Path, PathRef};
@@ -256,7 +257,7 @@ pub(super) fn entries<'a>(doc: &Doc, place: &Place, events: &[Live<'a>]) -> Vec<
         while let Some(&event) = events.get(next)
             && let Some(rest) = event.path.after(shared).relative_to(own)
         {
-            if matches!(rest.as_bytes().try_into(), Ok(REGISTER)) {
+            if matches!(rest.as_bytes().try_into(), Ok(REGISTER)) && !is_mark(event) {
                 compete(&mut best, event);
             }
             next += 1;

@@ -18,6 +18,7 @@ use alloc::vec::Vec;
 use text::text_diff::{TextOp, text_ops};
 
 use crate::doc::notes::Note;
+use crate::doc::paths::mark::marks_path;
 use crate::doc::{Doc, DocError, Json, Place, Shape};
 use crate::numbers::decimal;
 use crate::path::END;
@@ -91,8 +92,11 @@ impl Doc {
         if place.shape == Shape::Counter {
             return self.clear_counter(now, &place.path);
         }
+        if place.shape == Shape::Text {
+            self.remove_marks(now, &marks_path(&place.path))?;
+        }
         self.delete_under(now, place.path.as_ref(), &place.path, &|live| {
-            place.holds(live.path)
+            place.owns(live)
         })
     }
 
@@ -113,7 +117,10 @@ impl Doc {
             Shape::Counter => self.restore_count(saved, place),
             Shape::Flag if self.is_up(place) == saved.is_up(place) => Ok(()),
             Shape::Flag => self.raise(now, place, saved.is_up(place)),
-            Shape::Text => self.restore_characters(now, saved, place),
+            Shape::Text => {
+                self.restore_characters(now, saved, place)?;
+                self.restore_marks(now, saved, &place.path)
+            }
         }
     }
 

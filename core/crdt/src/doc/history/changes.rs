@@ -17,58 +17,13 @@ use crate::doc::paths::ancestors::Ancestors;
 use crate::doc::paths::layout::{
     self, Held, Target, item_of, moved_path, outermost_shape, register_path,
 };
+use crate::doc::paths::mark::is_mark;
 use crate::doc::paths::register::{compete, is_stand_in, value_of};
-use crate::doc::{Cache, Doc, DocRule, Json, Place, Shape, Undo};
+use crate::doc::{Cache, Change, Doc, DocRule, FormattedOp, Json, Patch, Place, Shape, Step, Undo};
 use crate::encoding::sorted;
 use crate::path_order::order_of;
 use crate::text::{Run, distinct};
 use crate::{Dot, Live, Path, PathRef, Store};
-
-/// A change to one value of a document, with the value before and after the step (transaction).
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Change {
-    /// The path to the changed value: the name of the top-level container, then the keys within it. The last part is a
-    /// map key, a list item or a set element.
-    pub path: Vec<Step>,
-    /// The value before the change, or `None` if there was none or the change edits a text.
-    pub old: Option<Json>,
-    /// The value after the change, or `None` if it was deleted or the change edits a text. For a moved list item, it
-    /// equals `old`.
-    pub new: Option<Json>,
-}
-
-/// One part of the path of a [`Change`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
-    /// A top-level container name, a map key or a set element.
-    Name(String),
-    /// An item of a list.
-    Item {
-        /// The item's ID, which stays the same when the item moves.
-        name: Vec<u8>,
-        /// The item's index after the change, or `None` if it was deleted.
-        index: Option<usize>,
-    },
-}
-
-/// A [`Change`] to a document, with the list indices and text edits needed to repeat it on your own non-CRDT copy of
-/// the data, such as a UI model.
-///
-/// Apply the patches of a step in order. For a list item, take it out at `from`, then put it in at `to`: an
-/// insertion has only `to`, a deletion only `from`, and a move has both. For a text, apply the operations in
-/// `text`. Any other patch sets or deletes the value at its path.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Patch {
-    /// The path of the changed value, with its old and new contents.
-    pub change: Change,
-    /// The index of a deleted or moved item, after the patches before this one.
-    pub from: Option<usize>,
-    /// The index that an inserted or moved item gets, after the patches before this one.
-    pub to: Option<usize>,
-    /// The edits within a text. If there are any, the change has neither an old nor a new value.
-    pub text: Vec<TextOp>,
-}
 
 /// A patch before it is put in order.
 struct Draft {
@@ -76,7 +31,15 @@ struct Draft {
     /// Patches are sorted by this. The insertions, moves and deletions of a list come before changes in its items.
     order: Path,
     splice: Option<Splice>,
-    text: Vec<TextOp>,
+    text: TextEdits,
+}
+
+/// The edits within a text.
+#[derive(Default)]
+pub(crate) struct TextEdits {
+    pub(crate) plain: Vec<TextOp>,
+    /// Empty unless they involve attributes.
+    pub(crate) formatted: Vec<FormattedOp>,
 }
 
 /// A list, and the positions that an item leaves and takes in it.
@@ -89,7 +52,7 @@ struct Diff<'a> {
     notes: Vec<&'a Note>,
     /// The events that the step added, sorted.
     added: Vec<Dot>,
-    /// Whether the step changed anything other than characters.
+    /// Whether the step changed anything outside texts.
     has_events: bool,
 }
 
@@ -131,6 +94,17 @@ impl Doc {
     /// The operations bring a copy of the text up to date. Unlike patches, they also cover a text that appeared or
     /// disappeared with its enclosing container.
     pub fn text_changes(&self) -> Vec<(Place, Vec<TextOp>)> {
+        let mut changes = Vec::new();
+        self.visit_text_edits(&mut |place, edits| {
+            if !edits.plain.is_empty() {
+                changes.push((place, edits.plain));
+            }
+        });
+        changes
+    }
+
+    /// The same with the formatting. It also visits texts whose edits cancel out.
+    pub(crate) fn visit_text_edits(&self, visit: &mut dyn FnMut(Place, TextEdits)) {
         let diff = Diff::of(self, self.notes.as_deref().unwrap_or_default());
         let (mut spots, mut paths) = (Vec::new(), Vec::new());
         for notes in diff.notes.chunk_by(|a, b| a.event.path == b.event.path) {
@@ -139,26 +113,26 @@ impl Doc {
         for spot in outermost(spots) {
             paths.append(&mut diff.texts_under(&spot));
         }
-        let (mut changes, mut around) = (Vec::new(), Default::default());
+        let mut around = Default::default();
         for path in paths {
             let place = Place {
                 path,
                 shape: Shape::Text,
             };
             let characters = self.store.texts.visible(&place.path);
-            let ops = match diff.exists(&place, &mut around) {
-                [true, true] => text_ops(diff.notes_under(place.path.as_ref()), characters),
+            let notes = diff.notes_under(place.path.as_ref());
+            let (plain, notes) = match diff.exists(&place, &mut around) {
+                [true, true] => (text_ops(notes, characters), notes),
                 [true, false] => {
-                    replacement(diff.text_len(&place.path, Side::Before), String::new())
+                    let deleted = diff.text_len(&place.path, Side::Before);
+                    (replacement(deleted, String::new()), &[][..])
                 }
-                [false, true] => replacement(0, characters.text()),
+                [false, true] => (replacement(0, characters.text()), &[][..]),
                 [false, false] => continue,
             };
-            if !ops.is_empty() {
-                changes.push((place, ops));
-            }
+            let formatted = self.formatted_ops(&place.path, notes, &plain);
+            visit(place, TextEdits { plain, formatted });
         }
-        changes
     }
 
     /// Forgets what changed since the last call.
@@ -222,7 +196,8 @@ impl Doc {
                 change,
                 from,
                 to,
-                text: mem::take(text),
+                text: mem::take(&mut text.plain),
+                formatted: mem::take(&mut text.formatted),
             }
         };
         order.into_iter().map(patch).collect()
@@ -238,7 +213,7 @@ impl<'a> Diff<'a> {
             }
         }
         let added = sorted(added);
-        let has_events = notes.iter().any(|note| note.run.is_none());
+        let has_events = notes.iter().any(|note| !note.is_in_text());
         Self {
             doc,
             notes,
@@ -272,7 +247,7 @@ impl<'a> Diff<'a> {
                         change: Change { path, old, new },
                         order: name.clone(),
                         splice: None,
-                        text: Vec::new(),
+                        text: TextEdits::default(),
                     });
                 }
             }
@@ -321,24 +296,22 @@ impl<'a> Diff<'a> {
         drafts: &mut Vec<Draft>,
     ) -> bool {
         let spot = &target.path.to_path();
-        let mut push = |old, new, order, splice, text| {
+        let mut push = |old, new, order, splice, text: Option<TextEdits>| {
             let path = self.steps(spot, suffix, trail);
             let change = Change { path, old, new };
             drafts.push(Draft {
                 change,
                 order,
                 splice,
-                text,
+                text: text.unwrap_or_default(),
             });
         };
-        match self
-            .doc
-            .difference(target.shape, spot, self.notes_under(target.path))
-        {
+        let notes = self.notes_under(target.path);
+        match self.doc.difference(target.shape, spot, notes) {
             Difference::Entry => {}
-            Difference::Text(text) => {
-                if !text.is_empty() {
-                    push(None, None, spot.clone(), None, text);
+            Difference::Text(plain) => {
+                if let Some(edits) = self.text_patch(spot, notes, plain) {
+                    push(None, None, spot.clone(), None, Some(edits));
                 }
                 return false;
             }
@@ -348,7 +321,7 @@ impl<'a> Diff<'a> {
                     bytes: Vec::new(),
                 };
                 if old != new {
-                    push(old.map(json), new.map(json), spot.clone(), None, Vec::new());
+                    push(old.map(json), new.map(json), spot.clone(), None, None);
                 }
                 return false;
             }
@@ -382,7 +355,7 @@ impl<'a> Diff<'a> {
                     from.map(Vec::from),
                     to.map(Vec::from),
                 );
-                push(before, after, order, Some(splice), Vec::new());
+                push(before, after, order, Some(splice), None);
                 if !is_move {
                     return true;
                 }
@@ -394,10 +367,24 @@ impl<'a> Diff<'a> {
                 json(new, Side::After),
                 spot.clone(),
                 None,
-                Vec::new(),
+                None,
             );
         }
         old != new
+    }
+
+    fn text_patch(
+        &self,
+        text: &Path,
+        notes: &[&Note],
+        mut plain: Vec<TextOp>,
+    ) -> Option<TextEdits> {
+        let formatted = self.doc.formatted_ops(text, notes, &plain);
+        // A program that knows no formatting would take a patch without operations for a deletion.
+        if plain.is_empty() && !formatted.is_empty() {
+            plain.push(TextOp::Retain(self.text_len(text, Side::After)));
+        }
+        (!plain.is_empty()).then_some(TextEdits { plain, formatted })
     }
 
     /// Whether a container exists before and after the step.
@@ -546,6 +533,9 @@ impl<'a> Diff<'a> {
         let removed = notes.iter().find(|note| note.is_removal());
         let (mut old, mut new) = (removed.map(|note| note.event.path.as_ref()), None);
         for event in self.doc.store.live_in(name.as_ref()) {
+            if is_mark(event) {
+                continue;
+            }
             new = new.or(Some(event.path));
             if self.is_old(event) {
                 old = old.filter(|&old| old < event.path).or(Some(event.path));

@@ -1,5 +1,6 @@
 //! Change events and undo.
 
 pub(super) mod changes;
+pub(super) mod patch;
 pub(super) mod undo;
 pub(super) mod undone;

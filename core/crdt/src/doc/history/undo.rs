@@ -34,8 +34,10 @@ impl Undo {
     pub(crate) fn changes_nothing(&self) -> bool {
         let mut paths = self.notes.chunk_by(|a, b| a.event.path == b.event.path);
         paths.all(|notes| {
-            if notes[0].run.is_some() {
-                return notes.len() > 1 && TextDiff::of(&mut notes.iter()).is_empty();
+            if notes[0].is_in_text() {
+                return notes.len() > 1
+                    && !notes.iter().any(Note::is_mark)
+                    && TextDiff::of(&mut notes.iter()).is_empty();
             }
             if is_row(notes[0].event.path.as_ref()) {
                 let total = |added| {
@@ -107,6 +109,10 @@ impl Doc {
                 marked.push(removed.dot);
             }
         }
+        let mut superseded = Vec::new();
+        for notes in paths().filter(|notes| notes[0].is_in_text()) {
+            self.list_superseded_marks(notes, &mut superseded);
+        }
         // Paths at which the removed events may come back.
         let mut free = Vec::new();
         for notes in paths().rev() {
@@ -131,7 +137,7 @@ impl Doc {
             let revision = self.revision;
             let mut blocked = Vec::new();
             for &notes in &waiting {
-                if !self.restore_events(now, notes, &undo.bystanders, &marked)? {
+                if !self.restore_events(now, notes, &undo.bystanders, &marked, &superseded)? {
                     blocked.push(notes);
                 }
             }
@@ -175,7 +181,7 @@ impl Doc {
         let notes = self.notes.as_deref().unwrap_or_default();
         let mut undo = Undo::default();
         for note in net(&notes[start..], true) {
-            if !note.is_added && note.run.is_none() && !is_row(note.event.path.as_ref()) {
+            if note.is_removal() && !is_row(note.event.path.as_ref()) {
                 undo.bystanders
                     .extend(self.store.live_under(&note.event.path).map(|live| live.dot));
             }
@@ -187,8 +193,11 @@ impl Doc {
     /// Removes what a step added at one path. Returns whether what it removed there should come back.
     fn retract(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
-        if notes[0].run.is_some() {
+        if notes[0].is_in_text() {
             self.erase_text(now, path, &TextDiff::of(&mut notes.iter()).added.pieces())?;
+            for note in notes.iter().filter(|note| note.is_added && note.is_mark()) {
+                self.revert_mark(now, note)?;
+            }
             return Ok(true);
         }
         if is_row(path.as_ref()) {
@@ -274,7 +283,7 @@ impl Doc {
                 {
                     marked == shape
                 }
-                _ => live.path == path.as_ref() || container.holds(live.path),
+                _ => live.path == path.as_ref() || container.owns(live),
             },
         )?;
         Ok(true)
@@ -313,6 +322,7 @@ impl Doc {
         notes: &[Note],
         bystanders: &[Dot],
         marked: &[Dot],
+        superseded: &[Dot],
     ) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         if is_row(path.as_ref()) {
@@ -321,9 +331,14 @@ impl Doc {
         if !Place::around(path.as_ref()).is_some_and(|place| self.can_show(&place)) {
             return Ok(false);
         }
-        if notes[0].run.is_some() {
+        if notes[0].is_in_text() {
             for (run, text) in TextDiff::of(&mut notes.iter()).removed.iter() {
                 self.restore_text(path, run, text)?;
+            }
+            for note in notes.iter().filter(|note| !note.is_added && note.is_mark()) {
+                if !superseded.contains(&note.event.dot) {
+                    self.revert_mark(now, note)?;
+                }
             }
         } else if self
             .store

@@ -95,6 +95,9 @@ impl Doc {
             record.kills.iter().copied().for_each(&mut depend_on);
         }
         self.visit_containers(&delta.live, &mut depend_on);
+        for event in &delta.live {
+            self.visit_marked(event.into(), &mut depend_on);
+        }
         // A receiver that lacks the cause of a repair would revert it, and the two would take turns. One that has a
         // baseline or a copy without its sum would need a repair.
         if self.repairs.any_since(earlier) || delta.live.iter().any(refers_to_sum) {
@@ -339,6 +342,7 @@ impl Doc {
             self.note(event.into(), false, false);
             repairs += usize::from(is_repair(event.into()));
             self.counters.touch(event.into());
+            self.marks.follow(event.into(), false);
             self.follow_up(event.into());
         }
         let is_local = !self.keeps(DocRule::UndoIsLocal);
@@ -352,6 +356,7 @@ impl Doc {
             self.cache.existing.update(&self.store, live);
             self.undone.touch(live.path);
             self.counters.touch(live);
+            self.marks.follow(live, true);
             if is_labelled(live) {
                 repairs += usize::from(is_repair(live));
                 let event = LiveEvent::from(live);

@@ -102,7 +102,7 @@ impl Doc {
         let live = self.contents(&root).filter(|&live| {
             !Label::of(live).is_some_and(|label| label.is_marker() || label.is_cutoff())
         });
-        let mut places: Vec<Place> = live.filter_map(|live| Place::around(live.path)).collect();
+        let mut places: Vec<Place> = live.filter_map(Place::of).collect();
         places.dedup();
         for (entry, shape) in places.iter().flat_map(Place::enclosing) {
             let register = register_path(entry.as_ref());

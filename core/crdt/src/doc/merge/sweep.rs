@@ -10,8 +10,8 @@ use crate::{Live, Micros, Path, PathRef};
 
 impl Doc {
     /// Deletes what is left of deleted containers: the edits that were made inside them while another replica deleted
-    /// or replaced them, and the keys of empty containers whose creation was undone. Returns whether there was
-    /// anything. O(n).
+    /// or replaced them, and the keys of empty containers whose creation was undone. It also deletes formatting that
+    /// concurrent edits have left without effect. Returns whether there was anything. O(n).
     ///
     /// This is an edit, like emptying the trash: undoing such a deletion no longer brings those edits back, and an
     /// undone container counts as deleted. Pruning therefore never does it for you.
@@ -27,7 +27,7 @@ impl Doc {
             // Markers lie among the rows of a counter, but may be what shows the entry's container.
             let is_hidden = |live: Live<'_>| {
                 is_vacant
-                    || place.holds(live.path)
+                    || place.owns(live)
                         && !(place.shape == Shape::Counter
                             && Label::of(live).is_some_and(Label::is_marker))
             };
@@ -35,6 +35,7 @@ impl Doc {
                 self.untracked(|doc| doc.record(now, &entry, None, &is_hidden))?;
             }
         }
+        self.untracked(|doc| doc.sweep_marks(now))?;
         Ok(self.revision != revision)
     }
 
@@ -43,7 +44,7 @@ impl Doc {
         let mut ancestors = Ancestors::default();
         let mut deleted = Vec::new();
         for live in self.contents(&Path::root()) {
-            let Some(place) = Place::around(live.path) else {
+            let Some(place) = Place::of(live) else {
                 continue;
             };
             ancestors.first_failing(&place, &mut |entry, shape| {

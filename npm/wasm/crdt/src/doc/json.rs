@@ -1,7 +1,7 @@
 //! Data and changes on their way to JavaScript, as JSON text.
 
 use js_sys::{Array, Uint8Array};
-use quorate_crdt::doc::{Json, Patch, Place, Step, TextOp};
+use quorate_crdt::doc::{FormattedOp, Json, Patch, Place, Step, TextOp};
 use wasm_bindgen::JsValue;
 
 use super::address::id;
@@ -36,6 +36,7 @@ pub(super) fn changes(patches: &mut [Patch], previous: &mut Vec<Step>) -> Json {
         from,
         to,
         text,
+        formatted,
         ..
     } in patches
     {
@@ -68,7 +69,8 @@ pub(super) fn changes(patches: &mut [Patch], previous: &mut Vec<Step>) -> Json {
             }
         }
         if !text.is_empty() {
-            put_delta(&mut json, ",\"delta\":[{", text);
+            json.text.push_str(",\"delta\":");
+            put_delta(&mut json, text, formatted);
         }
         json.text.push('}');
     }
@@ -77,28 +79,56 @@ pub(super) fn changes(patches: &mut [Patch], previous: &mut Vec<Step>) -> Json {
 }
 
 /// The address of a text in hexadecimal, and its delta.
-pub(super) fn text_change(place: &Place, ops: &[TextOp]) -> Json {
+pub(super) fn text_change(place: &Place, plain: &[TextOp], formatted: &[FormattedOp]) -> Json {
     let mut json = Json::default();
     json.text.push('[');
     json.push_text(&id(&place.address()));
-    put_delta(&mut json, ",[{", ops);
+    json.text.push(',');
+    put_delta(&mut json, plain, formatted);
     json.text.push(']');
     json
 }
 
-fn put_delta(json: &mut Json, start: &str, ops: &[TextOp]) {
-    for (index, op) in ops.iter().enumerate() {
-        json.text.push_str(if index == 0 { start } else { "},{" });
-        match op {
-            TextOp::Retain(length) => put_number(json, "\"retain\":", Some(*length)),
-            TextOp::Delete(length) => put_number(json, "\"delete\":", Some(*length)),
-            TextOp::Insert(string) => {
-                json.text.push_str("\"insert\":");
-                json.push_text(string);
-            }
+/// Writes the formatted operations, or the plain ones if there are none.
+pub(super) fn put_delta(json: &mut Json, plain: &[TextOp], formatted: &[FormattedOp]) {
+    json.text.push('[');
+    if formatted.is_empty() {
+        for (index, op) in plain.iter().enumerate() {
+            open_op(json, index, op);
+            json.text.push('}');
         }
     }
-    json.text.push_str("}]");
+    for (index, part) in formatted.iter().enumerate() {
+        open_op(json, index, &part.op);
+        for (index, (name, value)) in part.attributes.iter().enumerate() {
+            json.text
+                .push_str(if index == 0 { ",\"attributes\":{" } else { "," });
+            json.push_text(name);
+            json.text.push(':');
+            json.text.push_str(value);
+        }
+        json.text.push_str(if part.attributes.is_empty() {
+            "}"
+        } else {
+            "}}"
+        });
+    }
+    json.text.push(']');
+}
+
+/// Writes an operation without its closing brace.
+fn open_op(json: &mut Json, index: usize, op: &TextOp) {
+    if index > 0 {
+        json.text.push(',');
+    }
+    match op {
+        TextOp::Retain(length) => put_number(json, "{\"retain\":", Some(*length)),
+        TextOp::Delete(length) => put_number(json, "{\"delete\":", Some(*length)),
+        TextOp::Insert(string) => {
+            json.text.push_str("{\"insert\":");
+            json.push_text(string);
+        }
+    }
 }
 
 /// Writes a key, or the index and the ID of an item.

@@ -105,6 +105,7 @@ impl DocState {
     /// Selects the events that are reported.
     pub fn subscribe(&mut self, updates: bool, changes: bool, text: bool) {
         self.synced.subscribe_text(text);
+        self.synced.subscribe_formatting(true);
         self.synced.subscribe(updates, changes);
     }
 
@@ -149,9 +150,18 @@ impl DocState {
                 is_stored,
             } => (6 + u8::from(is_stored), link.0, number(revision).into()),
             Event::Declined { link, revision } => (8, link.0, number(revision).into()),
-            Event::Text { place, ops, origin } => {
-                (9, origin.0, json::show(&json::text_change(&place, &ops)))
-            }
+            Event::Text { place, ops, origin } => (
+                9,
+                origin.0,
+                json::show(&json::text_change(&place, &ops, &[])),
+            ),
+            Event::FormattedText {
+                place, ops, origin, ..
+            } => (
+                9,
+                origin.0,
+                json::show(&json::text_change(&place, &[], &ops)),
+            ),
             _ => return self.next_event(),
         };
         self.event = f64::from(id) * 16.0 + f64::from(kind);

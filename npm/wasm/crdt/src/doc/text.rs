@@ -1,10 +1,14 @@
 //! Reading and editing text.
 
-use quorate_crdt::doc::{Cursor, Stick};
+use js_sys::Array;
+use quorate_crdt::doc::{Attributes, Cursor, Expand, FormattedOp, Json, Stick, TextOp};
+use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::DocState;
 use super::address::{id, read_id, read_place};
+use super::json::put_delta;
+use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
 
 #[wasm_bindgen]
@@ -30,6 +34,38 @@ impl DocState {
             doc.insert_text(now, &text, index, string)?;
         }
         Ok(())
+    }
+
+    /// A range of a text with its attributes, as JSON.
+    #[wasm_bindgen(js_name = toDelta)]
+    pub fn to_delta(
+        &self,
+        text: &[u8],
+        index: usize,
+        length: usize,
+    ) -> Result<String, QuorateError> {
+        let ops = self.doc().text_delta(&read_place(text)?, index, length)?;
+        let mut json = Json::default();
+        put_delta(&mut json, &[], &ops);
+        Ok(json.text)
+    }
+
+    /// Applies a result of `packDelta` in `doc/delta.js`.
+    #[wasm_bindgen(js_name = applyDelta)]
+    pub fn apply_delta(&mut self, text: &[u8], parts: &Array) -> Result<(), QuorateError> {
+        let mut ops = Vec::new();
+        for index in 0..parts.length() {
+            ops.push(read_op(parts.get(index).unchecked_ref())?);
+        }
+        let (doc, now, text) = self.edit(text)?;
+        Ok(doc.apply_text_delta(now, &text, &ops)?)
+    }
+
+    /// Sets whether typing continues an attribute, within the open step.
+    #[wasm_bindgen(js_name = configureMark)]
+    pub fn configure_mark(&mut self, name: &str, expands: bool) {
+        let expand = if expands { Expand::After } else { Expand::None };
+        self.synced.begin().configure_mark(name, expand);
     }
 
     /// A cursor at an index of a text.
@@ -61,4 +97,23 @@ impl DocState {
         })?;
         Ok(self.doc().cursor_index(&read_place(text)?, &cursor))
     }
+}
+
+/// Reads the kind of an operation, its string or length, and then a name and a value for each attribute.
+fn read_op(part: &Array) -> Result<FormattedOp, QuorateError> {
+    let string = |index| part.get(index).as_string().unwrap_or_default();
+    let length = || {
+        argument::whole(&part.get(1), "length")
+            .map(|length| length.try_into().unwrap_or(usize::MAX))
+    };
+    let op = match &*string(0) {
+        "insert" => TextOp::Insert(string(1)),
+        "retain" => TextOp::Retain(length()?),
+        _ => TextOp::Delete(length()?),
+    };
+    let mut attributes = Attributes::new();
+    for pair in 1..part.length() / 2 {
+        attributes = attributes.with(&string(2 * pair), &string(2 * pair + 1))?;
+    }
+    Ok(FormattedOp::new(op, attributes))
 }

@@ -227,7 +227,7 @@ impl Writer<'_> {
             self.doc.keep(text)?;
             self.doc.insert_text(self.now, text, index, inserted)?;
             self.doc
-                .erase_text(self.now, &text.path, &old.range(from, to))?;
+                .delete_characters(self.now, &text.path, &old.range(from, to))?;
         }
         Ok(())
     }

@@ -6,6 +6,7 @@ pub(in crate::doc) mod handle;
 use super::entries::entries;
 use crate::doc::json::{put_string, text};
 use crate::doc::paths::layout::{ITEM, shape_of_key};
+use crate::doc::paths::mark::is_mark;
 use crate::doc::{Doc, Json, Place, Shape};
 use crate::{Live, Path};
 
@@ -35,7 +36,7 @@ impl Doc {
             && shape_of_key(&key) == Some(Shape::Map)
         {
             let entry = map.child(&key);
-            if self.held(&entry).is_some() {
+            if !is_mark(next) && self.held(&entry).is_some() {
                 return true;
             }
             // This segment sorts after every kind of container.

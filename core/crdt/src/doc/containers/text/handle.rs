@@ -1,7 +1,7 @@
 //! Editing a text with Rust values.
 
 use crate::doc::containers::handle::{Handle, existing};
-use crate::doc::{Doc, DocError};
+use crate::doc::{Attributes, Doc, DocError, FormattedOp};
 
 /// A handle for editing a text. The methods that end in `_utf8` count bytes, and the others count UTF-16 code units.
 ///
@@ -80,7 +80,50 @@ impl TextMut<'_> {
             .with(|doc, now, text| doc.delete_text(now, text, index, length))
     }
 
-    /// Deletes all characters.
+    /// Sets attributes on `length` UTF-8 bytes, starting at an offset. See [`Doc::format_text`].
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`delete_utf8`](Self::delete_utf8).
+    pub fn format_utf8(
+        &mut self,
+        offset: usize,
+        length: usize,
+        attributes: &Attributes,
+    ) -> Result<(), DocError> {
+        self.0.with(|doc, now, text| {
+            let start = doc.utf8_to_utf16(text, offset)?;
+            let end = doc.utf8_to_utf16(text, offset.saturating_add(length))?;
+            doc.format_text(now, text, start, end - start, attributes)
+        })
+    }
+
+    /// Sets attributes on `length` UTF-16 code units, starting at an index. See [`Doc::format_text`].
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`delete`](Self::delete).
+    pub fn format(
+        &mut self,
+        index: usize,
+        length: usize,
+        attributes: &Attributes,
+    ) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.format_text(now, text, index, length, attributes))
+    }
+
+    /// Inserts, deletes and formats text. Insertions get exactly their attributes.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`Doc::apply_text_delta`].
+    pub fn apply_delta(&mut self, ops: &[FormattedOp]) -> Result<(), DocError> {
+        self.0
+            .with(|doc, now, text| doc.apply_text_delta(now, text, ops))
+    }
+
+    /// Deletes all characters and their formatting.
     ///
     /// # Errors
     ///

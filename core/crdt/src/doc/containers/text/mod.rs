@@ -1,9 +1,13 @@
 //! Reading and editing text.
 
+mod cursor;
 #[cfg(feature = "serde")]
 pub(in crate::doc) mod handle;
+pub(in crate::doc) mod marks;
 pub(in crate::doc) mod text_diff;
 mod utf8;
+
+pub use cursor::{Cursor, Stick};
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,65 +16,14 @@ use crate::Micros;
 use crate::Path;
 use crate::doc::notes::{Filter, text_listener};
 use crate::doc::{Doc, DocError, DocRule, Json, Place, Shape};
-use crate::text::{Gap, Parts, Piece, Position, Run, Sequence, Writer};
-
-/// A position in a text that moves with edits. It stays valid after its character was deleted and pruned.
-///
-/// Get one from [`Doc::cursor_utf8`] or [`Doc::cursor`]. Any replica can [resolve](Doc::cursor_index_utf8) it.
-#[derive(Clone, Debug)]
-pub struct Cursor {
-    /// `None` at the start or the end of the text.
-    position: Option<Position>,
-    stick: Stick,
-}
-
-/// The neighbour that a [`Cursor`] stays with when text is inserted at its place.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stick {
-    /// The character before the cursor, or the start of the text.
-    Left,
-    /// The character after the cursor, or the end of the text.
-    Right,
-}
-
-impl Cursor {
-    pub(in crate::doc) fn at(sequence: &Sequence, gap: Gap, stick: Stick) -> Self {
-        let neighbour = match stick {
-            Stick::Left => sequence.before(gap),
-            Stick::Right => sequence.after(gap),
-        };
-        Self {
-            position: neighbour.map(Position::from),
-            stick,
-        }
-    }
-
-    /// Encodes the cursor, to store it or to send it to other replicas.
-    pub fn encode(&self) -> Vec<u8> {
-        let mut bytes = Vec::from([self.stick as u8]);
-        if let Some(position) = &self.position {
-            position.put(&mut bytes);
-        }
-        bytes
-    }
-
-    /// Decodes a cursor from the output of [`encode`](Self::encode). Returns `None` if the bytes are invalid.
-    pub fn decode(bytes: &[u8]) -> Option<Self> {
-        let (&stick, rest) = bytes.split_first()?;
-        let stick = *[Stick::Left, Stick::Right].get(usize::from(stick))?;
-        let position = if rest.is_empty() {
-            None
-        } else {
-            Some(Position::decode(rest)?)
-        };
-        Some(Self { position, stick })
-    }
-}
+use crate::text::{Gap, Parts, Piece, Run, Sequence, Writer};
 
 impl Doc {
     /// Inserts a string into a text at a UTF-16 index, as editors on the web count.
     ///
     /// For an offset into a Rust string, use [`insert_text_utf8`](Self::insert_text_utf8), which has an example.
+    /// The string inherits the [expanding](Self::configure_mark) attributes on its left, and the others that both
+    /// neighbours share.
     ///
     /// # Errors
     ///
@@ -83,14 +36,8 @@ impl Doc {
         index: usize,
         string: &str,
     ) -> Result<(), DocError> {
-        self.confirm(text);
-        let gap = self.gap(text, index)?;
-        self.store.next_text_dot(string.len())?;
-        // A text with characters exists.
-        if index == 0 {
-            self.ensure(now, text)?;
-        }
-        self.type_text(now, &text.path, gap, string.as_bytes())
+        self.insert_characters(now, text, index, string)?;
+        self.inherit_marks(now, &text.path, index, string)
     }
 
     /// Deletes `length` UTF-16 code units of a text, starting at an index. For bytes, use
@@ -121,7 +68,7 @@ impl Doc {
         let pieces = sequence.range(from, to);
         writer.note_deletion(&text.path, &pieces, sequence.after(to));
         self.writer = Some(writer);
-        self.erase_text(now, &text.path, &pieces)
+        self.delete_characters(now, &text.path, &pieces)
     }
 
     /// Returns the contents of a text. [`text_len_utf8`](Self::text_len_utf8) returns its length in bytes, and
@@ -146,16 +93,7 @@ impl Doc {
     /// Returns the current UTF-16 index of a cursor in the text that it was made for. For bytes, use
     /// [`cursor_index_utf8`](Self::cursor_index_utf8).
     pub fn cursor_index(&self, text: &Place, cursor: &Cursor) -> usize {
-        let (sequence, is_left) = (self.characters(text), cursor.stick == Stick::Left);
-        let Some(position) = cursor.position.as_ref().map(Position::at) else {
-            return if is_left { 0 } else { sequence.len() };
-        };
-        let gap = sequence.find(position);
-        let is_after = is_left
-            && sequence
-                .after(gap)
-                .is_some_and(|next| next.compare(position).is_eq());
-        sequence.index(if is_after { sequence.skip(gap, 1) } else { gap })
+        cursor.index(self.characters(text))
     }
 
     /// The characters of a text; none if its container does not exist.
@@ -170,6 +108,17 @@ impl Doc {
     pub(super) fn put_text(&self, json: &mut Json, text: &Place) {
         let stored = self.store.texts.visible(&text.path).text();
         json.push_text(self.previewed(&text.path).unwrap_or(&stored));
+    }
+
+    /// Deletes adjacent characters for a user, with the marks that only they needed.
+    pub(in crate::doc) fn delete_characters(
+        &mut self,
+        now: Micros,
+        path: &Path,
+        pieces: &[Piece],
+    ) -> Result<(), DocError> {
+        self.erase_text(now, path, pieces)?;
+        self.collect_marks(now, path, pieces)
     }
 
     /// Deletes the characters at the positions of these pieces, whatever their dots are now.
@@ -251,6 +200,23 @@ impl Doc {
             }
         }
         Ok(())
+    }
+
+    fn insert_characters(
+        &mut self,
+        now: Micros,
+        text: &Place,
+        index: usize,
+        string: &str,
+    ) -> Result<(), DocError> {
+        self.confirm(text);
+        let gap = self.gap(text, index)?;
+        self.store.next_text_dot(string.len())?;
+        // A text with characters exists.
+        if index == 0 {
+            self.ensure(now, text)?;
+        }
+        self.type_text(now, &text.path, gap, string.as_bytes())
     }
 
     fn type_text(

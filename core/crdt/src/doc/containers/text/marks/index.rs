@@ -1,0 +1,132 @@
+//! The marks of one text, in the order of their starts.
+//!
+//! Cursors compare without the text, so typing never changes the index. Each chunk knows the mark that reaches
+//! furthest, and a search skips the chunks that end before its range.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::mark::Mark;
+use crate::doc::Cursor;
+
+/// The most marks in a chunk.
+const CHUNK: usize = 64;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct MarkIndex {
+    chunks: Vec<Chunk>,
+}
+
+#[derive(Clone, Debug)]
+struct Chunk {
+    /// Never empty.
+    marks: Vec<Arc<Mark>>,
+    furthest: Arc<Mark>,
+}
+
+impl MarkIndex {
+    pub(super) const EMPTY: &Self = &Self { chunks: Vec::new() };
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.chunks.is_empty()
+    }
+
+    pub(super) fn contains(&self, mark: &Mark) -> bool {
+        self.find(mark).1.is_ok()
+    }
+
+    pub(super) fn all(&self) -> Vec<Arc<Mark>> {
+        self.overlapping(&Cursor::START, &Cursor::END)
+    }
+
+    /// The marks that share any position with a range, whether or not a character is there.
+    pub(super) fn overlapping(&self, start: &Cursor, end: &Cursor) -> Vec<Arc<Mark>> {
+        let mut found = Vec::new();
+        for chunk in &self.chunks {
+            if !start.precedes(&chunk.furthest.end) {
+                continue;
+            }
+            for mark in &chunk.marks {
+                if start.precedes(&mark.end) {
+                    if !mark.start.precedes(end) {
+                        return found;
+                    }
+                    found.push(Arc::clone(mark));
+                }
+            }
+        }
+        found
+    }
+
+    pub(super) fn insert(&mut self, mark: &Arc<Mark>) {
+        let (index, Err(offset)) = self.find(mark) else {
+            return;
+        };
+        let Some(chunk) = self.chunks.get_mut(index) else {
+            self.insert_chunk(index, core::slice::from_ref(mark));
+            return;
+        };
+        chunk.insert(offset, mark);
+        if chunk.marks.len() > CHUNK {
+            let full = self.chunks.remove(index);
+            self.insert_chunk(index, &full.marks[CHUNK / 2..]);
+            self.insert_chunk(index, &full.marks[..CHUNK / 2]);
+        }
+    }
+
+    pub(super) fn remove(&mut self, mark: &Mark) {
+        let (index, Ok(offset)) = self.find(mark) else {
+            return;
+        };
+        let chunk = &mut self.chunks[index];
+        if Arc::ptr_eq(&chunk.marks.remove(offset), &chunk.furthest) {
+            let outdated = self.chunks.remove(index);
+            self.insert_chunk(index, &outdated.marks);
+        }
+    }
+
+    /// Compares this index with one that was built from the store.
+    pub(super) fn check_invariants(&self, rebuilt: &Self) {
+        let [own, expected] =
+            [self, rebuilt].map(|index| index.all().into_iter().map(|mark| (mark.id, mark.dot)));
+        assert!(own.eq(expected), "the index of marks is outdated");
+        for Chunk { marks, furthest } in &self.chunks {
+            assert!(marks.iter().any(|mark| Arc::ptr_eq(mark, furthest)));
+            assert!(!marks.iter().any(|mark| furthest.end.precedes(&mark.end)));
+        }
+    }
+
+    fn insert_chunk(&mut self, index: usize, marks: &[Arc<Mark>]) {
+        let Some(first) = marks.first() else { return };
+        let mut chunk = Chunk {
+            marks: Vec::new(),
+            furthest: Arc::clone(first),
+        };
+        for mark in marks {
+            chunk.insert(chunk.marks.len(), mark);
+        }
+        self.chunks.insert(index, chunk);
+    }
+
+    /// The chunk of a mark and its offset there, or where it belongs.
+    fn find(&self, mark: &Mark) -> (usize, Result<usize, usize>) {
+        let [_, later @ ..] = &self.chunks[..] else {
+            return (0, Err(0));
+        };
+        let compare = |other: &Arc<Mark>| {
+            let order = other.start.compare(&mark.start);
+            order.then_with(|| (other.id, other.dot).cmp(&(mark.id, mark.dot)))
+        };
+        let index = later.partition_point(|chunk| compare(&chunk.marks[0]).is_le());
+        (index, self.chunks[index].marks.binary_search_by(compare))
+    }
+}
+
+impl Chunk {
+    fn insert(&mut self, offset: usize, mark: &Arc<Mark>) {
+        self.marks.insert(offset, Arc::clone(mark));
+        if self.furthest.end.precedes(&mark.end) {
+            self.furthest = Arc::clone(mark);
+        }
+    }
+}

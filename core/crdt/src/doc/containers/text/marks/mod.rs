@@ -1,0 +1,221 @@
+//! Formatting. A *mark* sets or removes one attribute between two cursors.
+//!
+//! - **Reading.** A mark lists the marks that it overwrites. It *counts* for a character if it covers it, and no other
+//!   covering mark overwrites it. The latest counting value shows. This needs only live events, so pruning changes
+//!   nothing.
+//! - **Removing.** A part of a mark is hidden by a mark with the value `null`. If marks were trimmed instead, two users
+//!   who unbold different words would each bring back the other's word.
+//! - **Collecting.** An edit deletes the marks that it touches and that no character needs, so the number of marks
+//!   follows the visible formatting. A merge never does that. [`Doc::sweep`] finds what concurrent edits have left.
+
+mod api;
+pub(in crate::doc) mod attributes;
+mod history;
+mod index;
+mod mark;
+mod view;
+mod write;
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use attributes::Expand;
+use index::MarkIndex;
+use mark::Mark;
+use view::View;
+use write::Formatter;
+
+use crate::by_path::ByPath;
+use crate::doc::paths::mark::{MarkId, is_mark, mark_entry, marked_text, may_be_mark};
+use crate::doc::{Cursor, Doc, DocError, Stick};
+use crate::text::Piece;
+use crate::{Dot, Live, Micros, Path};
+
+/// The marks of all texts of a document.
+#[derive(Clone, Debug, Default)]
+pub(in crate::doc) struct Marks {
+    /// Derived from the store. No index is empty.
+    by_text: ByPath<MarkIndex>,
+    configured: Vec<(String, Expand)>,
+    /// The marks that the last keystroke wrote.
+    typed: Vec<MarkId>,
+}
+
+impl Marks {
+    /// Call this after any event was added to the store or removed from it.
+    #[inline]
+    pub(in crate::doc) fn follow(&mut self, event: Live<'_>, is_added: bool) {
+        if may_be_mark(event.path) {
+            self.follow_mark(event, is_added);
+        }
+    }
+
+    pub(in crate::doc) fn clear_index(&mut self) {
+        self.by_text = ByPath::default();
+    }
+
+    pub(in crate::doc) fn check_invariants(&self, rebuilt: &Self) {
+        for side in [self, rebuilt] {
+            for (text, _) in side.by_text.under(&Path::root()) {
+                self.of(text).check_invariants(rebuilt.of(text));
+            }
+        }
+    }
+
+    #[inline]
+    fn any_in(&self, text: &Path) -> bool {
+        !self.by_text.is_empty() && !self.of(text).is_empty()
+    }
+
+    fn of(&self, text: &Path) -> &MarkIndex {
+        self.by_text.get(text).unwrap_or(MarkIndex::EMPTY)
+    }
+
+    fn follow_mark(&mut self, event: Live<'_>, is_added: bool) {
+        if let Some(text) = marked_text(event)
+            && let Some(mark) = Mark::decode(&text, event)
+        {
+            self.update(&text, &mark, is_added);
+        }
+    }
+
+    fn update(&mut self, text: &Path, mark: &Arc<Mark>, is_added: bool) {
+        let index = self.by_text.make(text.as_ref());
+        if is_added {
+            index.insert(mark);
+        } else {
+            index.remove(mark);
+        }
+        if index.is_empty() {
+            self.by_text.remove(text.as_ref());
+        }
+    }
+
+    fn configure(&mut self, name: &str, expand: Expand) {
+        let kind = kind_of(name);
+        match self.configured.iter_mut().find(|(other, _)| other == kind) {
+            Some((_, setting)) => *setting = expand,
+            None => self.configured.push((kind.into(), expand)),
+        }
+    }
+
+    fn expands(&self, name: &str) -> bool {
+        let kind = kind_of(name);
+        match self.configured.iter().find(|(other, _)| other == kind) {
+            Some((_, setting)) => *setting == Expand::After,
+            None => !matches!(kind, "link" | "comment"),
+        }
+    }
+}
+
+impl Doc {
+    /// Call this after a user has inserted a string without attributes.
+    pub(super) fn inherit_marks(
+        &mut self,
+        now: Micros,
+        text: &Path,
+        index: usize,
+        string: &str,
+    ) -> Result<(), DocError> {
+        if !self.marks.any_in(text) {
+            return Ok(());
+        }
+        self.formatter(now, text).inherit(index, string)
+    }
+
+    /// Call this after a user has deleted characters.
+    pub(super) fn collect_marks(
+        &mut self,
+        now: Micros,
+        text: &Path,
+        deleted: &[Piece],
+    ) -> Result<(), DocError> {
+        if self.marks.any_in(text)
+            && let (Some(first), Some(last)) = (deleted.first(), deleted.last())
+        {
+            let start = Cursor {
+                position: Some(first.run.at(0).into()),
+                stick: Stick::Right,
+            };
+            let end = Cursor {
+                position: Some(last.run.last().into()),
+                stick: Stick::Left,
+            };
+            let view = self.view(text);
+            let touched = view.marks.overlapping(&start, &end);
+            let near = start.index(view.characters);
+            self.formatter(now, text).collect(touched, near)?;
+        }
+        Ok(())
+    }
+
+    /// Deletes every mark that no character needs.
+    pub(in crate::doc) fn sweep_marks(&mut self, now: Micros) -> Result<(), DocError> {
+        let mut texts = Vec::new();
+        for (text, _) in self.marks.by_text.under(&Path::root()) {
+            texts.push(text.clone());
+        }
+        for text in &texts {
+            let marks = self.marks.of(text).all();
+            self.formatter(now, text).collect(marks, 0)?;
+        }
+        Ok(())
+    }
+
+    /// Deletes the marks in a map or in one of its entries, and keeps what a user has stored there.
+    pub(in crate::doc) fn remove_marks(
+        &mut self,
+        now: Micros,
+        under: &Path,
+    ) -> Result<(), DocError> {
+        let is_own = |live: Live<'_>| is_mark(live) && under.as_ref().is_under(live.path.above(2));
+        self.record(now, under, None, &is_own)
+    }
+
+    /// If an event is a mark, visits its first character and the marks that it overwrites. A replica that lacks them
+    /// would take it for unnecessary, and could collect it.
+    pub(in crate::doc) fn visit_marked(&self, event: Live<'_>, visit: &mut dyn FnMut(Dot)) {
+        let Some(text) = marked_text(event) else {
+            return;
+        };
+        let Some(mark) = Mark::decode(&text, event) else {
+            return;
+        };
+        let View { characters, marks } = self.view(&text);
+        let start = characters.seek(mark.start.index(characters));
+        if let Some(dot) = start.and_then(|gap| characters.dot_after(gap)) {
+            visit(dot);
+        }
+        for other in &marks.overlapping(&mark.start, &mark.end) {
+            if mark.overwrites.contains(&other.id) {
+                visit(other.dot);
+            }
+        }
+    }
+
+    fn has_mark(&self, text: &Path, id: MarkId) -> bool {
+        self.store.live_under(&mark_entry(text, id)).any(is_mark)
+    }
+
+    fn view(&self, text: &Path) -> View<'_> {
+        View {
+            characters: self.store.texts.visible(text),
+            marks: self.marks.of(text),
+        }
+    }
+
+    fn formatter<'a>(&'a mut self, now: Micros, text: &'a Path) -> Formatter<'a> {
+        Formatter {
+            doc: self,
+            now,
+            text,
+        }
+    }
+}
+
+/// The part of a name before `:`.
+fn kind_of(name: &str) -> &str {
+    let colon = name.bytes().position(|byte| byte == b':');
+    colon.and_then(|colon| name.get(..colon)).unwrap_or(name)
+}

@@ -1,0 +1,219 @@
+//! Reading: which marks cover a character, which of them show, and which are no longer needed.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::attributes::{Attributes, FormattedOp};
+use super::index::MarkIndex;
+use super::mark::Mark;
+use crate::doc::json::text;
+use crate::doc::{Cursor, Stick, TextOp};
+use crate::text::{Gap, Sequence};
+
+/// Characters with marks. Ranges count UTF-16 code units, and lie within the text.
+#[derive(Clone, Copy)]
+pub(super) struct View<'a> {
+    pub(super) characters: &'a Sequence,
+    pub(super) marks: &'a MarkIndex,
+}
+
+/// Adjacent characters that the same marks cover.
+#[derive(Default)]
+pub(super) struct Segment {
+    pub(super) range: Range<usize>,
+    /// The marks that no other mark here overwrites.
+    counting: Vec<Arc<Mark>>,
+    overwritten: Vec<Arc<Mark>>,
+}
+
+impl<'a> View<'a> {
+    /// The same characters with other marks.
+    pub(super) fn with(self, marks: &'a MarkIndex) -> Self {
+        Self { marks, ..self }
+    }
+
+    pub(super) fn cursor(self, index: usize, stick: Stick) -> Cursor {
+        Cursor::at(self.characters, self.gap(index), stick)
+    }
+
+    pub(super) fn string(self, range: &Range<usize>) -> String {
+        let mut string = String::new();
+        for piece in &self
+            .characters
+            .range(self.gap(range.start), self.gap(range.end))
+        {
+            string.push_str(text(&piece.text));
+        }
+        string
+    }
+
+    /// The marks from the first to the last character of a range.
+    pub(super) fn overlapping(self, range: &Range<usize>) -> Vec<Arc<Mark>> {
+        if self.marks.is_empty() || range.is_empty() {
+            return Vec::new();
+        }
+        let start = self.cursor(range.start, Stick::Right);
+        let mut end = self.cursor(range.end - 1, Stick::Right);
+        end.stick = Stick::Left;
+        self.marks.overlapping(&start, &end)
+    }
+
+    /// Divides a range wherever a mark starts or ends.
+    pub(super) fn segments(self, range: &Range<usize>) -> Vec<Segment> {
+        let mut segments = Vec::new();
+        let marks = self.overlapping(range);
+        let mut waiting = marks.iter().map(|mark| (mark, mark.range(self.characters)));
+        let mut next = waiting.next();
+        let mut covering = Vec::new();
+        let mut start = range.start;
+        while start < range.end {
+            while let Some((mark, covered)) = next.take_if(|(_, covered)| covered.start <= start) {
+                covering.push((mark, covered.end));
+                next = waiting.next();
+            }
+            covering.retain(|&(_, end)| end > start);
+            let mut end = next
+                .as_ref()
+                .map_or(range.end, |(_, covered)| covered.start);
+            for &(_, mark_end) in &covering {
+                end = end.min(mark_end);
+            }
+            segments.push(Segment::new(start..end.min(range.end), &covering));
+            start = end;
+        }
+        segments
+    }
+
+    /// The marks of one character; none beyond the end of the text.
+    pub(super) fn at(self, index: usize) -> Segment {
+        let end = self.characters.len().min(index + 1);
+        self.segments(&(index..end)).pop().unwrap_or_default()
+    }
+
+    /// Appends a range as insertions.
+    pub(super) fn read(self, range: &Range<usize>, ops: &mut Vec<FormattedOp>) {
+        for segment in &self.segments(range) {
+            push(
+                ops,
+                TextOp::Insert(self.string(&segment.range)),
+                segment.attributes(),
+            );
+        }
+    }
+
+    /// Whether every character of a range shows this value.
+    pub(super) fn shows(self, range: &Range<usize>, name: &str, value: &str) -> bool {
+        let segments = self.segments(range);
+        segments
+            .iter()
+            .all(|segment| segment.attributes().value(name) == value)
+    }
+
+    /// Whether any character needs a mark. The search spreads from `near`, so that it reads little of a long one.
+    pub(super) fn needs(self, mark: &Mark, near: usize) -> bool {
+        let range = mark.range(self.characters);
+        let near = near.max(range.start).min(range.end);
+        let mut reach = 4_usize;
+        loop {
+            let window = near - reach.min(near - range.start)..near + reach.min(range.end - near);
+            if self
+                .segments(&window)
+                .iter()
+                .any(|segment| segment.needs(mark))
+            {
+                return true;
+            }
+            if window == range {
+                return false;
+            }
+            reach = reach.saturating_mul(8);
+        }
+    }
+
+    /// An index inside a surrogate pair stands for the start of that pair.
+    fn gap(self, index: usize) -> Gap {
+        let exact = self.characters.seek(index);
+        exact
+            .or_else(|| self.characters.seek(index - 1))
+            .expect("the index is in the text")
+    }
+}
+
+impl Segment {
+    fn new(range: Range<usize>, covering: &[(&Arc<Mark>, usize)]) -> Self {
+        let mut overwritten = Vec::new();
+        // Inner marks overwrite the most, so the searches below end sooner.
+        for (mark, _) in covering.iter().rev() {
+            overwritten.extend_from_slice(&mark.overwrites);
+        }
+        let mut segment = Self {
+            range,
+            ..Self::default()
+        };
+        for &(mark, _) in covering {
+            if overwritten.contains(&mark.id) {
+                segment.overwritten.push(Arc::clone(mark));
+            } else {
+                segment.counting.push(Arc::clone(mark));
+            }
+        }
+        segment
+    }
+
+    /// For each name, the latest counting mark with a value. As in a map, a value wins over a concurrent removal.
+    pub(super) fn shown(&self) -> Vec<Arc<Mark>> {
+        let mut shown: Vec<Arc<Mark>> = Vec::new();
+        for mark in self.counting.iter().filter(|mark| mark.has_value()) {
+            match shown.binary_search_by(|other| other.name.cmp(&mark.name)) {
+                Err(index) => shown.insert(index, Arc::clone(mark)),
+                // The ID breaks a tie, because undo gives a mark another dot.
+                Ok(index) if (shown[index].at, shown[index].id) < (mark.at, mark.id) => {
+                    shown[index] = Arc::clone(mark);
+                }
+                Ok(_) => {}
+            }
+        }
+        shown
+    }
+
+    pub(super) fn attributes(&self) -> Attributes {
+        let mut attributes = Attributes::new();
+        for mark in &self.shown() {
+            attributes.set(&mark.name, &mark.value);
+        }
+        attributes
+    }
+
+    /// Whether these characters need one of their marks.
+    ///
+    /// A counting mark is needed even if a concurrent one does the same, or two replicas could each remove one of them.
+    /// An overwritten mark is needed only for a value that no counting mark hides, as when undo has brought one back.
+    fn needs(&self, mark: &Mark) -> bool {
+        let counts = self.counting.iter().any(|other| other.id == mark.id);
+        let must_hide = |hidden: &Arc<Mark>| {
+            let hides = |other: &Mark| other.overwrites.contains(&hidden.id);
+            hidden.has_value()
+                && hides(mark)
+                && (counts || !self.counting.iter().any(|it| hides(it)))
+        };
+        counts && mark.has_value() || self.overwritten.iter().any(must_hide)
+    }
+}
+
+/// Appends an operation, and joins it with an equal neighbour.
+pub(super) fn push(ops: &mut Vec<FormattedOp>, op: TextOp, attributes: Attributes) {
+    let last = ops.last_mut().filter(|last| last.attributes == attributes);
+    match (last.map(|last| &mut last.op), &op) {
+        (_, TextOp::Retain(0)) => {}
+        (Some(TextOp::Retain(length)), TextOp::Retain(more)) => *length += more,
+        (Some(TextOp::Insert(string)), TextOp::Insert(more)) => string.push_str(more),
+        _ => ops.push(FormattedOp::new(op, attributes)),
+    }
+}
+
+/// The length of a string in UTF-16 code units.
+pub(super) fn units(string: &str) -> usize {
+    string.chars().map(char::len_utf16).sum()
+}
