@@ -53,6 +53,10 @@ pub enum DocRule {
     SavingKeepsRemovals,
     /// A log that was not closed is replaced before its contents count as stored.
     LoadedLogIsRewritten,
+    /// A merge that removes a mark updates the formatting of its text.
+    MarksFollowMerges,
+    /// A mark that undo restores does not win over formatting that is later than the original.
+    RestoredMarksKeepTheirTime,
 }
 
 impl DocRule {
@@ -80,6 +84,8 @@ impl DocRule {
         Self::UnresolvedTextIsRequested,
         Self::EncodingsAreNegotiated,
         Self::LoadedLogIsRewritten,
+        Self::MarksFollowMerges,
+        Self::RestoredMarksKeepTheirTime,
     ];
 }
 

@@ -342,7 +342,9 @@ impl Doc {
             self.note(event.into(), false, false);
             repairs += usize::from(is_repair(event.into()));
             self.counters.touch(event.into());
-            self.marks.follow(event.into(), false);
+            if self.keeps(DocRule::MarksFollowMerges) {
+                self.marks.follow(event.into(), false);
+            }
             self.follow_up(event.into());
         }
         let is_local = !self.keeps(DocRule::UndoIsLocal);

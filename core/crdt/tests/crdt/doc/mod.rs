@@ -15,6 +15,7 @@ mod link_limits;
 mod links;
 mod lists;
 mod logs;
+mod marks;
 mod merging;
 mod messages;
 mod middle;

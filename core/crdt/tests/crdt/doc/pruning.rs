@@ -4,12 +4,14 @@
 //! memory. The other prunes, saves and loads at random points. Every replica must show the same in both runs after
 //! every step.
 
-use quorate::crdt::doc::DocError;
+use quorate::crdt::doc::{DocError, FormattedOp};
 use quorate::crdt::sync::{
     Event, HistoryId, HistoryOptions, LinkOptions, Origin, Role, StoreLayout, SyncedDoc, records,
 };
 use quorate_testing::scaled;
 
+use super::marks::deltas;
+use super::marks::model::random_attributes;
 use super::peers::{Wire, at, events};
 use super::simulation::chosen_seeds;
 use super::{test, *};
@@ -29,6 +31,9 @@ const SHAPES: [Shape; 6] = [
 
 /// The origin of edits that stay out of the undo history.
 const UNTRACKED: Origin = Origin(7);
+
+/// The JSON of a document, and its texts with their attributes.
+type Shown = (String, Vec<Vec<FormattedOp>>);
 
 struct Session {
     doc: SyncedDoc,
@@ -166,15 +171,21 @@ impl Run {
                 doc.detach_store(store);
             }
         }
-        assert_eq!(doc.doc().to_json(), old.doc().to_json());
+        assert_eq!(shown(&doc), shown(old));
         assert!(last.is_none_or(|last| doc.take_over(last)));
         self.sessions[index] = Session::new(doc);
     }
 
-    fn shown(&self) -> Vec<String> {
-        let docs = self.sessions.iter().map(|session| session.doc.doc());
-        docs.map(|doc| doc.to_json().text).collect()
+    fn shown(&self) -> Vec<Shown> {
+        self.sessions
+            .iter()
+            .map(|session| shown(&session.doc))
+            .collect()
     }
+}
+
+fn shown(synced: &SyncedDoc) -> Shown {
+    (synced.doc().to_json().text, deltas(synced.doc()))
 }
 
 /// Edits a random container, up to three levels deep.
@@ -197,6 +208,12 @@ fn edit(doc: &mut Doc, random: &mut Random, shapes: &[Shape], now: Micros) -> Re
             (_, 0) | (Shape::Counter, 1..5) => doc.clear(now, &container),
             (Shape::Counter, amount) => doc.increment(now, &container, amount.cast_signed() - 8),
             (Shape::Text, 1..8) => doc.delete_text(now, &container, index, len.min(1)),
+            (Shape::Text, 8..17) if len > 0 => {
+                // With a generator of its own, formatting does not change the other edits of a recorded seed.
+                let style = &mut Random::new(quorate::codec::hash(number.as_bytes()));
+                let length = 1 + style.index(len - index);
+                doc.format_text(now, &container, index, length, &random_attributes(style))
+            }
             (Shape::Text, _) => doc.insert_text(now, &container, index, &number),
             (Shape::Set, 1..8) => doc.discard(now, &container, name).map(drop),
             (Shape::Set, _) => doc.add(now, &container, name),
@@ -266,7 +283,7 @@ fn check(seed: u64) {
         observer.apply(at(0), &update, Origin::REMOTE).unwrap();
     }
     observer.check_invariants();
-    let expected = vec![observer.doc().to_json().text; REPLICAS];
+    let expected = vec![shown(&observer); REPLICAS];
     for mut run in [kept, pruned] {
         (1..WRITERS).for_each(|from| run.pull(0, from));
         (1..REPLICAS).for_each(|to| run.pull(to, 0));

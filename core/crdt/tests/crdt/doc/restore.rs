@@ -1,8 +1,10 @@
 //! Returning to a saved version.
 
-use quorate::crdt::doc::Json;
+use quorate::crdt::doc::{FormattedOp, Json};
 use quorate_testing::scaled;
 
+use super::marks::deltas;
+use super::marks::model::random_attributes;
 use super::{test, *};
 
 /// Two replicas edit, undo, merge and prune, and are equal afterwards.
@@ -18,10 +20,15 @@ fn work(docs: &mut [Doc; 2], random: &mut Random, now: Micros) {
         let (doc, text) = (&mut docs[random.index(2)], &texts[random.index(2)]);
         let index = random.index(doc.len(text) + 1);
         doc.changes();
-        match random.below(10) {
+        match random.below(12) {
             0 | 1 => _ = doc.insert_text(now, text, index, "wörd"),
             2 => _ = doc.delete_text(now, text, index, 3),
             3 => _ = doc.increment(now, &place("visits", Shape::Counter), i64::MAX / 3),
+            4 | 5 => {
+                let length = random.index(doc.len(text) - index + 1);
+                doc.format_text(now, text, index, length, &random_attributes(random))
+                    .unwrap();
+            }
             _ => act(doc, random, now),
         }
         if random.chance(150) {
@@ -34,8 +41,8 @@ fn work(docs: &mut [Doc; 2], random: &mut Random, now: Micros) {
     one.prune(now, &PruneOptions::default());
 }
 
-/// The contents, and the address and kind of every container and list item.
-fn structure(doc: &Doc) -> (Vec<Json>, Vec<Place>) {
+/// The contents, their formatting, and the address and kind of every container and list item.
+fn structure(doc: &Doc) -> (Vec<Json>, Vec<Vec<FormattedOp>>, Vec<Place>) {
     let mut places: Vec<Place> = doc.places().map(|(_, place)| place).collect();
     // An empty top-level container is listed while it has hidden edits, which are no part of a version.
     places.retain(|place| !doc.is_empty(place));
@@ -54,7 +61,7 @@ fn structure(doc: &Doc) -> (Vec<Json>, Vec<Place>) {
         }
         next += 1;
     }
-    (contents, places)
+    (contents, deltas(doc), places)
 }
 
 #[test]

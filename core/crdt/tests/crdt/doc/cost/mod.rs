@@ -82,6 +82,8 @@ merges! {
     scattered_deletions: 100_000,
     insertions_at_one_spot: 100_000,
     a_character_restored_by_many: 40_000,
+    many_marks: 40_000,
+    many_marks_replaced: 20_000,
     sessions_that_prepend: 60_000,
     overwrites_of_one_key: 90_000,
     typing_and_deleting: 90_000,

@@ -5,6 +5,8 @@ use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
 use quorate::crdt::{Delta, Dot, LiveEvent, Path, Record, ReplicaId, Replicated, VersionVector};
 use quorate::{Micros, NodeId, Random};
 
+use super::super::marks::model::attribute;
+
 /// A server's document, and the update that a client sends it.
 pub(super) struct Case {
     pub(super) server: Doc,
@@ -511,4 +513,41 @@ pub(super) fn concurrent_values_of_a_long_key(n: usize) -> Case {
     delta.live = (1..=n as u64).map(value).collect();
     delta.upto.raise(replica(2), n as u64);
     send(doc(1), &delta)
+}
+
+/// Gives every other character a mark.
+fn color(doc: &mut Doc, value: &str) {
+    let text = top("t", Shape::Text);
+    for index in (0..doc.len(&text)).step_by(2).rev() {
+        doc.format_text(NOW, &text, index, 1, &attribute("color", value))
+            .unwrap();
+    }
+}
+
+fn recolored(n: usize, old: &str) -> Case {
+    let mut server = doc(1);
+    server
+        .insert_text(NOW, &top("t", Shape::Text), 0, &"ab".repeat(n))
+        .unwrap();
+    color(&mut server, old);
+    let mut client = copy(&server, 2);
+    client
+        .format_text(
+            NOW,
+            &top("t", Shape::Text),
+            0,
+            2 * n,
+            &attribute("color", "null"),
+        )
+        .unwrap();
+    color(&mut client, "2");
+    upload(server, &client)
+}
+
+pub(super) fn many_marks(n: usize) -> Case {
+    recolored(n, "null")
+}
+
+pub(super) fn many_marks_replaced(n: usize) -> Case {
+    recolored(n, "1")
 }

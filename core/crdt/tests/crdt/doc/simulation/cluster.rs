@@ -19,7 +19,7 @@ use super::erasure;
 use super::oracle::{Call, Losses, Oracle, Property, Verdict, View};
 use super::release::Release;
 use super::session::Session;
-use super::users::Users;
+use super::users::{Texts, Users};
 
 /// Rare situations, each of which 5% of the runs must reach.
 pub(super) const SITUATIONS: &[&str] = &[
@@ -28,7 +28,10 @@ pub(super) const SITUATIONS: &[&str] = &[
     "conflicting append",
     "edit of a reader declined",
     "late append",
+    "mark in a nested text",
+    "mark restored",
     "one ID at two servers",
+    "part of a mark removed",
     "reconciliation",
     "rows lost in a failover",
 ];
@@ -94,7 +97,7 @@ impl Cluster {
         } else {
             Theme::Small
         };
-        let users = Users::new(random.next_u64(), seed % 2 == 1);
+        let users = Users::new(random.next_u64(), Texts::of(seed, false));
         let mut cluster = Self {
             mutant,
             now: Micros::from_secs(1_000_000_000),

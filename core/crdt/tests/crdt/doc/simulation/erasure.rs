@@ -7,6 +7,7 @@ use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
 use quorate::crdt::sync::{HistoryOptions, Origin, StoreLayout, SyncedDoc};
 use quorate::{Micros, Random};
 
+use super::super::marks::model::{Model, attribute};
 use super::super::peers::{Steps, Wire, at, sync};
 use super::oracle::{Property, Verdict};
 use super::users::{top, within};
@@ -22,7 +23,7 @@ const SHAPES: [Shape; 6] = [
     Shape::Flag,
 ];
 
-/// Returns an update that writes marked keys, values and text, and one after which none of them shows.
+/// Returns an update that writes marked keys, values, text and attributes, and one after which none of them shows.
 pub(super) fn marked_updates(random: &mut Random) -> [Vec<u8>; 2] {
     let [mut ada, mut bob] = [(); 2].map(|()| SyncedDoc::new(random.next_u64()));
     let (map, list) = (top("marked", Shape::Map), top(MARK, Shape::List));
@@ -33,9 +34,19 @@ pub(super) fn marked_updates(random: &mut Random) -> [Vec<u8>; 2] {
     for place in [&deleted, &replaced, &reshaped, &cleared, &list, &list] {
         ada.step(1, |doc, now| fill(doc, now, place));
     }
+    let formatted = top("formatted", Shape::Text);
+    ada.step(1, |doc, now| {
+        doc.insert_text(now, &formatted, 0, "ab")?;
+        doc.format_text(now, &formatted, 0, 2, &attribute(MARK, "true"))
+    });
     sync(&mut ada, &mut bob);
     let written = ada.full_update();
 
+    // Neither of these edits can collect the attribute.
+    ada.step(2, |doc, now| doc.delete_text(now, &formatted, 0, 1));
+    bob.step(2, |doc, now| {
+        doc.format_text(now, &formatted, 1, 1, &attribute(MARK, "null"))
+    });
     for place in [&deleted, &replaced, &reshaped] {
         bob.step(2, |doc, now| fill(doc, now, place));
     }
@@ -68,7 +79,10 @@ fn fill(doc: &mut Doc, now: Micros, place: &Place) -> Result<(), DocError> {
     match place.shape() {
         Shape::Map => doc.put(now, place, Key::Name(MARK), VALUE),
         Shape::List => doc.insert(now, place, 0, VALUE).map(drop),
-        Shape::Text => doc.insert_text(now, place, 0, MARK),
+        Shape::Text => {
+            doc.insert_text(now, place, 0, MARK)?;
+            doc.format_text(now, place, 0, MARK.len(), &attribute(MARK, "true"))
+        }
         Shape::Set => doc.add(now, place, MARK),
         Shape::Counter => doc.increment(now, place, 1),
         _ => doc.raise(now, place, true),
@@ -77,10 +91,14 @@ fn fill(doc: &mut Doc, now: Micros, place: &Place) -> Result<(), DocError> {
 
 /// Erases as the server guide says, which must not change the contents of any container.
 pub(super) fn erase(synced: &mut SyncedDoc, now: Micros) -> Verdict {
+    let contents = |doc: &Doc, place: &Place| {
+        let formatting = (place.shape() == Shape::Text).then(|| Model::of(doc, place));
+        (doc.json(place), formatting)
+    };
     let doc = synced.doc();
     let before: Vec<_> = doc
         .places()
-        .map(|(_, place)| (doc.json(&place), place))
+        .map(|(_, place)| (contents(doc, &place), place))
         .collect();
     synced
         .transact(now, Origin::NONE, |doc| doc.sweep(now))
@@ -89,7 +107,7 @@ pub(super) fn erase(synced: &mut SyncedDoc, now: Micros) -> Verdict {
     synced.check_invariants();
     let changed = before
         .iter()
-        .find(|(json, place)| synced.doc().json(place) != *json);
+        .find(|(shown, place)| contents(synced.doc(), place) != *shown);
     Property::Erasure.require(changed.is_none(), || {
         format!("erasing has changed {changed:?}")
     })

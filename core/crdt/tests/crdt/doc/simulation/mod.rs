@@ -1,8 +1,8 @@
 //! A seeded simulation of documents: a server with a log, and devices whose tabs share a database.
 //!
-//! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, move,
-//! delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks are
-//! wrong, processes crash between any two steps, and disks fill up, fail an fsync, tear writes and flip bits. Some
+//! It drives [`SyncedDoc`](quorate::crdt::sync::SyncedDoc), the code that the npm package runs. Users edit, format,
+//! move, delete, undo, redo and reload. Messages are lost, repeated and reordered, connections stall and break, clocks
+//! are wrong, processes crash between any two steps, and disks fill up, fail an fsync, tear writes and flip bits. Some
 //! sessions run an older [`release`]. Then the faults stop. A second topology, in [`cluster`], has several servers on
 //! one database. The seed chooses what is large in a run.
 //!
@@ -152,12 +152,14 @@ fn every_mutant_violates_its_property() {
             | DocRule::LaterWriteWins
             | DocRule::UnresolvedTextIsRequested => Property::Merge,
             DocRule::EncodingsAreNegotiated => Property::Compatibility,
-            DocRule::UndoIsLocal | DocRule::TextUndoIsLocal | DocRule::UndoKeepsOthersEdits => {
-                Property::OwnUndo
-            }
+            DocRule::UndoIsLocal
+            | DocRule::RestoredMarksKeepTheirTime
+            | DocRule::TextUndoIsLocal
+            | DocRule::UndoKeepsOthersEdits => Property::OwnUndo,
             DocRule::UndoneContainerReturns => Property::Conflicts,
             DocRule::TextReturnsToItsPosition => Property::TextOrder,
             DocRule::IndicesAreSequential => Property::ChangeEvents,
+            DocRule::MarksFollowMerges => Property::Formatting,
             DocRule::LinksRetry => Property::Liveness,
             DocRule::ReadersCannotWrite => Property::Access,
             _ => Property::Durability,

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, DocRule, Place, Preview};
+use quorate::crdt::doc::{Doc, DocRule, FormattedOp, Place, Preview};
 use quorate::crdt::sync::{Event, HistoryId, HistoryOptions, LinkId, Origin, SyncError, SyncedDoc};
 use quorate::{Micros, Random};
 use serde_json::{Value, json};
 
-use super::super::text::edited;
+use super::super::marks::model::Model;
 use super::bulk::{self, Bulk};
 use super::mirror;
 use super::network::{ALL, CHUNK, LAST_CHUNK};
@@ -26,7 +26,7 @@ pub(super) struct Session {
     history: Option<HistoryId>,
     /// What an application and its editors would show that follow the change events, if it has subscribed.
     copy: Option<Value>,
-    editors: BTreeMap<Place, String>,
+    editors: BTreeMap<Place, Model>,
     /// The kind of the message that is arriving in chunks, by link.
     chunked: BTreeMap<LinkId, u8>,
     /// Whether the document has changed since its contents were checked.
@@ -69,6 +69,7 @@ impl Session {
     pub(super) fn watch(&mut self, has_updates: bool) {
         self.doc.subscribe(has_updates, true);
         self.doc.subscribe_text(true);
+        self.doc.subscribe_formatting(true);
         self.copy = Some(json!({}));
         let mut options = HistoryOptions::default();
         options.group_within = Micros::from_millis([0, 500][self.random.index(2)]);
@@ -228,12 +229,22 @@ impl Session {
                     }
                 }
                 (Some(Event::Text { place, ops, .. }), _) => {
-                    let text = self.editors.entry(place).or_default();
-                    *text = edited(text, &ops).unwrap_or_else(|| format!("{ops:?} in {text}"));
+                    let ops: Vec<FormattedOp> = ops.into_iter().map(Into::into).collect();
+                    self.update_editor(place, &ops)?;
+                }
+                (Some(Event::FormattedText { place, ops, .. }), _) => {
+                    self.update_editor(place, &ops)?
                 }
                 (event, _) => return Ok(event),
             }
         }
+    }
+
+    fn update_editor(&mut self, place: Place, ops: &[FormattedOp]) -> Verdict {
+        let editor = self.editors.entry(place).or_default();
+        Property::ChangeEvents.require(editor.apply(ops).is_some(), || {
+            format!("{ops:?} in {editor:?}")
+        })
     }
 
     /// Checks what the document shows, after its events were handled. A large one is checked less often.
@@ -247,6 +258,7 @@ impl Session {
         let json = doc.to_json();
         let parsed = mirror::parse(&json);
         oracle.check_contents(&self.witness.view, &json, &parsed)?;
+        oracle.check_formatting(&self.witness.view, doc)?;
         if is_final || self.random.chance(100) {
             check_encoding(doc, self.random.index(3), oracle)?;
             check_saving(&self.doc, oracle)?;
@@ -263,12 +275,12 @@ impl Session {
         let is_current = self
             .editors
             .iter()
-            .all(|(place, text)| doc.read_text(place) == *text)
+            .all(|(place, text)| Model::of(doc, place) == *text)
             && mirror::characters(&parsed)
                 == self
                     .editors
                     .values()
-                    .map(|text| text.chars().count())
+                    .map(|text| text.0.len())
                     .sum::<usize>();
         Property::ChangeEvents.require(is_current, || {
             format!("{:?} for {:.600}", self.editors, json.text)

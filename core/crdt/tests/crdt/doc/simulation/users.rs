@@ -1,9 +1,10 @@
 //! Random edits of a document. Every value and every character is unique.
 
 use quorate::crdt::Path;
-use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
+use quorate::crdt::doc::{Doc, DocError, FormattedOp, Held, Key, Place, Shape, TextOp};
 use quorate::{Micros, Random};
 
+use super::super::marks::model::{Model, random_attributes};
 use super::oracle::{Edit, FIRST_VALUE, Removes, Token};
 
 type Done = Result<Edit, DocError>;
@@ -11,6 +12,24 @@ type Done = Result<Edit, DocError>;
 /// The characters of each length in UTF-8. `#` marks values.
 const ALPHABETS: [std::ops::Range<Token>; 4] =
     [0x24..0x80, 0x80..0x800, 0x800..0xd800, 0x1_0000..0x10_0000];
+
+/// What the users of a run do with text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Texts {
+    None,
+    Plain,
+    Formatted,
+}
+
+impl Texts {
+    pub(super) fn of(seed: u64, is_required: bool) -> Self {
+        match seed % 8 {
+            1 | 3 | 5 => Self::Formatted,
+            0 | 2 | 4 | 6 if !is_required => Self::None,
+            _ => Self::Plain,
+        }
+    }
+}
 
 pub(super) struct Users {
     pub(super) random: Random,
@@ -20,11 +39,11 @@ pub(super) struct Users {
     alphabets: [std::ops::Range<Token>; 4],
     /// Which of the kinds of edit this run has. Few kinds make many conflicts.
     kinds: Vec<u64>,
-    has_text: bool,
+    texts: Texts,
 }
 
 impl Users {
-    pub(super) fn new(seed: u64, has_text: bool) -> Self {
+    pub(super) fn new(seed: u64, texts: Texts) -> Self {
         let mut random = Random::new(seed);
         let kinds = (0..=random.below(6)).map(|_| random.below(8)).collect();
         Self {
@@ -33,13 +52,13 @@ impl Users {
             values: 0,
             alphabets: ALPHABETS,
             kinds,
-            has_text,
+            texts,
         }
     }
 
     /// Makes an edit within the open step, and says what it was meant to do.
     pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros) -> Edit {
-        let done = if self.has_text && self.random.chance(600) {
+        let done = if self.texts != Texts::None && self.random.chance(600) {
             self.edit_text(doc, now)
         } else {
             self.edit_container(doc, now)
@@ -62,17 +81,17 @@ impl Users {
         index: usize,
         (count, width): (usize, usize),
     ) -> Done {
-        let mut tokens = Vec::new();
-        for _ in 0..count {
-            tokens.extend(
-                self.alphabets[width - 1..]
-                    .iter_mut()
-                    .find_map(Iterator::next),
-            );
-        }
-        let typed: String = tokens.iter().copied().filter_map(char::from_u32).collect();
+        let typed = self.characters(count, width);
         self.splice(doc, now, text, index..index, &typed)?;
-        Ok(edit(now, path_of(text), Removes::Nothing, tokens))
+        Ok(Edit {
+            characters: Some(index..index + count),
+            ..edit(
+                now,
+                path_of(text),
+                Removes::Nothing,
+                typed.chars().map(Token::from),
+            )
+        })
     }
 
     /// Deletes up to `count` characters.
@@ -162,6 +181,9 @@ impl Users {
         };
         let most = if self.random.chance(200) { 12 } else { 3 };
         let count = 1 + self.random.index(most);
+        if self.texts == Texts::Formatted && self.random.chance(400) {
+            return self.format(doc, now, &text, index);
+        }
         match self.random.below(30) {
             0 if length < 100 => clear(doc, now, &text),
             0..=10 => self.delete_text(doc, now, &text, index.saturating_sub(1), count),
@@ -172,7 +194,43 @@ impl Users {
         }
     }
 
-    /// Replaces a range of characters, by UTF-8 or by UTF-16 offsets, and compares the result with a string's.
+    /// Formats characters before an index or inserts formatted ones there, and compares the result with a model's.
+    fn format(&mut self, doc: &mut Doc, now: Micros, text: &Place, index: usize) -> Done {
+        let mut expected = Model::of(doc, text);
+        let mut typed = String::new();
+        let (range, op) = if index == 0 || self.random.chance(250) {
+            let [count, width] = [3, 4].map(|most| 1 + self.random.index(most));
+            typed = self.characters(count, width);
+            (index..index + count, TextOp::Insert(typed.clone()))
+        } else {
+            let start = self.random.index(index);
+            (start..index, TextOp::Retain(expected.units(start..index)))
+        };
+        let ops = [
+            TextOp::Retain(expected.units(0..range.start)).into(),
+            FormattedOp::new(op, random_attributes(&mut self.random)),
+        ];
+        doc.apply_text_delta(now, text, &ops)?;
+        expected.apply(&ops).expect("it fits");
+        assert_eq!(Model::of(doc, text), expected);
+        Ok(Edit {
+            characters: Some(range),
+            ..edit(
+                now,
+                path_of(text),
+                Removes::Nothing,
+                typed.chars().map(Token::from),
+            )
+        })
+    }
+
+    /// New characters of at least this width in UTF-8.
+    fn characters(&mut self, count: usize, width: usize) -> String {
+        let tokens = self.alphabets[width - 1..].iter_mut().flatten();
+        tokens.take(count).filter_map(char::from_u32).collect()
+    }
+
+    /// Replaces a range of characters, by UTF-8 or by UTF-16 offsets, and compares the result with a model's.
     fn splice(
         &mut self,
         doc: &mut Doc,
@@ -181,18 +239,18 @@ impl Users {
         range: std::ops::Range<usize>,
         typed: &str,
     ) -> Result<(), DocError> {
-        let mut expected = doc.read_text(text);
-        let [start, end] = [range.start, range.end]
-            .map(|index| expected.chars().take(index).map(char::len_utf8).sum());
-        let [from, to] = [start, end].map(|offset| expected[..offset].encode_utf16().count());
+        let mut expected = Model::of(doc, text);
+        let [start, end] = [range.start, range.end].map(|index| expected.string(0..index).len());
+        let [from, to] = [range.start, range.end].map(|index| expected.units(0..index));
         match (typed.is_empty(), self.random.chance(300)) {
             (true, true) => doc.delete_text_utf8(now, text, start, end - start)?,
             (true, false) => doc.delete_text(now, text, from, to - from)?,
             (false, true) => doc.insert_text_utf8(now, text, start, typed)?,
             (false, false) => doc.insert_text(now, text, from, typed)?,
         }
-        expected.replace_range(start..end, typed);
-        assert_eq!(doc.read_text(text), expected);
+        expected.0.drain(range.clone());
+        expected.type_text(range.start, typed);
+        assert_eq!(Model::of(doc, text), expected);
         Ok(())
     }
 
@@ -377,6 +435,7 @@ pub(super) fn edit(
         target,
         removes,
         tokens: tokens.into_iter().collect(),
+        characters: None,
         amount: 0,
         time,
     }

@@ -16,6 +16,8 @@ pub(in super::super) struct Edit {
     pub(in super::super) target: Path,
     pub(in super::super) removes: Removes,
     pub(in super::super) tokens: Vec<Token>,
+    /// The indices of the characters that it types or formats.
+    pub(in super::super) characters: Option<std::ops::Range<usize>>,
     /// What it adds to the counter `total`.
     pub(in super::super) amount: i128,
     pub(in super::super) time: Micros,
@@ -39,7 +41,7 @@ pub(in super::super) enum Removes {
 
 impl Edit {
     fn removes(&self, write: &Write) -> bool {
-        let Some(rest) = write.path.as_ref().relative_to(self.target.as_ref()) else {
+        let Some(rest) = write.owner.as_ref().relative_to(self.target.as_ref()) else {
             return false;
         };
         match &self.removes {
@@ -78,6 +80,8 @@ impl Ledger {
                 })
             };
             let is_replaced = || match write.content {
+                // Its user checks that every other character keeps its attributes.
+                Content::Mark => write.owner == edit.target,
                 Content::Position => write.path.is_under(&edit.target),
                 Content::Sum(_) if matches!(edit.removes, Removes::Baselines) => {
                     write.path.is_under(&edit.target) && write.time.0.to_be_bytes()[0] == BASELINE
@@ -183,7 +187,7 @@ impl Ledger {
             let is_right = if after.holds(id) {
                 self.obstacle(before, id).is_some()
                     || !matches!(self.obstacle(after, id), Some((_, None)))
-                    || write.content == Content::Position
+                    || matches!(write.content, Content::Position | Content::Mark)
             } else {
                 copies(id).any(|copy| is_own(copy.change))
             };

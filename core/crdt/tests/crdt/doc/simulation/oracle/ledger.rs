@@ -9,7 +9,8 @@ use quorate::crdt::doc::{Doc, Place, Shape};
 use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
 
 use super::counters::Calls;
-use super::write::{EntryId, Write, is_repair};
+use super::marks::Intent;
+use super::write::{Content, EntryId, Write, is_repair};
 use super::{Property, Verdict, Violation};
 
 pub(super) type ChangeId = usize;
@@ -72,6 +73,10 @@ pub(super) struct Ledger {
     /// The writes directly in each nested container.
     pub(super) by_container: BTreeMap<(EntryId, Option<u8>), Vec<WriteId>>,
     pub(super) counters: BTreeMap<Path, Calls>,
+    /// The marks of each text.
+    pub(super) marks: BTreeMap<Path, Vec<WriteId>>,
+    /// By the original of a mark.
+    pub(super) intents: BTreeMap<usize, Intent>,
     /// What any replica has pruned.
     pub(super) pruned: VersionVector,
     pub(super) reuses_ids: bool,
@@ -355,6 +360,9 @@ impl Ledger {
         }
         if let Some(counter) = write.counter() {
             self.counters.entry(counter).or_default().sample = id;
+        }
+        if write.content == Content::Mark {
+            self.marks.entry(write.owner.clone()).or_default().push(id);
         }
         let mut rivals = Vec::new();
         if self.changes[change].is_contested {

@@ -120,7 +120,7 @@ impl Ledger {
         inside
             .clone()
             .any(|write| match (write.content, write.entry) {
-                (Content::Sum(_), _) => false,
+                (Content::Sum(_) | Content::Mark, _) => false,
                 (_, Some(inner)) => self.winner(view, inner).is_some(),
                 _ => true,
             })

@@ -10,10 +10,11 @@ mod contents;
 mod counters;
 mod durability;
 mod ledger;
+mod marks;
 mod merges;
 mod write;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::crdt::Replicated;
 use quorate::crdt::doc::Doc;
@@ -23,6 +24,7 @@ pub(super) use durability::Losses;
 pub(super) use ledger::View;
 pub(super) use write::{FIRST_VALUE, Token};
 
+use super::super::marks::model::Model;
 use contents::History;
 use ledger::{ChangeId, Kind, Ledger};
 
@@ -40,6 +42,8 @@ pub(super) enum Property {
     Durability,
     /// No character shows twice, and two characters never change places.
     TextOrder,
+    /// A character shows the latest of the attributes that no other mark on it overwrites.
+    Formatting,
     /// Undo and redo touch nothing but the user's own edits.
     OwnUndo,
     /// A copy that follows the change events equals the document.
@@ -87,6 +91,8 @@ pub(super) struct Witness {
 pub(super) struct Oracle {
     ledger: Ledger,
     history: History,
+    /// The texts that were checked, by the hash of their characters and marks.
+    formatted: BTreeMap<u64, Model>,
     /// What the server's store held when it was last checked.
     at_server: View,
     sessions: usize,
@@ -148,7 +154,12 @@ impl Oracle {
         let after = ledger.read(doc, own)?;
         ledger.note_skipped_tombstones(before, &after);
         match call {
-            Call::Edit(edit) => ledger.check_edit(edit, before, &after, own)?,
+            Call::Edit(edit) => {
+                ledger.check_edit(edit, before, &after, own)?;
+                if let Some(own) = own {
+                    ledger.enter_marks(edit, doc, &after, own)?;
+                }
+            }
             Call::UndoOrRedo => ledger.check_undo(before, &after, own)?,
             Call::Reconcile => ledger.check_reconciliation(before, &after)?,
             Call::Other => {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use quorate::Micros;
+use quorate::codec::Reader;
 use quorate::crdt::{Dot, Live, Path};
 
 /// What makes a value, an element or a character unique in a run. A character's token is its code point.
@@ -37,6 +38,8 @@ pub(super) enum Content {
     Kept,
     /// An amount in a counter.
     Sum(i64),
+    /// Formatting in a text.
+    Mark,
 }
 
 /// An event that holds something, or a character.
@@ -44,6 +47,8 @@ pub(super) struct Write {
     pub(super) dot: Dot,
     pub(super) time: Micros,
     pub(super) path: Path,
+    /// The text of a mark, and otherwise `path`.
+    pub(super) owner: Path,
     pub(super) payload: Vec<u8>,
     pub(super) content: Content,
     /// The key or item whose value it is.
@@ -58,7 +63,8 @@ impl Write {
         (dot, time, path, payload): (Dot, Micros, Path, &[u8]),
         entries: &mut BTreeMap<Path, EntryId>,
     ) -> Option<Self> {
-        let segments: Vec<Vec<u8>> = path.segments().map(Vec::from).collect();
+        let owner = marked_text(&path).unwrap_or_else(|| path.clone());
+        let segments: Vec<Vec<u8>> = owner.segments().map(Vec::from).collect();
         let mut entry_at = |depth: usize| {
             let next = entries.len();
             *entries.entry(Path::of(&segments[..depth])).or_insert(next)
@@ -83,6 +89,7 @@ impl Write {
         let [label, .., letter] = time.0.to_be_bytes();
         let mut entry = None;
         let content = match (&key[..], &kind[..], payload) {
+            _ if owner != path => Content::Mark,
             (b"S", element, []) => Content::Token(token_in(element)?),
             (_, [0xfc, b'T'], _) => {
                 Content::Token(str::from_utf8(payload).ok()?.chars().next()?.into())
@@ -114,6 +121,7 @@ impl Write {
             dot,
             time,
             path,
+            owner,
             payload,
             content,
             entry,
@@ -126,6 +134,13 @@ impl Write {
             Content::Token(token) => Some(token),
             _ => None,
         }
+    }
+
+    /// The name and the value of a mark.
+    pub(super) fn attribute(&self) -> (&str, &str) {
+        let mut reader = Reader::new(&self.payload[7..]);
+        let mut next = || str::from_utf8(reader.bytes().expect("a mark")).expect("UTF-8");
+        (next(), next())
     }
 
     /// Whether it is in a row. A copy of it has another path.
@@ -160,6 +175,20 @@ impl fmt::Debug for Write {
             self.dot, self.content, self.path, self.time.0
         )
     }
+}
+
+/// The text of the mark at a path. No user of the simulation has a key that starts like that of a mark.
+fn marked_text(path: &Path) -> Option<Path> {
+    let segments: Vec<Vec<u8>> = path.segments().map(Vec::from).collect();
+    let [entry @ .., _, key, _] = &segments[..] else {
+        return None;
+    };
+    key.starts_with(&[1]).then_some(())?;
+    let entry = match entry {
+        [name] => Path::of([name.strip_suffix(b"\x01marks")?]),
+        nested => Path::of(nested),
+    };
+    Some(entry.child(b"\xfcT"))
 }
 
 /// Whether an event is only for older releases. The ledger leaves those out, so nothing may depend on them.

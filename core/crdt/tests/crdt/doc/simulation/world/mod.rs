@@ -13,7 +13,7 @@ use super::network::{Channel, Medium};
 use super::oracle::{Call, Losses, Oracle, Property, Verdict};
 use super::session::Session;
 use super::storage::Store;
-use super::users::Users;
+use super::users::{Texts, Users};
 use stores::Attachment;
 
 /// Rare situations, each of which 5% of the runs must reach.
@@ -33,6 +33,8 @@ pub(super) const SITUATIONS: &[&str] = &[
     "grown log replaced",
     "insertions in the middle",
     "list of several runs",
+    "mark in a nested text",
+    "mark restored",
     "message in an open step",
     "more than 128 queued updates",
     "more than 2,048 sums",
@@ -42,6 +44,7 @@ pub(super) const SITUATIONS: &[&str] = &[
     "packed update",
     "partial state",
     "preview",
+    "part of a mark removed",
     "reconciliation",
     "restart after a failed fsync",
     "second store",
@@ -128,7 +131,7 @@ impl World {
         oracle.reuses_ids = setting.reuses_eagerly || random.chance(100);
         let devices = device(processes - 1) + 1;
         let tabs = (1..devices).map(Medium::Tabs);
-        let users = Users::new(random.next_u64(), seed % 2 == 1 || theme == Theme::Text);
+        let users = Users::new(random.next_u64(), Texts::of(seed, theme == Theme::Text));
         Self {
             setting,
             time: Micros::from_secs(1_000_000_000),
