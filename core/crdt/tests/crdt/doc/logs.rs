@@ -5,9 +5,10 @@ use quorate::crdt::sync::{
 };
 use serde_json::json;
 
+use super::marks::model::{Model, attribute};
 use super::messages::fill;
 use super::peers::{Steps, at, shown, sync, updates};
-use super::{Value, test};
+use super::{Shape, Value, place, test};
 
 /// A record in the current format has 9 bytes before its update and 1 after it.
 const HEADER: usize = 9;
@@ -281,6 +282,34 @@ fn recovery_can_reapply_text_and_the_originals_do_not_double_it() {
     assert_eq!(shown(&doc), json!({"text": "First last"}));
     sync(&mut doc, &mut log.author);
     assert_eq!(shown(&doc), json!({"text": "First lost last"}));
+}
+
+#[test]
+fn recovery_can_reapply_formatting_whose_end_is_lost() {
+    fn format(doc: &mut SyncedDoc, length: usize, value: &str) {
+        let text = place("text", Shape::Text);
+        doc.step(2, |doc, now| {
+            doc.format_text(now, &text, 0, length, &attribute("color", value))
+        });
+    }
+    let edits: [Edit; 5] = [
+        |doc| doc.splice(0, 0, "abc"),
+        |doc| doc.splice(2, 0, "lost"),
+        |doc| format(doc, 3, "1"),
+        |doc| format(doc, 4, "2"),
+        |doc| format(doc, 1, "null"),
+    ];
+    let mut log = Log::of(&edits, false);
+    let model = |doc: &SyncedDoc| Model::of(doc.doc(), &place("text", Shape::Text));
+    let original = model(&log.author);
+    let (_, mut doc) = log.recover(&[1], true);
+    let recovered = model(&doc);
+    assert_eq!(
+        [0, 1, 2].map(|index| recovered.value(index, "color")),
+        [None, Some("2"), None]
+    );
+    sync(&mut doc, &mut log.author);
+    assert_eq!(model(&doc), original);
 }
 
 #[test]

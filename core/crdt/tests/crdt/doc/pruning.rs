@@ -208,11 +208,13 @@ fn edit(doc: &mut Doc, random: &mut Random, shapes: &[Shape], now: Micros) -> Re
             (_, 0) | (Shape::Counter, 1..5) => doc.clear(now, &container),
             (Shape::Counter, amount) => doc.increment(now, &container, amount.cast_signed() - 8),
             (Shape::Text, 1..8) => doc.delete_text(now, &container, index, len.min(1)),
-            (Shape::Text, 8..17) if len > 0 => {
+            (Shape::Text, 8..20) => {
+                doc.insert_text(now, &container, index, &number)?;
                 // With a generator of its own, formatting does not change the other edits of a recorded seed.
                 let style = &mut Random::new(quorate::codec::hash(number.as_bytes()));
-                let length = 1 + style.index(len - index);
-                doc.format_text(now, &container, index, length, &random_attributes(style))
+                let start = style.index(len);
+                let length = 1 + style.index(len + number.len() - start);
+                doc.format_text(now, &container, start, length, &random_attributes(style))
             }
             (Shape::Text, _) => doc.insert_text(now, &container, index, &number),
             (Shape::Set, 1..8) => doc.discard(now, &container, name).map(drop),

@@ -36,7 +36,9 @@ impl Doc {
             && shape_of_key(&key) == Some(Shape::Map)
         {
             let entry = map.child(&key);
-            if !is_mark(next) && self.held(&entry).is_some() {
+            // A mark further down belongs to a text under this key.
+            let is_key = !is_mark(next) || next.path.above(1) != entry.as_ref();
+            if is_key && self.held(&entry).is_some() {
                 return true;
             }
             // This segment sorts after every kind of container.

@@ -74,7 +74,7 @@ impl Editor {
                     }
                 }
                 Event::Update { bytes, origin } if origin == Origin::NONE => {
-                    self.outbox.push(bytes)
+                    self.outbox.push(bytes);
                 }
                 _ => {}
             }
@@ -84,8 +84,13 @@ impl Editor {
         shown
     }
 
+    /// The text when it was last checked.
+    fn model(&self) -> Model {
+        self.mirrors[0].clone()
+    }
+
     fn apply(&mut self, time: u64, ops: &[FormattedOp]) {
-        let before = self.shown();
+        let before = self.model();
         let mut expected = before.clone();
         expected.apply(ops).unwrap();
         let revision = self.synced.doc().revision();
@@ -98,13 +103,13 @@ impl Editor {
     }
 
     fn format(&mut self, time: u64, range: Range<usize>, attributes: Attributes) {
-        let model = self.shown();
+        let model = self.model();
         let [skip, op] = [0..range.start, range].map(|part| TextOp::Retain(model.units(part)));
         self.apply(time, &[skip.into(), FormattedOp::new(op, attributes)]);
     }
 
     fn insert(&mut self, time: u64, index: usize, string: &str, attributes: Attributes) {
-        let skip = TextOp::Retain(self.shown().units(0..index));
+        let skip = TextOp::Retain(self.model().units(0..index));
         self.apply(
             time,
             &[
@@ -115,7 +120,7 @@ impl Editor {
     }
 
     fn splice(&mut self, time: u64, range: Range<usize>, string: &str) {
-        let mut expected = self.shown();
+        let mut expected = self.model();
         let index = expected.units(0..range.start);
         self.synced.step(time, |doc, now| {
             doc.delete_text(now, &self.text, index, expected.units(range.clone()))?;
@@ -127,7 +132,7 @@ impl Editor {
     }
 
     fn edit(&mut self, time: u64, random: &mut Random, longest: usize) {
-        let model = self.shown();
+        let model = self.model();
         let mut range = random_range(random, &model, longest);
         if random.chance(300) {
             let end = if random.chance(300) {
@@ -167,7 +172,7 @@ impl Editor {
     }
 
     fn erase(&mut self, time: u64) {
-        let before = self.shown();
+        let before = self.model();
         self.synced.step(time, Doc::sweep);
         self.synced.prune_all();
         assert_eq!(self.shown(), before);
@@ -202,7 +207,7 @@ fn one_replica_follows_the_model_through_edits_undo_and_restore() {
         let mut editor = Editor::new(seed, ORIGINAL);
         let history = editor.synced.keep_history(HistoryOptions::default());
         let mut saved = editor.synced.doc().clone();
-        let mut states = vec![editor.shown()];
+        let mut states = vec![editor.model()];
         let mut current = 0_usize;
         for time in 1..100 {
             let revision = editor.synced.doc().revision();
@@ -229,7 +234,7 @@ fn one_replica_follows_the_model_through_edits_undo_and_restore() {
             editor.synced.end_group(history);
             if choice > 6 && editor.synced.doc().revision() != revision {
                 current += 1;
-                states.splice(current.., [editor.shown()]);
+                states.splice(current.., [editor.model()]);
             }
             assert_eq!(editor.shown(), states[current], "step {time}");
             let is_swept = editor.synced.doc().clone().sweep(at(time));
@@ -259,7 +264,7 @@ fn appending_in_alternating_formats_follows_the_model_and_keeps_marks_short() {
         let random = &mut Random::new(seed);
         let mut editor = Editor::new(seed, "a");
         for time in 0..100 {
-            let end = editor.shown().0.len();
+            let end = editor.model().0.len();
             editor.insert(
                 time,
                 end,
@@ -272,6 +277,24 @@ fn appending_in_alternating_formats_follows_the_model_and_keeps_marks_short() {
         }
         let marks = editor.synced.doc().store().iter();
         assert!(marks.map(|mark| mark.payload.len()).max() < Some(160));
+    }
+}
+
+#[test]
+fn replacing_a_stack_of_marks_keeps_the_attributes_of_an_embed_its_own() {
+    let mut editor = Editor::new(0, "a");
+    for index in 1..80 {
+        let string = ["\u{fffc}", "b", "c"][index % 3];
+        editor.insert(
+            1,
+            index,
+            string,
+            attribute("color", ["1", "1", "2"][index % 3]),
+        );
+    }
+    for index in (4..80).step_by(3).rev() {
+        editor.synced.splice(index, 0, "x");
+        assert_eq!(editor.shown().value(index, "color"), None, "at {index}");
     }
 }
 
@@ -319,7 +342,7 @@ fn collaborate(
     let mut updates: Vec<Vec<u8>> = Vec::new();
     for time in times {
         let editor = &mut editors[random.index(3)];
-        let model = editor.shown();
+        let model = editor.model();
         let range = random_range(random, &model, 10);
         let value = if random.chance(400) {
             "null".into()

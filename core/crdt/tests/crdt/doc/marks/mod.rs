@@ -131,6 +131,22 @@ fn a_map_under_the_key_of_a_text_neither_shows_nor_deletes_its_marks() {
 }
 
 #[test]
+fn undo_keeps_a_map_in_which_another_user_has_written_formatted_text() {
+    let cards = place("cards", Shape::Map);
+    let text = within(&within(&cards, "card", Shape::Map), "note", Shape::Text);
+    let [mut creator, mut writer] = [1, 2].map(doc);
+    creator.watch(true);
+    creator
+        .put(NOW, &cards, Key::Name("card"), Held::Container(Shape::Map))
+        .unwrap();
+    exchange(&mut creator, &mut writer);
+    append_bold(&mut writer, &text, "ab");
+    exchange(&mut creator, &mut writer);
+    creator.undo(NOW, &creator.undone()).unwrap();
+    assert_eq!(bold(&creator, &text), "ab");
+}
+
+#[test]
 fn equal_templates_have_the_same_marks() {
     for text in &texts() {
         let [mut first, mut second] = [1, 2].map(|seed| {

@@ -188,14 +188,16 @@ fn every_mutant_violates_its_property() {
             DocRule::UnresolvedTextIsRequested => 271,
             DocRule::UndoKeepsOthersEdits => 216,
             DocRule::LaterWriteWins => 21,
-            DocRule::LostRowsAreAppendedAgain | DocRule::ReconciliationKeepsText => 17,
+            DocRule::LostRowsAreAppendedAgain => 17,
+            DocRule::ReconciliationKeepsText => 73,
             DocRule::IndicesAreSequential => 24,
-            DocRule::LinksRetry => 13,
-            DocRule::TextReturnsToItsPosition => 7,
+            DocRule::LinksRetry => 16,
+            DocRule::RestoredMarksKeepTheirTime => 13,
+            DocRule::TextReturnsToItsPosition | DocRule::FullStateDeletesText => 7,
             DocRule::OnlyCommitsCount => 6,
             DocRule::StoreBeforeSend
             | DocRule::AuthorsConflict
-            | DocRule::FullStateDeletesText
+            | DocRule::MarksFollowMerges
             | DocRule::TextUndoIsLocal => 3,
             _ => 2,
         };

@@ -233,7 +233,7 @@ impl Session {
                     self.update_editor(place, &ops)?;
                 }
                 (Some(Event::FormattedText { place, ops, .. }), _) => {
-                    self.update_editor(place, &ops)?
+                    self.update_editor(place, &ops)?;
                 }
                 (event, _) => return Ok(event),
             }

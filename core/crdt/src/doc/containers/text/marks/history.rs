@@ -147,13 +147,19 @@ impl MarkDiff {
                 }
             }
             push(ops, TextOp::Retain(changed.start - done), Attributes::new());
+            done = changed.start;
+            let old_segments = after.with(&earlier).segments(&changed);
+            let mut next_old = 0;
             for new in &after.segments(&changed) {
-                for old in &after.with(&earlier).segments(&new.range) {
+                while done < new.range.end {
+                    let old = &old_segments[next_old];
+                    let end = old.range.end.min(new.range.end);
                     let change = old.attributes().change_to(&new.attributes());
-                    push(ops, TextOp::Retain(old.range.len()), change);
+                    push(ops, TextOp::Retain(end - done), change);
+                    next_old += usize::from(end == old.range.end);
+                    done = end;
                 }
             }
-            done = changed.end;
         }
         push(ops, TextOp::Retain(range.end - done), Attributes::new());
     }

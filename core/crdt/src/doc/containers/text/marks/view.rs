@@ -186,6 +186,13 @@ impl Segment {
         attributes
     }
 
+    /// Whether an attribute belongs to this line end or embed alone.
+    pub(super) fn is_isolated(&self, name: &str) -> bool {
+        self.shown()
+            .iter()
+            .any(|mark| mark.is_isolated && mark.name == name)
+    }
+
     /// Whether these characters need one of their marks.
     ///
     /// A counting mark is needed even if a concurrent one does the same, or two replicas could each remove one of them.

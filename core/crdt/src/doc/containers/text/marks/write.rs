@@ -6,7 +6,7 @@ use core::ops::Range;
 
 use super::attributes::{Attributes, NULL};
 use super::mark::Mark;
-use super::view::{View, units};
+use super::view::{Segment, View, units};
 use crate::doc::notes::NONE;
 use crate::doc::paths::layout::register_path;
 use crate::doc::paths::mark::{MarkId, mark_entry, mark_id};
@@ -233,8 +233,12 @@ impl Formatter<'_> {
             let attributes = segment.attributes();
             let value = attributes.value(name);
             let next = segments.get(index + 1);
-            if next.is_none_or(|next| next.attributes().value(name) != value) {
-                self.set(&(start..segment.range.end), name, value, false)?;
+            // A shared mark would let typed text inherit the attribute of a line or an embed.
+            let is_isolated = segment.is_isolated(name);
+            let continues =
+                |next: &Segment| !next.is_isolated(name) && next.attributes().value(name) == value;
+            if is_isolated || !next.is_some_and(continues) {
+                self.set(&(start..segment.range.end), name, value, is_isolated)?;
                 start = segment.range.end;
             }
         }
