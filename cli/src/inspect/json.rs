@@ -83,6 +83,7 @@ fn node(node: &Node) -> Value {
         "path": node.path,
         "kind": node.kind.name(),
         "preview": node.preview,
+        "attributes": node.attributes,
         "children": node.children,
         "bytes": node.bytes,
         "writer": node.dot.map(|dot| dot.replica.to_string()),

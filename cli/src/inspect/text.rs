@@ -224,7 +224,8 @@ fn cells(node: &Node) -> [String; 5] {
         NodeKind::Container(Shape::Map) => count(node.children, "key"),
         NodeKind::Container(Shape::List) => count(node.children, "item"),
         NodeKind::Container(Shape::Set) => count(node.children, "element"),
-        _ => node.preview.clone(),
+        _ if node.attributes.is_empty() => node.preview.clone(),
+        _ => format!("[{}] {}", node.attributes.join(", "), node.preview),
     };
     let writer = node
         .dot
@@ -250,6 +251,8 @@ fn describe(edit: &Edit) -> String {
         Action::Typed => format!("typed \"{preview}\" in {path}"),
         Action::DeletedText if edit.events == 0 => format!("deleted text of {path}"),
         Action::DeletedText => format!("deleted {characters} of {path}"),
+        Action::Formatted => format!("formatted {path} with {preview}"),
+        Action::DeletedMarks => format!("deleted marks of {path}"),
         Action::Undid => format!("undid an edit of {path}"),
         Action::Deleted | Action::Cleared if edit.events > 1 => format!("{verb} {path} ({values})"),
         _ => format!("{verb} {path}"),

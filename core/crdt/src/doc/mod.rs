@@ -91,6 +91,7 @@ pub use containers::set::handle::SetMut;
 #[cfg(feature = "serde")]
 pub use containers::text::handle::TextMut;
 pub use containers::text::marks::attributes::{Attributes, Expand, FormattedOp};
+pub(crate) use containers::text::marks::{describe_mark, kind_of};
 pub use containers::text::text_diff::TextOp;
 pub use containers::text::{Cursor, Stick};
 pub use error::DocError;
@@ -102,6 +103,7 @@ pub use history::undo::Undo;
 pub use json::Json;
 pub use paths::layout::Held;
 pub(crate) use paths::layout::register_path;
+pub(crate) use paths::mark::{is_mark, marked_text, unmarked_text};
 pub use place::{Key, Place};
 pub use rules::DocRule;
 pub use shape::Shape;

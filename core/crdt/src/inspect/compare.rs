@@ -8,7 +8,7 @@ use super::edit::{Removed, count};
 use super::text::Passage;
 use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{ConflictRule, Edit, Page, unused};
-use crate::doc::{Doc, Level, Shape, register_path};
+use crate::doc::{Doc, Level, Shape, is_mark, marked_text, register_path};
 use crate::path_order::order_of;
 use crate::text::{Spans, is_text_path};
 use crate::{AnswerError, ApplyError, Dot, Live, Path, PathRef, Record, ReplicaId, Replicated};
@@ -212,14 +212,15 @@ impl<'a> Side<'a> {
     }
 
     /// Whether a deletion is known to concern another container than a level's. A map, a list and a counter of one
-    /// name share their path.
+    /// name share their path, also with the marks of a nested text.
     fn is_beside(&self, record: &Record, depth: usize, level: &Level<'_>) -> bool {
         let removed = record
             .kills
             .first()
             .and_then(|&dot| self.other.store().get(dot));
         let levels = removed.map_or_else(Vec::new, |removed| Level::all(removed.path));
-        levels.get(depth).is_some_and(|it| it.shape != level.shape)
+        let is_among_marks = removed.is_some_and(is_mark) && depth + 1 == levels.len();
+        is_among_marks || levels.get(depth).is_some_and(|it| it.shape != level.shape)
     }
 
     /// The first new event at or under a path that passes a test.
@@ -261,7 +262,10 @@ impl<'a> Side<'a> {
                 finder.check_text(event.path, &passages);
             } else if self.new_dots.has(event.dot) && !is_bookkeeping(event) {
                 edits.push(limit, &|| self.describe_write(event));
-                finder.check_write(event);
+                match marked_text(event) {
+                    Some(text) => finder.check_mark(&text, event),
+                    None => finder.check_write(event),
+                }
             }
         });
         for record in &self.deletions {
@@ -295,9 +299,15 @@ impl<'a> Side<'a> {
                 return;
             };
             // What lies inside a deleted container is part of that deletion.
-            let is_inside = |depth: usize| depth + 1 < levels.len();
-            let obstacle = walker.obstacle(&levels, event);
-            if obstacle.is_some_and(|it| is_inside(it.depth)) || level.shape.is_none() {
+            let is_inside = match marked_text(event) {
+                Some(text) => Walker::new(self.doc)
+                    .obstacle(&Level::all(text.as_ref()), event)
+                    .is_some(),
+                None => walker
+                    .obstacle(&levels, event)
+                    .is_some_and(|it| it.depth + 1 < levels.len()),
+            };
+            if is_inside || level.shape.is_none() {
                 return;
             }
             let deleted = match level.shape {

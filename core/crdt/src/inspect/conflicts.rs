@@ -14,7 +14,7 @@ use super::visibility::{Obstacle, Walker, is_baseline, is_container};
 use super::{Conflict, ConflictRule, Edit, Outcome, Page};
 use crate::doc::{Doc, Held, Key, Level, Place, Shape};
 use crate::text::{Deletion, Span, order_of};
-use crate::{Dot, Live, PathRef, Record, Replicated};
+use crate::{Dot, Live, Path, PathRef, Record, Replicated};
 
 /// Checks the new writes of one copy, which must come in path order, against the other copy.
 pub(super) struct Finder<'a, 'list> {
@@ -97,6 +97,17 @@ impl<'a, 'list> Finder<'a, 'list> {
         {
             let rule = ConflictRule::InsertionsBothSurvive;
             self.report(rule, level, write, Rival::Write(next));
+        }
+    }
+
+    /// Reports formatting that is lost with its text. Marks merge with each other character by character.
+    pub(super) fn check_mark(&mut self, text: &Path, mark: Live<'a>) {
+        let Some(stored) = self.own.doc.store().texts.placeholders(text).next() else {
+            return;
+        };
+        let levels = Level::all(stored.path);
+        if self.in_merged.obstacle(&levels, mark).is_some() {
+            self.check_removal(&levels, mark);
         }
     }
 

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::edit::{PREVIEW, preview, preview_value, push_key, time, utf8};
 use super::{Inspection, Page};
-use crate::doc::{Doc, Held, Place, Shape};
+use crate::doc::{Doc, Held, Place, Shape, kind_of};
 use crate::numbers::decimal;
 use crate::{Dot, Micros, Replicated};
 
@@ -34,6 +34,8 @@ pub struct Node {
     pub bytes: usize,
     /// The address of a container, with which you can read and edit it.
     pub place: Option<Place>,
+    /// The sorted names of the attributes that a text shows, each up to its first `:`. Their marks count in `bytes`.
+    pub attributes: Vec<String>,
 }
 
 /// What a [`Node`] holds.
@@ -143,6 +145,9 @@ impl Inspection {
             dot: event.map(|event| event.dot),
             at: event.and_then(|event| time(event.at)),
             bytes: slot.bytes,
+            attributes: place
+                .as_ref()
+                .map_or_else(Vec::new, |place| attributes_of(doc, place)),
             place,
         }
     }
@@ -163,6 +168,20 @@ pub(super) fn preview_of(doc: &Doc, place: &Place) -> String {
         }
         Shape::Map | Shape::List | Shape::Set => String::new(),
     }
+}
+
+fn attributes_of(doc: &Doc, place: &Place) -> Vec<String> {
+    let mut kinds = Vec::<String>::new();
+    // Any other container has no delta.
+    let delta = doc.text_delta(place, 0, doc.characters(place).len());
+    for part in &delta.unwrap_or_default() {
+        for kind in part.attributes.iter().map(|(name, _)| kind_of(name)) {
+            if let Err(index) = kinds.binary_search_by(|other| (**other).cmp(kind)) {
+                kinds.insert(index, kind.into());
+            }
+        }
+    }
+    kinds
 }
 
 fn unescape(mut key: &[u8]) -> Option<Vec<u8>> {

@@ -4,10 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::doc::{Doc, Held, Level, Shape};
+use crate::doc::{Doc, Held, Level, Shape, describe_mark, marked_text, unmarked_text};
 use crate::numbers::decimal;
 use crate::text::{Deletion, Span, Spans};
-use crate::{Dot, Live, Micros, PathRef, Record, ReplicaId, Replicated};
+use crate::{Dot, Live, Micros, Path, PathRef, Record, ReplicaId, Replicated};
 
 /// The most characters in a preview.
 pub(super) const PREVIEW: usize = 80;
@@ -35,7 +35,8 @@ pub struct Edit {
     /// The time by the writer's clock. Typed text has none.
     pub at: Option<Micros>,
     /// The start of the written value, as in [`Node::preview`](super::Node::preview). For a new container it is the
-    /// container's type, such as `map`. Empty for a deletion and a move.
+    /// container's type, such as `map`, and for formatting the attribute, such as `bold: true`. Empty for a deletion
+    /// and a move.
     pub preview: String,
     /// The number of characters typed, or of events removed, where each character is one event. It is 1 for other
     /// writes, and 0 if a pruned tombstone leaves it unknown.
@@ -72,6 +73,10 @@ pub enum Action {
     Undid,
     /// Replaced an earlier value, which leaves a tombstone too.
     Overwrote,
+    /// Set or removed an attribute in a text, by writing a mark.
+    Formatted,
+    /// Deleted marks of a text, because their formatting was removed or replaced, or their characters were deleted.
+    DeletedMarks,
 }
 
 impl<T> Page<T> {
@@ -97,6 +102,16 @@ impl Edit {
 
     /// Describes a live event. For a text, the payload holds the typed characters.
     pub(super) fn of_write(docs: &[&Doc], live: Live<'_>) -> Self {
+        if let Some(text) = marked_text(live) {
+            return Self {
+                path: pointer(docs, text.as_ref()),
+                action: Action::Formatted,
+                dot: Some(live.dot),
+                at: time(live.at),
+                preview: preview(describe_mark(&text, live).as_bytes()),
+                events: 1,
+            };
+        }
         let (level, mut events) = (Level::all(live.path).pop(), 1);
         let (action, preview) = match level.and_then(|level| level.shape) {
             None => (Action::Moved, String::new()),
@@ -145,6 +160,7 @@ impl Edit {
     /// Describes a deletion of which only the path is known.
     pub(super) fn of_pruned(docs: &[&Doc], path: PathRef<'_>, events: u64) -> Self {
         let action = match Level::all(path).pop() {
+            _ if unmarked_text(path).is_some() => Action::DeletedMarks,
             Some(level) if level.shape == Some(Shape::Text) => Action::DeletedText,
             Some(level) if level.shape == Some(Shape::Flag) => Action::Disabled,
             Some(level) if path.is_register_of(&level) => Action::Undid,
@@ -152,7 +168,7 @@ impl Edit {
             _ => Action::Cleared,
         };
         Self {
-            path: pointer(docs, path),
+            path: deleted_pointer(docs, path),
             action,
             dot: None,
             at: None,
@@ -179,6 +195,8 @@ impl Action {
             Self::Disabled => "disabled",
             Self::Undid => "undid",
             Self::Overwrote => "overwrote",
+            Self::Formatted => "formatted",
+            Self::DeletedMarks => "deleted marks",
         }
     }
 }
@@ -211,6 +229,14 @@ impl<'a> Removed<'a> {
 /// The JSON Pointer of a stored path. The first document that has a list item supplies its index.
 pub(super) fn pointer(docs: &[&Doc], path: PathRef<'_>) -> String {
     pointer_of(docs, &Level::all(path), true)
+}
+
+/// The same for the path of a tombstone. Deleted marks belong to their text.
+pub(super) fn deleted_pointer(docs: &[&Doc], path: PathRef<'_>) -> String {
+    pointer(
+        docs,
+        unmarked_text(path).as_ref().map_or(path, Path::as_ref),
+    )
 }
 
 /// The same for levels, with or without the key of the last one.

@@ -7,7 +7,8 @@ use super::compression::Compression;
 use super::edit::{characters, time};
 use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{Summary, Writer};
-use crate::doc::{Doc, Held, Level, Place, Shape};
+use crate::by_path::ByPath;
+use crate::doc::{Doc, Held, Level, Place, Shape, marked_text};
 use crate::numbers::narrow;
 use crate::path_order::{common_prefix, order_of};
 use crate::text::is_text_path;
@@ -136,6 +137,8 @@ struct Builder<'a> {
     open: Vec<usize>,
     /// The top-level container of the previous event, and whether the document leaves it out.
     top: Option<(Place, bool)>,
+    /// The bytes of the marks of each text.
+    mark_bytes: ByPath<usize>,
 }
 
 pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
@@ -146,6 +149,7 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
         index: Index::default(),
         open: Vec::new(),
         top: None,
+        mark_bytes: ByPath::default(),
     };
     let value_bytes = measure(store, file_bytes, &mut builder.index.summary);
     let summary = &builder.index.summary;
@@ -155,10 +159,18 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
     );
     builder.index.add(0, Path::root().as_ref(), None);
     let mut shares = Shares::new(value_bytes, weights.iter().sum());
-    let mut weights = weights.into_iter();
-    each_event(doc, &mut |event| {
-        builder.add(event, shares.take(weights.next().unwrap_or(0)));
-    });
+    // Marks come first, because those of a top-level text are stored after it.
+    for is_marks_turn in [true, false] {
+        let mut weights = weights.iter();
+        each_event(doc, &mut |event| {
+            let weight = weights.next().copied().unwrap_or(0);
+            match (marked_text(event), is_marks_turn) {
+                (Some(text), true) => builder.add_mark(&text, event, shares.take(weight)),
+                (None, false) => builder.add(event, shares.take(weight)),
+                _ => {}
+            }
+        });
+    }
     let mut index = builder.index;
     index.order_children();
     let weight = store.journal().map(|it| EVENT_BYTES + it.kills.len()).sum();
@@ -230,7 +242,15 @@ fn weights(doc: &Doc, is_compressed: bool) -> Vec<usize> {
 }
 
 impl<'a> Builder<'a> {
-    fn add(&mut self, event: Live<'a>, bytes: usize) {
+    fn add_mark(&mut self, text: &Path, mark: Live<'_>, bytes: usize) {
+        // A text without characters is never added, so its marks count as other bytes.
+        let is_empty = self.doc.store().texts.visible(text).is_empty();
+        let bytes = if is_empty { 0 } else { bytes };
+        self.index.credit(mark.dot, mark.at, bytes);
+        *self.mark_bytes.make(text.as_ref()) += bytes;
+    }
+
+    fn add(&mut self, event: Live<'a>, mut bytes: usize) {
         let (levels, mut dot) = (Level::all(event.path), event.dot);
         let is_hidden = self.walker.obstacle(&levels, event).is_some();
         // Bookkeeping belongs to no value, so its bytes count as other bytes.
@@ -248,6 +268,7 @@ impl<'a> Builder<'a> {
                 let bytes = shares.take(text.len());
                 self.index.credit(run.dot, event.at, bytes).characters += characters(text);
             }
+            bytes += self.mark_bytes.at(event.path).unwrap_or(&0);
         } else {
             self.index.credit(dot, event.at, bytes).values += 1;
         }

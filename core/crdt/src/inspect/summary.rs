@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::edit::{Removed, pointer};
+use super::edit::{Removed, deleted_pointer};
 use super::index::{self, Index};
 use super::visibility::Walker;
 use super::{ConflictRule, Edit, Page};
@@ -69,7 +69,7 @@ pub struct Writer {
     pub characters: u64,
     /// The number of its tombstones.
     pub tombstones: usize,
-    /// The bytes of its values, characters and tombstones.
+    /// The bytes of its values, characters, marks and tombstones.
     pub bytes: usize,
     /// The latest time among its stored values and tombstones. Characters have no time.
     pub last_write: Option<Micros>,
@@ -230,7 +230,7 @@ impl Inspection {
             matches!(rest, Some([] | [b'/', ..]))
         };
         path.is_empty() || {
-            let own = pointer(&[&self.doc], stored.as_ref());
+            let own = deleted_pointer(&[&self.doc], stored.as_ref());
             is_under(&own, path) || is_under(path, &own)
         }
     }

@@ -11,6 +11,7 @@ use quorate::{Micros, Random};
 use quorate_testing::{is_full, scaled};
 use serde_json::Value;
 
+use crate::marks::bold;
 use crate::{ALL, copy, id, json, place, prune};
 
 /// Written numbers start here, above the value of any counter.
@@ -79,7 +80,17 @@ impl Users {
             (Shape::Flag, choice) => doc.raise(now, at, choice < 7),
             (Shape::Set, ..7) => doc.add(now, at, name),
             (Shape::Set, _) => doc.discard(now, at, name).map(drop),
-            (Shape::Text, ..7) => doc.insert_text(now, at, index, "añb"),
+            (Shape::Text, ..4) => doc.insert_text(now, at, index, "añb"),
+            (Shape::Text, choice @ 4..7) => {
+                doc.insert_text(now, at, index, "añb")?;
+                doc.format_text(
+                    now,
+                    at,
+                    index / 2,
+                    3,
+                    &bold(if choice < 6 { "true" } else { "null" }),
+                )
+            }
             (Shape::Text, _) => doc.delete_text(now, at, index, (len - index).min(4)),
             (Shape::List, choice) if item.is_none() && choice < 6 => doc
                 .insert_map(now, at, index, &[("x", Held::Json(&number))])
@@ -238,7 +249,10 @@ fn check_conflict(conflict: &Conflict, docs: &[Doc; 2], merged: &Inspection) {
     for (side, (edit, has_lost)) in sides(conflict).into_iter().enumerate() {
         let Some(dot) = edit.dot else { continue };
         assert!(docs[side].context().contains(dot) && !docs[1 - side].context().contains(dot));
-        if merged.doc().store().get(dot).is_some() {
+        // A mark is hidden with its text, and is not listed.
+        if edit.action == Action::Formatted {
+            assert!(has_lost, "{conflict:#?}");
+        } else if merged.doc().store().get(dot).is_some() {
             let is_hidden = hidden.iter().any(|it| it.edit.dot == Some(dot));
             assert_eq!(is_hidden, has_lost, "{conflict:#?}");
         }
@@ -298,6 +312,13 @@ fn comparisons_and_inspections_agree_with_the_json_of_random_histories() {
         {
             let covers = docs[side].context().covers(docs[1 - side].context());
             assert_eq!(missing.events == 0, covers);
+            assert!(
+                missing
+                    .edits
+                    .items
+                    .iter()
+                    .all(|edit| !edit.path.contains('\u{1}'))
+            );
             assert!(!covers || missing.edits.total == 0 && comparison.conflicts.total == 0);
             assert!(missing.edits.total > 0 || json(&docs[side]) == json(&expected));
         }

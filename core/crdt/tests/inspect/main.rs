@@ -7,6 +7,7 @@
 
 mod files;
 mod histories;
+mod marks;
 mod reports;
 mod rules;
 

@@ -108,6 +108,7 @@ pub(super) fn what_happened(edit: &Edit) -> String {
             Ok(characters) => format!("deleted {}", count(characters, "character")),
             Err(_) => verb.to_owned(),
         },
+        Action::DeletedMarks => verb.into(),
         _ if edit.preview.is_empty() => format!("{verb} it"),
         _ => format!("{verb} {}", shorten(&edit.preview, 40)),
     }

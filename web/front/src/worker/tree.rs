@@ -94,7 +94,8 @@ impl Tree {
                     format!("{shape} of {}", number(node.children as u64))
                 }
                 NodeKind::Container(shape) if node.preview.is_empty() => format!("empty {shape}"),
-                _ => node.preview,
+                _ if node.attributes.is_empty() => node.preview,
+                _ => format!("[{}] {}", node.attributes.join(", "), node.preview),
             };
             let (size, is_open) = (
                 count(node.bytes, "byte"),

@@ -9,6 +9,7 @@
 
 use alloc::vec::Vec;
 
+use super::layout::register_path;
 use super::register::REGISTER;
 use crate::codec::{hash, hash_with_seed};
 use crate::doc::Shape;
@@ -66,15 +67,30 @@ pub(crate) fn marked_text(event: Live<'_>) -> Option<Path> {
     if !may_be_mark(event.path) {
         return None;
     }
-    let entry = event.path.above(3);
+    let text = text_of(event.path.above(3))?;
+    let expected = mark_entry(&text, mark_id(&text, event.payload));
+    (event.path.above(1) == expected.as_ref()).then_some(text)
+}
+
+/// The text whose marks a tombstone at this path deletes. Only for reports: without a payload, a user's key that looks
+/// like that of a mark counts too.
+pub(crate) fn unmarked_text(tombstone: PathRef<'_>) -> Option<Path> {
+    if may_be_mark(register_path(tombstone).as_ref()) {
+        return text_of(tombstone.above(2));
+    }
+    // Clearing a text deletes the whole map. Only a top-level one has a name that says so.
+    let entry = tombstone.above(1);
+    text_of(entry).filter(|text| is_top_level(entry) && marks_path(text).as_ref() == tombstone)
+}
+
+/// The text whose marks are in the map of an entry or a top-level name.
+fn text_of(entry: PathRef<'_>) -> Option<Path> {
     let bytes = if is_top_level(entry) {
         [entry.as_bytes().strip_suffix(NAME_END)?, &END].concat()
     } else {
         Vec::from(entry.as_bytes())
     };
-    let text = PathRef::trusted(&bytes).child(Shape::Text.segment());
-    let expected = mark_entry(&text, mark_id(&text, event.payload));
-    (event.path.above(1) == expected.as_ref()).then_some(text)
+    Some(PathRef::trusted(&bytes).child(Shape::Text.segment()))
 }
 
 fn is_top_level(entry: PathRef<'_>) -> bool {

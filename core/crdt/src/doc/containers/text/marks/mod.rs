@@ -214,8 +214,14 @@ impl Doc {
     }
 }
 
+/// The attribute of a mark, such as `bold: true`. Empty if the mark is malformed.
+pub(crate) fn describe_mark(text: &Path, event: Live<'_>) -> String {
+    Mark::decode(text, event)
+        .map_or_else(String::new, |mark| mark.name.clone() + ": " + &mark.value)
+}
+
 /// The part of a name before `:`.
-fn kind_of(name: &str) -> &str {
+pub(crate) fn kind_of(name: &str) -> &str {
     let colon = name.bytes().position(|byte| byte == b':');
     colon.and_then(|colon| name.get(..colon)).unwrap_or(name)
 }
