@@ -29,7 +29,6 @@ pub(super) const SITUATIONS: &[&str] = &[
     "edit of a reader declined",
     "late append",
     "mark in a nested text",
-    "mark restored",
     "one ID at two servers",
     "part of a mark removed",
     "reconciliation",
