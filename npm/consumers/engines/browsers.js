@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { launch } from "puppeteer-core";
 
 const SIZE = { width: 1440, height: 900 };
+const WEBDRIVER_KEYS = { Backspace: "\uE003", Shift: "\uE008", Control: "\uE009" };
 
 /** The browsers that `cargo xtask test engines` has found. It reports the others as skipped. */
 export const BROWSERS = [
@@ -46,6 +47,11 @@ async function firefox(executablePath) {
     run: (script, ...parameters) => page.evaluate(script, ...parameters),
     click: (x, y) => page.mouse.click(x, y),
     type: (text) => page.keyboard.type(text),
+    async press(chord) {
+      const keys = chord.split("+");
+      for (const key of keys) await page.keyboard.down(key);
+      for (const key of keys.reverse()) await page.keyboard.up(key);
+    },
     screenshot: () => page.screenshot({ encoding: "base64" }),
     close: () => browser.close(),
   };
@@ -81,6 +87,11 @@ async function webKit(program) {
     run: (script, ...args) => request("/execute/sync", { script: `return (${script})(...arguments)`, args }),
     click: (x, y) => act("pointer", [{ type: "pointerMove", x, y }, ...press("pointer", { button: 0 })]),
     type: (text) => act("key", keys(text)),
+    async press(chord) {
+      const values = chord.split("+").map((key) => WEBDRIVER_KEYS[key] ?? key);
+      const downs = values.map((value) => ({ type: "keyDown", value }));
+      await act("key", [...downs, ...values.reverse().map((value) => ({ type: "keyUp", value }))]);
+    },
     screenshot: () => request("/screenshot"),
     close: () => group.stdin.end(),
   };

@@ -161,6 +161,5 @@ export function extraArguments(doc: Doc, list: SharedList) {
   new Set(list.ids()).forEach(list.delete, list);
   // @ts-expect-error: a range starts at an index.
   list.delete("id", 3);
-  // @ts-expect-error: a text has no formatting.
   doc.text("t").insert(0, "a", { bold: true });
 }

@@ -24,10 +24,12 @@ import { EditorHistory } from "./undo.js";
 /**
  * @typedef {object} Editor
  * @property {object} origin The origin of the editor's steps.
- * @property {(edits: Edit[], origin: unknown) => void} record Receives each step of others before any listener can
- *   react to it, so the editor always knows how it differs from the text. It must only take note.
+ * @property {(edits: Edit[], origin: unknown, delta: TextDelta) => void} record Receives each step of others before any
+ *   listener can react to it, so the editor always knows how it differs from the text. It must only take note.
  * @property {() => void} sync Makes the editor and the text equal.
  */
+
+/** @typedef {{ before: Range[], after: Range[], continues?: boolean }} Undo The selections around a step. */
 
 /** @param {unknown} text @param {UndoOptions} options */
 export function checkArguments(text, { undo, groupWithin = 0, history }) {
@@ -65,7 +67,7 @@ export class Binding {
     /** @param {TextDelta} delta @param {unknown} origin */
     const record = (delta, origin) => {
       if (this.#echo && origin === this.#echo) this.#echo = undefined;
-      else editor.record(editsOf(delta), origin);
+      else editor.record(editsOf(delta), origin, delta);
     };
     this.#subscriptions = [
       this.#session.listenToText("earlyText", idOfText(text), record),
@@ -87,23 +89,39 @@ export class Binding {
    * Writes edits as one step.
    *
    * @param {Edit[]} edits Ascending, with indices that refer to the current text.
-   * @param {{ before: Range[], after: Range[], continues?: boolean }} [undo] The selections around the step. Without
-   *   them, it cannot be undone.
+   * @param {Undo} [undo]
    */
   write(edits, undo) {
     if (edits.length === 0) return;
+    this.transact(() => {
+      for (const { from, to, insert } of [...edits].reverse()) this.#text.splice(from, to - from, insert);
+    }, undo);
+  }
+
+  /**
+   * Runs a change of the text as one step of the editor.
+   *
+   * @param {() => void} change
+   * @param {Undo} [undo] Without it, the step cannot be undone.
+   */
+  transact(change, undo) {
     const text = this.#text;
     const cursors = (/** @type {Range[]} */ ranges) => ranges.map((range) => toCursors(text, range));
     const before = undo && this.#history && cursors(undo.before);
     this.#echo = undo ? this.#editor.origin : this;
     try {
       this.#session.transact(() => {
-        for (const { from, to, insert } of [...edits].reverse()) text.splice(from, to - from, insert);
+        change();
         if (before) this.#history?.record({ before, after: cursors(undo.after) }, undo.continues ?? false);
       }, this.#echo);
     } finally {
       this.#echo = undefined;
     }
+  }
+
+  /** @param {"undo" | "redo"} direction */
+  canRevert(direction) {
+    return !this.#session.isFreed && (this.#history?.canRevert(direction) ?? false);
   }
 
   /**

@@ -3,21 +3,13 @@
 import { EditorState, Prec } from "@codemirror/state";
 import { EditorView, keymap } from "@codemirror/view";
 
-import { Presence } from "../doc/presence.js";
-import { checkFunction } from "../doc/values.js";
-import { QuorateError } from "../error.js";
 import { checkArguments } from "./binding.js";
 import { config } from "./codemirror-config.js";
 import { binding, plugin } from "./codemirror-plugin.js";
 import { remoteSelections } from "./codemirror-selections.js";
+import { checkSelectionOptions } from "./selections.js";
 
-/**
- * @typedef {object} SelectionOptions
- * @property {Presence} [presence] Pass `doc.presence` to share this editor's selection and show those of others.
- * @property {import("./selections.js").Identify} [identify] Returns the name and CSS color of a participant. By default
- *   they are the fields `name` and `color` of its presence state.
- */
-
+/** @typedef {import("./selections.js").SelectionOptions} SelectionOptions */
 /** @typedef {SelectionOptions & import("./binding.js").UndoOptions} CollaborateOptions */
 
 /**
@@ -29,17 +21,13 @@ import { remoteSelections } from "./codemirror-selections.js";
  * @returns {import("@codemirror/state").Extension}
  */
 export function collaborate(text, options = {}) {
-  const { presence, identify } = options;
   checkArguments(text, options);
-  if (identify) checkFunction(identify, "options.identify");
-  if (presence && !(presence instanceof Presence)) {
-    throw new QuorateError("bad-argument", "options.presence must be the `presence` of a document");
-  }
+  checkSelectionOptions(options);
   return [
     config.of({ ...options, text }),
     core,
     options.undo === false ? [] : undoKeys,
-    presence ? remoteSelections : [],
+    options.presence ? remoteSelections : [],
   ];
 }
 

@@ -13,10 +13,8 @@
  * @returns {Cursors}
  */
 export function toCursors(text, { anchor, head }) {
-  return [
-    cursorNear(text, anchor, anchor < head ? "right" : "left"),
-    cursorNear(text, head, head < anchor ? "right" : "left"),
-  ];
+  const start = cursorNear(text, anchor, anchor < head ? "right" : "left");
+  return [start, head === anchor ? start : cursorNear(text, head, head < anchor ? "right" : "left")];
 }
 
 /** @param {SharedText} text @param {Cursors} cursors @returns {Range} */

@@ -32,6 +32,11 @@ export class PassedHistory {
     this.#after = String(after);
   }
 
+  /** @param {"undo" | "redo"} direction */
+  canRevert(direction) {
+    return direction === "undo" ? this.#history.canUndo : this.#history.canRedo;
+  }
+
   /**
    * Reverts the last group that still has an effect. The history can hold steps that no editor made, so there is no
    * saved selection: this returns a caret after the last change to the text.
@@ -51,8 +56,7 @@ export class PassedHistory {
     });
     try {
       const version = String(session.state.version());
-      const hasStep = () => (direction === "undo" ? history.canUndo : history.canRedo);
-      while (hasStep() && String(session.state.version()) === version) history[direction]();
+      while (this.canRevert(direction) && String(session.state.version()) === version) history[direction]();
     } finally {
       unsubscribe();
     }

@@ -1,14 +1,23 @@
 // Selections in presence. A participant has one, in the field `textSelection`: that of the editor it used last.
 
+import { Presence } from "../doc/presence.js";
 import { idOfText } from "../doc/text.js";
+import { checkFunction } from "../doc/values.js";
+import { QuorateError } from "../error.js";
 import { toCursors, toRange } from "./cursors.js";
 
-/** @import { Presence } from "../doc/presence.js" */
 /** @import { SharedText } from "../doc/text.js" */
 /** @import { Range } from "./edits.js" */
 
 /** @typedef {(state: any, id: string) => { name?: string | undefined, color?: string | undefined }} Identify */
 /** @typedef {{ name: string, color: string, ranges: Range[] }} RemoteSelection */
+
+/**
+ * @typedef {object} SelectionOptions
+ * @property {Presence} [presence] Pass `doc.presence` to share this editor's selection and show those of others.
+ * @property {Identify} [identify] Returns the name and CSS color of a participant. By default
+ *   they are the fields `name` and `color` of its presence state.
+ */
 
 const RANGES_AT_MOST = 32;
 const NAME_LENGTH_MAX = 100;
@@ -17,6 +26,14 @@ const COLORS = ["#d6336c", "#1971c2", "#25803b", "#c2410c", "#7950f2", "#0b7f91"
 
 /** The editor whose selection is published. @type {WeakMap<Presence, Selections>} */
 const owners = new WeakMap();
+
+/** @param {SelectionOptions} options */
+export function checkSelectionOptions({ presence, identify }) {
+  if (identify) checkFunction(identify, "options.identify");
+  if (presence && !(presence instanceof Presence)) {
+    throw new QuorateError("bad-argument", "options.presence must be the `presence` of a document");
+  }
+}
 
 /** One editor's access to the selections in a text. */
 export class Selections {
@@ -72,7 +89,9 @@ export class Selections {
 
 /** `CSS.supports` accepts anything that has a `var()` in it. @param {unknown} color @returns {color is string} */
 function isColor(color) {
-  return typeof color === "string" && /^(#?\w+|\w+\([\w\s.,%/-]*\))$/.test(color) && CSS.supports("color", color);
+  if (typeof color !== "string" || !/^(#?\w+|\w+\([\w\s.,%/-]*\))$/.test(color)) return false;
+  // jsdom, in which applications test their editors, lacks `CSS`.
+  return globalThis.CSS?.supports("color", color) ?? true;
 }
 
 /** @param {string} id */

@@ -2,10 +2,11 @@
 
 import { locate } from "../doc/container.js";
 import { History } from "../doc/history.js";
+import { idOfText } from "../doc/text.js";
 import { toRange } from "./cursors.js";
 import { isSameText } from "./identity.js";
 
-/** @import { SharedText } from "../doc/text.js" */
+/** @import { SharedText, TextDelta } from "../doc/text.js" */
 /** @import { Cursors } from "./cursors.js" */
 
 /** @typedef {{ before: Cursors[], after: Cursors[] }} Group */
@@ -68,6 +69,11 @@ export class EditorHistory {
     this.#lastEdit = Date.now();
   }
 
+  /** @param {"undo" | "redo"} direction */
+  canRevert(direction) {
+    return this.#stacks[direction].length > 0;
+  }
+
   /**
    * Reverts the last group that still has an effect, and returns the selection to restore.
    *
@@ -83,10 +89,10 @@ export class EditorHistory {
     this.#lastEdit = -Infinity;
     for (let group; (group = this.#stacks[direction].pop());) {
       const version = String(state.version());
-      this.#history[direction]();
+      const hasFormatted = this.#revertGroup(direction);
       // The document history drops a group of which nothing was left to revert.
       if (String(state.version()) !== version) this.#stacks[isUndo ? "redo" : "undo"].push(group);
-      if (this.#text.toString() !== contents) return this.#resolve(isUndo ? group.before : group.after);
+      if (hasFormatted || this.#text.toString() !== contents) return this.#resolve(isUndo ? group.before : group.after);
     }
     return undefined;
   }
@@ -98,6 +104,19 @@ export class EditorHistory {
       if (histories.get(this.#origin) === this) histories.delete(this.#origin);
       this.#history.close();
     });
+  }
+
+  /** Returns whether formatting changed, which the string does not show. @param {"undo" | "redo"} direction */
+  #revertGroup(direction) {
+    let hasFormatted = false;
+    const note = (/** @type {TextDelta} */ delta) => (hasFormatted ||= delta.some((part) => part.attributes));
+    const unsubscribe = locate(this.#text).session.listenToText("earlyText", idOfText(this.#text), note);
+    try {
+      this.#history[direction]();
+    } finally {
+      unsubscribe();
+    }
+    return hasFormatted;
   }
 
   /** @param {Cursors[]} selection */

@@ -16,7 +16,9 @@ const GROUPS = { anyEditor: [...FIELDS, "codemirror"], fields: FIELDS, codeMirro
 cpSync(`${ROOT}/npm/consumers/editors/page`, "dist", { recursive: true });
 cpSync("node_modules/quorate/dist/quorate_bg.wasm", "dist/quorate_bg.wasm");
 writeFileSync("dist/index.html", '<!doctype html><meta charset="utf-8"><body>');
-const modules = ["./dist/editors.js", "./dist/cases.js", "quorate", "quorate/indexeddb", "quorate/tabs"];
+const { RICH_TEXT_CASES } = await import("../dist/rich-text-input.js");
+const pages = ["editors", "cases", "rich-text"].map((name) => `./dist/${name}.js`);
+const modules = [...pages, "quorate", "quorate/indexeddb", "quorate/tabs"];
 await build({
   stdin: { contents: modules.map((name) => `export * from "${name}";`).join(""), resolveDir: process.cwd() },
   bundle: true,
@@ -31,6 +33,8 @@ async function reload(page) {
 }
 
 const CASES = {
+  ...RICH_TEXT_CASES,
+
   async "IndexedDB keeps a document over reloads"(page) {
     for (const expected of ["x", "xx"]) {
       await reload(page);

@@ -14,11 +14,12 @@ const REFERENCE = join(process.env.QUORATE_ROOT, "docs/reference");
 // or the copy that the package was type-checked with.
 const asModule = (source) => `data:text/javascript,${encodeURIComponent(source)}`;
 const fromBuild = (name) => pathToFileURL(join(process.env.QUORATE_ROOT, "npm/node_modules", name, "dist/index.js"));
+const PROSEMIRROR = ["keymap", "model", "state", "transform", "view"].map((name) => `prosemirror-${name}`);
+const EDITORS = ["@codemirror/state", "@codemirror/view", "@tiptap/core", ...PROSEMIRROR];
 const PEERS = JSON.stringify({
   ws: asModule("export class WebSocket {} export class WebSocketServer {}"),
   react: asModule("export let useCallback, useMemo, useRef, useSyncExternalStore;"),
-  "@codemirror/state": fromBuild("@codemirror/state"),
-  "@codemirror/view": fromBuild("@codemirror/view"),
+  ...Object.fromEntries(EDITORS.map((name) => [name, fromBuild(name)])),
 });
 register(asModule(`export const resolve = (name, context, next) => next(${PEERS}[name] ?? name, context);`));
 
@@ -27,6 +28,8 @@ const PAGES = {
   ".": ["documents", "sets"],
   "./snapshot": ["documents"],
   "./codemirror": ["editors"],
+  "./prosemirror": ["editors"],
+  "./tiptap": ["editors"],
   "./textarea": ["editors"],
   "./react": ["editors"],
   "./raft": ["raft"],

@@ -10,7 +10,11 @@ const { exports } = JSON.parse(await readFile("node_modules/quorate/package.json
 
 /** The entries whose types name the DOM's. */
 const forEditors = ["./codemirror", "./textarea", "./react"];
-const entries = Object.keys(exports).filter((entry) => !/\.(wasm|json)$/.test(entry) && !forEditors.includes(entry));
+/** The types of their peers need a recent compiler. */
+const forRichText = ["./prosemirror", "./tiptap"];
+const entries = Object.keys(exports).filter(
+  (entry) => !/\.(wasm|json)$/.test(entry) && ![...forEditors, ...forRichText].includes(entry),
+);
 
 /** Those whose types name Node's own. */
 const forNode = ["./server", "./directory", "./raft/node"];
@@ -92,6 +96,24 @@ for (const compiler of ["typescript-5.9", "typescript"]) {
     assert.equal(await complaints(compiler, program + forPages, options), "");
   });
 }
+
+test("ProseMirror and Tiptap", async () => {
+  const richText = `${program}
+    import { Editor } from "@tiptap/core";
+    import type { Command } from "prosemirror-state";
+    import { collaborate, readNode, undo, writeNode } from "quorate/prosemirror";
+    import { Collaboration } from "quorate/tiptap";
+    const text = new Doc().text("body");
+    const editor = new Editor({ extensions: [Collaboration.configure({ text, presence: doc.presence })] });
+    editor.chain().undo().redo().run();
+    editor.registerPlugin(collaborate(text, { groupWithin: 0 }));
+    writeNode(text, readNode(text, editor.schema));
+    export const command: Command = undo;
+    // @ts-expect-error: a name is not a text.
+    Collaboration.configure({ text: "body" });
+  `;
+  assert.equal(await complaints("typescript", richText, { types: [], lib: ["es2023", "dom"] }), "");
+});
 
 test("a document is freed where its block ends", async () => {
   const using = `${program}\n{ using doc = new Doc(); doc.set("names"); }`;

@@ -1,0 +1,59 @@
+// Makes tables rectangular, so that prosemirror-tables finds nothing to repair.
+
+import { Box } from "./boxes.js";
+import { at } from "./data.js";
+import { isCell } from "./lines.js";
+
+/** How many slots a table may have for each stored row and cell. A few wide rows must not cause millions of fillers. */
+const SLOTS_PER_NODE = 100;
+
+/** Whether a row was deleted, and has only the blank cells of a concurrently added column. @param {Box} row */
+export function isDeletedRow(row, /** @type {Box[]} */ cells) {
+  if (row.node.type.spec.tableRole !== "row" || row.hasOpeningFence) return false;
+  const isBlank = (/** @type {Box} */ { node }) => node.isTextblock && node.childCount === 0;
+  return cells.every((cell) => cell.hasOpeningFence && cell.children.every(isBlank));
+}
+
+/**
+ * Shortens spans that collide or leave the table, and pads short rows on the right. Returns `undefined` if the rows
+ * cannot be shown as a table.
+ *
+ * @param {Box[]} rows
+ */
+export function fitRows(rows) {
+  const slotsMax = SLOTS_PER_NODE * rows.reduce((sum, row) => sum + 1 + row.children.length, 0);
+  /** For each column, the first row that no cell covers yet. @type {number[]} */
+  const freeFrom = [];
+  const placed = [];
+  for (const [number, row] of rows.entries()) {
+    const isTaken = (/** @type {number} */ column) => (freeFrom[column] ?? 0) > number;
+    let column = 0;
+    const cells = row.children.map((cell) => {
+      const { colspan = 1, rowspan = 1 } = cell.node.attrs;
+      const height = Math.min(rowspan, rows.length - number);
+      while (isTaken(column)) column++;
+      let width = 0;
+      for (; width < colspan && !isTaken(column); width++) freeFrom[column++] = number + height;
+      return width === colspan && height === rowspan ? cell : resize(cell, width, height);
+    });
+    if (freeFrom.length * rows.length > slotsMax) return undefined;
+    placed.push({ row, cells, width: freeFrom.filter((free) => free > number).length });
+  }
+  if (freeFrom.length === 0) return undefined;
+  return placed.map(({ row, cells, width }) => {
+    const type = cells.at(-1)?.node.type ?? row.node.type.contentMatch.defaultType;
+    const needsPadding = width < freeFrom.length && type && isCell({ type }) && !type.hasRequiredAttrs();
+    const blank = needsPadding && type.createAndFill();
+    if (blank) for (let column = width; column < freeFrom.length; column++) cells.push(Box.filler(blank));
+    if (cells.every((cell, index) => cell === at(row.children, index))) return row;
+    const padded = row.withChildren(cells);
+    return row.node.type.validContent(padded.node.content) ? padded : row;
+  });
+}
+
+/** @param {Box} cell @param {number} colspan @param {number} rowspan */
+function resize(cell, colspan, rowspan) {
+  const { type, attrs, content, marks } = cell.node;
+  const colwidth = attrs.colwidth?.slice(0, colspan);
+  return cell.fitted({ node: type.create({ ...attrs, colspan, rowspan, colwidth }, content, marks) });
+}
