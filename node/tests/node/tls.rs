@@ -80,3 +80,22 @@ async fn a_certificate_of_an_unknown_authority_works_only_if_a_peer_accepts_it()
     member.set_tls(&*second, &*second, &*first).unwrap();
     eventually(member.read(|_| ())).await.unwrap();
 }
+
+#[tokio::test]
+async fn a_node_that_no_peer_dials_connects_once_it_can_verify_its_certificate() {
+    let (mut group, right, wrong) = (Group::empty(), certificate(), certificate());
+    let config = group.config(1).tls(&*right, &*right, &*right);
+    let leader = group.insert(Node::create(config, [NodeId(1)]).await.unwrap());
+    let config = |own: &[u8]| {
+        let unplugged = group.switch.route(1, 2);
+        group.config(2).advertise(unplugged).tls(own, own, &*right)
+    };
+    let member = Node::<Store>::join(config(&right)).await.unwrap();
+    leader.add_learner(NodeId(2)).await.unwrap();
+    member.read(|_| ()).await.unwrap();
+    member.close().await.unwrap();
+
+    let member = Node::<Store>::open(config(&wrong)).await.unwrap();
+    member.set_tls(&*right, &*right, &*right).unwrap();
+    eventually(member.read(|_| ())).await.unwrap();
+}
