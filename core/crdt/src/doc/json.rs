@@ -65,21 +65,18 @@ pub(super) fn members(object: &str) -> Option<Vec<(String, &str)>> {
 /// Writes a text as a JSON string.
 pub(crate) fn put_string(out: &mut String, text: &str) {
     out.push('"');
-    let is_plain = |&byte: &u8| byte >= b' ' && byte != b'"' && byte != b'\\';
-    if text.as_bytes().iter().all(is_plain) {
-        out.push_str(text);
-        out.push('"');
-        return;
-    }
-    for character in text.chars() {
-        match character {
-            '"' | '\\' => out.extend(['\\', character]),
-            '\0'..='\x1f' => {
-                write!(out, "\\u{:04x}", u32::from(character)).expect("a string takes all");
-            }
-            _ => out.push(character),
+    let is_special = |&byte: &u8| byte < b' ' || byte == b'"' || byte == b'\\';
+    let mut rest = text;
+    // Special characters are ASCII, so `get` cannot fail. Indexing would add its panic messages to the download.
+    while let Some(index) = rest.as_bytes().iter().position(is_special) {
+        out.push_str(rest.get(..index).unwrap_or_default());
+        match rest.as_bytes()[index] {
+            byte @ (b'"' | b'\\') => out.extend(['\\', byte.into()]),
+            byte => write!(out, "\\u{:04x}", u32::from(byte)).expect("a string takes all"),
         }
+        rest = rest.get(index + 1..).unwrap_or_default();
     }
+    out.push_str(rest);
     out.push('"');
 }
 

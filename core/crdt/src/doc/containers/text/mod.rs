@@ -36,6 +36,9 @@ impl Doc {
         index: usize,
         string: &str,
     ) -> Result<(), DocError> {
+        if self.marks.is_empty() {
+            return self.insert_characters(now, text, index, string);
+        }
         self.insert_characters(now, text, index, string)?;
         self.inherit_marks(now, &text.path, index, string)
     }

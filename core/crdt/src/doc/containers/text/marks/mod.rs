@@ -63,9 +63,14 @@ impl Marks {
         }
     }
 
+    /// Whether no text has a mark.
     #[inline]
+    pub(super) fn is_empty(&self) -> bool {
+        self.by_text.is_empty()
+    }
+
     fn any_in(&self, text: &Path) -> bool {
-        !self.by_text.is_empty() && !self.of(text).is_empty()
+        !self.is_empty() && !self.of(text).is_empty()
     }
 
     fn of(&self, text: &Path) -> &MarkIndex {
@@ -182,20 +187,26 @@ impl Doc {
         let Some(mark) = Mark::decode(&text, event) else {
             return;
         };
-        let View { characters, marks } = self.view(&text);
+        let characters = self.store.texts.visible(&text);
         let start = characters.seek(mark.start.index(characters));
         if let Some(dot) = start.and_then(|gap| characters.dot_after(gap)) {
             visit(dot);
         }
-        for other in &marks.overlapping(&mark.start, &mark.end) {
-            if mark.overwrites.contains(&other.id) {
-                visit(other.dot);
+        for &id in &mark.overwrites {
+            if let Some(dot) = self.dot_of_mark(&text, id) {
+                visit(dot);
             }
         }
     }
 
     fn has_mark(&self, text: &Path, id: MarkId) -> bool {
-        self.store.live_under(&mark_entry(text, id)).any(is_mark)
+        self.dot_of_mark(text, id).is_some()
+    }
+
+    fn dot_of_mark(&self, text: &Path, id: MarkId) -> Option<Dot> {
+        let entry = mark_entry(text, id);
+        let mut events = self.store.live_under(&entry);
+        events.find(|&live| is_mark(live)).map(|live| live.dot)
     }
 
     fn view(&self, text: &Path) -> View<'_> {
@@ -207,6 +218,7 @@ impl Doc {
 
     fn formatter<'a>(&'a mut self, now: Micros, text: &'a Path) -> Formatter<'a> {
         Formatter {
+            nonce: self.session_number(now),
             doc: self,
             now,
             text,

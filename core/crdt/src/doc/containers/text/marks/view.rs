@@ -54,17 +54,31 @@ impl<'a> View<'a> {
         if self.marks.is_empty() || range.is_empty() {
             return Vec::new();
         }
-        let start = self.cursor(range.start, Stick::Right);
-        let mut end = self.cursor(range.end - 1, Stick::Right);
-        end.stick = Stick::Left;
+        let (start, end) = self.bounds(range);
         self.marks.overlapping(&start, &end)
     }
 
     /// Divides a range wherever a mark starts or ends.
     pub(super) fn segments(self, range: &Range<usize>) -> Vec<Segment> {
         let mut segments = Vec::new();
-        let marks = self.overlapping(range);
-        let mut waiting = marks.iter().map(|mark| (mark, mark.range(self.characters)));
+        if range.is_empty() {
+            return segments;
+        }
+        let (first, last) = self.bounds(range);
+        let marks = self.marks.overlapping(&first, &last);
+        // Finding a cursor in the text takes a dozen comparisons, and most lie outside a short range.
+        let clamp = |cursor: &Cursor| {
+            if !first.precedes(cursor) {
+                range.start
+            } else if cursor.precedes(&last) {
+                cursor.index(self.characters)
+            } else {
+                range.end
+            }
+        };
+        let mut waiting = marks
+            .iter()
+            .map(|mark| (mark, clamp(&mark.start)..clamp(&mark.end)));
         let mut next = waiting.next();
         let mut covering = Vec::new();
         let mut start = range.start;
@@ -80,7 +94,7 @@ impl<'a> View<'a> {
             for &(_, mark_end) in &covering {
                 end = end.min(mark_end);
             }
-            segments.push(Segment::new(start..end.min(range.end), &covering));
+            segments.push(Segment::new(start..end, &covering));
             start = end;
         }
         segments
@@ -94,12 +108,11 @@ impl<'a> View<'a> {
 
     /// Appends a range as insertions.
     pub(super) fn read(self, range: &Range<usize>, ops: &mut Vec<FormattedOp>) {
+        let string = self.string(range);
+        let mut rest = string.as_str();
         for segment in &self.segments(range) {
-            push(
-                ops,
-                TextOp::Insert(self.string(&segment.range)),
-                segment.attributes(),
-            );
+            let part = take(&mut rest, segment.range.len());
+            push(ops, TextOp::Insert(part.into()), segment.attributes());
         }
     }
 
@@ -114,6 +127,10 @@ impl<'a> View<'a> {
     /// Whether any character needs a mark. The search spreads from `near`, so that it reads little of a long one.
     pub(super) fn needs(self, mark: &Mark, near: usize) -> bool {
         let range = mark.range(self.characters);
+        // In a stack of marks with one end, each is needed only at its start.
+        if !range.is_empty() && self.at(range.start).needs(mark) {
+            return true;
+        }
         let near = near.max(range.start).min(range.end);
         let mut reach = 4_usize;
         loop {
@@ -130,6 +147,13 @@ impl<'a> View<'a> {
             }
             reach = reach.saturating_mul(8);
         }
+    }
+
+    /// The cursors before the first and after the last character of a range, which must not be empty.
+    fn bounds(self, range: &Range<usize>) -> (Cursor, Cursor) {
+        let mut end = self.cursor(range.end - 1, Stick::Right);
+        end.stick = Stick::Left;
+        (self.cursor(range.start, Stick::Right), end)
     }
 
     /// An index inside a surrogate pair stands for the start of that pair.
@@ -223,4 +247,19 @@ pub(super) fn push(ops: &mut Vec<FormattedOp>, op: TextOp, attributes: Attribute
 /// The length of a string in UTF-16 code units.
 pub(super) fn units(string: &str) -> usize {
     string.chars().map(char::len_utf16).sum()
+}
+
+/// Removes so many UTF-16 code units from the start of a string, and returns them.
+fn take<'a>(string: &mut &'a str, length: usize) -> &'a str {
+    let bytes = string.as_bytes();
+    let (mut end, mut taken) = (0, 0);
+    while taken < length {
+        let width = bytes[end].leading_ones().max(1) as usize;
+        end += width;
+        // Four bytes make a surrogate pair.
+        taken += 1 + width / 4;
+    }
+    let (start, rest) = string.split_at_checked(end).unwrap_or_default();
+    *string = rest;
+    start
 }

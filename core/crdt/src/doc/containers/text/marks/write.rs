@@ -21,6 +21,8 @@ pub(super) struct Formatter<'a> {
     pub(super) doc: &'a mut Doc,
     pub(super) now: Micros,
     pub(super) text: &'a Path,
+    /// The marks of one edit share it, so that they compress better.
+    pub(super) nonce: u64,
 }
 
 /// Characters, and the attributes that they shall get.
@@ -197,14 +199,13 @@ impl Formatter<'_> {
             return Ok(None);
         }
         let remaining = self.named(&draft.start, &draft.end, name);
-        let mut nonce = self.doc.session_number(self.now);
         loop {
-            let payload = draft.encode(nonce, &remaining);
+            let payload = draft.encode(self.nonce, &remaining);
             // An ID has 32 bits, so a text with many marks can already have it.
             if !self.doc.has_mark(self.text, mark_id(self.text, &payload)) {
                 return self.add(self.now, &payload).map(Some);
             }
-            nonce = nonce.wrapping_add(1);
+            self.nonce = self.nonce.wrapping_add(1);
         }
     }
 
