@@ -252,7 +252,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
                 write!(patches, "{ops:?}").unwrap();
             }
             for patch in doc.patches() {
-                write!(patches, "{patch:?}").unwrap();
+                // The hash covers the fields that plain text has.
+                patches.push_str(&format!("{patch:?}").replace(", formatted: []", ""));
                 patch_count += 1;
             }
         }
