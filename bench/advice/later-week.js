@@ -1,9 +1,9 @@
-// Benchmark of scaling advice on a later week, for six HPAs on each load trace.
+// Benchmark of scaling advice on a later week, for six HPAs on every three weeks of each load trace.
 //
 // Usage: node later-week.js QUORATE TRACE.csv...
 
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 
@@ -34,7 +34,7 @@ function write(name, text) {
 }
 
 function quorate(...args) {
-  return JSON.parse(execFileSync(program, [...args, ...POD, "--json"], { encoding: "utf8", stdio: "pipe" }));
+  return execFileSync(program, [...args, ...POD], { encoding: "utf8", stdio: "pipe" });
 }
 
 function manifest({ target, min, window = 300 }) {
@@ -54,10 +54,17 @@ spec:
 `;
 }
 
-/** Writes the recording, of at most two weeks, and the week after it. Both are in cores. */
-function split(file) {
+/** Cuts a trace into periods of three weeks that do not overlap. A shorter trace is one period. */
+function periods(file) {
   const lines = readFileSync(file, "utf8").trim().split("\n").slice(1);
   const rows = lines.map((line) => line.split(",")).map(([time, load]) => [Date.parse(`${time}Z`) / 1_000, +load]);
+  const periodOf = ([time]) => Math.floor((time - rows[0][0]) / (3 * WEEK));
+  const length = Math.max(periodOf(rows.at(-1)), 1);
+  return Array.from({ length }, (_, index) => rows.filter((row) => periodOf(row) === index));
+}
+
+/** Writes the recording, of at most two weeks, and the week after it. Both are in cores. */
+function split(rows) {
   const end = Math.min(rows[0][0] + 2 * WEEK, rows.at(-1)[0] - WEEK);
   const recording = rows.filter(([time]) => time < end);
   const later = rows.filter(([time]) => time >= end && time < end + WEEK);
@@ -67,40 +74,57 @@ function split(file) {
   return [write("recording.csv", csv(recording)), write("later.csv", csv(later))];
 }
 
-const cost = (outcome) => outcome.billed_node_hours;
-const overload = (outcome) => outcome.under_provisioned_min;
-const saving = (before, after) => `${(100 - (100 * cost(after)) / cost(before)).toFixed(1)}%`;
+const saving = (before, after) => 100 - (100 * after.billed_node_hours) / before.billed_node_hours;
 
-/** Whether a proposal keeps its promise, without any tolerance. */
-const HOLDS = {
-  cheapest: (before, after) => cost(after) < cost(before) && overload(after) <= overload(before),
-  safest: (before, after) => overload(after) < overload(before) && cost(after) <= cost(before),
-  trade_off: (before, after) => overload(after) < overload(before),
-};
-
-console.log("| trace | HPA | proposal | promised saving | later saving | later overload, min | holds |");
-console.log("|---|---|---|---:|---:|---:|---|");
-for (const trace of traces) {
-  const [recording, later] = split(trace);
-  const replay = (text) => quorate("scale", later, "--policy", write("later.yaml", text)).policies[0];
-  for (const hpa of HPAS) {
-    const names = [basename(trace, ".csv"), Object.values(hpa).join(" / ")];
-    const row = (...cells) => console.log(`| ${[...names, ...cells].join(" | ")} |`);
-    const { advice, warnings } = quorate("advise", recording, "--policy", write("hpa.yaml", manifest(hpa)));
-    const mark = warnings.some((it) => it.kind === "untested") ? ", untested" : "";
-    const kinds = Object.keys(HOLDS).filter((kind) => advice[kind]?.proposal);
-    if (kinds.length === 0) row("none", "", "", "", "");
-    const before = replay(manifest(hpa));
-    for (const kind of kinds) {
-      const { proposal } = advice[kind];
-      const after = replay(proposal.manifest);
-      row(
-        `${kind}${mark}: ${proposal.summary}`,
-        saving(advice.today, proposal.tested),
-        saving(before, after),
-        `${Math.round(overload(before))} → ${Math.round(overload(after))}`,
-        HOLDS[kind](before, after) ? "yes" : "no",
-      );
-    }
-  }
+/** Advises one HPA, and replays each proposal on the later week. Logs the details to standard error. */
+function trial(trace, [recording, later], hpa) {
+  const replay = (file) => JSON.parse(quorate("scale", later, "--policy", file, "--json")).policies[0];
+  const today = write("hpa.yaml", manifest(hpa));
+  const folder = mkdtempSync(join(scratch, "proposals-"));
+  const outputs = ["cheapest", "safest", "trade-off"].flatMap((kind) => [`--write-${kind}`, join(folder, kind)]);
+  // With `--json`, the command would also search for a frontier, which takes several times as long.
+  const printed = quorate("advise", recording, "--policy", today, ...outputs);
+  const range = Number(/expect 0 to ([\d.]+) min/.exec(printed)[1]);
+  const before = replay(today);
+  const judge = (kind) => {
+    if (!existsSync(join(folder, kind))) return undefined;
+    const after = replay(join(folder, kind));
+    const added = (after.under_provisioned_min - before.under_provisioned_min) / 7;
+    const isHalved = after.under_provisioned_min <= before.under_provisioned_min / 2;
+    return { saved: saving(before, after), added, isInRange: added <= range, isHalved };
+  };
+  const [headline] = printed.split("\n\n");
+  const result = { trace, hpa, headline, cheapest: judge("cheapest"), relief: judge("safest") ?? judge("trade-off") };
+  console.error(JSON.stringify(result));
+  return result;
 }
+
+function printRow(name, trials) {
+  const modest = trials.filter((it) => it.hpa.target <= 60);
+  const mean = modest.reduce((sum, it) => sum + (it.cheapest?.saved ?? 0), 0) / modest.length;
+  const savings = trials.flatMap((it) => it.cheapest ?? []);
+  const reliefs = trials.flatMap((it) => it.relief ?? []);
+  const cells = [
+    name,
+    trials.length / HPAS.length,
+    `${mean.toFixed(1)}%`,
+    `${savings.filter((it) => it.isInRange).length} of ${savings.length}`,
+    Math.max(0, ...savings.map((it) => it.added)).toFixed(1),
+    `${reliefs.filter((it) => it.isHalved).length} of ${reliefs.length}`,
+  ];
+  console.log(`| ${cells.join(" | ")} |`);
+}
+
+console.log("| trace | periods | mean saving | savings within their range | most added, min a day | overload halved |");
+console.log("|---|---:|---:|---:|---:|---:|");
+const all = [];
+for (const file of traces) {
+  const name = basename(file, ".csv");
+  const trials = periods(file).flatMap((rows) => {
+    const files = split(rows);
+    return HPAS.map((hpa) => trial(name, files, hpa));
+  });
+  printRow(name, trials);
+  all.push(...trials);
+}
+printRow("all", all);

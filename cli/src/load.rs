@@ -100,16 +100,11 @@ impl LoadArguments {
         source.open(path, false)
     }
 
-    /// Like [`Self::open`], but recognizes CPU usage, and also returns the file for its other columns.
-    pub(crate) fn open_with_unit(
-        &self,
-        path: &Path,
-        unit: Option<LoadUnit>,
-    ) -> Result<(Opened, Source), Failure> {
+    /// Returns the file without reading it.
+    pub(crate) fn source(&self, path: &Path, unit: Option<LoadUnit>) -> Result<Source, Failure> {
         let mut source = Source::new(path, self.choices()?)?;
         source.choices.unit = unit;
-        let opened = source.open(path, true)?;
-        Ok((opened, source))
+        Ok(source)
     }
 
     fn choices(&self) -> Result<Choices, Failure> {
@@ -192,7 +187,11 @@ impl Source {
         })
     }
 
-    fn open(&mut self, path: &Path, has_unit: bool) -> Result<Opened, Failure> {
+    /// Reads the file from its start. With `has_unit`, it recognizes CPU usage.
+    pub(crate) fn open(&mut self, path: &Path, has_unit: bool) -> Result<Opened, Failure> {
+        self.bytes
+            .rewind()
+            .map_err(|error| Failure::Unreadable(path.into(), error))?;
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let progress = Progress::new(READING, "");
         let mut show = |done| progress.show(done, self.length);

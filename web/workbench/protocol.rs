@@ -165,6 +165,7 @@ pub struct Sizes {
     pub request_millis: u64,
     pub cpu_request_milli: Option<u64>,
     pub cpu_limit_milli: Option<u64>,
+    pub start_up_seconds: u64,
     pub overload_percent: u32,
     pub peak_nodes: u32,
     pub min_nodes: u32,
@@ -209,12 +210,11 @@ pub struct Tuned {
 
 #[derive(Serialize, Deserialize)]
 pub struct Advice {
-    /// Says on which parts of the recording the settings were chosen and tested.
+    /// States the budget of a saving, and the range to expect.
     pub method: String,
-    /// The heading of the table, which names the tested part.
+    /// The heading of the table, which gives the length of the recording.
     pub period: String,
-    /// Today's results on the tested part, and on the whole recording.
-    pub today: [Outcome; 2],
+    pub today: Outcome,
     /// The headline describes the first.
     pub suggestions: Vec<Suggestion>,
 }
@@ -222,9 +222,9 @@ pub struct Advice {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Suggestion {
     pub kind: String,
-    /// The new settings, and their results on the tested part and on the whole recording.
+    /// The new settings, and their result.
     pub entry: Entry,
-    pub outcomes: [Outcome; 2],
+    pub outcome: Outcome,
     /// A unified diff, or a list of changes.
     pub diff: String,
     /// The name and the bytes of the changed manifest.

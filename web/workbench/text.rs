@@ -4,7 +4,9 @@ use quorate::Micros;
 use quorate_engine::format::thousands;
 
 /// The advisor's phrases for time above the utilization limit, and ours. On this site, "overloaded" means above 100%.
-const PHRASES: [(&str, &str); 7] = [
+const PHRASES: [(&str, &str); 9] = [
+    ("overload budget", "budget for time above {}"),
+    ("min more overload", "more min above {}"),
     ("overload line", "limit of {}"),
     ("overload level", "limit of {}"),
     ("min of overload", "min above {}"),

@@ -1,23 +1,38 @@
 //! Range queries against the HTTP API of Prometheus.
 
+mod cluster;
+pub(crate) mod options;
+mod pods;
 pub(crate) mod queries;
+pub(crate) mod recorder;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
-use std::time::Duration;
-use std::{fs, io};
+use std::time::{Duration, UNIX_EPOCH};
+use std::{fs, io, thread};
 
 use serde::Deserialize;
-use ureq::Agent;
-use ureq::http::{HeaderName, HeaderValue, StatusCode, Uri};
+use ureq::http::{HeaderName, HeaderValue, Response, StatusCode, Uri};
 use ureq::tls::{Certificate, RootCerts, TlsConfig};
+use ureq::{Agent, Body};
 
-/// The points in one request. Prometheus refuses more than 11,000.
-const MAX_POINTS: i64 = 10_080;
+/// The points in one request. Prometheus visits every series at every point, so pod churn makes long ranges slow.
+const MAX_POINTS: i64 = 2_880;
+/// A range that the server cannot evaluate is halved down to this size.
+const MIN_POINTS: i64 = 45;
+/// The seconds to wait before each retry, unless the server names a time.
+const PAUSES: [u64; 4] = [1, 2, 4, 8];
 
 /// Values by their Unix time in seconds.
-pub(crate) type Series = BTreeMap<i64, f64>;
+type Series = BTreeMap<i64, f64>;
+type Labels = BTreeMap<String, String>;
+type Matrix = BTreeMap<Labels, Series>;
+
+/// A missing label is the same as an empty one.
+fn label<'a>(labels: &'a Labels, name: &str) -> &'a str {
+    labels.get(name).map_or("", String::as_str)
+}
 
 /// A client for one server. Its errors are sentences without credentials.
 pub(crate) struct Client {
@@ -27,6 +42,7 @@ pub(crate) struct Client {
     shown: String,
     headers: Vec<(HeaderName, HeaderValue)>,
     has_credentials: bool,
+    timeout: Duration,
 }
 
 #[derive(Deserialize)]
@@ -40,16 +56,18 @@ struct Reply {
     /// `VictoriaMetrics` sets this instead of a warning.
     #[serde(default)]
     is_partial: bool,
-    data: Option<Matrix>,
+    data: Option<Data>,
 }
 
 #[derive(Deserialize)]
-struct Matrix {
+struct Data {
     result: Vec<Samples>,
 }
 
 #[derive(Deserialize)]
 struct Samples {
+    #[serde(default)]
+    metric: Labels,
     values: Vec<(f64, String)>,
 }
 
@@ -98,56 +116,92 @@ impl Client {
             shown: format!("{scheme}://{host}"),
             headers: parse_headers(headers)?,
             has_credentials: authority.as_str().contains('@'),
+            timeout,
         })
     }
 
-    /// Evaluates a query that returns at most one series, every `step` seconds. Times without a value are left out.
+    /// Evaluates a query every `step` seconds, ending at the end of `times`. Times without a value are left out.
     pub(crate) fn range(
         &self,
         query: &str,
         times: &RangeInclusive<i64>,
         step: i64,
-    ) -> Result<Series, String> {
-        let mut series = Series::new();
-        let mut start = *times.start();
+    ) -> Result<Matrix, String> {
+        let mut matrix = Matrix::new();
+        let mut start = times.start() + (times.end() - times.start()) % step;
+        let mut points = MAX_POINTS;
         while start <= *times.end() {
-            let end = (start + (MAX_POINTS - 1) * step).min(*times.end());
-            let result = self.request(query, start, end, step)?;
-            if result.len() > 1 {
+            let end = (start + (points - 1) * step).min(*times.end());
+            let (status, reply) = self.request(query, [start, end, step])?;
+            // A query that loads too many samples gets this status.
+            if status == StatusCode::UNPROCESSABLE_ENTITY && (end - start) / step >= MIN_POINTS {
+                points = (end - start) / step / 2 + 1;
+                continue;
+            }
+            if reply.status != "success" {
                 return Err(format!(
-                    "a query returned {} series; combine them with sum() or max()",
-                    result.len()
+                    "Prometheus refused a query: {}",
+                    self.redacted(&reply.error)
                 ));
             }
-            for (time, value) in result.iter().flat_map(|it| &it.values) {
-                if let Ok(value @ 0.0..f64::INFINITY) = value.parse() {
-                    #[expect(
-                        clippy::cast_possible_truncation,
-                        reason = "the steps are whole seconds"
-                    )]
-                    series.insert(*time as i64, value);
-                }
+            for samples in reply.data.into_iter().flat_map(|data| data.result) {
+                #[expect(
+                    clippy::cast_possible_truncation,
+                    reason = "the steps are whole seconds"
+                )]
+                let values =
+                    samples
+                        .values
+                        .iter()
+                        .filter_map(|(time, value)| match value.parse() {
+                            Ok(value @ 0.0..f64::INFINITY) => Some((*time as i64, value)),
+                            _ => None,
+                        });
+                matrix.entry(samples.metric).or_default().extend(values);
+            }
+            // A sum that lacks some pods looks like a lower load. Remarks on the query's style are harmless, and so is
+            // the warning of Thanos for a range before its oldest data.
+            let warning = reply
+                .warnings
+                .iter()
+                .find(|it| !it.starts_with("PromQL info"));
+            let is_before_data = matrix.is_empty() && end < *times.end();
+            if (warning.is_some() || reply.is_partial) && !is_before_data {
+                let reason = warning.map_or("some storage did not answer", String::as_str);
+                return Err(format!(
+                    "the reply may be partial ({}); try again",
+                    self.redacted(reason)
+                ));
             }
             start = end + step;
         }
-        Ok(series)
+        Ok(matrix)
     }
 
-    fn request(
-        &self,
-        query: &str,
-        start: i64,
-        end: i64,
-        step: i64,
-    ) -> Result<Vec<Samples>, String> {
+    /// Sends a query, and repeats it while the server is busy.
+    fn send(&self, query: &str, range: [i64; 3]) -> Result<Response<Body>, ureq::Error> {
+        let mut pauses = PAUSES.into_iter();
+        loop {
+            let mut request = self.agent.get(&self.endpoint).query("query", query);
+            for (name, value) in ["start", "end", "step"].into_iter().zip(range) {
+                request = request.query(name, value.to_string());
+            }
+            for (name, value) in &self.headers {
+                request = request.header(name, value);
+            }
+            let response = request.call()?;
+            let seconds = pauses.next().map(|it| retry_after(&response).unwrap_or(it));
+            match seconds.map(Duration::from_secs) {
+                Some(pause) if is_busy(response.status()) && pause <= self.timeout => {
+                    thread::sleep(pause);
+                }
+                _ => return Ok(response),
+            }
+        }
+    }
+
+    fn request(&self, query: &str, range: [i64; 3]) -> Result<(StatusCode, Reply), String> {
         let address = &self.shown;
-        let mut request = self.agent.get(&self.endpoint).query("query", query);
-        for (name, value) in [("start", start), ("end", end), ("step", step)] {
-            request = request.query(name, value.to_string());
-        }
-        for (name, value) in &self.headers {
-            request = request.header(name, value);
-        }
         let failed = |error| match error {
             ureq::Error::Timeout(_) => {
                 format!("{address} did not answer in time; raise --timeout, or lower --days")
@@ -161,7 +215,7 @@ impl Client {
                 self.redacted(&error.to_string())
             ),
         };
-        let mut response = request.call().map_err(failed)?;
+        let mut response = self.send(query, range).map_err(failed)?;
         let status = response.status();
         if status.is_redirection() {
             return Err(format!(
@@ -174,30 +228,14 @@ impl Client {
             ));
         }
         let body = response.body_mut().read_to_vec().map_err(failed)?;
-        let Ok(reply) = serde_json::from_slice::<Reply>(&body) else {
-            return Err(format!(
-                "{address} answered {status}, but not as the Prometheus API does; check the address"
-            ));
-        };
-        if reply.status != "success" {
-            return Err(format!(
-                "Prometheus refused a query: {}",
-                self.redacted(&reply.error)
-            ));
-        }
-        // A sum that lacks some pods looks like a lower load. Remarks on the query's style are harmless.
-        let warning = reply
-            .warnings
-            .iter()
-            .find(|it| !it.starts_with("PromQL info"));
-        if warning.is_some() || reply.is_partial {
-            let reason = warning.map_or("some storage did not answer", String::as_str);
-            return Err(format!(
-                "the reply may be partial ({}); try again",
-                self.redacted(reason)
-            ));
-        }
-        Ok(reply.data.map(|data| data.result).unwrap_or_default())
+        let reply = serde_json::from_slice(&body).map_err(|_| {
+            if !is_busy(status) && !status.is_server_error() {
+                return format!("{address} answered {status}, but not as the Prometheus API does; check the address");
+            }
+            let text = self.redacted(&String::from_utf8_lossy(&body));
+            format!("{address} answered {status} ({:.200}); try again later", text.trim())
+        })?;
+        Ok((status, reply))
     }
 
     /// A server may quote the request in its messages.
@@ -205,7 +243,10 @@ impl Client {
         let mut text = message.replace(char::is_control, " ");
         for (_, value) in &self.headers {
             for word in String::from_utf8_lossy(value.as_bytes()).split_whitespace() {
-                text = text.replace(word, "…");
+                // A value such as the tenant `1` is no secret, and occurs in every address.
+                if word.len() > 3 {
+                    text = text.replace(word, "…");
+                }
             }
         }
         if self.has_credentials && (text.contains('@') || text.contains("Basic")) {
@@ -213,6 +254,28 @@ impl Client {
         }
         text
     }
+}
+
+/// The Unix time in seconds.
+pub(crate) fn now() -> i64 {
+    UNIX_EPOCH
+        .elapsed()
+        .map_or(0, |time| time.as_secs().cast_signed())
+}
+
+fn is_busy(status: StatusCode) -> bool {
+    matches!(status.as_u16(), 429 | 502..=504)
+}
+
+/// The seconds to wait. The header has either those or a date.
+fn retry_after(response: &Response<Body>) -> Option<u64> {
+    let text = response.headers().get("retry-after")?.to_str().ok()?;
+    text.parse().ok().or_else(|| {
+        let date = jiff::fmt::rfc2822::DateTimeParser::new()
+            .parse_timestamp(text)
+            .ok()?;
+        u64::try_from(date.as_second() - now()).ok()
+    })
 }
 
 fn is_untrusted(error: &io::Error) -> bool {

@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 
 use quorate_manifests::hpa::Identity;
 
-/// The series without a container is the whole pod, and `POD` is its sandbox. `max` counts a container once, although
-/// two jobs scrape it. `rate` handles restarts.
+/// A starting point for `--cpu-query`. The series without a container is the whole pod, and `POD` is its sandbox.
 pub(crate) const CPU: &str = concat!(
     "sum(max by (pod, container) (rate(container_cpu_usage_seconds_total",
     r#"{namespace="$namespace", pod=~"$pods", container!="", container!="POD"}[$window])))"#
@@ -17,11 +16,36 @@ pub(crate) const REPLICAS: &str = concat!(
     r#" or max(kube_$kind_status_replicas{namespace="$namespace", $kind="$workload"})"#
 );
 
-/// The samples in an hour, which give the scrape interval.
-pub(crate) const SAMPLES: &str = r#"max(count_over_time(container_cpu_usage_seconds_total{namespace="$namespace", pod=~"$pods"}[1h]))"#;
+/// The matcher to which `--selector` is appended.
+const NAMESPACE: &str = r#"namespace="$namespace""#;
+pub(super) const PODS: &str = r#"namespace="$namespace", pod=~"$pods""#;
+pub(super) const HPA: &str = r#"namespace="$namespace", horizontalpodautoscaler="$hpa""#;
+pub(super) const WORKLOAD: &str = r#"namespace="$namespace", $kind="$workload""#;
+pub(super) const READY: &str =
+    r#"kube_pod_status_ready{namespace="$namespace", pod=~"$pods", condition="true"}"#;
 
-/// Replaces the placeholders in a query.
-pub(crate) fn fill(template: &str, identity: &Identity, window_seconds: u32) -> String {
+/// Matchers for the series of containers, and for those of whole pods. Some stores have only the latter.
+pub(super) const LEVELS: [&str; 2] = [r#"container!="", container!="POD""#, r#"container="""#];
+
+/// Parses label matchers. Their quotes are optional, because a shell removes them.
+pub(crate) fn selector(text: &str) -> Result<String, &'static str> {
+    let matchers = text.trim_matches(['{', '}', ' ', ',']);
+    if matchers.contains(['"', '\'']) {
+        return Ok(matchers.to_owned());
+    }
+    let quoted = matchers.split(',').map(|matcher| {
+        let (name, value) = matcher.split_at(matcher.rfind(['=', '~'])? + 1);
+        Some(format!(r#"{name}"{}""#, escaped(value.trim())))
+    });
+    let all: Option<Vec<_>> = quoted.collect();
+    Ok(all
+        .ok_or("expected label matchers, such as cluster=production")?
+        .join(","))
+}
+
+/// Adds the selectors to a query, and replaces its placeholders other than `$window`.
+pub(super) fn fill(template: &str, identity: &Identity, selectors: &[String]) -> String {
+    let matchers = [&[NAMESPACE.to_owned()], selectors].concat().join(", ");
     let is_stateful = identity.target_kind == "StatefulSet";
     let values = [
         (
@@ -39,13 +63,11 @@ pub(crate) fn fill(template: &str, identity: &Identity, window_seconds: u32) -> 
             },
         ),
         ("$pods", &pods(&identity.target_name, is_stateful)),
-        ("$window", &format!("{window_seconds}s")),
     ];
-    values
-        .iter()
-        .fold(template.to_owned(), |query, (name, value)| {
-            query.replace(name, &escaped(value))
-        })
+    values.iter().fold(
+        template.replace(NAMESPACE, &matchers),
+        |query, (name, value)| query.replace(name, &escaped(value)),
+    )
 }
 
 /// A regular expression for the names of a workload's pods. Prometheus anchors it, so `web` excludes `web-api`.

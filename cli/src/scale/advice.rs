@@ -175,18 +175,17 @@ fn row(name: &str, outcome: study::Outcome, change: String) -> [String; 7] {
 
 /// One table of today and the proposals, and the diff of the first.
 fn proposals(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
-    let mut table = table(&format!("last {:.0} h", advice.tested_on.hours));
+    let mut table = table(&format!("in {:.0} h", advice.tested_on.hours));
     table.0.push(row("today", advice.today, String::new()));
     table.0.extend(
         advice
             .proposals()
             .map(|(kind, it)| row(kind, it.tested, it.summary.clone())),
     );
-    writeln!(f, "{table}")?;
+    writeln!(f, "{table}\n{} (--overload-budget)\n", advice.method())?;
     let Some((_, first)) = advice.proposals().next() else {
         return Ok(());
     };
-    writeln!(f, "{}\n", words::PAST_LOAD)?;
     if let Some(diff) = &first.diff {
         let options: Vec<_> = advice
             .proposals()

@@ -19,7 +19,7 @@ use std::process::ExitCode;
 use quorate::autoscale::Strategy;
 use quorate_advisor::comparison::{Comparison, ComparisonOptions, compare};
 use quorate_advisor::report::Report;
-use quorate_advisor::study::Findings;
+use quorate_advisor::study::{Findings, Warning, WarningKind};
 use quorate_advisor::sweep::{Sweep, sweep};
 
 use self::options::StudyArguments;
@@ -55,9 +55,17 @@ pub(crate) fn run(arguments: &ScaleArguments) -> Result<ExitCode, Failure> {
     if prepared.study.contenders().is_empty() || !arguments.sweep.is_empty() {
         prepared.require_first()?;
     }
+    let mut findings = prepared.study.findings().clone();
+    if prepared.is_relative {
+        let text = "The load may be CPU usage, but its unit or the CPU request is unknown. It is replayed as requests, \
+                    by default relative to its peak.";
+        findings
+            .warnings
+            .push(Warning::new(WarningKind::UnknownUnit, text.to_owned()));
+    }
     let outcome = Outcome {
         prepared: &prepared,
-        findings: prepared.study.findings().clone(),
+        findings,
         comparison: compare_all(common, &prepared)?,
         sweep: search(arguments, &prepared)?,
     };

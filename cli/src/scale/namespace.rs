@@ -1,30 +1,29 @@
 //! `quorate advise --prometheus`: fetches a recording for each autoscaler of a namespace, and judges it.
 
 use std::error::Error;
-use std::fmt::Write as _;
 use std::io::{self, Cursor, IsTerminal, Read};
 use std::ops::RangeInclusive;
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 use std::{fs, thread};
 
 use quorate_advisor::study::{Findings, Manifest, Study, Subject, Tuning};
 use quorate_manifests::Excerpt;
-use quorate_manifests::hpa::{Identity, NodeSize};
+use quorate_manifests::hpa::NodeSize;
 use quorate_traces::{Choices, Trace, decoded};
 
-use super::options::{PrometheusArguments, StudyArguments};
+use super::options::StudyArguments;
 use super::overview::{Judged, Overview};
 use crate::failure::Failure;
 use crate::progress::Progress;
-use crate::prometheus::{Client, Series, queries};
+use crate::prometheus::options::PrometheusArguments;
+use crate::prometheus::recorder::{Recorder, STEP};
+use crate::prometheus::{Client, now, queries};
 use crate::{atomic, policy};
 
-/// The seconds between two rows.
-const STEP: i64 = 60;
 /// More requests at once would burden a server that also evaluates alerts.
 const MAX_THREADS: usize = 4;
 
@@ -45,15 +44,11 @@ pub(super) fn advise(
     if source.show_queries {
         eprintln!(
             "--cpu-query '{}'\n--replicas-query '{}'",
-            source.cpu_query, source.replicas_query
+            source.cpu_query.as_deref().unwrap_or(queries::CPU),
+            source.replicas_query
         );
     }
     let excerpts = read_manifests(&study.policy)?;
-    let now = || {
-        UNIX_EPOCH
-            .elapsed()
-            .map_or(0, |time| time.as_secs().cast_signed())
-    };
     let end = source.end.unwrap_or_else(now) / STEP * STEP;
     // A wrong address or password is one error, not one for each autoscaler.
     client
@@ -118,7 +113,10 @@ impl Survey<'_> {
                         let mut judged = Judged::new(&excerpt.name);
                         match self.judge(excerpt, &mut judged) {
                             Ok(findings) => judged.findings = Some(findings),
-                            Err(error) => judged.error = Some(error.to_string()),
+                            Err(error) => {
+                                judged.error =
+                                    Some(error.to_string().replace(char::is_control, " "));
+                            }
                         }
                         let _ = sender.send(judged);
                     }
@@ -137,16 +135,30 @@ impl Survey<'_> {
     }
 
     fn judge(&self, excerpt: &Excerpt, judged: &mut Judged) -> Result<Findings, Box<dyn Error>> {
+        if let Some(reason) = &excerpt.obstacle {
+            return Err(reason.as_str().into());
+        }
         let stem = judged.file_stem();
-        let text = format!("{}{}", excerpt.autoscaler, excerpt.workload);
-        let found = quorate_manifests::read(&text, None, NodeSize::default())?;
-        let mut identity = found.identity.clone();
-        identity
-            .namespace
-            .get_or_insert_with(|| self.source.namespace.clone());
-        let csv = self.fetch(&identity, &mut judged.notes)?;
+        let found = quorate_manifests::read(&excerpt.autoscaler, None, NodeSize::default())?;
+        let mut inputs = self.study.inputs();
+        let recorder = Recorder {
+            client: &self.client,
+            source: self.source,
+            inputs: &inputs,
+            autoscaler: &found,
+            times: self.times.clone(),
+            notes: &mut judged.notes,
+        };
+        let mut pods = excerpt.template.clone();
+        let csv = recorder.record(&mut pods)?;
+        let workload = pods.to_yaml(&found.identity);
+        let text = format!("{}{workload}", excerpt.autoscaler);
+        // A Knative service contains its pod template, whose `env` may hold secrets.
+        let is_savable = !excerpt.workload.is_empty() || excerpt.template.containers.is_empty();
         self.save(&format!("{stem}.csv"), &csv)?;
-        self.save(&format!("{stem}.yaml"), &text)?;
+        if is_savable {
+            self.save(&format!("{stem}.yaml"), &text)?;
+        }
 
         // The recording takes the way of a file, so that the saved one gives the same answer.
         let choices = Choices::default();
@@ -157,7 +169,6 @@ impl Survey<'_> {
             Manifest::new(format!("{stem}.yaml"), text, None),
         );
         let ticks = self.study.refinement(&opened.trace, Some(&subject.policy));
-        let mut inputs = self.study.inputs();
         let needed = quorate_advisor::unmeasured(&subject.policy);
         inputs.mappings.retain(|it| {
             needed.iter().any(|name| name.as_str() == it.metric)
@@ -185,68 +196,17 @@ impl Survey<'_> {
             .into_iter()
             .chain(&mut advice.trade_off)
         {
-            // Applying the workload too would reset its replicas, and perhaps its image.
+            // The recorded workload must not be applied.
             if let Some(manifest) = offer.proposal.as_mut().and_then(|it| it.manifest.as_mut()) {
-                manifest.truncate(manifest.len() - excerpt.workload.len());
+                manifest.truncate(manifest.len() - workload.len());
             }
         }
         for (kind, proposal) in advice.proposals() {
-            if let Some(manifest) = &proposal.manifest {
+            if is_savable && let Some(manifest) = &proposal.manifest {
                 self.save(&format!("{stem}.{kind}.yaml"), manifest)?;
             }
         }
         Ok(findings)
-    }
-
-    /// Returns the recording as CSV.
-    fn fetch(&self, identity: &Identity, notes: &mut Vec<String>) -> Result<String, String> {
-        let query = |template: &str, window, step| -> Result<Series, String> {
-            let query = queries::fill(template, identity, window);
-            if self.source.show_queries {
-                eprintln!("{query}");
-            }
-            self.client.range(&query, &self.times, step)
-        };
-        let mut window = 180;
-        if self.source.cpu_query.contains("$window")
-            && let Some(samples) = query(queries::SAMPLES, 0, 6 * 3_600)?
-                .into_values()
-                .reduce(f64::max)
-        {
-            // A rate needs two samples, also if one is late. A longer window would flatten the peaks.
-            window = (60..3_600)
-                .step_by(30)
-                .find(|&it| f64::from(it) * samples >= 2.9 * 3_600.0)
-                .unwrap_or(3_600);
-        }
-        let cores = query(&self.source.cpu_query, window, STEP)?;
-        if cores.len() < 2 {
-            return Err(
-                "Prometheus has no CPU usage for its pods; check the queries with --show-queries"
-                    .to_owned(),
-            );
-        }
-        let replicas = query(&self.source.replicas_query, window, STEP)?;
-        if replicas.is_empty() {
-            notes.push("Prometheus has no replica counts, so the replay is unchecked.".to_owned());
-        }
-        if let percent @ ..95 = cores.len() * 100 / (usize::from(self.source.days) * 1_440) {
-            notes.push(format!(
-                "Prometheus has CPU usage for only {percent}% of the {} days.",
-                self.source.days
-            ));
-        }
-        // The reader takes a column that starts with many empty cells for no column at all.
-        let first = replicas.keys().next().copied().unwrap_or(0);
-        if cores.range(..first).count() > 60 {
-            notes.push("The CPU usage before the first replica count was left out.".to_owned());
-        }
-        let mut csv = "time,cpu_cores,replicas\n".to_owned();
-        for (time, cores) in cores.range(first..) {
-            let count = replicas.get(time).map(f64::to_string).unwrap_or_default();
-            let _ = writeln!(csv, "{time},{cores:.3},{count}");
-        }
-        Ok(csv)
     }
 
     fn save(&self, name: &str, text: &str) -> Result<(), Failure> {

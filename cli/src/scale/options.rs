@@ -13,7 +13,7 @@ use quorate_traces::{GapRule, Interpolation, LoadUnit, Refinement, Trace};
 
 use crate::input::{Delay, Span};
 use crate::load::LoadArguments;
-use crate::prometheus::queries;
+use crate::prometheus::options::PrometheusArguments;
 
 /// The recording, the policies and the service, which both commands take.
 #[derive(Debug, Args)]
@@ -44,7 +44,7 @@ pub(crate) struct StudyArguments {
     /// Append *FACTOR to multiply, and /replica to divide by the ready replicas. Can be repeated.
     #[arg(long, value_name = "METRIC=SOURCE")]
     metric: Vec<MetricMapping>,
-    /// The time from ordering a node until it serves requests [default: 120s]
+    /// The time from ordering a node until it serves requests [default: as recorded, or 120s]
     #[arg(long, value_name = "TIME")]
     start_up: Option<Delay>,
     /// The utilization above which replicas count as overloaded, in percent of their CPU request [default: 80]
@@ -58,15 +58,19 @@ pub(crate) struct StudyArguments {
     /// [default: 100, or what the peak or a policy needs]
     #[arg(long, value_name = "N")]
     max_nodes: Option<u32>,
+    /// In advice, the overload that a saving may add to each day, in minutes or as a time such as 30s [default: 1]
+    #[arg(long, value_name = "TIME", value_parser = budget)]
+    overload_budget: Option<Delay>,
     /// When a decision takes effect.
     #[arg(long, value_enum, default_value_t = When::Exact)]
     timing: When,
     /// The time between decisions (one tick) [default: your autoscaler's period, or the trace's time step]
     #[arg(long, value_name = "TIME")]
     interval: Option<Span>,
-    /// How to distribute a row's requests when ticks are shorter than the time step.
-    #[arg(long, value_enum, default_value_t = Spread::None)]
-    interpolate: Spread,
+    /// How to distribute a row's requests when ticks are shorter than the time step
+    /// [default: hold at your autoscaler's period, or else none]
+    #[arg(long, value_enum)]
+    interpolate: Option<Spread>,
     /// The random seed for `--interpolate poisson` and `--sweep-points`.
     #[arg(long, default_value_t = 42)]
     seed: u64,
@@ -105,44 +109,6 @@ pub(crate) struct AdviseArguments {
     pub(crate) write_trade_off: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) source: PrometheusArguments,
-}
-
-/// The options of `quorate advise --prometheus`.
-#[derive(Debug, Args)]
-#[command(next_help_heading = "Prometheus")]
-pub(crate) struct PrometheusArguments {
-    /// Advise on every HPA in standard input or in --policy, with recordings from this server.
-    #[arg(long, value_name = "URL", conflicts_with_all = [
-        "html", "write_cheapest", "write_safest", "write_trade_off", "unit", "capacity", "peak_nodes", "LoadArguments",
-    ])]
-    pub(crate) prometheus: Option<String>,
-    /// Send this HTTP header, or those in the lines of @FILE. Can be repeated.
-    #[arg(long, value_name = "NAME: VALUE")]
-    pub(crate) header: Vec<String>,
-    /// The number of days to fetch.
-    #[arg(long, value_name = "N", default_value_t = 14, value_parser = clap::value_parser!(u16).range(1..=366))]
-    pub(crate) days: u16,
-    /// The end of those days, such as 2026-03-01T00:00:00Z [default: now]
-    #[arg(long, value_name = "TIME", value_parser = timestamp)]
-    pub(crate) end: Option<i64>,
-    /// The namespace of objects that name none.
-    #[arg(long, value_name = "NAME", default_value = "default")]
-    pub(crate) namespace: String,
-    /// The time limit of each request.
-    #[arg(long, value_name = "TIME", default_value = "60s")]
-    pub(crate) timeout: Span,
-    /// The query for the cores that all pods of a workload use.
-    #[arg(long, value_name = "PROMQL", default_value = queries::CPU, hide_default_value = true)]
-    pub(crate) cpu_query: String,
-    /// The query for the number of replicas.
-    #[arg(long, value_name = "PROMQL", default_value = queries::REPLICAS, hide_default_value = true)]
-    pub(crate) replicas_query: String,
-    /// Print the query templates, and each query that is sent, to standard error.
-    #[arg(long)]
-    pub(crate) show_queries: bool,
-    /// Save each HPA's recording, manifest and patched manifests in this directory.
-    #[arg(long, value_name = "DIRECTORY")]
-    pub(crate) save: Option<PathBuf>,
 }
 
 /// The options of `quorate scale`.
@@ -209,6 +175,10 @@ fn rate(text: &str) -> Result<u64, &'static str> {
         .ok_or("expected requests per second above zero, with at most three decimals")
 }
 
+fn budget(text: &str) -> Result<Delay, String> {
+    text.parse().or_else(|_| format!("{text}m").parse())
+}
+
 fn millicores(text: &str) -> Result<u64, &'static str> {
     match text.parse::<Quantity>() {
         Ok(Quantity { milli: milli @ 1.. }) => Ok(milli.unsigned_abs()),
@@ -221,28 +191,21 @@ fn units() -> impl TypedValueParser<Value = LoadUnit> {
         .try_map(|name| LoadUnit::named(&name).ok_or("unknown unit"))
 }
 
-fn timestamp(text: &str) -> Result<i64, &'static str> {
-    let time = text
-        .parse()
-        .map_or_else(|_| text.parse(), jiff::Timestamp::from_second);
-    time.map(jiff::Timestamp::as_second)
-        .map_err(|_| "expected a time such as 2026-03-01T00:00:00Z, or Unix seconds")
-}
-
 impl StudyArguments {
     /// How the trace is cut into ticks. By default, they have the period of the user's `own` autoscaler.
     pub(crate) fn refinement(&self, trace: &Trace, own: Option<&Policy>) -> Refinement {
         // The other timings exist to reproduce results that were computed on whole rows.
         let default = own
             .filter(|_| self.interval.is_none() && matches!(self.timing, When::Exact))
+            .filter(|_| !matches!(self.interpolate, Some(Spread::None)))
             .map_or_else(Refinement::default, |policy| own_period(trace, policy));
         Refinement {
             tick: self.interval.map(|Span(tick)| tick).or(default.tick),
             within: match self.interpolate {
-                Spread::None => default.within,
-                Spread::Hold => Interpolation::Hold,
-                Spread::Linear => Interpolation::Linear,
-                Spread::Poisson => Interpolation::Poisson { seed: self.seed },
+                None | Some(Spread::None) => default.within,
+                Some(Spread::Hold) => Interpolation::Hold,
+                Some(Spread::Linear) => Interpolation::Linear,
+                Some(Spread::Poisson) => Interpolation::Poisson { seed: self.seed },
             },
             gaps: match self.gaps {
                 Gaps::Skip => GapRule::Skip,
@@ -298,6 +261,7 @@ impl StudyArguments {
         inputs.slo_utilization = self.slo.map(|percent| percent * 10);
         inputs.start_up = self.start_up.map(|Delay(time)| time);
         (inputs.min_nodes, inputs.max_nodes) = (self.min_nodes, self.max_nodes);
+        inputs.overload_budget = self.overload_budget.map(|Delay(time)| time);
         inputs.timing = match self.timing {
             When::Exact => Timing::Exact,
             When::Strict => Timing::Strict,

@@ -1,10 +1,9 @@
 //! The advice for many autoscalers, with one row for each.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::path::Path;
 
-use quorate_advisor::study::{Advice, Basis, Findings, Proposal};
+use quorate_advisor::study::{Advice, Basis, Findings, Fit, Outcome, Topic};
 use serde::Serialize;
 
 use super::table::Table;
@@ -43,18 +42,19 @@ impl Judged {
         )
     }
 
-    fn first(&self) -> Option<(&Advice, &Proposal)> {
-        let advice = self.findings.as_ref()?.advice.as_ref()?;
-        Some((advice, advice.proposals().next()?.1))
+    fn advice(&self) -> Option<&Advice> {
+        self.findings.as_ref()?.advice.as_ref()
     }
 
-    /// The advice, if the row shows its figures.
-    fn shown(&self) -> Option<&Advice> {
-        let findings = self.findings.as_ref()?;
-        findings
-            .advice
-            .as_ref()
-            .filter(|_| is_kept(findings) || self.first().is_some())
+    /// A measure for one day, today and after the first proposal. `None` if the replay cannot be trusted.
+    fn daily(&self, measure: fn(Outcome) -> f64) -> Option<[f64; 2]> {
+        let fit = self.findings.as_ref()?.fit.as_ref();
+        let advice = self.advice().filter(|_| fit.is_none_or(Fit::is_close))?;
+        let after = advice
+            .proposals()
+            .next()
+            .map_or(advice.today, |(_, it)| it.whole);
+        Some([advice.today, after].map(|it| measure(it) * 24.0 / advice.tested_on.hours))
     }
 
     /// The command that gives the details from the files in `directory`.
@@ -67,81 +67,101 @@ impl Judged {
 
     /// The saved replica-hours in a day.
     fn saving(&self) -> Option<f64> {
-        let (advice, proposal) = self.first()?;
-        Some(
-            (advice.today.billed_node_hours - proposal.tested.billed_node_hours) * 24.0
-                / advice.tested_on.hours,
-        )
+        let [today, after] = self.daily(|it| it.billed_node_hours)?;
+        self.advice()?.reason.is_none().then_some(today - after)
     }
 
-    fn row(&self) -> [String; 6] {
+    /// The row ends with the remarks that are not `shared` by all autoscalers.
+    fn row(&self, shared: &[Remark]) -> [String; 6] {
         let mut row = [&self.name, "-", "-", "-", "-", ""].map(str::to_owned);
         let [_, cost, saving, overload, error, change] = &mut row;
-        let Some(findings) = &self.findings else {
+        let Some((findings, advice)) = self.findings.as_ref().zip(self.advice()) else {
             *change = format!("not judged: {}", self.error.as_deref().unwrap_or_default());
             return row;
         };
         *error = findings.fit.as_ref().map_or("unchecked".to_owned(), |fit| {
             format!("{:.1}%", fit.error_percent)
         });
-        let reason = findings.headline[0].split_once(": ").unwrap_or_default().1;
-        *change = format!(
-            "{}: {}",
-            if is_kept(findings) {
-                "keep"
-            } else {
-                "no advice"
-            },
-            reason.trim_end_matches('.')
-        );
-        if let Some(advice) = self.shown() {
-            let days = advice.tested_on.hours / 24.0;
-            let today = advice.today.billed_node_hours / days;
+        let reason = advice.reason.as_deref().unwrap_or_default();
+        *change = match advice.proposals().next() {
+            Some((_, proposal)) => proposal.summary.clone(),
+            None if advice.is_kept => format!("keep: {reason}"),
+            None => format!("no advice: {reason}"),
+        };
+        let minutes = self.daily(|it| it.under_provisioned_min);
+        if let Some(([today, _], [before, after])) =
+            self.daily(|it| it.billed_node_hours).zip(minutes)
+        {
             *cost = format!("{today:.0}");
-            *overload = format!("{:.0}", advice.today.under_provisioned_min / days);
-            if let Some(((_, proposal), hours)) = self.first().zip(self.saving()) {
-                *saving = format!("{hours:.0} ({:.0}%)", 100.0 * hours / today);
-                *overload = format!(
-                    "{overload} → {:.0}",
-                    proposal.tested.under_provisioned_min / days
-                );
-                change.clone_from(&proposal.summary);
+            *overload = format!("{before:.1}");
+            if let Some(hours) = self.saving() {
+                *saving = share(hours, today);
+                *overload = format!("{before:.1} → {after:.1}");
             }
+        }
+        let own = self.remarks().into_iter().filter(|it| !shared.contains(it));
+        let briefs: Vec<_> = own.map(|it| it.brief).collect();
+        if !briefs.is_empty() {
+            *change = format!("{change} [{}]", briefs.join("; "));
         }
         row
     }
 
-    fn remarks(&self) -> Vec<String> {
-        let findings = self.findings.iter();
-        let warnings = findings
-            .clone()
-            .flat_map(|it| &it.warnings)
-            .map(|it| &it.text);
-        let assumed = findings
-            .flat_map(|it| &it.assumptions)
-            .filter(|it| it.basis == Basis::Assumed);
-        let period = self.shown().map(|it| {
-            format!(
-                "period  Cost, saving and overload are daily means of the last {:.0} h of the recording.",
-                it.tested_on.hours
-            )
+    fn remarks(&self) -> Vec<Remark> {
+        let Some(findings) = &self.findings else {
+            return Vec::new();
+        };
+        let notes = self.notes.iter().map(|text| Remark {
+            line: format!("warning {text}"),
+            brief: text.trim_end_matches('.').to_owned(),
         });
-        warnings
-            .chain(&self.notes)
-            .map(|text| format!("warning {text}"))
-            .chain(assumed.map(words::assumption))
-            .chain(period)
-            .collect()
+        let warnings = findings.warnings.iter().map(|it| Remark {
+            line: format!("warning {}", it.text),
+            brief: in_words(it.kind),
+        });
+        let assumed = findings
+            .assumptions
+            .iter()
+            .filter(|it| it.basis == Basis::Assumed && it.topic != Topic::ServiceLevel);
+        let assumptions = assumed.map(|it| Remark {
+            line: words::assumption(it),
+            brief: in_words(it.topic) + " assumed",
+        });
+        notes.chain(warnings).chain(assumptions).collect()
     }
 }
 
-fn is_kept(findings: &Findings) -> bool {
-    findings.headline[0].starts_with("Keep")
+/// A caveat, as a line below the table and in brief for a row.
+#[derive(PartialEq)]
+struct Remark {
+    line: String,
+    brief: String,
+}
+
+/// The name that a kind has in JSON, with spaces.
+fn in_words(kind: impl Serialize) -> String {
+    let name = serde_json::to_value(kind).unwrap_or_default();
+    name.as_str().unwrap_or_default().replace('_', " ")
+}
+
+fn share(part: f64, whole: f64) -> String {
+    format!(
+        "{part:.0} ({:.0}%)",
+        100.0 * part / whole.max(f64::MIN_POSITIVE)
+    )
+}
+
+/// The replica-hours in a day of all autoscalers whose replay can be trusted.
+#[derive(Default, Serialize)]
+struct Total {
+    replica_hours_per_day: f64,
+    saving_per_day: f64,
 }
 
 #[derive(Serialize)]
 pub(super) struct Overview<'a> {
     autoscalers: Vec<Judged>,
+    total: Total,
     #[serde(skip)]
     saved_in: Option<&'a Path>,
 }
@@ -152,8 +172,17 @@ impl<'a> Overview<'a> {
         let saving = |it: &Judged| it.saving().unwrap_or(f64::NEG_INFINITY);
         autoscalers.sort_by_key(|it| (it.error.is_some(), it.name.clone()));
         autoscalers.sort_by(|one, other| saving(other).total_cmp(&saving(one)));
+        let mut total = Total::default();
+        for [today, after] in autoscalers
+            .iter()
+            .filter_map(|it| it.daily(|it| it.billed_node_hours))
+        {
+            total.replica_hours_per_day += today;
+            total.saving_per_day += today - after;
+        }
         Self {
             autoscalers,
+            total,
             saved_in,
         }
     }
@@ -173,34 +202,29 @@ impl fmt::Display for Overview<'_> {
             "replay error",
             "change",
         ]);
-        table.0.extend(self.autoscalers.iter().map(Judged::row));
-        writeln!(f, "{table}")?;
-        let judged: Vec<_> = self
-            .autoscalers
-            .iter()
-            .filter(|it| it.findings.is_some())
-            .collect();
-        let Some(first) = judged.first() else {
-            return Ok(());
+        let judged = || self.autoscalers.iter().filter(|it| it.findings.is_some());
+        let mut shared = judged().next().map(Judged::remarks).unwrap_or_default();
+        shared.retain(|remark| judged().all(|it| it.remarks().contains(remark)));
+        table
+            .0
+            .extend(self.autoscalers.iter().map(|it| it.row(&shared)));
+        let Some((first, advice)) = judged().find_map(|it| Some((it, it.advice()?))) else {
+            return writeln!(f, "{table}");
         };
-        let mut remarks = BTreeMap::<String, Vec<&str>>::new();
-        for it in &judged {
-            for remark in it.remarks() {
-                remarks.entry(remark).or_default().push(&it.name);
-            }
-        }
-        for (remark, names) in remarks {
-            if names.len() == judged.len() || names.iter().all(|name| remark.contains(name)) {
-                writeln!(f, "{remark}")?;
-            } else {
-                writeln!(f, "{remark} [{}]", names.join(", "))?;
-            }
+        let cost = self.total.replica_hours_per_day;
+        let saving = share(self.total.saving_per_day, cost);
+        table
+            .0
+            .push(["total", &format!("{cost:.0}"), &saving, "-", "-", ""].map(str::to_owned));
+        writeln!(f, "{table}")?;
+        for remark in shared {
+            writeln!(f, "{}", remark.line)?;
         }
         writeln!(
             f,
-            "\nThe replay error is the mean difference between the replayed and the recorded replicas."
+            "By default, overload is usage above 80% of a pod's request or of a container's limit. (--slo)"
         )?;
-        writeln!(f, "{}", words::PAST_LOAD)?;
+        writeln!(f, "{} (--overload-budget)", advice.method())?;
         match self.saved_in {
             Some(directory) => writeln!(
                 f,

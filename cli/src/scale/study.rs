@@ -4,9 +4,9 @@ use std::path::Path;
 
 use quorate::autoscale::Policy;
 use quorate_advisor::comparison::Recording;
-use quorate_advisor::study::{Study, Subject, Unscored};
+use quorate_advisor::study::{Study, StudyError, Subject, Unscored};
 use quorate_manifests::hpa::NodeSize;
-use quorate_traces::{Opened, Refinement};
+use quorate_traces::{OpenError, Opened, Refinement};
 
 use super::options::StudyArguments;
 use crate::failure::Failure;
@@ -18,6 +18,8 @@ pub(super) struct Prepared {
     pub(super) refinement: Refinement,
     pub(super) subjects: Vec<Subject>,
     pub(super) study: Study,
+    /// Whether CPU usage is replayed as requests.
+    pub(super) is_relative: bool,
 }
 
 impl Prepared {
@@ -28,21 +30,40 @@ impl Prepared {
         subjects: &[Subject],
         own: Option<&Policy>,
     ) -> Result<Self, Failure> {
-        let (opened, mut source) = arguments.reading.open_with_unit(path, arguments.unit)?;
-        let refinement = arguments.refinement(&opened.trace, own);
-        let study = Study::new(
-            &opened.trace,
-            refinement,
-            &mut source.columns(&opened),
-            subjects,
-            &arguments.inputs(),
-        )?;
-        Ok(Self {
-            opened,
-            refinement,
-            subjects: subjects.to_vec(),
-            study,
-        })
+        let mut source = arguments.reading.source(path, arguments.unit)?;
+        let inputs = arguments.inputs();
+        let mut prepare = |is_relative: bool| {
+            let opened = source.open(path, !is_relative)?;
+            let refinement = arguments.refinement(&opened.trace, own);
+            let study = Study::new(
+                &opened.trace,
+                refinement,
+                &mut source.columns(&opened),
+                subjects,
+                &inputs,
+            )?;
+            Ok(Self {
+                opened,
+                refinement,
+                subjects: subjects.to_vec(),
+                study,
+                is_relative,
+            })
+        };
+        // A comparison of strategies needs only the shape of the load. The user's own autoscaler needs its size.
+        let needs_size = own.is_some()
+            || arguments.unit.is_some()
+            || inputs
+                .cpu_request_milli
+                .or(inputs.cpu_limit_milli)
+                .is_some();
+        match prepare(false) {
+            Err(
+                question @ (Failure::Load(_, OpenError::Unclear(_))
+                | Failure::Study(StudyError::NoCpuRequest)),
+            ) if !needs_size => prepare(true).map_err(|_| question),
+            result => result,
+        }
     }
 
     pub(super) fn recording(&self) -> Result<Recording<'_>, Failure> {

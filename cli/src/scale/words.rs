@@ -12,10 +12,6 @@ use super::json::{gap_rule, seconds, spread};
 use super::study::way_out;
 use crate::output::count;
 
-/// The limit of every proposal's figures.
-pub(super) const PAST_LOAD: &str =
-    "These figures replay past load. On different load, a change can save less or add overload.";
-
 /// The headings of the scores, with the width of each column.
 const COLUMNS: [(&str, usize); 12] = [
     ("minutes", 8),

@@ -175,3 +175,24 @@ fn a_failed_write_leaves_the_manifest_whole() {
     assert_eq!(ran.status.code(), Some(2));
     assert_eq!(fs::read_to_string(&manifest).unwrap(), SCALED_OBJECT);
 }
+
+#[test]
+fn only_a_comparison_of_strategies_replays_cpu_of_unknown_size() {
+    let own = file("unsized.yaml", SCALED_OBJECT);
+    for (column, value) in [("cpu", "640m"), ("cpu_usage", "3")] {
+        let text = format!("time,{column}\n08:00,{value}\n08:01,{value}\n");
+        let load = file("unsized.csv", &text);
+        let result = json(&["scale", &load, "--policy", "quorate", "--json"]);
+        assert_eq!(result["warnings"][0]["kind"], "unknown_unit");
+        assert_eq!(quorate(&["scale", &load, "--policy", &own]).code, Some(2));
+        assert_eq!(quorate(&["advise", &load]).code, Some(2));
+    }
+}
+
+#[test]
+fn without_interpolation_a_manifest_runs_on_whole_rows() {
+    let policy = format!("--policy={}", file("rows.yaml", SCALED_OBJECT));
+    let load = recording();
+    let result = json(&["scale", &load, &policy, "--interpolate=none", "--json"]);
+    assert_eq!(result["replay"]["interval_s"], 450.0);
+}

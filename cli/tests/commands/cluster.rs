@@ -18,6 +18,8 @@ pub(crate) struct Workload {
     pub(crate) cores: f64,
     /// The CPU target, in percent.
     pub(crate) target: u32,
+    /// Whether the pods differ from their template, and the store has the series that show it.
+    pub(crate) is_meshed: bool,
 }
 
 impl Workload {
@@ -36,6 +38,7 @@ impl Workload {
       spec:
         containers:
         - name: app
+          env: [{{name: PASSWORD, value: s3cret}}]
           resources: {{requests: {{cpu: 500m}}, limits: {{cpu: \"1\"}}}}
 - apiVersion: autoscaling/v2
   kind: HorizontalPodAutoscaler
@@ -57,6 +60,31 @@ impl Workload {
         )
     }
 
+    /// The app has only 300m, and an injected native sidecar the rest. An unready pod has no `seconds`, and burns CPU.
+    fn write_mesh(
+        &self,
+        out: &mut impl Write,
+        pod: &str,
+        seconds: Option<f64>,
+        time: u32,
+    ) -> io::Result<()> {
+        if !self.is_meshed {
+            return Ok(());
+        }
+        let pod = format!(r#"namespace="shop",pod={pod:?}"#);
+        let is_ready = u8::from(seconds.is_some());
+        let used = seconds.map_or(time.into(), |it| it / 50.0);
+        writeln!(
+            out,
+            r#"kube_pod_status_ready{{{pod},condition="true"}} {is_ready} {time}
+kube_pod_container_resource_requests{{{pod},container="app",resource="cpu"}} 0.3 {time}
+kube_pod_container_resource_limits{{{pod},container="app",resource="cpu"}} 0.3 {time}
+kube_pod_init_container_resource_requests{{{pod},container="proxy",resource="cpu"}} 0.2 {time}
+kube_pod_init_container_resource_requests{{{pod},container="setup",resource="cpu"}} 4 {time}
+container_cpu_usage_seconds_total{{{pod},container="proxy"}} {used} {time}"#
+        )
+    }
+
     /// One sample a minute. Pods come and go, containers restart daily, and half an hour is missing.
     fn write_metrics(&self, out: &mut impl Write, days: u32, end: u32) -> io::Result<()> {
         let name = &self.name;
@@ -70,7 +98,9 @@ impl Workload {
             let replicas = (2..40_u8)
                 .find(|&it| f64::from(it) * f64::from(self.target) / 200.0 >= trend)
                 .unwrap_or(40);
-            pods.truncate(replicas.into());
+            for (pod, _) in pods.split_off(pods.len().min(replicas.into())) {
+                self.write_mesh(out, &pod, None, time)?;
+            }
             while pods.len() < replicas.into() {
                 created += 1;
                 pods.push(match self.kind {
@@ -87,7 +117,9 @@ impl Workload {
             if (300..330).contains(&minute) {
                 continue;
             }
+            self.write_mesh(out, &format!("{name}-7d9f8c6b54-stuck"), None, time)?;
             for (pod, seconds) in &pods {
+                self.write_mesh(out, pod, Some(*seconds), time)?;
                 for container in [r#",container="app""#, ""] {
                     let labels = format!(r#"namespace="shop",pod={pod:?}{container}"#);
                     writeln!(

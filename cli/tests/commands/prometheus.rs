@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
-use std::thread;
+use std::{iter, thread};
 
 use serde_json::Value;
 
@@ -20,6 +20,7 @@ fn workload(name: &str, kind: &'static str, cores: f64, target: u32) -> Workload
         kind,
         cores,
         target,
+        is_meshed: false,
     }
 }
 
@@ -34,10 +35,11 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
         return quorate_testing::skip("it needs Prometheus; run `cargo xtask test native`");
     }
     let mut workloads = vec![
-        workload("web", "Deployment", 2.0, 40),
+        workload("web", "Deployment", 2.0, 30),
         workload("web-api", "Deployment", 4.0, 30),
         workload("db", "StatefulSet", 3.0, 30),
     ];
+    workloads[0].is_meshed = true;
     let server = Prometheus::start(Path::new(&folder("prometheus")), &workloads, 1, END).unwrap();
     // This HPA has changed since the recording, and the other names must match no pod.
     workloads[2].target = 70;
@@ -75,7 +77,16 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
         .lines()
         .filter_map(|row| row.split(',').nth(1)?.parse::<f64>().ok())
         .sum();
-    assert!((1.95..2.05).contains(&(cores / 1_410.0)), "{cores}");
+    // The sidecars add 2%, and the unready pod nothing.
+    assert!((1.99..2.09).contains(&(cores / 1_410.0)), "{cores}");
+    assert!(
+        web["assumptions"]
+            .to_string()
+            .contains("500m of CPU. At 306m"),
+        "{web}"
+    );
+    assert!(web["headline"].to_string().contains("30% to 40%"), "{web}");
+    assert!(!fs::read_to_string(&yaml).unwrap().contains("s3cret"));
     assert_eq!(
         json(&["advise", &csv, "--policy", &yaml, "--json"])["headline"],
         web["headline"]
@@ -110,7 +121,7 @@ fn the_command_for_details_repeats_the_options_that_matter() {
     let options = "--start-up 45s --days 1 --slo=70 --header X-Token:s3cret --metric other=rps --min-nodes 4 --save";
     let options: Vec<_> = options.split(' ').chain([&*saved]).collect();
     let ran = advise(&server.url, &workloads, &options);
-    assert!(ran.stdout.contains("daily means of the last "), "{ran:?}");
+    assert!(ran.stdout.contains("\ntotal "), "{ran:?}");
     let (_, command) = ran.stdout.trim_end().split_once("run: quorate ").unwrap();
     assert!(
         command.ends_with(" --start-up 45s --slo 70 --min-nodes 4"),
@@ -194,32 +205,37 @@ fn https_needs_a_trusted_certificate_and_never_shows_the_password() {
     }
 }
 
-/// Answers one request. `AUTH` in the body stands for the request's credentials.
+/// Is busy at first, and then always gives one answer. `AUTH` in the body stands for the request's credentials.
 fn mock(status: &'static str, body: &'static str) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
+    let replies = iter::once(("429 Busy", "")).chain(iter::repeat((status, body)));
     thread::spawn(move || {
-        let (mut stream, _) = listener.accept().unwrap();
-        let head: Vec<_> = BufReader::new(&stream)
-            .lines()
-            .map(Result::unwrap)
-            .take_while(|it| !it.is_empty())
-            .collect();
-        assert!(head[0].starts_with("GET /api/v1/query_range?"));
-        let body = body.replace(
-            "AUTH",
-            head.iter()
-                .find(|it| it.ends_with("Bearer s3cret"))
-                .unwrap(),
-        );
-        write!(
-            stream,
-            "HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n{body}",
-            body.len()
-        )
-        .unwrap();
+        for (status, body) in replies {
+            let (mut stream, _) = listener.accept().unwrap();
+            let lines = BufReader::new(&stream).lines().map(Result::unwrap);
+            let head: Vec<_> = lines.take_while(|it| !it.is_empty()).collect();
+            assert!(head[0].starts_with("GET /api/v1/query_range?"));
+            let credentials = head.iter().find(|it| it.ends_with("Bearer s3cret"));
+            let body = body.replace("AUTH", credentials.unwrap());
+            let headers = "retry-after: 0\r\nconnection: close";
+            write!(stream, "HTTP/1.1 {status}\r\n{headers}\r\n\r\n{body}").unwrap();
+        }
     });
     url
+}
+
+#[test]
+fn several_clusters_get_a_question_and_every_query_gets_the_selector() {
+    let body = r#"{"status": "success", "data": {"result": [
+        {"metric": {"cluster": "a"}, "values": []}, {"metric": {"cluster": "b"}, "values": []}]}}"#;
+    let header = "--header=Authorization: Bearer s3cret";
+    let options = [header, "--show-queries", "--selector=env=test"];
+    let workloads = [workload("web", "Deployment", 1.0, 50)];
+    let ran = advise(&mock("200 OK", body), &workloads, &options);
+    assert!(ran.stdout.contains(r#"or --selector 'cluster="b"'"#));
+    let count = |text| ran.stderr.matches(text).count();
+    assert_eq!(count(r#""shop", env="test""#), count(r#""shop""#).max(1));
 }
 
 #[test]
@@ -247,6 +263,7 @@ fn a_bad_reply_is_explained_without_the_credentials() {
             "60s",
             "partial (store down)",
         ),
+        (mock("503 Busy", "full AUTH"), "60s", "(full "),
         (silent_url, "50ms", "--timeout"),
     ] {
         let options = [

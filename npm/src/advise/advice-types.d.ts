@@ -23,6 +23,8 @@ export interface AdviseOptions {
   slo_percent?: number;
   start_up_micros?: number;
   request_duration_micros?: number;
+  /** The overload that a saving may add to each day of the recording. One minute by default. */
+  overload_budget_micros?: number;
   /** The source of each custom metric, such as `{ memory: "40" }`. */
   metrics?: Record<string, string>;
 }
@@ -70,5 +72,12 @@ export interface Findings {
     cheapest: Offer;
     safest: Offer;
     trade_off: Offer | null;
+    /** The overload that `cheapest` may add on the recording, and the most to expect on later load. */
+    budget_min_per_day: number;
+    expected_min_per_day: number;
+    /** The reason why there is no proposal. */
+    reason: string | null;
+    /** Whether the advice is to keep today's settings. */
+    is_kept: boolean;
   };
 }

@@ -52,7 +52,7 @@ export interface NodeSample {
   window_micros?: Micros;
   cpu?: Metric;
   memory?: Metric;
-  /** The requests waiting at this node. */
+  /** The requests waiting at this node, in thousandths: 3000 is three requests. */
   queue?: Metric;
   /** Custom metrics, by name. */
   custom?: Record<string, Metric>;
@@ -61,7 +61,7 @@ export interface NodeSample {
 /** An observation of a fleet. */
 export interface Seen {
   nodes: NodeSample[];
-  /** Metrics of the whole fleet, such as `served` and `backlog`. */
+  /** Metrics of the whole fleet, in thousandths. For `served` and `backlog`, 1000 is one node's work per interval. */
   metrics?: Record<string, Metric>;
   /** The requested size, such as `spec.replicas` in Kubernetes. Pass it whenever you know it. */
   ordered?: number | null;

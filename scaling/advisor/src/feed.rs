@@ -24,6 +24,8 @@ pub(crate) struct Feed {
     pub(crate) ceiling: u32,
     /// The CPU request in millicores, if the policy compares the usage with an `averageValue`.
     pub(crate) millicores: Option<u64>,
+    /// The replicas at the start of the recording, or 0 if they are unknown.
+    pub(crate) first_fleet: u32,
     /// Present if a formula reads a column, or the policy follows a schedule.
     pub(crate) rows: Option<Rows>,
 }
@@ -35,6 +37,7 @@ impl Default for Feed {
             request_duration: DEFAULT_REQUEST_DURATION,
             ceiling: 1_000,
             millicores: None,
+            first_fleet: 0,
             rows: None,
         }
     }
@@ -45,6 +48,8 @@ impl Default for Feed {
 pub(crate) struct Formula {
     pub(crate) mapping: MetricMapping,
     pub(crate) column: Option<Values>,
+    /// What a CPU utilization of 100% adds to a constant, in thousandths.
+    pub(crate) growth_milli: u64,
 }
 
 impl Formula {
@@ -52,6 +57,7 @@ impl Formula {
         Self {
             mapping,
             column: None,
+            growth_milli: 0,
         }
     }
 
@@ -76,7 +82,7 @@ impl Formula {
             }
             Source::Cpu => scaled(cpu, factor, 10),
             Source::Column(_) => scaled((*self.column.as_ref()?.get(row)?)?, factor, 1_000),
-            Source::Constant => factor,
+            Source::Constant => factor.saturating_add(scaled(self.growth_milli, cpu, 1_000)),
             _ => unreachable!("the scaling crates have one version, so every source is listed"),
         };
         Some(if self.mapping.is_per_replica {

@@ -36,6 +36,7 @@ pub struct Replay {
     capacity: u64,
     /// What one node does in a tick at its CPU limit.
     limit: u64,
+    smallest_first_fleet: u32,
     largest_first_fleet: u32,
     /// When the next tick begins.
     at: Micros,
@@ -72,6 +73,7 @@ impl Replay {
             interval,
             capacity: peak_milli.max(1),
             limit: peak_milli.max(1),
+            smallest_first_fleet: 0,
             largest_first_fleet: u32::MAX,
             at: Micros::ZERO,
             queue: 0,
@@ -80,10 +82,11 @@ impl Replay {
         })
     }
 
-    /// Lets nodes work up to a utilization of `ceiling` per mille, and starts with at most `max_nodes`.
-    pub(crate) fn within(self, ceiling: u32, max_nodes: u32) -> Self {
+    /// Lets nodes work up to a utilization of `ceiling` per mille, and starts with `min_nodes` to `max_nodes`.
+    pub(crate) fn within(self, ceiling: u32, min_nodes: u32, max_nodes: u32) -> Self {
         Self {
             limit: scaled(self.capacity, ceiling.into(), 1_000),
+            smallest_first_fleet: min_nodes,
             largest_first_fleet: self.model.bounds.clamp(max_nodes),
             ..self
         }
@@ -100,6 +103,7 @@ impl Replay {
             fleet: Fleet::ready_with(
                 model
                     .first_fleet(load, self.capacity)
+                    .max(self.smallest_first_fleet)
                     .min(self.largest_first_fleet)
                     .max(1),
             ),

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use super::yaml::{self, Node, Place, Value};
 use super::{CloudError, CloudFault, Note};
+use crate::note::NO_AUTOSCALER;
 
 /// An autoscaler that has not been converted yet.
 #[derive(Clone)]
@@ -107,7 +108,7 @@ pub(super) fn objects(text: &str) -> Result<Vec<Node>, CloudError> {
 pub(super) fn skipped(object: &Node) -> Note {
     Note::new(
         object.text_at(&["kind"]).unwrap_or("document"),
-        format!("{}: skipped, because it is not an autoscaler", object.place),
+        format!("{}: skipped, because it is {NO_AUTOSCALER}", object.place),
     )
 }
 

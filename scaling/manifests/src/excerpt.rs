@@ -1,8 +1,10 @@
 //! Cuts the objects of a whole namespace into one small manifest for each autoscaler.
 
+use crate::CloudError;
 use crate::choose::{self, Candidate};
-use crate::yaml::{Kind, Syntax};
-use crate::{CloudError, pod};
+use crate::import::Selected;
+use crate::workload::{Workload, referenced};
+use crate::yaml::{Kind, Node, Syntax};
 
 /// One Kubernetes autoscaler of a larger file, with its workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,9 +16,15 @@ pub struct Excerpt {
     pub autoscaler: String,
     /// A document separator and the workload, to append to the autoscaler. Empty if the file lacks the workload.
     pub workload: String,
+    /// The resources in the workload's pod template.
+    #[doc(hidden)]
+    pub template: Workload,
+    /// The reason why a change to the autoscaler would have no effect.
+    pub obstacle: Option<String>,
 }
 
 /// Returns every Kubernetes autoscaler in `text`, whose size is not limited. The autoscalers are not validated.
+/// An HPA is left out if the text also has the autoscaler that owns it.
 ///
 /// # Errors
 ///
@@ -44,11 +52,21 @@ pub fn excerpts(text: &str) -> Result<Vec<Excerpt>, CloudError> {
         }
     }
     let excerpt = |(object, text): (_, &String)| {
+        let name = Candidate::of(object)?.name;
+        if objects
+            .iter()
+            .any(|it| owns(it, object) && Candidate::of(it).is_some())
+        {
+            return None;
+        }
+        let mut owned = objects.iter().filter(|it| owns(object, it));
         Some(Excerpt {
-            name: Candidate::of(object)?.name,
+            name,
             autoscaler: text.clone(),
-            workload: pod::target(object, &objects)
+            workload: referenced(object, "scaleTargetRef", &objects)
                 .map_or_else(String::new, |index| format!("---\n{}", texts[index])),
+            template: Workload::of(object, &objects),
+            obstacle: obstacle_of(object).or_else(|| owned.find_map(failure)),
         })
     };
     let found: Vec<_> = objects.iter().zip(&texts).filter_map(excerpt).collect();
@@ -60,6 +78,60 @@ pub fn excerpts(text: &str) -> Result<Vec<Excerpt>, CloudError> {
         ));
     }
     Ok(found)
+}
+
+/// Returns the reason why a change to the autoscaler called `name` would have no effect.
+#[doc(hidden)]
+pub fn obstacle(text: &str, name: Option<&str>) -> Option<String> {
+    obstacle_of(&Selected::of(text, name).ok()?.candidate.node)
+}
+
+fn obstacle_of(autoscaler: &Node) -> Option<String> {
+    failure(autoscaler).or_else(|| {
+        let (kind, name) = owner(autoscaler)?;
+        let remedy = if kind == "ScaledObject" {
+            "; add it to the input"
+        } else {
+            ""
+        };
+        Some(format!(
+            "the {kind} {name} owns it, and would undo a change{remedy}"
+        ))
+    })
+}
+
+fn failure(hpa: &Node) -> Option<String> {
+    let conditions = hpa.items_at(&["status", "conditions"]);
+    conditions.iter().find_map(|condition| {
+        let [kind, status, reason, message] = ["type", "status", "reason", "message"]
+            .map(|field| condition.text_at(&[field]).unwrap_or_default());
+        // The HPA of a ScaledObject rests while KEDA holds the workload at zero.
+        let is_resting = reason == "ScalingDisabled" && owner(hpa).is_some();
+        (matches!(kind, "ScalingActive" | "AbleToScale") && status == "False" && !is_resting)
+            .then(|| format!("it is not scaling ({kind}=False, {reason}: {message})"))
+    })
+}
+
+/// The kind and the name of the object that controls an HPA.
+fn owner(hpa: &Node) -> Option<(&str, &str)> {
+    let owners = hpa.items_at(&["metadata", "ownerReferences"]);
+    let owner = owners
+        .iter()
+        .find(|it| it.text_at(&["controller"]) == Some("true"))?;
+    let is_hpa = hpa.text_at(&["kind"]) == Some("HorizontalPodAutoscaler");
+    owner
+        .text_at(&["kind"])
+        .zip(owner.text_at(&["name"]))
+        .filter(|_| is_hpa)
+}
+
+fn owns(object: &Node, hpa: &Node) -> bool {
+    let namespace = ["metadata", "namespace"];
+    owner(hpa).is_some_and(|(kind, name)| {
+        object.text_at(&["kind"]) == Some(kind)
+            && object.text_at(&["metadata", "name"]) == Some(name)
+            && object.text_at(&namespace) == hpa.text_at(&namespace)
+    })
 }
 
 fn unindented(text: &str, item: &Syntax) -> String {

@@ -15,6 +15,8 @@ pub mod mapping;
 #[doc(hidden)]
 pub mod unmeasured;
 pub mod vmss;
+#[doc(hidden)]
+pub mod workload;
 
 mod choose;
 mod error;
@@ -29,7 +31,7 @@ mod sketch;
 mod yaml;
 
 pub use error::{CloudError, CloudFault};
-pub use excerpt::{Excerpt, excerpts};
+pub use excerpt::{Excerpt, excerpts, obstacle};
 pub use import::{Found, is_manifest, is_policy, names, read, recognize};
 pub use note::Note;
 pub use pod::Pod;

@@ -2,8 +2,12 @@
 
 use std::fmt;
 
-/// The end of the message of an unmodelled setting. [`Note`] is released and cannot gain a field for this.
+// `Note` is released and cannot gain a field for its kind, so its writers and readers share these markers.
 const UNMODELLED: &str = " (not modelled)";
+pub(crate) const MUST_SUPPLY: &str = "you must supply";
+pub(crate) const NO_AUTOSCALER: &str = "not an autoscaler";
+pub(crate) const NODE_SHARE: &str = "share of a node";
+pub(crate) const CONTAINER_FIELD: &str = "containerResource.container";
 
 /// A warning that an import or export dropped or approximated a setting.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
@@ -15,10 +19,16 @@ pub struct Note {
 }
 
 impl Note {
+    /// Returns whether the note is about a metric that measures one container.
+    #[doc(hidden)]
+    pub fn is_about_container(&self) -> bool {
+        self.path.ends_with(CONTAINER_FIELD)
+    }
+
     /// Returns whether the note only says that the policy needs a custom metric.
     #[doc(hidden)]
     pub fn asks_for_metric(&self) -> bool {
-        self.message.contains("you must supply") && !self.is_unmodelled()
+        self.message.contains(MUST_SUPPLY) && !self.is_unmodelled()
     }
 
     /// Returns whether the note is about bookkeeping, other objects or the size of a pod, which a study states itself.
@@ -27,8 +37,8 @@ impl Note {
         !self.is_unmodelled()
             && (self.path.starts_with("metadata")
                 || self.path == "status"
-                || self.message.ends_with("not an autoscaler")
-                || self.message.contains("share of a node"))
+                || self.message.ends_with(NO_AUTOSCALER)
+                || self.message.contains(NODE_SHARE))
     }
 
     /// Creates a warning that an import or export dropped or approximated the autoscaler setting at `path`.

@@ -2,19 +2,19 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::hpa::NodeSize;
+use crate::hpa::{MetricSource, NodeSize};
 use crate::import::Selected;
-use crate::yaml::Node;
+use crate::workload::{Container, NEVER_FULL, Workload, measured_container, milli};
 use crate::{Quantity, choose};
 
-/// The resources of one pod, summed over its containers. Unknown values are `None`.
+/// The resources of one pod. Requests are summed over its containers. Unknown values are `None`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Pod {
     /// The CPU request, in millicores.
     pub cpu_request_milli: Option<u64>,
-    /// The CPU limit, in millicores.
+    /// The CPU usage at which the first container reaches its limit, in millicores. It can be below the request.
     pub cpu_limit_milli: Option<u64>,
     /// Whether the manifest shows that the pod has no CPU limit.
     pub is_unlimited: bool,
@@ -22,6 +22,16 @@ pub struct Pod {
     pub memory_request: Option<u64>,
     /// The memory usage in the autoscaler's `status`, in percent of the request.
     pub memory_percent: Option<u64>,
+    /// The recorded memory usage in bytes: that of an idle pod, and what each core of load adds.
+    pub memory_usage: Option<[u64; 2]>,
+    /// The recorded time until a new pod is ready.
+    pub start_up_seconds: Option<u64>,
+    /// The number of containers, or 0 if it is unknown.
+    pub containers: usize,
+    /// Whether the limit assumes that the main container does all the work.
+    pub is_limit_assumed: bool,
+    /// Whether the CPU figures and the recording cover only the container that the autoscaler measures.
+    pub is_one_container: bool,
 }
 
 impl Pod {
@@ -31,12 +41,7 @@ impl Pod {
             return Self::default();
         };
         let autoscaler = &*selected.candidate.node;
-        // A Knative Service has the template itself.
-        let workload = target(autoscaler, &objects).map_or(autoscaler, |index| &objects[index]);
-        let mut pod = workload
-            .at(&["spec", "template", "spec"])
-            .map(Self::of_spec)
-            .unwrap_or_default();
+        let mut pod = Self::of_workload(&Workload::of(autoscaler, &objects), &selected.sources);
         let metrics = autoscaler.items_at(&["status", "currentMetrics"]);
         let memory = metrics
             .iter()
@@ -52,39 +57,43 @@ impl Pod {
         pod
     }
 
-    fn of_spec(spec: &Node) -> Self {
-        let is_sidecar = |it: &&Node| it.text_at(&["restartPolicy"]) == Some("Always");
-        let sidecars = spec.items_at(&["initContainers"]).iter().filter(is_sidecar);
-        let containers: Vec<&Node> = spec
-            .items_at(&["containers"])
-            .iter()
-            .chain(sidecars)
-            .collect();
-        let request = |node: &Node, resource| milli(node, &["resources", "requests", resource]);
-        let limit = |node: &Node, resource| milli(node, &["resources", "limits", resource]);
-        let sum = |amount: &dyn Fn(&Node) -> Option<u64>| {
-            let total = containers
-                .iter()
-                .try_fold(0_u64, |sum, it| sum.checked_add(amount(it)?));
-            total.filter(|&total| total > 0)
+    fn of_workload(workload: &Workload, sources: &[MetricSource]) -> Self {
+        let Workload {
+            containers, shared, ..
+        } = workload;
+        let measured =
+            |resource| measured_container(sources, resource).filter(|_| workload.is_by_container);
+        let requested = |resource, amount: fn(&Container) -> Option<u64>| {
+            let sum = || {
+                containers
+                    .iter()
+                    .try_fold(0_u64, |sum, it| sum.checked_add(amount(it)?))
+            };
+            match measured(resource) {
+                Some(name) => amount(containers.iter().find(|it| it.name == name)?),
+                None => amount(shared).or_else(sum),
+            }
+            .filter(|&total| total > 0)
         };
-        // Kubernetes sets a missing request to the limit.
-        let requested = |resource| {
-            let of_pod = request(spec, resource).filter(|&amount| amount > 0);
-            of_pod.or_else(|| sum(&|it| request(it, resource).or(limit(it, resource))))
-        };
-        let has_limit = containers
-            .iter()
-            .chain([&spec])
-            .any(|it| limit(it, "cpu").is_some());
-        // An unlimited sidecar cannot do the work of a throttled container, so it adds only its request.
-        let limits = || sum(&|it| limit(it, "cpu").or(request(it, "cpu")).or(Some(0)));
+        let request = requested("cpu", |it| it.cpu_request);
+        // Limits do not add up: a throttled container cannot use what another one leaves.
+        let full_at = workload.full_at.or_else(|| main_limit(containers));
+        let limits = full_at
+            .filter(|&it| it != NEVER_FULL)
+            .into_iter()
+            .chain(shared.cpu_limit);
+        let limit = limits.min();
         Self {
-            cpu_request_milli: requested("cpu"),
-            cpu_limit_milli: limit(spec, "cpu").or_else(limits).filter(|_| has_limit),
-            is_unlimited: !has_limit && requested("cpu").is_some(),
-            memory_request: requested("memory").map(|milli| milli / 1_000),
+            cpu_request_milli: request,
+            cpu_limit_milli: limit,
+            is_unlimited: limit.is_none() && request.is_some(),
+            containers: containers.len(),
+            is_limit_assumed: containers.len() > 1 && workload.full_at.is_none(),
+            is_one_container: measured("cpu").is_some(),
+            memory_request: requested("memory", |it| it.memory_request).map(|milli| milli / 1_000),
             memory_percent: None,
+            memory_usage: workload.memory,
+            start_up_seconds: workload.start_up_seconds,
         }
     }
 
@@ -99,26 +108,10 @@ impl Pod {
     }
 }
 
-/// The index of the workload that an autoscaler targets.
-pub(crate) fn target(autoscaler: &Node, objects: &[Node]) -> Option<usize> {
-    let reference = autoscaler.at(&["spec", "scaleTargetRef"])?;
-    let kind = reference.text_at(&["kind"]).unwrap_or("Deployment");
-    let own = autoscaler.text_at(&["metadata", "namespace"]);
-    let namespace = |index: usize| objects[index].text_at(&["metadata", "namespace"]);
-    let named: Vec<usize> = (0..objects.len())
-        .filter(|&index| objects[index].text_at(&["kind"]) == Some(kind))
-        .filter(|&index| {
-            objects[index].text_at(&["metadata", "name"]) == reference.text_at(&["name"])
-        })
-        .collect();
-    match named[..] {
-        // An object without a namespace gets the one in which the file is applied.
-        [only] if own.is_none() || namespace(only).is_none() => Some(only),
-        _ => named.into_iter().find(|&index| namespace(index) == own),
-    }
-}
-
-fn milli(node: &Node, path: &[&str]) -> Option<u64> {
-    let quantity: Quantity = node.text_at(path)?.parse().ok()?;
-    u64::try_from(quantity.milli).ok()
+/// The CPU limit of the main container. If several have a request of similar size, the lowest limit is the safe guess.
+fn main_limit(containers: &[Container]) -> Option<u64> {
+    let request = |it: &Container| it.cpu_request.unwrap_or(0);
+    let largest = containers.iter().map(request).max()?;
+    let large = containers.iter().filter(|it| request(it) > largest / 2);
+    large.filter_map(|it| it.cpu_limit).min()
 }

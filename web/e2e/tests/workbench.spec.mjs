@@ -77,7 +77,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   await drop(page, { "day.csv": day, "hpa.yaml": manifest });
   await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
   await expect(bench.card("Recording")).toContainText(/derived One replica serves up to 100 requests/);
-  const minutes = Number((await bench.advised("Cheapest", "After the change")).at(-1));
+  const minutes = Number((await bench.advised("Cheapest", "After the change"))[0]);
   const offer = page.getByRole("group", { name: "Cheapest" });
   await expect(offer).toContainText("-  targetCPUUtilizationPercentage: 40 # Chosen in 2019.");
   const saved = await bench.download("Save hpa.yaml", offer);
@@ -85,13 +85,15 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   expect(withoutValues(saved)).toBe(withoutValues(manifest));
   const report = await bench.download("Save report");
   expect(report).toContain(await bench.verdict.getByRole("paragraph").first().textContent());
-  expect(report).toMatch(/less than a day of load/);
+  expect(report).toMatch(/less than four days of load/);
   expect(report).toContain("One replica serves up to 100 requests");
 
   await drop(page, { "hpa.yaml": saved });
   await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("checkout-2");
   await expect.poll(() => bench.scores()).toContainEqual(expect.objectContaining({ name: "checkout-2", minutes }));
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
+  await bench.set("Added high CPU", 2);
+  await expect(bench.card("How the replay works")).toContainText("--overload-budget 120s");
 });
 
 test("an operator cancels the tuning, inspects an overload and runs it on the cluster", CI, async ({ bench, page }) => {
@@ -134,8 +136,8 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   await bench.tuned();
   const [before, after] = [await bench.advised("Trade-off", "Today"), await bench.advised("Trade-off", "After")];
   await expect(bench.verdict).toContainText(`from ${before[0]} min to ${after[0]} min`);
-  await expect.poll(() => bench.charted("With advice")).toBeCloseTo(Number(after.at(-1)), 0);
-  expect((await bench.scores())[0].minutes).toBe(Number(before.at(-1)));
+  await expect.poll(() => bench.charted("With advice")).toBeCloseTo(Number(after[0]), 0);
+  expect((await bench.scores())[0].minutes).toBe(Number(before[0]));
   await expect(bench.card("Today against the proposal")).toContainText(`80% CPU${before[0]} → ${after[0]}`);
   await expect(page.getByRole("main")).not.toContainText(/slo_utilization|[Oo]verload|KPA/);
   const [, billed, cost] = await bench.advised("Table of scores", "Knative");

@@ -49,32 +49,30 @@ fn section(state: State, class: &'static str, label: &'static str, content: AnyV
         .into_any()
 }
 
-/// The table of today and a proposal. Its last column is the figure that the chart and the scores show.
+/// The table of today and a proposal.
 fn outcomes(state: State, advice: &Advice, suggestion: &Suggestion) -> AnyView {
     let price = state.settings.read().price;
-    let numbers = |class, heading: &str, [tested, whole]: [Outcome; 2]| {
+    let numbers = |class, heading: &str, outcome: Outcome| {
         let cells = [
-            text::minutes(tested.under_provisioned_min),
-            text::decimal(tested.billed_node_hours, 1),
-            text::cost(tested.billed_node_hours, price),
-            thousands(tested.flips),
-            text::decimal(tested.above_capacity_percent, 2) + "%",
-            text::minutes(whole.under_provisioned_min),
+            text::minutes(outcome.under_provisioned_min),
+            text::decimal(outcome.billed_node_hours, 1),
+            text::cost(outcome.billed_node_hours, price),
+            thousands(outcome.flips),
+            text::decimal(outcome.above_capacity_percent, 2) + "%",
         ];
         row(class, heading.to_owned().into_any(), &cells, None)
     };
     let rows = vec![
         numbers("", "Today", advice.today),
-        numbers("better", "After the change", suggestion.outcomes),
+        numbers("better", "After the change", suggestion.outcome),
     ];
-    let titles: [&str; 7] = [
+    let titles: [&str; 6] = [
         &advice.period,
         &state.measure(),
         "Billed replica-hours",
         "Cost",
         "Flips",
         "Work above capacity",
-        "Minutes in the whole recording",
     ];
     table("Before and after", &titles, rows)
 }

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use quorate::Micros;
+use quorate_advisor::Timing;
 use quorate_advisor::study::{Capacity, Inputs};
-use quorate_advisor::{Model, Timing};
 
 use super::controls::{fact, live, marked, number, select, slider, text_button};
 use super::state::State;
@@ -129,7 +129,7 @@ pub fn settings(state: State) -> impl IntoView {
         field(
             "Start-up time",
             SECONDS,
-            |it, _| it.start_up.unwrap_or(Model::default().start_up).as_secs() as u32,
+            |it, used| it.start_up.map_or(used.start_up_seconds, Micros::as_secs) as u32,
             |it, seconds| {
                 it.start_up = Some(Micros::from_secs(seconds.min(MAX_START_UP_SECONDS).into()));
             },
@@ -172,6 +172,7 @@ pub fn settings(state: State) -> impl IntoView {
             </header>
             {sliders.collect_view()}
             {number("Price per replica-hour", "$", state.setting(|it| it.price), Callback::new(set_price))}
+            {budget(state)}
             {timing(state)}
         </section>
     }
@@ -194,6 +195,18 @@ fn set_maximum(inputs: &mut Inputs, nodes: u32) {
     let max = nodes.clamp(1, FLEET_LIMIT);
     inputs.max_nodes = Some(max);
     inputs.min_nodes = inputs.min_nodes.map(|min| min.min(max));
+}
+
+fn budget(state: State) -> AnyView {
+    let minutes = state.setting(|it| {
+        let budget = it.inputs.overload_budget.unwrap_or(Inputs::OVERLOAD_BUDGET);
+        budget.as_secs() as f64 / 60.0
+    });
+    let set = move |minutes: f64| {
+        let budget = Micros::from_secs((minutes.min(1_440.0) * 60.0).round() as u64);
+        state.edit(|it| it.inputs.overload_budget = Some(budget));
+    };
+    number("Added high CPU", "min/day", minutes, Callback::new(set))
 }
 
 fn timing(state: State) -> AnyView {

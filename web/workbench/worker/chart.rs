@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use quorate::Micros;
 use quorate_advisor::comparison::Timeline;
-use quorate_advisor::report::{duration_text, time_marks, value_marks};
+use quorate_advisor::report::{time_marks, value_marks};
 use quorate_traces::Trace;
 
 use super::results::{Results, Run};
@@ -83,15 +83,12 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[Stri
     }
 }
 
-/// Draws the user's autoscaler from the offset `from` to the end.
-pub fn overview(results: &Results, from: u64, spots: Vec<Spot>) -> Overview {
-    let length = results.recording.trace().duration().0 - from;
+/// Draws the user's autoscaler on the whole recording.
+pub fn overview(results: &Results, spots: Vec<Spot>) -> Overview {
+    let length = results.recording.trace().duration().0;
     let own = results.setup.members[0].entry.name.clone();
-    let mut chart = draw(results, Range { from, length }, 6, &[own]);
-    chart.caption = match from {
-        0 => "The whole recording".into(),
-        _ => format!("Last {} of the recording", duration_text(Micros(length))),
-    };
+    let mut chart = draw(results, Range { from: 0, length }, 6, &[own]);
+    chart.caption = "The whole recording".into();
     Overview { chart, spots }
 }
 

@@ -70,6 +70,12 @@ pub fn of(results: &Results) -> String {
         "cpu-limit",
         inputs.cpu_limit_milli.map(|it| format!("{it}m")),
     );
+    option(
+        "overload-budget",
+        inputs
+            .overload_budget
+            .map(|it| format!("{}s", it.as_secs())),
+    );
     option("min-nodes", inputs.min_nodes.map(|it| it.to_string()));
     option("max-nodes", inputs.max_nodes.map(|it| it.to_string()));
     match inputs.timing {

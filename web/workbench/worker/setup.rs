@@ -147,6 +147,7 @@ impl Setup {
             request_millis: self.study.request_duration().as_millis(),
             cpu_request_milli: self.inputs.cpu_request_milli.or(pod.cpu_request_milli),
             cpu_limit_milli: self.inputs.cpu_limit_milli.or(pod.cpu_limit_milli),
+            start_up_seconds: model.start_up.as_secs(),
             overload_percent: model.slo_utilization / 10,
             peak_nodes: model.peak_nodes,
             min_nodes: model.bounds.min_nodes(),

@@ -55,34 +55,22 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
             .map(|it| (it.summary.clone(), it.outcome.into())),
     });
     let own = &results.setup.members[0];
-    let advice = findings.advice.as_ref().and_then(|advice| {
-        let whole = findings
-            .frontiers
-            .iter()
-            .find(|it| it.policy == advice.policy)?
-            .current;
-        let start = advice.tested_on.start.replace('T', " ");
-        let start = start.strip_suffix(":00").unwrap_or(&start);
-        let is_untested = |it: &study::Warning| it.kind == study::WarningKind::Untested;
-        let mut method = if findings.warnings.iter().any(is_untested) {
-            "The settings were chosen on the whole recording.".to_owned()
-        } else {
-            format!("The settings were chosen on the load before {start}, and tested on the rest.")
-        };
+    let advice = findings.advice.as_ref().map(|advice| {
+        let mut method = results.setup.reworded(&advice.method());
         if own.entry.is_from_manifest() && own.entry.is_edited() {
             method.push_str(" Reset the policy's settings to get a diff of its file.");
         } else if own.entry.is_from_manifest() && own.file.is_none() {
             method.push_str(" A link does not contain the manifest. Drop it to get a diff.");
         }
-        Some(Advice {
+        Advice {
             method,
-            period: format!("Last {:.0} h", advice.tested_on.hours),
-            today: [advice.today, whole],
+            period: format!("In {:.0} h", advice.tested_on.hours),
+            today: advice.today,
             suggestions: advice
                 .proposals()
                 .map(|(kind, it)| suggestion(results, kind, it))
                 .collect(),
-        })
+        }
     });
     let reworded = |text: &String| results.setup.reworded(text);
     Tuned {
@@ -115,18 +103,8 @@ fn replay_proposal(results: &Results, findings: &Findings) -> Option<Timeline> {
 fn overview(results: &Results, findings: &Findings) -> Option<Overview> {
     let advice = findings.advice.as_ref()?;
     let (_, proposal) = advice.proposals().next()?;
-    let own = results.own()?;
-    // A higher maximum is judged on the whole recording, because the peak may lie before the tested part.
-    if proposal.policy.bounds().max_nodes() > own.contender.policy.bounds().max_nodes() {
-        let spots = vec![own.timeline.score().into(), proposal.whole.into()];
-        return Some(chart::overview(results, 0, spots));
-    }
-    let trace = results.recording.trace();
-    let rows = trace.rows();
-    let first =
-        rows.partition_point(|it| trace.date_time(it.offset).to_string() < advice.tested_on.start);
-    let spots = vec![advice.today.into(), proposal.tested.into()];
-    Some(chart::overview(results, rows.get(first)?.offset.0, spots))
+    let spots = vec![advice.today.into(), proposal.whole.into()];
+    Some(chart::overview(results, spots))
 }
 
 fn suggestion(results: &Results, kind: &str, proposal: &study::Proposal) -> Suggestion {
@@ -154,7 +132,7 @@ fn suggestion(results: &Results, kind: &str, proposal: &study::Proposal) -> Sugg
     Suggestion {
         kind: sentence(kind),
         entry: own.entry.tuned(&proposal.summary, &proposal.policy),
-        outcomes: [proposal.tested, proposal.whole],
+        outcome: proposal.whole,
         diff,
         file,
     }

@@ -36,3 +36,11 @@ test("what is unclear or missing is an error that names it", async () => {
   assert.throws(() => advise({ ...recording("cpu"), unit: "cores" }, MANIFEST), { message: /CPU request/ });
   assert.throws(() => advise(recording("cpu_cores"), "kind: Pod"), { code: "bad-manifest" });
 });
+
+test("the overload budget is an option, and the headline gives the range to expect", async () => {
+  await init();
+  const options = { cpu_request: "200m", overload_budget_micros: 120e6 };
+  const { headline, advice } = advise(recording("cpu_cores"), MANIFEST, options);
+  assert.equal(advice.budget_min_per_day, 2);
+  assert.ok(headline[0].includes(`0 to ${advice.expected_min_per_day} min`), headline[0]);
+});

@@ -16,7 +16,7 @@ use quorate_wasm::trace;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-const OPTIONS: [&str; 9] = [
+const OPTIONS: [&str; 10] = [
     "name",
     "file",
     "capacity",
@@ -25,6 +25,7 @@ const OPTIONS: [&str; 9] = [
     "slo_percent",
     "start_up_micros",
     "request_duration_micros",
+    "overload_budget_micros",
     "metrics",
 ];
 
@@ -98,6 +99,7 @@ fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
         whole("slo_percent")?.map(|percent| u32::try_from(percent * 10).unwrap_or(u32::MAX));
     inputs.start_up = whole("start_up_micros")?.map(Micros);
     inputs.request_duration = whole("request_duration_micros")?.map(Micros);
+    inputs.overload_budget = whole("overload_budget_micros")?.map(Micros);
     let metrics = options.get("metrics")?;
     if !metrics.is_undefined() {
         for name in argument::keys(&metrics, "options.metrics")? {

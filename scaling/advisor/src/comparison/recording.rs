@@ -68,17 +68,11 @@ impl<'a> Recording<'a> {
     pub(crate) fn replay(&self, model: Model, policy: &Policy) -> Result<Replay, ModelError> {
         let replay = Replay::new(model, self.full_milli, self.interval())?;
         Ok(match self.feeds.first() {
-            Some((_, feed)) => replay.within(feed.ceiling, policy.bounds().max_nodes()),
+            Some((_, feed)) => {
+                replay.within(feed.ceiling, feed.first_fleet, policy.bounds().max_nodes())
+            }
             None => replay,
         })
-    }
-
-    /// The same recording on replicas that serve a tenth less.
-    pub(crate) fn stressed(&self) -> Self {
-        Self {
-            full_milli: self.full_milli - self.full_milli / 10,
-            ..self.clone()
-        }
     }
 
     /// A scaler for `policy`, with the metrics of the policy called `name`.

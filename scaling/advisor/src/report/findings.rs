@@ -4,7 +4,7 @@ use super::key::Key;
 use super::scatter;
 use super::text::{Escaped, Markup};
 use crate::comparison::Comparison;
-use crate::study::{Advice, Basis, Findings, Offer, WarningKind};
+use crate::study::{Advice, Basis, Findings, Offer};
 
 /// The headline, and what it rests on.
 pub(super) fn summary(findings: &Findings, out: &mut Markup) {
@@ -38,29 +38,18 @@ pub(super) fn summary(findings: &Findings, out: &mut Markup) {
     }
     out.put(format_args!("</ul></section>\n"));
     if let Some(it) = &findings.advice {
-        let is_untested = findings
-            .warnings
-            .iter()
-            .any(|it| it.kind == WarningKind::Untested);
-        advice(it, is_untested, out);
+        advice(it, out);
     }
 }
 
-fn advice(advice: &Advice, is_untested: bool, out: &mut Markup) {
-    let start = Escaped(&advice.tested_on.start);
-    let method = if is_untested {
-        format!(
-            "Settings were chosen on the whole recording. The figures cover the load from {start}."
-        )
-    } else {
-        format!("Settings were chosen on the load before {start}, and tested on the rest.")
-    };
+fn advice(advice: &Advice, out: &mut Markup) {
+    let method = advice.method();
     out.put(format_args!(
         "<section class=\"pane\" aria-labelledby=\"advice\"><h2 id=\"advice\">Advice for {}</h2>\
          <p>{method}</p><div class=\"columns\">",
         Escaped(&advice.policy)
     ));
-    offer("Cheapest with no more overload", &advice.cheapest, out);
+    offer("Cheapest within the overload budget", &advice.cheapest, out);
     offer("Safest with no more cost", &advice.safest, out);
     if let Some(trade_off) = &advice.trade_off {
         offer("Much safer, at a price", trade_off, out);

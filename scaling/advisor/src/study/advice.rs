@@ -1,70 +1,38 @@
-//! Searches settings on the first half of a recording, selects on the third quarter, and reports on the rest.
-//!
-//! A part that rejects a change joins the selection of a smaller one. If no part is left for a test, a warning says so.
+//! Turns the selected settings into advice: the proposals, a headline and warnings.
 
 use quorate_base::Micros;
 use quorate_manifests::edit;
-use quorate_traces::arithmetic::scaled;
 
-use super::dials::{Dial, Dials};
+use super::dials::Dials;
+use super::metrics::MEMORY;
 use super::player::{Bill, Player};
 use super::scope::Scope;
-use super::search::{Goal, Plan, Search};
-use super::selection::{Candidate, Selection, is_gain, is_harmless};
-use super::tuning::{follows_load, minimums};
+use super::selection::{
+    Candidate, HEAVY_OVERLOAD_PERCENT, MAX_PRICE_PERCENT, MIN_SAVING_PERCENT, Selection,
+};
+use super::tuning::follows_load;
 use super::verdict::minutes;
 use super::{
     Advice, Findings, Offer, Period, Proposal, Study, Subject, Warning, WarningKind, headline,
 };
-use crate::feed::{Feed, Rows};
+use crate::Source;
+use crate::feed::{Feed, Formula};
 use crate::number::Span;
 
 /// The shortest recording that gets advice.
 const MIN_DURATION: Micros = Micros::from_secs(12 * 3_600);
 const MIN_ROWS: usize = 96;
 
-/// Below this, the tested part does not hold a whole day.
+/// Below this, a recording says little about the next week.
 const FOUR_DAYS: Micros = Micros::from_secs(96 * 3_600);
-
-/// The end of each part of the recording, in eighths.
-const EIGHTHS: [u64; 5] = [2, 4, 6, 7, 8];
-/// The parts on which the search runs. Settings must meet their limit in each, which they rarely do by luck.
-const SEARCHED: usize = 2;
-/// The parts that the selection sees at first.
-const SEEN: usize = 3;
-const ALL: usize = EIGHTHS.len();
-
-const GOALS: &[Goal; 3] = &[Goal::Cheapest, Goal::Safest, Goal::Tenth];
 
 /// The advice for one policy, in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Advising<'a> {
     scope: Scope<'a>,
-    /// The tick at which each part ends, and the bill of today's settings for it.
-    ends: [u64; 5],
-    today: Vec<Bill>,
-    /// Whether today's settings are overloaded for at least 1% of the searched parts.
-    is_overloaded: bool,
-    /// The search, or the reason why the recording allows no advice.
-    pub(super) search: Result<Search, String>,
-}
-
-/// The first sentence, an offer for each goal, and the number of parts that chose them.
-struct Answer {
-    headline: String,
-    offers: [Offer; 3],
-    seen: usize,
-}
-
-impl Answer {
-    fn has_proposal(&self) -> bool {
-        self.offers.iter().any(|it| it.proposal.is_some())
-    }
-}
-
-/// The first part of the reported period, after `seen` parts have chosen.
-const fn first_reported(seen: usize) -> usize {
-    if seen == ALL { SEEN } else { seen }
+    pub(super) today: Bill,
+    /// The search, or the reason why there can be no advice.
+    pub(super) selection: Result<Selection<'a>, String>,
 }
 
 impl<'a> Advising<'a> {
@@ -79,292 +47,172 @@ impl<'a> Advising<'a> {
             subject,
             feed,
         };
-        let ends = EIGHTHS.map(|eighths| player.recording.length() * eighths / 8);
-        let today = player.play(&subject.name, &subject.policy, &ends);
-        let is_overloaded =
-            Bill::sum(&today[..SEARCHED]).overload.0 >= (player.duration().0 / 200).max(1);
-        let search = check_recording(scope, player).map(|()| {
-            let dials = Dials::of(subject).within(study.given_bounds);
-            let plan = Plan {
-                goals: &GOALS[..if is_overloaded { 3 } else { 2 }],
-                ends: ends[..SEARCHED].to_vec(),
-                limits: today[..SEARCHED].to_vec(),
-                minimums: match scope.holds_bounds(&dials) {
-                    Some(_) => Vec::new(),
-                    None => minimums(player, subject, ends[SEARCHED - 1]),
-                },
-                limits_depth: true,
-            };
-            let moves =
-                |dial: &Dial| scope.holds_target(dial).is_none() && follows_load(dial, feed);
-            Search::new(
-                &subject.name,
-                dials,
-                moves,
-                |policy| scope.is_safe(policy),
-                plan,
-                player.recording.interval(),
-            )
-        });
+        let today = player.play(&subject.name, &subject.policy);
         Self {
             scope,
-            ends,
             today,
-            is_overloaded,
-            search,
+            selection: check(scope, player).map(|()| Selection::new(scope, player, today)),
         }
-    }
-
-    /// The bill of today's settings for the whole recording.
-    pub(super) fn whole_today(&self) -> Bill {
-        Bill::sum(&self.today)
     }
 
     /// Adds the advice, its sentence of the headline and its warnings.
     pub(super) fn report(&self, player: &Player<'_>, findings: &mut Findings) {
         let subject = self.scope.subject;
-        let answer = match &self.search {
-            Ok(search) => self.answer(player, search),
-            Err(reason) => Answer {
-                headline: format!("No advice for {}: {reason}.", subject.title()),
-                offers: GOALS.map(|_| refusal(format!("There is no advice, because {reason}."))),
-                seen: SEEN,
-            },
+        let mut advice = self.without_proposals(player);
+        let answer = match &self.selection {
+            Ok(selection) => {
+                let answer = self.propose(player, selection, &mut advice);
+                findings
+                    .warnings
+                    .extend(self.warnings(player, &selection.dials, &advice));
+                answer.ok_or_else(|| self.explain(player, selection, &mut advice))
+            }
+            Err(reason) => {
+                advice.cheapest = refusal(format!("There is no advice, because {reason}."));
+                advice.safest = advice.cheapest.clone();
+                Err(reason.clone())
+            }
         };
-        let [cheapest, safest, trade_off] = answer.offers;
-        let reported = first_reported(answer.seen);
-        let advice = Advice {
-            policy: subject.name.clone(),
-            file: subject.manifest.as_ref().map(|it| it.path.clone()),
-            chosen_on: self.period(player, 0, self.ends[answer.seen - 1]),
-            tested_on: self.period(player, self.ends[reported - 1], player.recording.length()),
-            today: Bill::sum(&self.today[reported..]).outcome(),
-            trade_off: Some(trade_off)
-                .filter(|it| it.proposal.is_some() && safest.proposal.is_none()),
-            cheapest,
-            safest,
-        };
-        findings.headline.push(answer.headline);
-        if answer.seen == ALL {
-            findings.warnings.push(Warning {
-                kind: WarningKind::Untested,
-                policy: Some(subject.name.clone()),
-                text: "The best change failed at the end of the recording, so the whole recording chose a smaller one. \
-                       No load was left to test that on, and its figures may be optimistic."
-                    .to_owned(),
-            });
-        }
-        if let Ok(search) = &self.search {
-            findings
-                .warnings
-                .extend(self.warnings(player, &search.dials, &advice));
-        }
+        findings.headline.push(match &answer {
+            Ok(headline) => headline.clone(),
+            Err(reason) if advice.is_kept => {
+                format!("Keep {} as it is: {reason}.", subject.title())
+            }
+            Err(reason) => format!("No advice for {}: {reason}.", subject.title()),
+        });
+        advice.reason = answer.err();
         // Someone who has to record again after a mismatch needs to know this too.
         if (MIN_DURATION..FOUR_DAYS).contains(&player.duration()) {
             findings.warnings.push(Warning {
                 kind: WarningKind::ShortRecording,
                 policy: Some(subject.name.clone()),
-                text: "The recording leaves less than a day of load to test advice on. Record two weeks if you can."
+                text: "The recording has less than four days of load. Record two weeks if you can."
                     .to_owned(),
             });
         }
         findings.advice = Some(advice);
     }
 
-    fn answer(&self, player: &Player<'_>, search: &Search) -> Answer {
-        let title = self.scope.subject.title();
-        let dials = &search.dials;
-        let mut selection = Selection {
-            scope: self.scope,
-            player,
-            dials,
-            ends: &self.ends,
-            today: &self.today,
-            seen: SEEN,
+    #[expect(clippy::cast_precision_loss, reason = "the figures are for display")]
+    fn without_proposals(&self, player: &Player<'_>) -> Advice {
+        let subject = self.scope.subject;
+        let period = Period {
+            start: player.recording.trace().start().to_string(),
+            hours: player.duration().0 as f64 / 3.6e9,
         };
-        if self.scope.holds_bounds(dials).is_none()
-            && let Some(candidate) = selection.higher_maximum()
-        {
-            let [new, old] =
-                [&candidate.bills, &self.today].map(|bills| Bill::sum(bills).outcome());
-            let [tested, tested_today] =
-                [&candidate.bills, &self.today].map(|bills| Bill::sum(&bills[SEEN..]).outcome());
-            // Measured against a fleet that cannot grow, other settings would look better than they are.
-            let postponed =
-                || refusal("Raise the maximum first, and then record the load again.".to_owned());
-            return Answer {
-                headline: format!(
-                    "{} {} {}",
-                    headline::instruction(title, dials, &candidate.values),
-                    headline::relief(new, old, "the whole recording"),
-                    headline::price(tested, tested_today, &self.last_period(player, SEEN))
-                ),
-                offers: [postponed(), postponed(), self.offer(dials, candidate, SEEN)],
-                seen: SEEN,
-            };
-        }
-        let choose = |selection: &Selection<'_>, goal| {
-            let slack_permille = if goal == Goal::Safest { 50 } else { 5 };
-            let (boldest, _) = search
-                .best(goal, slack_permille)
-                .filter(|_| goal != Goal::Tenth || self.is_overloaded)?;
-            selection.choose(goal, boldest)
-        };
-        let mut chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
-        // If the next part rejects the leading change, a smaller one may hold. That part then no longer counts as
-        // a test.
-        let leading = chosen
-            .iter()
-            .find_map(|(goal, it)| Some((*goal, it.as_ref()?)));
-        if let Some((goal, candidate)) = leading
-            && !is_harmless(goal, candidate.bills[SEEN], self.today[SEEN])
-        {
-            selection.seen += 1;
-            chosen = GOALS.map(|goal| (goal, choose(&selection, goal)));
-        }
-        let seen = selection.seen;
-        // A smaller change can avoid harm. It cannot bring a gain that the larger one lacks.
-        let does_harm = chosen.iter().any(|(goal, candidate)| {
-            candidate.as_ref().is_some_and(|it| {
-                !is_harmless(
-                    *goal,
-                    Bill::sum(&it.bills[seen..]),
-                    Bill::sum(&self.today[seen..]),
-                )
-            })
-        });
-        let tested = self.judge(&selection, chosen);
-        // A proposal that passed a test is worth more than a larger gain without one.
-        if tested.has_proposal() || !does_harm {
-            return tested;
-        }
-        selection.seen = ALL;
-        let untested = self.judge(
-            &selection,
-            GOALS.map(|goal| (goal, choose(&selection, goal))),
-        );
-        if untested.has_proposal() {
-            untested
-        } else {
-            tested
+        let budget = self.scope.study.overload_budget.0 as f64 / 6e7;
+        Advice {
+            policy: subject.name.clone(),
+            file: subject.manifest.as_ref().map(|it| it.path.clone()),
+            chosen_on: period.clone(),
+            tested_on: period,
+            today: self.today.outcome(),
+            cheapest: refusal(format!(
+                "No change saves {MIN_SAVING_PERCENT}% within the overload budget."
+            )),
+            safest: refusal(
+                "There is little overload, or no change halves it for free.".to_owned(),
+            ),
+            trade_off: None,
+            budget_min_per_day: budget,
+            // Later load has bursts that the recording lacks. This bound is empirical: `bench/advice` checks it.
+            expected_min_per_day: 2.0 * (budget + 1.5),
+            reason: None,
+            is_kept: false,
         }
     }
 
-    /// Proposes the candidates that are a gain in the reported period.
-    fn judge(&self, selection: &Selection<'_>, chosen: [(Goal, Option<Candidate>); 3]) -> Answer {
-        let &Selection {
-            player,
-            dials,
-            seen,
-            ..
-        } = selection;
-        let title = self.scope.subject.title();
-        let reported = first_reported(seen);
-        let today = Bill::sum(&self.today[reported..]);
-        let period = self.last_period(player, reported);
-        let mut reason = if self.scope.is_within_bounds(&self.scope.subject.policy) {
-            "none of the settings that were tried did better".to_owned()
-        } else {
-            "no settings within the given minimum and maximum did better".to_owned()
-        };
-        let mut first = None;
-        let offers = chosen.map(|(goal, candidate)| {
-            let claim = match goal {
-                Goal::Cheapest => "cheaper without more overload",
-                Goal::Safest => "safer without more cost",
-                Goal::Tenth => "much safer",
-            };
-            let Some(candidate) = candidate else {
-                return refusal(format!(
-                    "None of the settings that were tried were {claim} throughout."
-                ));
-            };
-            let tested = Bill::sum(&candidate.bills[reported..]);
-            if !is_gain(goal, tested, today) {
-                reason = format!("the best change did not hold in {period} of the recording");
-                return refusal(format!(
-                    "The best settings were not {claim} in {period}: {}.",
-                    comparison(tested, today)
-                ));
-            }
-            let gain = match goal {
-                Goal::Cheapest => headline::saving(tested.outcome(), today.outcome(), &period),
-                _ => headline::relief(tested.outcome(), today.outcome(), &period),
-            };
-            first.get_or_insert(format!(
-                "{} {gain}",
-                headline::instruction(title, dials, &candidate.values)
-            ));
-            self.offer(dials, candidate, seen)
-        });
-        Answer {
-            headline: first.unwrap_or_else(|| self.without_change(player, &reason)),
-            offers,
-            seen,
-        }
-    }
-
-    /// Such as `the last 12 h`, for the parts from `first` on.
-    fn last_period(&self, player: &Player<'_>, first: usize) -> String {
-        let ticks = player.recording.length() - self.ends[first - 1];
-        format!(
-            "the last {}",
-            Span(Micros(ticks * player.recording.interval().0))
-        )
-    }
-
-    /// The headline if nothing is proposed. It does not recommend settings that a warning objects to.
-    fn without_change(&self, player: &Player<'_>, reason: &str) -> String {
-        let title = self.scope.subject.title();
-        if !self.scope.is_safe(&self.scope.subject.policy) {
+    /// Adds the proposals to `advice`, and returns the headline for the first.
+    fn propose(
+        &self,
+        player: &Player<'_>,
+        selection: &Selection<'_>,
+        advice: &mut Advice,
+    ) -> Option<String> {
+        let dials = &selection.dials;
+        let today = advice.today;
+        let instruction =
+            |it: &Candidate| headline::instruction(self.scope.subject.title(), dials, &it.values);
+        let relief = |it: &Candidate| {
             format!(
-                "No advice for {title}: its CPU target is too close to its CPU limit. Lower the target, or raise the limit."
+                "{} {}",
+                instruction(it),
+                headline::relief(it.bill.outcome(), today)
             )
-        } else if self.heavy_overload_percent(player).is_some() {
-            format!("No advice for {title}: it is often overloaded, but {reason}.")
+        };
+        if let Some(candidate) = selection.higher_maximum(player) {
+            // Measured against a fleet that cannot grow, other settings would look better than they are.
+            advice.cheapest =
+                refusal("Raise the maximum first, and then record the load again.".to_owned());
+            advice.safest = advice.cheapest.clone();
+            advice.trade_off = Some(self.offer(dials, &candidate));
+            return Some(relief(&candidate));
+        }
+        let mut first = None;
+        if let Some(candidate) = selection.cheapest() {
+            advice.cheapest = self.offer(dials, candidate);
+            let saving = headline::saving(candidate.bill.outcome(), advice);
+            first = Some(format!("{} {saving}", instruction(candidate)));
+        }
+        if let Some(candidate) = selection.safest(0) {
+            advice.safest = self.offer(dials, candidate);
+            first.get_or_insert(relief(candidate));
+        } else if let Some(candidate) = selection.safest(MAX_PRICE_PERCENT) {
+            advice.trade_off = Some(self.offer(dials, candidate));
+            first.get_or_insert(relief(candidate));
+        }
+        first
+    }
+
+    /// Returns the reason why nothing is proposed. Marks today's settings as kept, unless something is wrong with them.
+    fn explain(
+        &self,
+        player: &Player<'_>,
+        selection: &Selection<'_>,
+        advice: &mut Advice,
+    ) -> String {
+        let policy = &self.scope.subject.policy;
+        if let Some(percent @ MIN_SAVING_PERCENT..) = selection.cost_of_memory(player) {
+            format!(
+                "memory decides its size, and causes {percent}% of its cost; check the memory request and target"
+            )
+        } else if !self.scope.is_safe(policy) {
+            "its CPU target is too close to its CPU limit. Lower the target, or raise the limit"
+                .to_owned()
+        } else if player.percent(self.today.overload) >= 1 {
+            format!(
+                "it is often overloaded ({:.0} min a day), and nothing halves that for {MAX_PRICE_PERCENT}% more cost",
+                advice.today.under_provisioned_min * 24.0 / advice.tested_on.hours
+            )
         } else {
-            format!("Keep {title} as it is: {reason}.")
+            advice.is_kept = true;
+            let bounds = if self.scope.is_within_bounds(policy) {
+                ""
+            } else {
+                " and the given bounds"
+            };
+            format!("no safe change saves {MIN_SAVING_PERCENT}% within the overload budget{bounds}")
         }
     }
 
-    /// The share of the recording in which today's settings are overloaded, if that is a tenth or more.
-    fn heavy_overload_percent(&self, player: &Player<'_>) -> Option<u64> {
-        let percent = scaled(Bill::sum(&self.today).overload.0, 100, player.duration().0);
-        (percent >= 10).then_some(percent)
-    }
-
-    fn offer(&self, dials: &Dials, candidate: Candidate, seen: usize) -> Offer {
+    fn offer(&self, dials: &Dials, candidate: &Candidate) -> Offer {
         let Candidate {
             values,
             edited,
-            bills,
+            bill,
         } = candidate;
-        let reported = first_reported(seen);
-        let tested = Bill::sum(&bills[reported..]);
-        let part = if seen == ALL {
-            "last quarter"
-        } else {
-            "tested part"
-        };
-        let files = self
-            .scope
-            .subject
-            .manifest
-            .as_ref()
-            .zip(edited.manifest.as_ref());
+        let manifest = self.scope.subject.manifest.as_ref();
+        let files = manifest.zip(edited.manifest.as_ref());
         Offer {
-            text: format!(
-                "On the {part} of the recording: {}.",
-                comparison(tested, Bill::sum(&self.today[reported..]))
-            ),
+            text: format!("On the recording: {}.", comparison(*bill, self.today)),
             proposal: Some(Proposal {
-                summary: headline::summary(dials, &values),
-                changes: dials.changes(&values),
-                tested: tested.outcome(),
-                whole: Bill::sum(&bills).outcome(),
+                summary: headline::summary(dials, values),
+                changes: dials.changes(values),
+                tested: bill.outcome(),
+                whole: bill.outcome(),
                 diff: files.map(|(old, new)| edit::diff(&old.path, &old.text, new)),
-                manifest: edited.manifest,
-                policy: edited.policy,
+                manifest: edited.manifest.clone(),
+                policy: edited.policy.clone(),
             }),
         }
     }
@@ -379,7 +227,7 @@ impl<'a> Advising<'a> {
                 text: text.to_owned(),
             });
         };
-        if let Some(percent) = self.heavy_overload_percent(player) {
+        if let percent @ HEAVY_OVERLOAD_PERCENT.. = player.percent(self.today.overload) {
             let text = format!(
                 "With today's settings, {} is overloaded for {percent}% of the recording.",
                 subject.title()
@@ -415,22 +263,29 @@ impl<'a> Advising<'a> {
                  availability.",
             );
         }
-        warnings
-    }
-
-    #[expect(clippy::cast_precision_loss, reason = "the figure is for display")]
-    fn period(&self, player: &Player<'_>, from: u64, to: u64) -> Period {
-        let (trace, interval) = (player.recording.trace(), player.recording.interval().0);
-        let offset =
-            Rows::of(trace, self.scope.study.refinement.gaps).offset(Micros(from * interval));
-        Period {
-            start: trace.date_time(offset).to_string(),
-            hours: ((to - from) * interval) as f64 / 3.6e9,
+        let is_constant =
+            |it: &Formula| it.mapping.metric == MEMORY && it.mapping.source == Source::Constant;
+        if advice.cheapest.proposal.is_some()
+            && subject.pod.memory_usage.is_none()
+            && self.scope.feed.formulas.iter().any(is_constant)
+        {
+            warn(
+                WarningKind::ConstantMemory,
+                "Memory is replayed as a constant. If it grows with the load, the saving is smaller.",
+            );
         }
+        warnings
     }
 }
 
-fn check_recording(scope: Scope<'_>, player: &Player<'_>) -> Result<(), String> {
+/// Fails with the reason why the autoscaler or its recording allows no advice.
+fn check(scope: Scope<'_>, player: &Player<'_>) -> Result<(), String> {
+    if let Some(manifest) = &scope.subject.manifest
+        && let Some(reason) =
+            quorate_manifests::obstacle(&manifest.text, manifest.autoscaler.as_deref())
+    {
+        return Err(reason);
+    }
     let rows = player.recording.trace().rows().len();
     match &scope.study.findings.fit {
         Some(fit) if fit.policy == scope.subject.name && !fit.is_close() => Err(format!(

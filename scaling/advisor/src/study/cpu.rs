@@ -29,9 +29,13 @@ impl Levels {
                 .unwrap_or(u32::MAX)
                 .min(MAX_UTILIZATION)
         };
+        // A pod with a sidecar can be full below its request. In other pods, the user replaced only one value.
+        let is_half_given = inputs.cpu_request_milli.is_some() != inputs.cpu_limit_milli.is_some();
         let limit = match (pod.cpu_request_milli, pod.cpu_limit_milli) {
             (Some(0), _) => return Err(StudyError::Cpu("the CPU request must be above zero")),
-            (Some(request), Some(limit)) if limit < request => {
+            (Some(request), Some(limit))
+                if limit < request && is_half_given && pod.containers < 2 =>
+            {
                 return Err(StudyError::Cpu(
                     "the CPU limit is below the CPU request; give both",
                 ));
@@ -42,11 +46,13 @@ impl Levels {
         // Only the request is reserved. CPU beyond it counts as available only if the user already relies on it.
         let bursting = target.map(|it| level(it / 100)).filter(|&it| it >= 1_000);
         let usual = Model::default().slo_utilization;
-        let overload = inputs.slo_utilization.unwrap_or(match (bursting, limit) {
-            (None, _) => usual,
-            (Some(_), Some(limit)) => limit * usual / 1_000,
-            (Some(target), None) => level(u64::from(target * 1_000 / usual)),
-        });
+        let usable = limit.unwrap_or(1_000).min(1_000);
+        let overload = match (inputs.slo_utilization, bursting, limit) {
+            (Some(given), ..) => given.saturating_mul(usable) / 1_000,
+            (None, None, _) => (usual * usable / 10_000).max(1) * 10,
+            (None, Some(_), Some(limit)) => limit * usual / 1_000,
+            (None, Some(target), None) => level(u64::from(target * 1_000 / usual)),
+        };
         let can_burst = pod.is_unlimited || bursting.is_some() || overload > 1_000;
         let ceiling = limit.unwrap_or(if can_burst { MAX_UTILIZATION } else { 1_000 });
         if overload > ceiling {
@@ -64,7 +70,7 @@ impl Levels {
 
     /// The usage that a replica can count on, and its full capacity. Without a limit, they are the same.
     pub(super) fn capacities(self) -> [u32; 2] {
-        let reserved = self.overload.max(1_000);
+        let reserved = self.overload.max(1_000).min(self.ceiling);
         [
             reserved,
             if self.ceiling == MAX_UTILIZATION {
@@ -96,6 +102,18 @@ impl Levels {
             Basis::Derived
         };
         let (basis, text) = match (pod.cpu_request_milli, pod.cpu_limit_milli) {
+            (Some(request), Some(limit)) if pod.is_limit_assumed && known != Basis::Given => (
+                Basis::Assumed,
+                format!(
+                    "A replica requests {request}m of CPU. Its main container does all the work, up to {limit}m."
+                ),
+            ),
+            (Some(request), Some(limit)) if limit < request => (
+                known,
+                format!(
+                    "A replica requests {request}m of CPU. At {limit}m, one of its containers is at its limit."
+                ),
+            ),
             (Some(request), Some(limit)) => (
                 known,
                 format!("A replica requests {request}m of CPU, and is limited to {limit}m."),

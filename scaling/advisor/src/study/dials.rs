@@ -9,7 +9,6 @@ use quorate_autoscale::{Bounds, Policy, Strategy};
 use quorate_base::Micros;
 use quorate_manifests::Pod;
 use quorate_manifests::edit::{self, Role, Setting, Unit};
-use quorate_traces::arithmetic::scaled;
 use serde_json::Value;
 
 use super::{Change, Manifest, Subject};
@@ -69,25 +68,6 @@ impl Dial {
             _ => decimal(value_milli),
         }
     }
-
-    /// The value that lies `percent` of the way from today's to `value`, rounded toward today's.
-    pub(super) fn toward(&self, value: u64, percent: u64) -> u64 {
-        if percent == 100 {
-            return value;
-        }
-        let today = self.value_milli;
-        let step = match self.unit {
-            Unit::Seconds => 60_000,
-            Unit::Quantity => 10_u64.pow(today.min(value).max(10).ilog10() - 1),
-            _ => 1_000,
-        };
-        let distance = scaled(today.abs_diff(value), percent, 100) / step * step;
-        if value > today {
-            today + distance
-        } else {
-            today - distance
-        }
-    }
 }
 
 #[derive(Clone, Debug)]
@@ -116,6 +96,7 @@ enum Base {
 }
 
 /// A policy with new values.
+#[derive(Clone, Debug)]
 pub(super) struct Edited {
     pub(super) policy: Policy,
     pub(super) manifest: Option<String>,
@@ -207,6 +188,27 @@ impl Dials {
             }
         }
         values
+    }
+
+    /// `targets` with another minimum and scale-down delay, as far as the vendor and the bounds allow.
+    pub(super) fn combined(
+        &self,
+        targets: &[u64],
+        minimum_milli: Option<u64>,
+        delay_milli: Option<u64>,
+    ) -> Vec<u64> {
+        let mut values = targets.to_vec();
+        for (dial, value) in self.all.iter().zip(&mut values) {
+            match dial.role {
+                Role::Minimum => *value = minimum_milli.unwrap_or(*value),
+                Role::ScaleDownDelay => *value = delay_milli.unwrap_or(*value),
+                _ => {}
+            }
+            if *value != dial.value_milli {
+                *value = (*value).max(*dial.range.start()).min(*dial.range.end());
+            }
+        }
+        self.confined(values)
     }
 
     /// Today's values, in the order of the dials.

@@ -6,6 +6,7 @@ use quorate_autoscale::Policy;
 use serde::{Deserialize, Serialize};
 
 use super::Fit;
+use super::verdict::minutes;
 
 /// Everything that a study has to say, besides the scores of a [comparison](crate::comparison).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -100,6 +101,17 @@ pub struct Warning {
     pub text: String,
 }
 
+impl Warning {
+    /// Creates a warning that affects every policy.
+    pub const fn new(kind: WarningKind, text: String) -> Self {
+        Self {
+            kind,
+            policy: None,
+            text,
+        }
+    }
+}
+
 /// The kind of a [`Warning`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -123,9 +135,9 @@ pub enum WarningKind {
     Lookahead,
     /// The search left the target alone, because it rests on an assumption.
     FixedTarget,
-    /// The recording leaves less than a day of load to test advice on.
+    /// The recording is shorter than four days.
     ShortRecording,
-    /// The advised policy is overloaded for a tenth of the time or more, and "no more overload" keeps it so.
+    /// The advised policy is overloaded for a tenth of the time or more.
     Overloaded,
     /// A proposal lowers the minimum, which may be there for availability.
     LowerMinimum,
@@ -137,8 +149,12 @@ pub enum WarningKind {
     ReplayMismatch,
     /// The search left the minimum and the maximum alone, because the number of replicas rests on an assumption.
     FixedBounds,
-    /// The whole recording chose the proposals, so none of it was left to test them on.
+    /// Only version 0.3.0 reports this.
     Untested,
+    /// A saving assumes that memory does not grow with the load.
+    ConstantMemory,
+    /// The load may be CPU usage, but was replayed as requests.
+    UnknownUnit,
 }
 
 /// A policy that gets no score, because the replay lacks one of its metrics.
@@ -153,8 +169,7 @@ pub struct Unscored {
     pub text: String,
 }
 
-/// Ways to improve one policy. They were chosen on the first part of the recording, and tested on the rest,
-/// unless there is the warning [`WarningKind::Untested`].
+/// Ways to improve one policy. All figures cover the whole recording.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Advice {
@@ -162,24 +177,42 @@ pub struct Advice {
     pub policy: String,
     /// The path of its manifest.
     pub file: Option<String>,
-    /// The part on which the settings were chosen.
+    /// The recording on which the settings were chosen.
     pub chosen_on: Period,
-    /// The part on which they were tested. It overlaps `chosen_on` only with the warning [`WarningKind::Untested`].
+    /// The period that the figures cover, which equals `chosen_on`.
     pub tested_on: Period,
-    /// The result of today's settings on the tested part.
+    /// The result of today's settings.
     pub today: Outcome,
-    /// The cheapest settings with no more overload than today.
+    /// The cheapest settings within the overload budget.
     pub cheapest: Offer,
-    /// The settings with the least overload and no more cost than today.
+    /// Settings with at most half of the overload and no more cost, for a policy that is overloaded 1% of the time.
     pub safest: Offer,
-    /// The cheapest settings with a tenth of today's overload. Present only if `safest` has no proposal, the policy is
-    /// overloaded for at least 1% of the time, and these settings at least halved the overload on the tested part.
+    /// The same for up to 50% more cost. Present only if `safest` has no proposal.
     ///
-    /// If the maximum causes the overload, this is a higher maximum instead, and the only proposal.
+    /// If the maximum causes the overload, this is a higher maximum instead, at any cost, and the only proposal.
     pub trade_off: Option<Offer>,
+    /// The overload that `cheapest` may add on the recording, in minutes a day.
+    #[serde(default)]
+    pub budget_min_per_day: f64,
+    /// The most overload that `cheapest` is expected to add on later load, in minutes a day.
+    #[serde(default)]
+    pub expected_min_per_day: f64,
+    /// The reason why there is no proposal, as a clause.
+    pub reason: Option<String>,
+    /// Whether the advice is to keep today's settings.
+    #[serde(default)]
+    pub is_kept: bool,
 }
 
 impl Advice {
+    /// Returns the sentences that state the overload budget, and the range to expect.
+    pub fn method(&self) -> String {
+        let [budget, most] = [self.budget_min_per_day, self.expected_min_per_day].map(minutes);
+        format!(
+            "A saving may add {budget} of overload a day to the replay. On later load, expect 0 to {most} a day."
+        )
+    }
+
     /// Returns each proposal after its kind: `cheapest`, `safest` or `trade-off`. The headline describes the first.
     pub fn proposals(&self) -> impl Iterator<Item = (&'static str, &Proposal)> {
         let offers = [&self.cheapest, &self.safest]
@@ -208,7 +241,7 @@ pub struct Period {
 pub struct Offer {
     /// The gain, or the reason to change nothing.
     pub text: String,
-    /// The new settings, if their gain held on the tested part.
+    /// The new settings.
     pub proposal: Option<Proposal>,
 }
 
@@ -221,7 +254,7 @@ pub struct Proposal {
     pub summary: String,
     /// The values to change.
     pub changes: Vec<Change>,
-    /// The result on the tested part.
+    /// The same as `whole`.
     pub tested: Outcome,
     /// The result on the whole recording.
     pub whole: Outcome,

@@ -45,24 +45,18 @@ impl Fit {
         let mut sums = [[0.0; 3]; PERIODS];
         let mut difference = 0.0;
         let mut elapsed = Micros::ZERO;
-        player.watch(
-            &subject.name,
-            &subject.policy,
-            &[player.recording.length()],
-            |tick| {
-                let row = rows.row(elapsed);
-                elapsed = elapsed + interval;
-                if let Some(&Some(count)) = recorded.get(row) {
-                    let values = [count as f64 / 1e3, f64::from(tick.nodes), 1.0];
-                    // Errors in opposite directions must not cancel out.
-                    difference += (values[0] - values[1]).abs();
-                    for (sum, value) in sums[row * PERIODS / recorded.len()].iter_mut().zip(values)
-                    {
-                        *sum += value;
-                    }
+        player.watch(&subject.name, &subject.policy, |tick| {
+            let row = rows.row(elapsed);
+            elapsed = elapsed + interval;
+            if let Some(&Some(count)) = recorded.get(row) {
+                let values = [count as f64 / 1e3, f64::from(tick.nodes), 1.0];
+                // Errors in opposite directions must not cancel out.
+                difference += (values[0] - values[1]).abs();
+                for (sum, value) in sums[row * PERIODS / recorded.len()].iter_mut().zip(values) {
+                    *sum += value;
                 }
-            },
-        );
+            }
+        });
         let [real, replayed, ticks] =
             [0, 1, 2].map(|index| sums.iter().map(|sum| sum[index]).sum::<f64>());
         let error_percent = 100.0 * difference / real.max(1.0);

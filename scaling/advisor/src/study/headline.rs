@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use quorate_manifests::edit::Role;
 
-use super::Outcome;
 use super::dials::Dials;
 use super::verdict::{minutes, percent_less};
+use super::{Advice, Outcome};
 
 /// Such as `Raise the CPU target of shop/web from 50% to 58%.`
 pub(super) fn instruction(title: &str, dials: &Dials, values: &[u64]) -> String {
@@ -57,25 +57,19 @@ pub(super) fn summary(dials: &Dials, values: &[u64]) -> String {
         .join(", ")
 }
 
-pub(super) fn saving(new: Outcome, old: Outcome, period: &str) -> String {
-    let percent = percent_less(new.billed_node_hours, old.billed_node_hours);
-    format!("That saves {percent} of its replica-hours in {period}, with no more overload.")
+pub(super) fn saving(new: Outcome, advice: &Advice) -> String {
+    let percent = percent_less(new.billed_node_hours, advice.today.billed_node_hours);
+    let most = minutes(advice.expected_min_per_day);
+    format!("That saves {percent} of its replica-hours; expect 0 to {most} more overload a day.")
 }
 
-pub(super) fn relief(new: Outcome, old: Outcome, period: &str) -> String {
+pub(super) fn relief(new: Outcome, old: Outcome) -> String {
     let price = match percent_more(new, old) {
         Some(percent) => format!("and costs {percent:.0}% more"),
         None => "at no more cost".to_owned(),
     };
     let [from, to] = [old, new].map(|it| minutes(it.under_provisioned_min));
-    format!("That cuts the overload in {period} from {from} to {to}, {price}.")
-}
-
-pub(super) fn price(new: Outcome, old: Outcome, period: &str) -> String {
-    match percent_more(new, old) {
-        Some(percent) => format!("In {period}, it costs {percent:.0}% more."),
-        None => format!("In {period}, it costs no more."),
-    }
+    format!("That cuts the overload in the recording from {from} to {to}, {price}.")
 }
 
 fn percent_more(new: Outcome, old: Outcome) -> Option<f64> {

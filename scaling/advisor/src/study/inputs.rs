@@ -74,6 +74,7 @@ impl Subject {
                 .notes
                 .into_iter()
                 .filter(|it| !it.asks_for_metric() && !it.is_incidental())
+                .filter(|it| !(pod.is_one_container && it.is_about_container()))
                 .collect(),
             manifest: Some(manifest),
             ..Self::new(name, found.policy)
@@ -166,8 +167,19 @@ pub struct Inputs {
     pub min_nodes: Option<u32>,
     /// A maximum fleet size for every policy. In advice, it is the highest maximum of a proposal instead.
     pub max_nodes: Option<u32>,
+    /// The overload that a saving may add to each day of the recording. The default is one minute.
+    #[serde(
+        rename = "overload_budget_micros",
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub overload_budget: Option<Micros>,
     /// When a decision takes effect. The default is [`Timing::Exact`].
     pub timing: Timing,
+}
+
+impl Inputs {
+    /// The default of [`Self::overload_budget`].
+    pub const OVERLOAD_BUDGET: Micros = Micros::from_secs(60);
 }
 
 impl Default for Inputs {
@@ -182,6 +194,7 @@ impl Default for Inputs {
             start_up: None,
             min_nodes: None,
             max_nodes: None,
+            overload_budget: None,
             timing: Timing::Exact,
         }
     }

@@ -1,7 +1,9 @@
 //! Finds a source for each metric that a policy reads.
 
 use quorate_autoscale::{Policy, Signal};
+use quorate_manifests::Pod;
 use quorate_manifests::unmeasured::{FLEET_METRICS, RPS, signals};
+use quorate_traces::arithmetic::scaled;
 
 use super::dials::{self, Target};
 use super::{Assumption, Basis, Columns, StudyError, Subject, Topic, Unscored};
@@ -87,6 +89,7 @@ fn resolve_one(
                 )
         };
         let map = |source| MetricMapping::new(&metric, source);
+        let mut growth_milli = 0;
         let (mapping, basis) = if let Some(mapping) = find(given) {
             (mapping, Basis::Given)
         } else if let Some(name) = column {
@@ -96,6 +99,11 @@ fn resolve_one(
             .filter(is_known)
         {
             (mapping, Basis::Derived)
+        } else if let Some([base, growth]) =
+            recorded_memory(subject.pod).filter(|_| metric == MEMORY)
+        {
+            growth_milli = growth;
+            (map(Source::Constant).times(base), Basis::Derived)
         } else if let Some(percent) = subject.pod.memory_percent.filter(|_| metric == MEMORY) {
             let mut mapping = map(Source::Constant);
             mapping.factor_milli = percent.saturating_mul(1_000);
@@ -111,8 +119,12 @@ fn resolve_one(
         } else {
             ""
         };
+        let growth = match growth_milli / 100 {
+            0 => String::new(),
+            factor => format!(" plus {} times the CPU utilization", decimal(factor)),
+        };
         let text = format!(
-            "{} reads {metric} as {}{unit}.",
+            "{} reads {metric} as {}{growth}{unit}.",
             subject.name,
             describe(&mapping)
         );
@@ -124,7 +136,11 @@ fn resolve_one(
             Source::Column(name) => Some(read(columns, name)?.into()),
             _ => None,
         };
-        formulas.push(Formula { mapping, column });
+        formulas.push(Formula {
+            mapping,
+            column,
+            growth_milli,
+        });
     }
     let unscored = (!missing.is_empty()).then(|| Unscored {
         text: format!(
@@ -145,6 +161,14 @@ fn resolve_one(
 }
 
 pub(super) const MEMORY: &str = "memory";
+
+/// The memory of an idle pod, and what full CPU utilization adds, in thousandths of a percent of its request.
+fn recorded_memory(pod: Pod) -> Option<[u64; 2]> {
+    let [base, per_core] = pod.memory_usage?;
+    let request = pod.memory_request?.max(1);
+    let growth = scaled(per_core, pod.cpu_request_milli?, 1_000);
+    Some([base, growth].map(|bytes| scaled(bytes, 100_000, request)))
+}
 
 /// The metrics of a policy that a mapping can supply.
 fn mappable(policy: &Policy) -> Vec<String> {

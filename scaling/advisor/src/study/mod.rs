@@ -52,6 +52,7 @@ pub use tuning::Tuning;
 
 use quorate_autoscale::{Bounds, Policy};
 use quorate_base::Micros;
+use quorate_manifests::Pod;
 use quorate_traces::{Interpolation, LoadUnit, MAX_PARTS, Refinement, Trace, counts_replicas};
 
 use self::cpu::Levels;
@@ -74,6 +75,7 @@ pub struct Study {
     free_bounds: Bounds,
     /// The bounds that the user gave, within which every proposal stays.
     given_bounds: Bounds,
+    overload_budget: Micros,
     sizing: Sizing,
     levels: Levels,
     /// The replicas that the peak needs.
@@ -110,7 +112,7 @@ impl Study {
         let pod = first.map(|it| it.subject.pod).unwrap_or_default();
         let levels = Levels::of(pod, first.and_then(Resolved::cpu_target), inputs)?;
         let sizing = Sizing::of(&recording, columns, own, pod, inputs)?;
-        let free = model(&recording, &sizing, levels, &subjects, inputs)?;
+        let free = model(&recording, &sizing, levels, pod, &subjects, inputs)?;
         let model = bounded(free, inputs)?;
         let mut findings = Findings::default();
         findings
@@ -142,6 +144,7 @@ impl Study {
             let feed = Feed {
                 rows: (has_column || it.subject.policy.reads_clock()).then(|| rows.clone()),
                 formulas: it.formulas,
+                first_fleet: 0,
                 ceiling: levels.ceiling,
                 millicores: cpu::request_for_average_value(&it.subject),
                 request_duration: sizing.request_duration,
@@ -151,6 +154,7 @@ impl Study {
         findings.assumptions.extend(sizing::fleet_assumptions(
             &model,
             recording.interval(),
+            pod,
             inputs,
         ));
         findings.warnings.extend(warnings::of_model(&model, needed));
@@ -162,13 +166,14 @@ impl Study {
                 inputs.min_nodes.unwrap_or(0),
                 inputs.max_nodes.unwrap_or(u32::MAX),
             )?,
+            overload_budget: inputs.overload_budget.unwrap_or(Inputs::OVERLOAD_BUDGET),
             sizing,
             levels,
             needed,
             scored,
             findings,
         };
-        study.check_replay(trace, &rows, columns)?;
+        study.check_replay(trace, &rows, columns, is_cpu)?;
         Ok(study)
     }
 
@@ -178,11 +183,22 @@ impl Study {
         trace: &Trace,
         rows: &Rows,
         columns: &mut dyn Columns,
+        is_cpu: bool,
     ) -> Result<(), StudyError> {
-        let own = self.scored.iter().find(|(subject, _)| !subject.is_built_in);
+        let own = self
+            .scored
+            .iter()
+            .position(|(subject, _)| !subject.is_built_in);
         let column = columns.names().iter().find(|name| counts_replicas(name));
-        if let (Some((subject, _)), Some(column)) = (own, column.cloned()) {
+        if let (Some(own), Some(column)) = (own, column.cloned()) {
             let recorded = metrics::read(columns, &column)?;
+            // A smaller start would show overload that never happened. With requests, replicas may have another size.
+            if is_cpu && let Some(Some(first)) = recorded.first() {
+                for (_, feed) in &mut self.scored {
+                    feed.first_fleet = u32::try_from(first / 1_000).unwrap_or(MAX_NODES);
+                }
+            }
+            let (subject, _) = &self.scored[own];
             let fit = Fit::of(&self.free_player(trace)?, subject, rows, column, &recorded);
             self.findings
                 .warnings
@@ -299,14 +315,18 @@ fn model(
     recording: &Recording<'_>,
     sizing: &Sizing,
     levels: Levels,
+    pod: Pod,
     subjects: &[Subject],
     inputs: &Inputs,
 ) -> Result<Model, StudyError> {
+    let recorded = pod
+        .start_up_seconds
+        .map(|it| Micros::from_secs(it.min(86_400)));
     let default = Model::default();
     let model = Model {
         peak_nodes: sizing.peak_nodes,
         slo_utilization: levels.overload,
-        start_up: inputs.start_up.unwrap_or(default.start_up),
+        start_up: inputs.start_up.or(recorded).unwrap_or(default.start_up),
         timing: inputs.timing,
         ..default
     };

@@ -1,4 +1,4 @@
-//! Replays a policy, and bills each part of the recording.
+//! Replays a policy, and bills it.
 
 use quorate_autoscale::Policy;
 use quorate_base::Micros;
@@ -10,7 +10,7 @@ use crate::comparison::Recording;
 use crate::scaler::FromFn;
 use crate::{Model, Scaler, Tick};
 
-/// The cost and the overload of a replay, or of a part of it.
+/// The cost and the overload of a replay.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Bill {
     pub(super) node_seconds: u64,
@@ -25,16 +25,13 @@ pub(super) struct Bill {
 }
 
 impl Bill {
-    pub(super) fn sum(parts: &[Self]) -> Self {
-        parts.iter().fold(Self::default(), |sum, part| Self {
-            node_seconds: sum.node_seconds + part.node_seconds,
-            overload: sum.overload + part.overload,
-            saturated: sum.saturated + part.saturated,
-            largest_fleet: sum.largest_fleet.max(part.largest_fleet),
-            flips: sum.flips + part.flips,
-            work: sum.work + part.work,
-            excess: [0, 1].map(|level| sum.excess[level] + part.excess[level]),
-        })
+    /// Whether this adds at most `budget` to the overload of `today`, in a recording of length `duration`.
+    pub(super) fn is_within(self, budget: Micros, today: Self, duration: Micros) -> bool {
+        // Minutes that are overloaded already must not turn into an outage for free.
+        let work = self.work.saturating_mul(budget.0.into()) / u128::from(duration.0.max(1));
+        self.overload.since(today.overload) <= budget
+            && self.saturated.since(today.saturated) <= budget
+            && self.excess[1].saturating_sub(today.excess[1]) <= work
     }
 
     /// Overload counts 81% and 300% alike. This keeps a search from trading mild minutes for an outage.
@@ -74,10 +71,14 @@ impl Player<'_> {
         )
     }
 
-    /// Replays `policy` from the start, with the metrics of the policy called `name`. Returns one bill for each part.
-    /// `ends` has the tick at which each part ends.
-    pub(super) fn play(&self, name: &str, policy: &Policy, ends: &[u64]) -> Vec<Bill> {
-        self.watch(name, policy, ends, |_| {})
+    /// `time` as a percentage of the recording, rounded down.
+    pub(super) fn percent(&self, time: Micros) -> u64 {
+        scaled(time.0, 100, self.duration().0)
+    }
+
+    /// Replays `policy` from the start, with the metrics of the policy called `name`.
+    pub(super) fn play(&self, name: &str, policy: &Policy) -> Bill {
+        self.watch(name, policy, |_| {})
     }
 
     /// Like [`Self::play`], and shows every tick to `observer`.
@@ -85,9 +86,8 @@ impl Player<'_> {
         &self,
         name: &str,
         policy: &Policy,
-        ends: &[u64],
         mut observer: impl FnMut(&Tick),
-    ) -> Vec<Bill> {
+    ) -> Bill {
         let mut scaler = self
             .recording
             .scaler(name, policy)
@@ -100,38 +100,29 @@ impl Player<'_> {
             .levels
             .capacities()
             .map(|level| scaled(self.recording.full_milli(), level.into(), 1_000));
-        let mut counts = self.recording.counts();
-        let mut played = 0;
-        let mut bills = Vec::new();
-        for &end in ends {
-            let before = replay.score();
-            let mut bill = Bill::default();
-            for (_, count) in (played..end).zip(&mut counts) {
-                let ready = replay.ready_at_start();
-                let mut meter = FromFn(|tick: &Tick| {
-                    let ready = ready.unwrap_or(tick.ready);
-                    let excess = capacities
-                        .map(|capacity| tick.load.saturating_sub(product(capacity, ready)));
-                    bill.work += u128::from(tick.load);
-                    bill.excess[0] += u128::from(excess[0]);
-                    if excess[1] > 0 {
-                        bill.excess[1] += u128::from(excess[1]);
-                        bill.saturated = bill.saturated + tick.interval;
-                    }
-                    bill.largest_fleet = bill.largest_fleet.max(tick.nodes);
-                    observer(tick);
-                    scaler.decide(tick)
-                });
-                replay.step(count, &mut meter);
-            }
-            let after = replay.score();
-            bill.node_seconds =
-                narrow(after.billed_time / 1_000_000 - before.billed_time / 1_000_000);
-            bill.overload = after.under_provisioned - before.under_provisioned;
-            bill.flips = after.flips - before.flips;
-            bills.push(bill);
-            played = end;
+        let mut bill = Bill::default();
+        for count in self.recording.counts() {
+            let ready = replay.ready_at_start();
+            let mut meter = FromFn(|tick: &Tick| {
+                let ready = ready.unwrap_or(tick.ready);
+                let excess =
+                    capacities.map(|capacity| tick.load.saturating_sub(product(capacity, ready)));
+                bill.work += u128::from(tick.load);
+                bill.excess[0] += u128::from(excess[0]);
+                if excess[1] > 0 {
+                    bill.excess[1] += u128::from(excess[1]);
+                    bill.saturated = bill.saturated + tick.interval;
+                }
+                bill.largest_fleet = bill.largest_fleet.max(tick.nodes);
+                observer(tick);
+                scaler.decide(tick)
+            });
+            replay.step(count, &mut meter);
         }
-        bills
+        let score = replay.score();
+        bill.node_seconds = narrow(score.billed_time / 1_000_000);
+        bill.overload = score.under_provisioned;
+        bill.flips = score.flips;
+        bill
     }
 }

@@ -1,6 +1,7 @@
 //! The settings that advice may change. A value that rests on an assumption stays as it is.
 
 use quorate_autoscale::Policy;
+use quorate_manifests::Note;
 use quorate_manifests::edit::{Role, Unit};
 
 use super::dials::{Dial, Dials, highest_cpu_level};
@@ -42,11 +43,7 @@ impl Scope<'_> {
 
     /// The reason why a target may give another number of replicas in reality.
     fn doubt(&self, dial: &Dial) -> Option<&'static str> {
-        let is_of_container = self
-            .subject
-            .notes
-            .iter()
-            .any(|note| note.is_unmodelled() && note.message.contains("only the container"));
+        let is_of_container = self.subject.notes.iter().any(Note::is_about_container);
         match self.source(dial) {
             Some(Source::Concurrency | Source::Queue)
                 if self.study.sizing.duration_assumption.basis == Basis::Assumed =>
@@ -81,13 +78,14 @@ impl Scope<'_> {
         own.min_nodes() >= given.min_nodes() && own.max_nodes() <= given.max_nodes()
     }
 
-    /// Whether a changed policy can scale up, and has not raised its CPU target to the overload level.
+    /// Whether a changed policy can scale up, and has not raised its CPU target above 7/8 of the overload level.
+    /// That is 70% by default, which stays below the level even at the edge of the HPA's tolerance.
     pub(super) fn is_safe(&self, policy: &Policy) -> bool {
         let levels = self.study.levels;
         let today = highest_cpu_level(&self.subject.policy, &self.feed.formulas);
         highest_cpu_level(policy, &self.feed.formulas).is_none_or(|target| {
             levels.can_exceed(target, policy)
-                && (Some(target) <= today || target < u64::from(levels.overload) * 100)
+                && (Some(target) <= today || target <= u64::from(levels.overload) * 100 * 7 / 8)
         })
     }
 }

@@ -1,62 +1,197 @@
-//! Turns the best settings of a search into a proposal: scales the change back until it holds on later load, and drops
-//! what it does not need.
+//! Finds the settings to propose, by moving the targets in coarse steps and replaying the whole recording.
+//!
+//! A finer search would fit the bursts of this recording, and do no better on the next week.
+
+use std::iter::successors;
 
 use quorate_base::Micros;
-use quorate_manifests::edit::Role;
+use quorate_manifests::edit::{Role, Unit};
+use quorate_traces::arithmetic::scaled;
 
-use super::dials::{Dials, Edited};
+use super::dials::{Dial, Dials, Edited};
+use super::metrics::MEMORY;
 use super::player::{Bill, Player};
 use super::scope::Scope;
-use super::search::Goal;
+use super::search::{ONE, rungs};
+use super::tuning::{follows_load, minimums};
 
-/// The shares of the boldest change to try, in percent.
-const SHARES: [u64; 5] = [100, 75, 50, 25, 12];
+const DAY: Micros = Micros::from_secs(86_400);
+/// A smaller saving is not worth a change.
+pub(super) const MIN_SAVING_PERCENT: u64 = 5;
+/// The most that a trade-off may add to the cost.
+pub(super) const MAX_PRICE_PERCENT: u64 = 50;
+/// Settings that are overloaded for this share of the time are not recommended, or made cheaper.
+pub(super) const HEAVY_OVERLOAD_PERCENT: u64 = 10;
 
-/// Settings, with their bill for each part of the recording.
+const MAX_STEPS: usize = 16;
+/// The scale-down delay that is tried against recurring bursts.
+const LONG_DELAY: Micros = Micros::from_secs(1_800);
+
+/// Settings with their bill.
+#[derive(Clone, Debug)]
 pub(super) struct Candidate {
     pub(super) values: Vec<u64>,
     pub(super) edited: Edited,
-    pub(super) bills: Vec<Bill>,
+    pub(super) bill: Bill,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Direction {
+    /// Raises the targets until the overload budget is exceeded.
+    Cheaper,
+    /// Lowers the targets until a tenth of the overload is left, or the price is too high.
+    Safer,
+}
+
+#[derive(Clone, Debug)]
 pub(super) struct Selection<'a> {
-    pub(super) scope: Scope<'a>,
-    pub(super) player: &'a Player<'a>,
-    pub(super) dials: &'a Dials,
-    /// The tick at which each part ends, and today's bill for it.
-    pub(super) ends: &'a [u64],
-    pub(super) today: &'a [Bill],
-    /// The number of parts that may influence the choice.
-    pub(super) seen: usize,
+    scope: Scope<'a>,
+    pub(super) dials: Dials,
+    today: Bill,
+    /// For each minimum and delay, the settings that are left to try. The next one is last.
+    walks: Vec<(Direction, Vec<Vec<u64>>)>,
+    cheaper: Vec<Candidate>,
+    safer: Vec<Candidate>,
 }
 
-impl Selection<'_> {
-    /// The largest share of the change to `boldest` that is a gain, and does no harm in any part seen.
-    pub(super) fn choose(&self, goal: Goal, boldest: &[u64]) -> Option<Candidate> {
-        let mut smallest = None;
-        for share in SHARES {
-            let values = self
-                .dials
-                .all
-                .iter()
-                .zip(boldest)
-                .map(|(dial, &value)| dial.toward(value, share));
-            let Some(candidate) = self.holding(goal, values.collect()) else {
-                continue;
-            };
-            if goal != Goal::Cheapest || self.has_margin(&candidate) {
-                return Some(self.trimmed(goal, candidate));
+impl<'a> Selection<'a> {
+    pub(super) fn new(scope: Scope<'a>, player: &Player<'_>, today: Bill) -> Self {
+        let dials = Dials::of(scope.subject).within(scope.study.given_bounds);
+        let moves = |dial: &Dial| {
+            dial.role == Role::Target
+                && scope.holds_target(dial).is_none()
+                && follows_load(dial, scope.feed)
+        };
+        let own = scope.subject.policy.bounds().min_nodes();
+        let holds_bounds = scope.holds_bounds(&dials).is_some();
+        let mut walks = Vec::new();
+        let mut walk = |direction, minimum: u32, delay_milli| {
+            if holds_bounds && minimum != own {
+                return;
             }
-            smallest = Some(candidate);
+            let minimum_milli = (minimum != own).then_some(u64::from(minimum) * 1_000);
+            let ladder = rungs(
+                &dials,
+                &moves,
+                factors(dials.all.iter().find(|it| moves(it)), direction),
+            );
+            let steps = ladder
+                .iter()
+                .map(|it| dials.combined(it, minimum_milli, delay_milli));
+            walks.push((direction, steps.rev().collect()));
+        };
+        let overload_percent = player.percent(today.overload);
+        if overload_percent < HEAVY_OVERLOAD_PERCENT {
+            // No minimum goes below two, because the replay knows nothing of failures.
+            for minimum in successors(Some(own), |&it| (it > 2).then(|| it - it.div_ceil(3))) {
+                walk(Direction::Cheaper, minimum, None);
+            }
         }
-        smallest.map(|candidate| self.trimmed(goal, candidate))
+        if overload_percent >= 1 {
+            for minimum in minimums(player, scope.subject) {
+                walk(Direction::Safer, minimum, None);
+                // The replay cannot judge a delay that spans fewer than two decisions.
+                if player.recording.interval().0 <= LONG_DELAY.0 / 2 {
+                    walk(Direction::Safer, minimum, Some(LONG_DELAY.as_millis()));
+                }
+            }
+        }
+        Self {
+            scope,
+            dials,
+            today,
+            walks,
+            cheaper: Vec::new(),
+            safer: Vec::new(),
+        }
     }
 
-    /// A maximum that holds the peak of the whole recording, if today's causes much of the overload.
-    pub(super) fn higher_maximum(&self) -> Option<Candidate> {
+    /// An upper bound on the replays that are left.
+    pub(super) fn replays_left(&self) -> u64 {
+        self.walks.iter().map(|(_, steps)| steps.len() as u64).sum()
+    }
+
+    /// Tries one more combination. Returns `false` if none was left.
+    pub(super) fn advance(&mut self, player: &Player<'_>) -> bool {
+        let Some((direction, mut steps)) = self.walks.pop() else {
+            return false;
+        };
+        let today = self.today;
+        let duration = player.duration();
+        let budget = Micros(scaled(
+            self.scope.study.overload_budget.0,
+            duration.0,
+            DAY.0,
+        ));
+        let dearest = scaled(today.node_seconds, 100 + MAX_PRICE_PERCENT, 100);
+        let goes_on = match (direction, steps.pop().and_then(|it| self.play(player, it))) {
+            (Direction::Cheaper, Some(it)) if it.bill.is_within(budget, today, duration) => {
+                self.cheaper.push(it);
+                true
+            }
+            (Direction::Safer, Some(it)) if it.bill.node_seconds <= dearest => {
+                let is_enough = self.divides_overload(&it, 10);
+                self.safer.push(it);
+                !is_enough
+            }
+            // A target that pods cannot exceed becomes valid further down.
+            (Direction::Safer, None) => true,
+            _ => false,
+        };
+        if goes_on && !steps.is_empty() {
+            self.walks.push((direction, steps));
+        }
+        true
+    }
+
+    /// The cheapest settings within the overload budget.
+    pub(super) fn cheapest(&self) -> Option<&Candidate> {
+        let most = scaled(self.today.node_seconds, 100 - MIN_SAVING_PERCENT, 100);
+        self.best(&self.cheaper, |it| it.bill.node_seconds < most)
+    }
+
+    /// The cheapest settings with a tenth of the overload, or else with half, for at most `price_percent` more.
+    pub(super) fn safest(&self, price_percent: u64) -> Option<&Candidate> {
+        let most = scaled(self.today.node_seconds, 100 + price_percent, 100);
+        [10, 2].into_iter().find_map(|divisor| {
+            self.best(&self.safer, |it| {
+                it.bill.node_seconds <= most && self.divides_overload(it, divisor)
+            })
+        })
+    }
+
+    fn divides_overload(&self, candidate: &Candidate, divisor: u64) -> bool {
+        candidate.bill.overload.0 <= self.today.overload.0 / divisor
+            && candidate.bill.is_no_deeper_than(self.today)
+    }
+
+    /// The smallest change among those that cost at most 3% more than the cheapest.
+    fn best<'c>(
+        &self,
+        all: &'c [Candidate],
+        is_wanted: impl Fn(&Candidate) -> bool,
+    ) -> Option<&'c Candidate> {
+        let qualified = || all.iter().filter(|it| is_wanted(it));
+        let least = qualified().map(|it| it.bill.node_seconds).min()?;
+        let distance = |(dial, value): (&Dial, u64)| {
+            scaled(
+                value.abs_diff(dial.value_milli),
+                1_000,
+                value.max(dial.value_milli),
+            )
+        };
+        qualified()
+            .filter(|it| it.bill.node_seconds <= scaled(least, 103, 100))
+            .min_by_key(|it| self.dials.changed(&it.values).map(distance).sum::<u64>())
+    }
+
+    /// A maximum that holds the peak, if today's causes much of the overload.
+    pub(super) fn higher_maximum(&self, player: &Player<'_>) -> Option<Candidate> {
         let needed = self.scope.study.needed;
         let room = self.scope.study.model.bounds.max_nodes();
-        if needed.min(room) <= self.scope.subject.policy.bounds().max_nodes() {
+        if needed.min(room) <= self.scope.subject.policy.bounds().max_nodes()
+            || self.scope.holds_bounds(&self.dials).is_some()
+        {
             return None;
         }
         let index = self
@@ -67,118 +202,58 @@ impl Selection<'_> {
         let with_maximum = |replicas: u32| {
             let mut values = self.dials.values();
             values[index] = u64::from(replicas.min(room)) * 1_000;
-            self.play(values)
+            self.play(player, self.dials.confined(values))
         };
         // A backlog makes an autoscaler overshoot, which is no reason for a maximum far above the demand.
-        let unbounded = Bill::sum(&with_maximum(needed.saturating_mul(2))?.bills);
+        let unbounded = with_maximum(needed.saturating_mul(2))?.bill;
         let candidate = with_maximum(unbounded.largest_fleet.max(needed))?;
-        let [new, old] = [&candidate.bills[..], self.today].map(Bill::sum);
-        let falls = |new: Micros, old: Micros| {
-            old.since(new) >= Micros(old.0 / 4).max(Micros::from_secs(300))
+        let falls = |measure: fn(Bill) -> Micros| {
+            let old = measure(self.today);
+            old.since(measure(candidate.bill)) >= Micros(old.0 / 4).max(Micros::from_secs(300))
         };
-        let [tested, tested_today] =
-            [&candidate.bills[self.seen..], &self.today[self.seen..]].map(Bill::sum);
-        let is_harmless =
-            is_harmless(Goal::Tenth, new, old) && tested.is_no_deeper_than(tested_today);
-        (is_harmless && (falls(new.overload, old.overload) || falls(new.saturated, old.saturated)))
-            .then_some(candidate)
+        let helps = falls(|it| it.overload) || falls(|it| it.saturated);
+        (helps && self.divides_overload(&candidate, 1)).then_some(candidate)
     }
 
-    fn play(&self, values: Vec<u64>) -> Option<Candidate> {
-        let values = self.dials.confined(values);
+    /// The percentage of today's cost that a target on memory causes, if there is one.
+    pub(super) fn cost_of_memory(&self, player: &Player<'_>) -> Option<u64> {
+        let is_memory = |dial: &Dial| dial.metric.as_deref() == Some(MEMORY);
+        let index = self.dials.all.iter().position(is_memory)?;
+        let mut values = self.dials.values();
+        values[index] = values[index].saturating_mul(100);
+        let without = player.play(&self.scope.subject.name, &self.dials.apply(&values)?.policy);
+        let cost = self.today.node_seconds.max(1);
+        Some(scaled(cost.saturating_sub(without.node_seconds), 100, cost))
+    }
+
+    fn play(&self, player: &Player<'_>, values: Vec<u64>) -> Option<Candidate> {
         // A policy can have a bound that no dial moves, such as KEDA's idle replicas.
         let edited = self.dials.apply(&values).filter(|it| {
             self.scope.is_safe(&it.policy) && self.scope.is_within_bounds(&it.policy)
         })?;
-        let bills = self
-            .player
-            .play(&self.scope.subject.name, &edited.policy, self.ends);
+        let bill = player.play(&self.scope.subject.name, &edited.policy);
         Some(Candidate {
             values,
             edited,
-            bills,
+            bill,
         })
-    }
-
-    fn holding(&self, goal: Goal, values: Vec<u64>) -> Option<Candidate> {
-        let today = &self.today[..self.seen];
-        self.play(values).filter(|it| {
-            it.bills
-                .iter()
-                .zip(today)
-                .all(|(&bill, &today)| is_harmless(goal, bill, today))
-                && is_gain(goal, self.bill(it), Bill::sum(today))
-        })
-    }
-
-    fn bill(&self, candidate: &Candidate) -> Bill {
-        Bill::sum(&candidate.bills[..self.seen])
-    }
-
-    /// Whether the settings are still no worse than today's on weaker replicas. The cheapest settings just survive the
-    /// worst moment seen, and the next week may have a worse one.
-    fn has_margin(&self, candidate: &Candidate) -> bool {
-        let subject = self.scope.subject;
-        let player = Player {
-            recording: self.player.recording.stressed(),
-            ..*self.player
-        };
-        let [new, old] = [&candidate.edited.policy, &subject.policy]
-            .map(|policy| player.play(&subject.name, policy, &[self.ends[self.seen - 1]])[0]);
-        is_harmless(Goal::Cheapest, new, old)
-    }
-
-    /// Moves each setting back toward today's for as long as that loses next to nothing.
-    fn trimmed(&self, goal: Goal, mut candidate: Candidate) -> Candidate {
-        let best = self.bill(&candidate);
-        // The safest settings may cost more if that saves a whole change. Merely shrinking one would use up the margin
-        // to today's cost, and the proposal would then fail on later load.
-        let is_as_good = |it: &Candidate, drops_change: bool| {
-            let bill = self.bill(it);
-            (goal == Goal::Safest && drops_change
-                || bill.node_seconds <= best.node_seconds + best.node_seconds / 200)
-                && (goal == Goal::Cheapest
-                    || bill.overload.0 <= best.overload.0 + best.overload.0 / 20)
-        };
-        loop {
-            let mut steps = [0, 50]
-                .into_iter()
-                .flat_map(|share| (0..self.dials.all.len()).map(move |index| (index, share)));
-            let simpler = steps.find_map(|(index, share)| {
-                let mut values = candidate.values.clone();
-                values[index] = self.dials.all[index].toward(values[index], share);
-                // A step that the bounds undo would otherwise repeat forever.
-                let values = self.dials.confined(values);
-                if values == candidate.values {
-                    return None;
-                }
-                self.holding(goal, values)
-                    .filter(|it| is_as_good(it, share == 0))
-            });
-            match simpler {
-                Some(simpler) => candidate = simpler,
-                None => return candidate,
-            }
-        }
     }
 }
 
-/// Whether `bill` keeps the measure that the goal limits, and has no more work above full capacity.
-pub(super) fn is_harmless(goal: Goal, bill: Bill, today: Bill) -> bool {
-    goal.measures(bill).1 <= goal.measures(today).1 && bill.is_no_deeper_than(today)
-}
-
-/// Whether `bill` is enough better than `today` to be worth a change: by 1% of the cost, or by 5% of the overload and
-/// a minute. A trade-off must halve the overload.
-pub(super) fn is_gain(goal: Goal, bill: Bill, today: Bill) -> bool {
-    let relief = today.overload.since(bill.overload).0;
-    is_harmless(goal, bill, today)
-        && match goal {
-            Goal::Cheapest => {
-                today.node_seconds.saturating_sub(bill.node_seconds)
-                    >= (today.node_seconds / 100).max(1)
-            }
-            Goal::Safest => relief >= (today.overload.0 / 20).max(Micros::from_secs(60).0),
-            Goal::Tenth => relief > 0 && relief >= today.overload.0 / 2,
-        }
+/// The factors that lead from today's `target` through multiples of five percent, or else in steps of a tenth.
+fn factors(target: Option<&Dial>, direction: Direction) -> Vec<u64> {
+    let percent = target.filter(|it| it.unit == Unit::Percent);
+    let today = percent.map_or(ONE, |it| it.value_milli.max(1));
+    let step = today.div_ceil(100_000) * 5_000;
+    let next = |&value: &u64| match (percent, direction) {
+        (Some(_), Direction::Cheaper) => (value / step + 1).checked_mul(step),
+        (Some(_), Direction::Safer) => Some(value.saturating_sub(1) / step * step),
+        (None, Direction::Cheaper) => Some(value * 11 / 10),
+        (None, Direction::Safer) => Some(value * 10 / 11),
+    };
+    // A far lower target only pins the fleet at its maximum.
+    let values = successors(Some(today), next)
+        .take(MAX_STEPS)
+        .take_while(|&it| it > today / 3);
+    values.map(|value| scaled(value, ONE, today)).collect()
 }

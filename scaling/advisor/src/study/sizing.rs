@@ -159,6 +159,7 @@ fn doubt(given: Capacity, recorded: Option<Estimate>) -> String {
 pub(super) fn fleet_assumptions(
     model: &Model,
     interval: Micros,
+    pod: Pod,
     inputs: &Inputs,
 ) -> [Assumption; 3] {
     let start_up = format!("A replica takes {} to start.", Span(model.start_up));
@@ -173,7 +174,10 @@ pub(super) fn fleet_assumptions(
     [
         Assumption::new(
             Topic::StartUp,
-            given_or_assumed(inputs.start_up.is_some()),
+            match (inputs.start_up, pod.start_up_seconds) {
+                (None, Some(_)) => Basis::Derived,
+                (given, _) => given_or_assumed(given.is_some()),
+            },
             start_up,
         ),
         Assumption::new(

@@ -7,7 +7,8 @@ use super::advice::Advising;
 use super::dials::{Dial, Dials};
 use super::metrics::MEMORY;
 use super::player::{Bill, Player};
-use super::search::{Goal, Plan, Search};
+use super::search::Search;
+use super::selection::Selection;
 use super::{Findings, Frontier, Point, Study, StudyError, Subject, headline, verdict};
 use crate::Source;
 use crate::comparison::Progress;
@@ -58,33 +59,24 @@ impl<'a> Tuning<'a> {
         };
         let player = study.player(trace)?;
         let free_player = study.free_player(trace)?;
-        let ends = vec![player.recording.length()];
-        let limits = player.play(&reference.name, &reference.policy, &ends);
-        let plan = Plan {
-            goals: &[Goal::Cheapest],
-            minimums: minimums(&player, reference, ends[0]),
-            ends,
-            limits,
-            limits_depth: false,
-        };
+        let bill = player.play(&reference.name, &reference.policy);
+        let minimums = minimums(&player, reference);
         let search = |(subject, feed): &(Subject, Feed)| {
-            let mut plan = plan.clone();
-            if subject.policy.strategy().needs_a_node() {
-                plan.minimums.iter_mut().for_each(|it| *it = (*it).max(1));
-            }
+            let least = u32::from(subject.policy.strategy().needs_a_node());
+            let minimums: Vec<_> = minimums.iter().map(|&it| it.max(least)).collect();
             let (dials, interval) = (Dials::of(subject), player.recording.interval());
             Search::new(
                 &subject.name,
                 dials,
                 |dial| follows_load(dial, feed),
-                |_| true,
-                plan,
+                &minimums,
+                bill.overload,
                 interval,
             )
         };
         let mut tuning = Self {
             study,
-            reference: plan.limits[0],
+            reference: bill,
             searches: study.scored.iter().map(search).collect(),
             advising: advised.map(|_| Advising::new(study, &free_player, reference, feed)),
             player,
@@ -108,7 +100,7 @@ impl<'a> Tuning<'a> {
         let advice = self
             .advising
             .as_mut()
-            .and_then(|it| it.search.as_mut().ok());
+            .and_then(|it| it.selection.as_mut().ok());
         advice.is_some_and(|search| search.advance(&self.free_player))
             || self
                 .searches
@@ -141,7 +133,7 @@ impl<'a> Tuning<'a> {
                     .as_ref()
                     .is_some_and(|it| it.policy == subject.name)
             {
-                frontier.current = advising.whole_today().outcome();
+                frontier.current = advising.today.outcome();
             }
             findings.frontiers.push(frontier);
         }
@@ -157,18 +149,18 @@ impl<'a> Tuning<'a> {
         let advice = self
             .advising
             .as_ref()
-            .and_then(|it| it.search.as_ref().ok());
-        advice
-            .into_iter()
-            .chain(&self.searches)
-            .map(Search::ticks_left)
-            .sum()
+            .and_then(|it| it.selection.as_ref().ok());
+        let replays = self.searches.iter().map(Search::replays_left);
+        replays
+            .chain(advice.map(Selection::replays_left))
+            .sum::<u64>()
+            * self.player.recording.length()
     }
 }
 
 fn frontier(player: &Player<'_>, subject: &Subject, search: &mut Search) -> Frontier {
     search.try_values(player, search.dials.values());
-    let current = player.play(&subject.name, &subject.policy, &[player.recording.length()]);
+    let current = player.play(&subject.name, &subject.policy);
     let point = |(values, bill): (&[u64], Bill)| Point {
         changes: search.dials.changes(values),
         summary: headline::summary(&search.dials, values),
@@ -183,8 +175,8 @@ fn frontier(player: &Player<'_>, subject: &Subject, search: &mut Search) -> Fron
     front.dedup_by_key(|index| axes[*index]);
     Frontier {
         policy: subject.name.clone(),
-        current: current[0].outcome(),
-        matched: search.best(Goal::Cheapest, 0).map(point),
+        current: current.outcome(),
+        matched: search.best().map(point),
         points: front
             .into_iter()
             .map(|index| point(trials[index]))
@@ -201,13 +193,14 @@ pub(super) fn follows_load(dial: &Dial, feed: &Feed) -> bool {
     mapping.is_none_or(|it| it.source != Source::Constant && it.metric != MEMORY)
 }
 
-/// The minimums to try: the policy's own, two, and the demand at two quantiles of the first `ticks`.
+/// The minimums to try: the policy's own, two, and the demand at two quantiles.
 ///
 /// A minimum is lowered to no less than two, because the replay knows nothing of failures.
-pub(super) fn minimums(player: &Player<'_>, subject: &Subject, ticks: u64) -> Vec<u32> {
+pub(super) fn minimums(player: &Player<'_>, subject: &Subject) -> Vec<u32> {
+    let ticks = player.recording.length();
     let (model, bounds) = (&player.model, subject.policy.bounds());
     let mut ticks_by_demand = vec![0_u64; model.bounds.max_nodes() as usize + 1];
-    for (_, count) in (0..ticks).zip(player.recording.counts()) {
+    for count in player.recording.counts() {
         let load = product(count, model.peak_nodes);
         ticks_by_demand[model.demanded(load, player.recording.full_milli()) as usize] += 1;
     }

@@ -112,10 +112,6 @@ pub(super) fn of_model(model: &Model, needed: u32) -> Vec<Warning> {
                     overload is understated.";
         (WarningKind::Lookahead, text.to_owned())
     });
-    let warning = |(kind, text)| Warning {
-        kind,
-        policy: None,
-        text,
-    };
+    let warning = |(kind, text)| Warning::new(kind, text);
     limit.into_iter().chain(lookahead).map(warning).collect()
 }

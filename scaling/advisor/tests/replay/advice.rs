@@ -111,42 +111,6 @@ fn the_changed_file_keeps_its_comments_and_reproduces_the_promise() {
 }
 
 #[test]
-fn a_gain_that_fails_on_the_tested_part_gives_way_to_a_smaller_one() {
-    // The same load, but later with bursts that only a generous target absorbs.
-    let bursts = (0..)
-        .zip(day().skip(72))
-        .map(|(row, rate)| if row % 9 == 0 { rate * 3 / 2 } else { rate });
-    let trace = trace(10, day().cycle().take(504).chain(bursts).map(Some));
-    let findings = tune(&trace, &[subject(MANIFEST)], &Inputs::default());
-    assert!(findings.headline[0].contains("in the last 1 d"));
-    assert!(
-        findings
-            .warnings
-            .iter()
-            .any(|it| it.kind == WarningKind::Untested)
-    );
-    let advice = findings.advice.unwrap();
-    let tested = advice.cheapest.proposal.unwrap().tested;
-    assert!(tested.under_provisioned_min <= advice.today.under_provisioned_min);
-    assert!(tested.billed_node_hours < advice.today.billed_node_hours);
-}
-
-#[test]
-fn the_tested_part_does_not_influence_the_choice() {
-    let mut inputs = Inputs::default();
-    inputs.capacity = Some(Capacity::RateMilli(40_000));
-    let changes = |later: &mut dyn Iterator<Item = u64>| {
-        let trace = trace(10, day().cycle().take(432).chain(later.take(144)).map(Some));
-        let advice = tune(&trace, &[subject(MANIFEST)], &inputs).advice.unwrap();
-        advice.cheapest.proposal.unwrap().changes
-    };
-    assert_eq!(
-        changes(&mut day().cycle()),
-        changes(&mut std::iter::repeat(410))
-    );
-}
-
-#[test]
 fn the_safest_settings_have_less_overload_at_no_more_cost() {
     // A high minimum wastes the night, and a high target overloads the day.
     let wasteful = MANIFEST

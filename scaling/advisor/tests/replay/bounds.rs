@@ -53,7 +53,7 @@ fn a_maximum_is_raised_no_further_than_the_given_one() {
     let findings = advise_within(&csv, &manifest("50", 400, [2, 8]), None, Some(15));
     assert_eq!(checked(&csv, &findings).summary, "maximum 8 → 15");
     assert!(
-        findings.headline[0].ends_with("In the last 3 h, it costs 88% more."),
+        findings.headline[0].ends_with("and costs 87% more."),
         "{:?}",
         findings.headline
     );

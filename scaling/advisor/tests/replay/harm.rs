@@ -1,8 +1,8 @@
 //! Advice does no harm, on seeded loads and manifests.
 
-use quorate::Random;
+use quorate::{Micros, Random};
 use quorate_advisor::comparison::Timeline;
-use quorate_advisor::study::{Findings, Inputs, WarningKind};
+use quorate_advisor::study::{Inputs, Tuning, WarningKind};
 use quorate_manifests::edit::{self, Role};
 use quorate_testing::scaled;
 use quorate_traces::Choices;
@@ -46,7 +46,7 @@ fn load(random: &mut Random) -> Vec<u64> {
 }
 
 #[test]
-fn proposals_can_scale_up_add_no_saturation_and_need_every_change() {
+fn proposals_can_scale_up_keep_their_budget_and_need_every_change() {
     let mut proposals = 0;
     for seed in 0..scaled(200_u64).max(8) {
         let mut random = Random::new(seed);
@@ -80,8 +80,10 @@ fn proposals_can_scale_up_add_no_saturation_and_need_every_change() {
             let context = format!("seed {seed}, {kind}: {}", proposal.summary);
             let changed = proposal.manifest.as_ref().unwrap();
             let replicas = fleet(&load, changed);
+            // A saving may leave one minute's work a day unserved.
+            let budget = u64::from(kind == "cheapest") * load.iter().sum::<u64>() * 20 / 1_440;
             assert!(
-                excess(&replicas) <= excess(&fleet(&load, &today)),
+                excess(&replicas) <= excess(&fleet(&load, &today)) + budget,
                 "{context}"
             );
             let [old, new] = [&today, changed].map(|text| edit::settings(text, None).unwrap());
@@ -135,60 +137,38 @@ fn the_headline_names_only_what_hurts() {
 }
 
 #[test]
-fn a_later_burst_makes_the_change_smaller_and_is_not_reported_on() {
-    let advice = |burst| {
-        let csv = table("cores", |row| if row == burst { "3.4" } else { "2" }.into());
-        advise(&csv, &manifest("25", 200, [2, 90])).advice.unwrap()
-    };
-    let boldest = advice(144).cheapest.proposal.unwrap();
-    for (burst, hours) in [(90, 3.0), (115, 1.5)] {
-        let advice = advice(burst);
-        assert!((advice.tested_on.hours - hours).abs() < 0.01);
-        let smaller = advice.cheapest.proposal.unwrap();
-        assert!(
-            smaller.changes[0].to < boldest.changes[0].to
-                && smaller.whole.under_provisioned_min == 0.0
-        );
+fn the_budget_decides_how_far_a_burst_holds_the_target_down() {
+    let csv = table("cores", |row| if row == 135 { "3.4" } else { "2" }.into());
+    let text = manifest("25", 400, [2, 90]);
+    for (seconds, target, range) in [(60, "to 45%", "0 to 5 min"), (600, "to 70%", "0 to 23 min")] {
+        let mut inputs = Inputs::default();
+        inputs.overload_budget = Some(Micros::from_secs(seconds));
+        let (trace, study) = open(&csv, &Choices::default(), &text, &inputs).unwrap();
+        let tuning = Tuning::new(&study, &trace, Some("web")).unwrap();
+        let said = &tuning.advice_only().finish().headline[0];
+        assert!(said.contains(target) && said.contains(range), "{said}");
     }
 }
 
 #[test]
-fn a_burst_at_the_very_end_makes_the_change_smaller_and_untested() {
-    let findings = |burst, cores: &str| {
-        let csv = table("cores", |row| if row == burst { cores } else { "2" }.into());
-        advise(&csv, &manifest("25", 200, [2, 90]))
-    };
-    let is_untested = |it: &Findings| {
-        it.warnings
-            .iter()
-            .any(|it| it.kind == WarningKind::Untested)
-    };
-    assert!(!is_untested(&findings(115, "3.4")));
-
-    let late = findings(135, "3.4");
-    assert!(is_untested(&late), "{:?}", late.headline);
-    let advice = late.advice.unwrap();
-    assert!((advice.chosen_on.hours - 12.0).abs() < 0.01);
-    assert!(
-        advice
-            .cheapest
-            .proposal
-            .unwrap()
-            .whole
-            .under_provisioned_min
-            == 0.0
-    );
-
-    // Only today's target absorbs this burst.
-    let kept = findings(135, "6.3");
-    assert!(kept.headline[0].starts_with("Keep") && !is_untested(&kept));
-    assert!(
-        kept.advice
-            .unwrap()
-            .cheapest
-            .text
-            .contains("in the last 3 h")
-    );
+fn what_no_affordable_change_can_fix_gets_a_reason() {
+    let text = manifest("50", 200, [2, 200]);
+    let owner = "shop, ownerReferences: [{kind: ScaledObject, name: web, controller: true}]";
+    let inactive = "status: {conditions: [{type: ScalingActive, status: 'False'}]}";
+    for (text, burst, reason) in [
+        (manifest("70", 4_000, [2, 200]), "9", "often overloaded"),
+        (text.replace("shop", owner), "1", "ScaledObject web owns it"),
+        (text + inactive, "1", "ScalingActive=False"),
+    ] {
+        let csv = table("cores", |row| {
+            if row % 24 == 9 { burst } else { "1" }.into()
+        });
+        let said = &advise(&csv, &text).headline[0];
+        assert!(
+            said.starts_with("No advice") && said.contains(reason),
+            "{said}"
+        );
+    }
 }
 
 #[test]

@@ -159,7 +159,7 @@ fn a_pod_reports_its_usage_up_to_its_limit() {
 }
 
 #[test]
-fn a_pod_adds_up_its_containers_and_sidecars() {
+fn a_pod_adds_up_its_requests_but_is_full_when_its_main_container_is() {
     let others = "initContainers: [{resources: {requests: {cpu: 9}}}, \
         {restartPolicy: Always, resources: {requests: {cpu: 50m}}}], \
         containers: [{resources: {limits: {cpu: 100m}}}, ";
@@ -167,7 +167,7 @@ fn a_pod_adds_up_its_containers_and_sidecars() {
     let pod = Pod::of(&text, None);
     assert_eq!(
         (pod.cpu_request_milli, pod.cpu_limit_milli),
-        (Some(350), Some(550))
+        (Some(350), Some(400))
     );
     let elsewhere = text.replace("{name: web}", "{name: web, namespace: test}");
     assert_eq!(Pod::of(&elsewhere, None), Pod::default());
@@ -241,5 +241,35 @@ fn the_replay_costs_what_the_real_controller_did() {
         let (_, study) = open(&csv, &Choices::default(), &manifest, &inputs).unwrap();
         let fit = study.findings().fit.as_ref().unwrap();
         assert!(fit.error_percent < 0.01, "{name}: {}", fit.text);
+    }
+}
+
+#[test]
+fn an_excerpt_follows_owners_and_workload_references() {
+    let owner = "ownerReferences: [{kind: ScaledObject, name: keda, controller: true}]";
+    let text = manifest("50", 400, [2, 9]).replace("namespace: shop", owner)
+        + "---
+{kind: ScaledObject, metadata: {name: keda}, spec: {scaleTargetRef: {kind: Rollout, name: argo}}}
+---
+{kind: Rollout, metadata: {name: argo}, spec: {workloadRef: {kind: Deployment, name: web}}}";
+    let excerpts = quorate_manifests::excerpts(&text).unwrap();
+    assert_eq!((excerpts.len(), excerpts[0].name.as_str()), (1, "keda"));
+    assert_eq!(excerpts[0].template.containers[0].cpu_limit, Some(400));
+}
+
+#[test]
+fn recorded_memory_limits_a_saving_or_decides_the_size() {
+    let memory = "metrics: [{type: Resource, resource: {name: memory, \
+        target: {type: Utilization, averageUtilization: 70}}},";
+    for (base, expected) in [(200, "from 30% to 55%"), (500, "memory decides")] {
+        let recorded = format!(
+            "{{name: web, annotations: {{quorate/memory-base-bytes: {base}, quorate/memory-bytes-per-core: 5000}}}}"
+        );
+        let text = manifest("30", 400, [2, 90])
+            .replace("{name: web}", &recorded)
+            .replace("cpu: 200m", "cpu: 200m, memory: 1000")
+            .replace("metrics: [", memory);
+        let said = &advise(&table("cores", |_| "2".into()), &text).headline[0];
+        assert!(said.contains(expected), "{said}");
     }
 }

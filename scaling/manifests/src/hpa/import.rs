@@ -11,6 +11,7 @@ use super::manifest::{
     SelectPolicy,
 };
 use super::{Imported, NodeSize};
+use crate::note::{CONTAINER_FIELD, MUST_SUPPLY};
 use crate::{CloudError, CloudFault, Note, Place};
 
 /// The policy that `manifest` describes, `notes` so far included.
@@ -80,7 +81,7 @@ fn metric(
         MetricSource::ContainerResource { name, container } => {
             let resource = resource(name, &format!("{path}.containerResource.name"))?;
             notes.push(Note::unmodelled(
-                format!("{path}.containerResource.container"),
+                format!("{path}.{CONTAINER_FIELD}"),
                 format!("the policy measures the whole node, not only the container {container}"),
             ));
             Ok(of_resource(resource, metric.target, size, path, notes))
@@ -96,7 +97,7 @@ fn metric(
             notes.push(Note::new(
                 format!("{path}.object.describedObject"),
                 format!(
-                    "imported as a fleet metric with the same name; you must supply its value \
+                    "imported as a fleet metric with the same name; {MUST_SUPPLY} its value \
                      from {} {}",
                     object.kind, object.name
                 ),

@@ -5,6 +5,7 @@ use quorate_autoscale::keda::{CronTrigger, Keda, KedaError, KedaSettings};
 use super::manifest::{Identity, MetricIdentifier, MetricSource, MetricSpec, MetricTarget};
 use super::read::{MAX_INT32, positive};
 use super::{scalers, time_zones};
+use crate::note::MUST_SUPPLY;
 use crate::yaml::Fields;
 use crate::{CloudError, Note, Quantity};
 
@@ -224,7 +225,7 @@ fn external(
         .keyword("metricType", "AverageValue, Value", &targets)?
         .unwrap_or(targets[0]);
     notes.push(fields.note(&format!(
-        "imported as the fleet metric {name}; you must supply the value that KEDA would measure"
+        "imported as the fleet metric {name}; {MUST_SUPPLY} the value that KEDA would measure"
     )));
     if fields.flag("useCachedMetrics")? == Some(true) {
         let message =

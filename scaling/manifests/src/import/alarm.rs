@@ -5,6 +5,7 @@ use quorate_autoscale::step_scaling::{
     AdjustmentType, Alarm, BandError, Bands, Comparison, StepAdjustment, StepPolicy,
 };
 
+use crate::note::MUST_SUPPLY;
 use crate::yaml::Fields;
 use crate::{CloudError, Note, Quantity};
 
@@ -90,7 +91,7 @@ pub(super) fn signal(
         Signal::Queue
     } else {
         notes.push(fields.note(&format!(
-            "imported as the fleet metric {name}; you must supply the value that CloudWatch reports"
+            "imported as the fleet metric {name}; {MUST_SUPPLY} the value that CloudWatch reports"
         )));
         Signal::Fleet(fields.metric_name(name)?)
     })

@@ -79,12 +79,22 @@ fn select(
 pub(super) struct Selected {
     pub(super) candidate: Candidate,
     pub(super) policy: Policy,
+    pub(super) sources: Vec<MetricSource>,
 }
 
 impl Selected {
     pub(super) fn of(text: &str, name: Option<&str>) -> Result<Self, CloudError> {
-        let (candidate, Found { policy, .. }) = select(text, name, NodeSize::default())?;
-        Ok(Self { candidate, policy })
+        let (
+            candidate,
+            Found {
+                policy, sources, ..
+            },
+        ) = select(text, name, NodeSize::default())?;
+        Ok(Self {
+            candidate,
+            policy,
+            sources,
+        })
     }
 }
 

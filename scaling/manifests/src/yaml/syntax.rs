@@ -115,8 +115,11 @@ fn build(source: &str, text: &str, offsets: &Offsets) -> Option<Syntax> {
             Event::SequenceEnd | Event::MappingEnd => {
                 let mut collection: Syntax = open.pop()?;
                 let first = collection.range.start;
+                // A list without indentation starts at its first item, whose bracket is not its own.
+                let is_flow = text[first..].starts_with(['{', '['])
+                    && collection.children.iter().all(|it| it.range.start != first);
                 collection.range.end = match collection.children.last() {
-                    Some(last) if !text[first..].starts_with(['{', '[']) => last.range.end,
+                    Some(last) if !is_flow => last.range.end,
                     _ => start + usize::from(text[start..].starts_with(['}', ']'])),
                 };
                 collection

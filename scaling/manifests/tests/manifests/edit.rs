@@ -298,3 +298,21 @@ fn a_diff_has_one_hunk_for_each_group_of_changes() {
     assert!(edit::diff("x", "", "a\n").ends_with("@@ -0,0 +1,1 @@\n+a\n"));
     assert_eq!(edit::diff("x", old, old), "");
 }
+
+#[test]
+fn a_field_is_added_after_an_unindented_list_of_flow_mappings() {
+    let text = "\
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web}
+spec:
+  scaleTargetRef: {kind: Deployment, name: web}
+  maxReplicas: 4
+  metrics:
+  - {type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 25}}}
+status: {}
+";
+    let delay = edit::settings(text, None).unwrap().pop().unwrap();
+    let edited = edit::apply(text, None, &[(delay, 60_000)]).unwrap();
+    assert!(edited.ends_with("Seconds: 60\nstatus: {}\n"), "{edited}");
+}
