@@ -231,3 +231,15 @@ test("ordinary attributes pass", async () => {
   );
   assert.deepEqual(view.state.doc.children, blocks);
 });
+
+test("an image can hold data of any image format, but a frame cannot", async () => {
+  const framed = extended({ image: { ...schema.nodes.image.spec, toDOM: ({ attrs }) => ["iframe", attrs] } });
+  for (const type of ["image/svg+xml", "image/x-icon", "application/octet-stream"]) {
+    const text = textOf();
+    const view = await open(text, schema);
+    const picture = schema.node("image", { src: `data:${type};base64,AA==` });
+    view.dispatch(view.state.tr.replaceSelectionWith(picture));
+    assert.deepEqual(view.state.doc.toJSON(), doc(p(picture)).toJSON());
+    assert.equal(readNode(text, framed).textContent, OBJECT);
+  }
+});

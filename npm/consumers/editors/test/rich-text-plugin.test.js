@@ -233,3 +233,18 @@ test("remote selections are drawn, follow edits and leave with their editor", as
   await settle();
   assert.equal(drawn("Caret"), undefined);
 });
+
+test("half an emoji waits for the other half only if it is a keystroke", async () => {
+  const { views, texts } = await openPeers(doc("a"));
+  edit(views[0], "a|", "\ud83d", "\ude00");
+  views[0].dispatch(views[0].state.tr.insertText("truncated\ud83d"));
+  assert.equal(`${texts[0]}`, "a😀truncated\ufffd\n");
+});
+
+test("an edit that waits for `transact` outlasts its editor", async () => {
+  const { docs, views, texts } = await openPeers(doc("a"));
+  docs[0].transact(() => edit(views[0], "a|", "b"));
+  views[0].destroy();
+  await null;
+  assert.equal(`${texts[0]}`, "ab\n");
+});

@@ -4,12 +4,15 @@ import { amend, at, changeBetween, isEqual, isRecord, pick, unlessEmpty } from "
 import {
   BLOCK_ATTR,
   OBJECT,
+  decodeBlock,
   decodeMark,
   encodeAttrs,
   encodeBlock,
   encodeMarks,
   encodeParent,
   instantiate,
+  paragraphOf,
+  typeNamed,
 } from "./encoding.js";
 
 /** @import { Fields } from "./data.js" */
@@ -83,14 +86,27 @@ export function markerAttributes(token, previous) {
 function blockAttributes(template, wanted, type) {
   // The newline of joined lines says nothing about the block that shows them.
   if (!template || (template.frames.at(-1)?.box?.lines.length ?? 0) > 1) return wanted;
-  const shown = encodeBlock(template.node);
+  const old = beforeDemotion(template);
+  const shown = encodeBlock(old);
   const attributes = amend(structural(template.stored), shown, wanted);
   const marks = unlessEmpty(amend(template.stored?.$marks, shown.$marks, wanted.$marks));
   if (marks) attributes.$marks = marks;
-  if (template.node.type === type) return attributes;
+  if (old.type === type) return attributes;
   // A value that the old type hid must not appear in the new one.
   for (const name in type.spec.attrs) delete attributes[BLOCK_ATTR + name];
   return { ...wanted, ...attributes };
+}
+
+/**
+ * A newline's block with its stored type, if the schema has that. An edit must overwrite the type of a demoted block,
+ * which would otherwise reappear where it fits.
+ *
+ * @param {Token} newline
+ */
+function beforeDemotion({ node, stored }) {
+  const { schema } = node.type;
+  const type = stored?.$block ? typeNamed(schema, stored.$block) : paragraphOf(schema);
+  return decodeBlock(type, stored)?.mark(node.marks) ?? node;
 }
 
 /** An item of `$parents`. @param {Token} token @param {Frame} frame */

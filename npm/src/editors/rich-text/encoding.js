@@ -17,8 +17,8 @@ import { validAttrs } from "./validation.js";
  * @property {string} name
  * @property {boolean} isNew Whether it has a `+`.
  * @property {NodeType | undefined} type Missing if the schema has no such container.
- * @property {unknown} attrs
- * @property {unknown} marks
+ * @property {unknown} [attrs]
+ * @property {unknown} [marks]
  */
 
 /** Stands for an inline node or a fence. */
@@ -28,7 +28,7 @@ export const SOFT_BREAK = "\u2028";
 export const BLOCK_ATTR = "$block:";
 
 /** ProseMirror recurses through a document, so deeper nodes count as unknown. */
-const DEPTH_MAX = 64;
+export const DEPTH_MAX = 64;
 const CACHED_MAX = 1_000;
 const CACHED_LENGTH_MAX = 1_000;
 
@@ -64,7 +64,12 @@ export function paragraphOf({ nodes }) {
 
 /** An empty container has no line that could name it, so it has fences too. @param {Node} node */
 export function isFenced({ type, childCount }) {
-  return Boolean(type.spec.isolating || type.spec.tableRole) || childCount === 0;
+  return isAlwaysFenced({ type }) || childCount === 0;
+}
+
+/** @param {Pick<Parent, "type">} node */
+export function isAlwaysFenced({ type }) {
+  return Boolean(type?.spec.isolating || type?.spec.tableRole);
 }
 
 /** @param {NodeType} type */

@@ -2,7 +2,7 @@
 
 import { at, isEqual, search } from "./data.js";
 import { applyToRuns, changesOf } from "./deltas.js";
-import { OBJECT, decodeParents, isFence } from "./encoding.js";
+import { DEPTH_MAX, OBJECT, decodeParents, isAlwaysFenced, isFence } from "./encoding.js";
 
 /** @import { Schema } from "prosemirror-model" */
 /** @import { TextDelta } from "../../doc/text.js" */
@@ -26,6 +26,7 @@ export class Marker {
   group;
   /** What its line was read as. @type {Box[] | undefined} */
   boxes;
+  #storedParents;
 
   /** @param {Schema} schema @param {Line} line @param {Run} [run] Missing at the end of the text. */
   constructor(schema, line, run) {
@@ -33,8 +34,9 @@ export class Marker {
     this.offset = line.length;
     /** @type {Fields | undefined} */
     this.attributes = run?.attributes;
+    this.#storedParents = decodeParents(schema, this.attributes?.$parents);
     /** @type {Parent[]} */
-    this.parents = decodeParents(schema, this.attributes?.$parents);
+    this.parents = this.#storedParents;
     this.knownParents = this.parents.filter(({ type }) => type);
     /** A fence is foreign if the schema lacks its node. @type {"newline" | "end" | "open" | "close" | "foreign"} */
     this.kind = run ? "newline" : "end";
@@ -44,6 +46,46 @@ export class Marker {
   get index() {
     return this.line.start + this.offset;
   }
+
+  /** Adapts its parents to the marker before it. Returns whether they may have changed. @param {Marker} [previous] */
+  follow(previous) {
+    const open = previous?.kind === "close" ? previous.parents.slice(0, -1) : previous?.parents;
+    const rewrapped = rewrap(this.#storedParents, open ?? []);
+    const parents = rewrapped.length <= DEPTH_MAX ? rewrapped : this.#storedParents;
+    if (parents === this.parents) return false;
+    this.parents = parents;
+    this.knownParents = parents.filter(({ type }) => type);
+    return true;
+  }
+}
+
+/**
+ * Gives the fenced nodes that a marker continues the wrappers that they were opened in. Otherwise a row that was added
+ * while its table was wrapped or lifted would split the table. Returns the same array if the wrappers agree.
+ *
+ * @param {Parent[]} parents @param {Parent[]} open Those that the previous marker leaves open.
+ */
+function rewrap(parents, open) {
+  for (let start = 0; ;) {
+    const isNextFenced = (/** @type {Parent} */ parent, /** @type {number} */ depth) =>
+      depth >= start && isAlwaysFenced(parent);
+    const own = parents.findIndex(isNextFenced);
+    const other = open.findIndex(isNextFenced);
+    if (other < 0 || !continues(parents[own], at(open, other))) return parents;
+    const wrappers = open.slice(start, other);
+    if (own !== other || !wrappers.every((wrapper, index) => continues(parents[start + index], wrapper))) {
+      const continued = wrappers.map(({ name, type }) => ({ stored: name, name, type, isNew: false }));
+      parents = [...parents.slice(0, start), ...continued, ...parents.slice(own)];
+    }
+    start = other + 1;
+  }
+}
+
+/** Whether the parents of consecutive markers are one node. @param {Parent | undefined} later */
+function continues(later, /** @type {Parent} */ earlier) {
+  if (!later || later.isNew) return false;
+  // A line that was added while its cell became a header cell stays in that cell.
+  return later.name === earlier.name || (isCell(later) && isCell(earlier));
 }
 
 /** Whether a run is a part of its block's content. @param {Run} run */
@@ -106,9 +148,7 @@ export function sharedDepth({ parents, next, kind }) {
   let depth = 0;
   for (let level = 0; level < stillOpen; level++) {
     const own = at(parents, level);
-    const other = next?.parents[level];
-    // A line that was added while its cell became a header cell stays in that cell.
-    if (!other || other.isNew || (own.name !== other.name && !(isCell(own) && isCell(other)))) break;
+    if (!continues(next?.parents[level], own)) break;
     if (own.type) depth++;
   }
   return depth;

@@ -106,7 +106,7 @@ export class Reader {
     const previous = Math.max(0, from - 1);
     for (const { markers } of lines.slice(previous, to)) markers.forEach(invalidate);
     this.lines = lines.slice(0, from).concat(added, lines.slice(to));
-    link(this.lines.slice(previous, from + added.length), lines[to]?.markers[0]);
+    link(added, lines[from - 1]?.markers.at(-1), lines[to]?.markers[0]);
     this.#root = undefined;
   }
 
@@ -164,14 +164,19 @@ export class Reader {
 }
 
 /** Puts the children of a group into its container. @param {Group} group @param {Box[]} children */
-function enclose({ first, last, depth }, children) {
-  const stored = at(first.knownParents, depth - 1);
+function enclose(group, children) {
+  const { first, last, depth } = group;
+  const hasOpeningFence = first.kind === "open" && first.knownParents.length === depth;
+  const carrier = hasOpeningFence ? first : attributeCarrier(group);
+  const stored = at(carrier.knownParents, depth - 1);
   const node = stored.type && instantiate(stored.type, stored.attrs);
   if (!node) return children.map((child) => child.fitted());
   const container = new Box(node.mark(decodeMarks(node.type.schema, stored.marks)));
   container.stored = stored;
   container.opener = first;
-  container.hasOpeningFence = first.kind === "open" && first.knownParents.length === depth;
+  container.hasOpeningFence = hasOpeningFence;
+  // The writer must move the attributes to the first line when it rewrites their carrier.
+  container.isFitted = carrier !== first;
   if (last.kind === "close" && last.knownParents.length === depth) container.closer = last;
   if ((children.length === 0 && !container.hasOpeningFence) || isDeletedRow(container, children)) return [];
   const boxes = fit(container, children);
@@ -180,13 +185,30 @@ function enclose({ first, last, depth }, children) {
   return boxes;
 }
 
+/** The first marker with its container's attributes. Concurrent edits can put lines before it. @param {Group} group */
+function attributeCarrier({ first, last, depth }) {
+  for (let marker = first; ; marker = marker.next) {
+    if (at(marker.knownParents, depth - 1).attrs) return marker;
+    if (marker === last || !marker.next) return first;
+  }
+}
+
 /** @param {Marker} marker */
 function invalidate(marker) {
   for (let { group } = marker; group; group = group.parent) group.boxes = undefined;
 }
 
-/** @param {Line[]} lines @param {Marker} [following] */
-function link(lines, following) {
-  const markers = lines.flatMap((line) => line.markers);
-  markers.forEach((marker, index) => (marker.next = markers[index + 1] ?? following));
+/** Puts new lines between two markers. @param {Line[]} lines @param {Marker} [previous] @param {Marker} [following] */
+function link(lines, previous, following) {
+  for (const marker of lines.flatMap(({ markers }) => markers)) {
+    if (previous) previous.next = marker;
+    marker.follow(previous);
+    previous = marker;
+  }
+  if (previous) previous.next = following;
+  // Within a fenced node, a marker's parents depend on those of the previous one.
+  for (let marker = following; marker?.follow(previous); marker = marker.next) {
+    invalidate(marker);
+    previous = marker;
+  }
 }

@@ -5,7 +5,7 @@
 // view's edits are then moved past the deltas that wait, and those past the edits.
 
 import { NodeSelection, PluginKey, Selection, TextSelection } from "prosemirror-state";
-import { Transform } from "prosemirror-transform";
+import { ReplaceStep, Transform } from "prosemirror-transform";
 
 import { Binding } from "../binding.js";
 import { editsOf, isHigh, mapRange } from "../edits.js";
@@ -18,6 +18,7 @@ import { configureMarks, deltaOfEdits } from "./writer.js";
 
 /** @import { Node } from "prosemirror-model" */
 /** @import { Transaction } from "prosemirror-state" */
+/** @import { Step } from "prosemirror-transform" */
 /** @import { EditorView } from "prosemirror-view" */
 /** @import { SharedText, TextDelta } from "../../doc/text.js" */
 /** @import { UndoOptions } from "../binding.js" */
@@ -82,9 +83,8 @@ export class ViewSync {
 
   /** Takes a new document of the view. */
   update() {
-    const { doc, selection } = this.#view.state;
-    // Some keyboards send the halves of an emoji as two keystrokes.
-    if (doc !== this.#base && !isHigh(selection.$head.nodeBefore?.text?.at(-1))) this.run();
+    const { doc } = this.#view.state;
+    if (doc !== this.#base && !transitions.get(doc)?.transaction.steps.some(typesHighSurrogate)) this.run();
   }
 
   /** Makes the view and the text equal. @param {Range} [selection] What to select afterwards. */
@@ -130,6 +130,8 @@ export class ViewSync {
   }
 
   close() {
+    // An edit may still wait for the end of a `transact`. A view that lives on may already show another text.
+    if (this.#view.isDestroyed && this.#reader && this.#binding.ready()) this.#send(this.#reader);
     this.#binding.close();
   }
 
@@ -268,6 +270,11 @@ export class ViewSync {
     const end = Math.max(reader.indexAt($head.end()), reader.indexAt($head.after(1)) - 1);
     return this.#incoming.flatMap(changesOf).some(({ from, to }) => from <= end && to >= start);
   }
+}
+
+/** Some keyboards send the halves of an emoji as two keystrokes. @param {Step} step */
+function typesHighSurrogate(step) {
+  return step instanceof ReplaceStep && step.slice.size === 1 && isHigh(step.slice.content.firstChild?.text);
 }
 
 /** @param {Transaction} transaction */

@@ -6,12 +6,15 @@ import { isEqual, isRecord } from "./data.js";
 /** @import { AttributeSpec, MarkType, NodeType } from "prosemirror-model" */
 /** @import { Fields } from "./data.js" */
 
-/** @typedef {[name: string, value: string]} Output An HTML attribute, or one of the next two. */
+/** @typedef {[name: string, value: string]} Output An HTML attribute, or one of the next three. */
+/** The `src` of an element that runs no script from its data, not even from SVG. */
+const MEDIA_SOURCE = "<media source>";
 const TAG = "<tag>";
 const MALFORMED = "<malformed>";
 
 const SPAN_MAX = 100;
 const URL_NAME = /(^|[ :])(href|src|url|action|formaction|poster)$/i;
+const MEDIA_TAG = /^(img|audio|video|source)$/i;
 const HARMLESS_TAG = /^(h[1-6]|p|div|span|a|img|[uo]l|li|t[dh]|col|su[bp]|pre|code|label|figure|figcaption)$/;
 
 /**
@@ -30,12 +33,14 @@ export function validAttrs(type, stored) {
   for (const [name, spec] of specs) {
     const value = isRecord(stored) && Object.hasOwn(stored, name) ? stored[name] : undefined;
     if ("default" in spec && (value === undefined || isEqual(value, spec.default))) continue;
-    // A node view can use a URL that `toDOM` does not.
-    if (value === undefined || (URL_NAME.test(name) && !isSafeUrl(name, value))) return undefined;
+    if (value === undefined) return undefined;
     const candidate = { ...attrs, [name]: value };
     const isValid = hasType(spec, value) && isInRange(type, name, value);
     const next = isValid ? render(type, candidate) : undefined;
     const added = next?.filter((output) => !outputs?.some((old) => isEqual(old, output)));
+    const isMedia = added?.some(([target]) => target === MEDIA_SOURCE);
+    // A node view can use a URL that `toDOM` does not.
+    if (URL_NAME.test(name) && !isSafeUrl(isMedia ? MEDIA_SOURCE : name, value)) return undefined;
     // If `toDOM` also throws without the value, it needs something else, such as a DOM.
     if (isValid && (added?.every((output) => isHarmless(type, output, name, value)) ?? !outputs)) {
       attrs = candidate;
@@ -74,6 +79,7 @@ function isSafeUrl(name, url) {
   if (typeof url !== "string") return url === null || typeof url !== "object";
   // Browsers skip spaces and control characters in and before a scheme.
   const visible = url.replace(/[^!-~]/g, "");
+  if (name === MEDIA_SOURCE && /^data:(image\/|audio\/|video\/|application\/octet-stream)/i.test(visible)) return true;
   if (name === "src" && /^data:image\/(png|jpe?g|gif|webp|avif|bmp)[;,]/i.test(visible)) return true;
   return !/^(javascript|vbscript|data):/i.test(visible);
 }
@@ -99,7 +105,7 @@ function isHarmless(type, [target, text], name, value) {
       !/\\|\/\*|(url|image-set|expression)\(|position\s*:/i.test(source) && (name === "style" || !/;/.test(source))
     );
   }
-  if (URL_NAME.test(target) || target === "data") return isSafeUrl(target, text);
+  if (URL_NAME.test(target) || target === "data" || target === MEDIA_SOURCE) return isSafeUrl(target, text);
   return /^(?!on|srcdoc)[a-z_][\w:.-]*$/.test(target.slice(target.indexOf(" ") + 1));
 }
 
@@ -117,7 +123,7 @@ function render(type, attrs) {
     outputs.push([TAG, tag.toLowerCase()]);
     const hasAttributes = isRecord(children[0]) && children[0].nodeType === undefined;
     for (const [name, value] of Object.entries(hasAttributes ? children.shift() : {})) {
-      outputs.push([name.toLowerCase(), `${value}`]);
+      outputs.push([name === "src" && MEDIA_TAG.test(tag) ? MEDIA_SOURCE : name.toLowerCase(), `${value}`]);
     }
     children.forEach(visit);
   };

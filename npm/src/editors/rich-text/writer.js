@@ -27,8 +27,9 @@ import { Token, blockTokens, inlineTokens } from "./tokens.js";
 export function configureMarks(text, /** @type {Schema} */ schema) {
   const { session } = locate(text);
   session.transact(() => {
-    for (const { name, spec } of Object.values(schema.marks))
+    for (const { name, spec } of Object.values(schema.marks)) {
       session.state.configureMark(name, spec.inclusive !== false);
+    }
   });
 }
 
