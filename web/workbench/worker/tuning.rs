@@ -56,7 +56,11 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
     });
     let own = &results.setup.members[0];
     let advice = findings.advice.as_ref().map(|advice| {
-        let mut method = results.setup.reworded(&advice.method());
+        // The budget and its range say nothing about a proposal that reduces overload.
+        let mut method = match advice.cheapest.proposal {
+            Some(_) => results.setup.reworded(&advice.method()),
+            None => "These figures are for the recording. Later load has other bursts.".to_owned(),
+        };
         if own.entry.is_from_manifest() && own.entry.is_edited() {
             method.push_str(" Reset the policy's settings to get a diff of its file.");
         } else if own.entry.is_from_manifest() && own.file.is_none() {
