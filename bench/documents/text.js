@@ -2,7 +2,7 @@
 //
 //   node text.js TRACE.json.gz [LIBRARY...]
 //
-// Build the npm package and run `npm ci` here first. docs/benchmarks/text.md describes the method.
+// Build the npm package and run `npm ci` here first.
 
 import assert from "node:assert/strict";
 import { fork } from "node:child_process";

@@ -1,4 +1,4 @@
-// Prints the tables of docs/benchmarks/raft-node.md. Usage: node main.js [writes] [memory]
+// Measures `RaftNode`: its durable writes beside etcd, and its memory. Usage: node main.js [writes] [memory]
 
 import { spawnSync } from "node:child_process";
 import { cpus, loadavg } from "node:os";

@@ -1,5 +1,5 @@
-// Compares the whole cost of the document server with that of Hocuspocus and of `@y/websocket-server`, and prints the
-// first table of docs/benchmarks/server.md. It reads CPU times from /proc, so it needs Linux.
+// Compares the whole cost of the document server with that of Hocuspocus and of `@y/websocket-server`, and prints a
+// table. It reads CPU times from /proc, so it needs Linux.
 
 import { parseArgs } from "node:util";
 
