@@ -64,7 +64,7 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
         // that builds it are in it, and not always as short.
-        bytes: 268_000,
+        bytes: 267_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -118,21 +118,21 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.
-        bytes: 398_000,
+        bytes: 402_000,
     },
     Budget {
         what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_607_000,
+        bytes: 1_535_000,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 913_000,
+        bytes: 885_000,
     },
 ];
 
