@@ -85,7 +85,6 @@ if (options.json) {
       console.table(texts(table));
     }
   }
-  if (!options.summary) console.log("The method and the notation are in docs/benchmarks/documents.md.");
 }
 
 /**
