@@ -71,7 +71,7 @@ test.describe(() => {
       await route.fulfill({ response: await route.fetch(), contentType: "application/octet-stream" });
     });
     await new Lab(page).goto();
-    await expect(new Lab(page).leader).toHaveCount(1);
+    await expect(new Lab(page, { isAdvanced: false }).leader).toHaveCount(1);
   });
 
   test("an engine that is missing is named", async ({ page }) => {

@@ -128,8 +128,9 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
   const link = page.getByRole("link", { name: "Run this on the cluster" });
   const [popup] = await Promise.all([page.context().waitForEvent("page"), link.click()]);
   await expect(popup.getByText(/^Quorate at 2025-06-02 10:01/)).toBeVisible();
-  await expect(new Lab(popup).time).toContainText("2:45.000");
-  await expect(new Lab(popup).panel).toContainText("week.csv (excerpt)");
+  const lab = new Lab(popup, { isAdvanced: false });
+  await expect(lab.time).toContainText("2:45.000");
+  await expect(lab.panel).toContainText("week.csv (excerpt)");
 });
 
 test("a figure is the same wherever it appears, also for hourly rows", async ({ bench, page }) => {

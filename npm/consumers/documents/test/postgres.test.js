@@ -100,6 +100,8 @@ async function openSeveral(t) {
 test("appends share a transaction, and do not wait for the lock of another document", async (t) => {
   const { server, schema, edit } = await openSeveral(t);
   const resume = await holdAppends(t, schema, "2");
+  // On a busy machine, the scheduler would run out of time and leave some appends to a later batch.
+  t.mock.method(performance, "now", () => 0);
   const saved = edit();
   await resume(1, () => Promise.all(saved.toSpliced(2, 1)));
   await saved[2];
