@@ -13,6 +13,8 @@ use quorate::crdt::sync::{
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 pub(crate) const NOW: Micros = Micros(1_000);
+/// The seed of an anchored stream's first checksum.
+const ANCHORED_SEED: u64 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Entry {
@@ -109,9 +111,11 @@ fn seal(entry: Entry, part: &[u8], stream: &mut u64) -> Vec<u8> {
     if let Some((body, checksum)) = part.split_last_chunk_mut::<4>() {
         let hash = match (entry, &*body) {
             (Entry::RawLog, _) => None,
-            // An odd kind starts a new stream, which is extended unless it has the checksum of a plain one.
+            // An odd kind starts a new stream, which is anchored unless it has the checksum of an older variant.
             (Entry::Receive(_), [kind @ 12..=15, ..]) => {
-                let first = u64::from(xxh3_64(body).to_le_bytes()[..4] != *checksum);
+                let first = (0..ANCHORED_SEED)
+                    .find(|&seed| xxh3_64_with_seed(body, seed).to_le_bytes()[..4] == *checksum)
+                    .unwrap_or(ANCHORED_SEED);
                 *stream = xxh3_64_with_seed(body, if kind % 2 == 1 { first } else { *stream });
                 Some(*stream)
             }

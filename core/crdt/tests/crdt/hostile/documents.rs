@@ -201,9 +201,11 @@ fn the_fuzz_seeds_are_accepted() {
             .replace('(', "-")
             .replace(')', "");
         let file = format!("{folder}/{name}.bin");
+        let current = input(selector, &honest(entry, &mut Random::new(selector.into())));
+        // The stored seeds stay valid in an older encoding, so they cannot show that `feed` lacks a new one.
+        assert!(feed(&current), "{entry:?}");
         if env::var_os("WRITE_FUZZ_SEEDS").is_some() {
-            let parts = honest(entry, &mut Random::new(selector.into()));
-            fs::write(&file, input(selector, &parts)).unwrap();
+            fs::write(&file, current).unwrap();
         }
         assert!(feed(&fs::read(&file).unwrap()), "{file}");
     }
