@@ -15,6 +15,7 @@ mod documentation;
 mod error;
 mod laboratory;
 mod mutants;
+mod notices;
 mod pack;
 mod page;
 mod process;

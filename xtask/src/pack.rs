@@ -413,7 +413,12 @@ fn stage(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
     fs::write(&staged, readme.replace("](../docs/", "](docs/")).map_err(Error::file(&staged))
 }
 
-fn archive(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<PathBuf, Error> {
+/// Packs `npm/dist` as it is, and returns the tarball.
+pub(crate) fn archive(
+    workspace: &Workspace,
+    tools: &Toolbox,
+    profile: Profile,
+) -> Result<PathBuf, Error> {
     let destination = &destination(workspace, profile);
     empty_directory(destination)?;
     let staged = staged(workspace, profile);

@@ -7,9 +7,9 @@ use clap::Args;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
-use crate::tools::Toolbox;
+use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{pack, page, process};
+use crate::{notices, pack, page, process};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const CHECKSUMS: &str = "SHA256SUMS";
@@ -26,19 +26,24 @@ pub(crate) struct Options {
 pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     options.tag.as_deref().map_or(Ok(()), check_tag)?;
     let profile = Profile::Release;
-    let needed = [pack::tools(profile), page::tools(profile)].concat();
+    let needed = [pack::tools(profile), page::tools(profile), &[Tool::About]].concat();
     let tools = Toolbox::complete(workspace, &needed)?;
     let files = workspace.target().join("release-files");
     let staged = files.with_extension("staged");
     empty_directory(&files)?;
     empty_directory(&staged)?;
+    let notices = notices::write(workspace, &tools)?;
+    let add_notices = |folder: &Path| copy_directory(&notices, &folder.join("notices"));
 
     page::build(workspace, &tools, profile)?;
     let site = staged.join(format!("quorate-site-{VERSION}"));
     copy_directory(&workspace.path("dist"), &site)?;
+    add_notices(&site)?;
     archive(workspace, &site, &files)?;
 
-    copy_into(&pack::pack(workspace, &tools, profile)?, &files)?;
+    pack::pack(workspace, &tools, profile)?;
+    add_notices(&workspace.path("npm/dist"))?;
+    copy_into(&pack::archive(workspace, &tools, profile)?, &files)?;
 
     let build = ["build", "--release", "--locked", "--package=quorate-cli"];
     let mut cargo = cargo::command(workspace);
@@ -47,6 +52,7 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     let program = staged.join(format!("quorate-cli-{VERSION}-{}", host()?));
     empty_directory(&program)?;
     copy_into(&workspace.target().join("release/quorate"), &program)?;
+    add_notices(&program)?;
     archive(workspace, &program, &files)?;
 
     let checksums = write_checksums(&files)?;

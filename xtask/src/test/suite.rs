@@ -31,7 +31,7 @@ pub(crate) enum Suite {
     Bundlers,
     /// The packed npm package in Deno, Bun, Next.js and workerd (release only)
     Platforms,
-    /// `quorate-node` with TLS, and a rolling upgrade from processes of version 0.2.0 (release only)
+    /// `quorate-node` with TLS, and a rolling upgrade from processes of earlier releases (release only)
     NodeUpgrade,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
@@ -153,7 +153,7 @@ impl Suite {
         match self {
             Self::Native | Self::Doc | Self::Schema | Self::Size | Self::NodeUpgrade => &[],
             Self::Fuzz => &[Tool::Fuzz],
-            Self::Licences => &[Tool::Deny],
+            Self::Licences => &[Tool::Deny, Tool::About],
             Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
             Self::WasmChrome => &[
                 Tool::WasmTarget,

@@ -33,6 +33,8 @@ pub(crate) struct CargoTool {
     programs: &'static [&'static str],
     /// Whether conda-forge has this version under the same name.
     is_on_conda_forge: bool,
+    /// The features that the executables require.
+    features: &'static str,
     /// The dependencies that are optimized.
     optimized: &'static [&'static str],
     /// Build time on two idle cores.
@@ -48,6 +50,7 @@ pub(crate) fn wasm_bindgen_cli(version: String) -> CargoTool {
         is_on_conda_forge: false,
         // It reads and writes the whole page after every edit.
         optimized: &["rustc-demangle", "walrus"],
+        features: "",
         minutes: "1.5",
     }
 }
@@ -60,6 +63,7 @@ pub(crate) fn wasm_pack() -> CargoTool {
         programs: &["wasm-pack"],
         is_on_conda_forge: false,
         optimized: &[],
+        features: "",
         minutes: "1.5",
     }
 }
@@ -72,6 +76,7 @@ pub(crate) fn mutants() -> CargoTool {
         programs: &["cargo-mutants"],
         is_on_conda_forge: false,
         optimized: &[],
+        features: "",
         minutes: "1.5",
     }
 }
@@ -84,6 +89,7 @@ pub(crate) fn fuzz() -> CargoTool {
         programs: &["cargo-fuzz"],
         is_on_conda_forge: false,
         optimized: &[],
+        features: "",
         minutes: "0.5",
     }
 }
@@ -96,6 +102,21 @@ pub(crate) fn deny() -> CargoTool {
         programs: &["cargo-deny"],
         is_on_conda_forge: true,
         optimized: &[],
+        features: "",
+        minutes: "3",
+    }
+}
+
+/// The generator of third-party notices.
+pub(crate) fn about() -> CargoTool {
+    CargoTool {
+        package: "cargo-about",
+        version: "0.9.3".to_owned(),
+        programs: &["cargo-about"],
+        is_on_conda_forge: false,
+        // They compare each licence file with all known licences.
+        optimized: &["regex-automata", "spdx"],
+        features: "cli",
         minutes: "3",
     }
 }
@@ -109,6 +130,7 @@ pub(crate) fn trunk() -> CargoTool {
         is_on_conda_forge: true,
         // It hashes the whole page after every edit.
         optimized: &["seahash", "sha2"],
+        features: "",
         minutes: "2.5",
     }
 }
@@ -192,6 +214,7 @@ impl CargoTool {
         let mut command = process::command("cargo");
         command.args(["install", self.package, "--version", &self.version]);
         command.args(["--force", "--debug", "--no-default-features"]);
+        command.args(self.features());
         for setting in [
             "debug",
             "debug-assertions",
@@ -217,11 +240,17 @@ impl CargoTool {
         command
     }
 
+    fn features(&self) -> Option<String> {
+        (!self.features.is_empty()).then(|| format!("--features={}", self.features))
+    }
+
     fn by_hand(&self) -> String {
-        format!(
+        let mut words = vec![format!(
             "cargo install {} --version {} --locked",
             self.package, self.version
-        )
+        )];
+        words.extend(self.features());
+        words.join(" ")
     }
 }
 
@@ -257,6 +286,7 @@ mod tests {
             programs: &["cargo", "no-such-program"],
             is_on_conda_forge: false,
             optimized: &[],
+            features: "",
             minutes: "0",
         };
         assert!(!tool.is_on_path());

@@ -74,6 +74,8 @@ pub(crate) enum Tool {
     Fuzz,
     /// `cargo-deny`. Only the suite `licences` asks for it.
     Deny,
+    /// `cargo-about`, which writes the notices of the release files.
+    About,
 }
 
 impl Tool {
@@ -107,6 +109,7 @@ impl Tool {
                 | Self::Mutants
                 | Self::Fuzz
                 | Self::Deny
+                | Self::About
         )
     }
 }
@@ -247,6 +250,7 @@ impl Toolbox {
             Tool::Mutants => self.add_directory(cargo_tool::mutants().ensure()),
             Tool::Fuzz => self.add_directory(cargo_tool::fuzz().ensure()),
             Tool::Deny => self.add_directory(cargo_tool::deny().ensure()),
+            Tool::About => self.add_directory(cargo_tool::about().ensure()),
             Tool::Valgrind => valgrind::check(),
             Tool::Prometheus => self.add_directory(prometheus::ensure()),
             Tool::Python => python::check(),
