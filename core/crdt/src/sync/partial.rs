@@ -112,6 +112,15 @@ impl Remainder {
         {
             return Err(AnswerError::Clash { dot: None });
         }
+        // A dot that survived its tombstone at the sender names a character there, so it cannot name a value here.
+        // Listing that value would make the state invalid, and the replicas would never reconcile.
+        for record in &delta.records {
+            for &dot in record.kills.iter() {
+                if self.shared.has(dot) && store.get(dot).is_some() {
+                    return Err(AnswerError::Clash { dot: Some(dot) });
+                }
+            }
+        }
         let mut live = delta.live.clone();
         for event in store.iter_by_dot() {
             if self.shared.has(event.dot) {

@@ -3,7 +3,7 @@
 use quorate::crdt::sync::{Origin, StoreLayout, SyncedDoc};
 
 use super::messages::{copy, fill, merge};
-use super::peers::{Steps, Wire, at, shown};
+use super::peers::{Steps, Wire, at, shown, updates};
 use super::{test, *};
 
 /// A large document, and a copy that has changed a little of it and pruned.
@@ -75,6 +75,34 @@ fn a_partial_state_reveals_a_reused_id() {
             .unwrap_err()
             .is_reused_id()
     );
+}
+
+#[test]
+fn replicas_reconcile_if_a_shared_dot_names_a_character_and_a_deleted_value() {
+    let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
+    for doc in [&mut one, &mut twin] {
+        fill(doc, "photo", 2_000);
+    }
+    one.splice(0, 0, "a");
+    twin.set(1, "x", "1");
+    let mut server = copy(&twin, 2);
+    // Without one of the shared events, the server cannot compare their hash.
+    server.delete(2, "photo");
+
+    let mut client = copy(&one, 3);
+    (0..2).for_each(|time| client.set(time, "y", "1"));
+    client.prune_all();
+    let deletion = updates(&mut twin, |twin| twin.delete(2, "x"));
+    merge(&mut client, &deletion[0]);
+
+    let update = client.update_for(&server.version()).unwrap().unwrap();
+    let error = server.apply(at(5), &update, Origin::NONE).unwrap_err();
+    assert!(error.is_reused_id(), "{error}");
+    Wire::to_server(&mut client, &mut server)
+        .run(&mut client, &mut server)
+        .unwrap();
+    assert_eq!(shown(&client), shown(&server));
+    assert_eq!(shown(&server)["text"], "a");
 }
 
 #[test]
