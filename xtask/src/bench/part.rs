@@ -5,9 +5,9 @@
 
 use std::path::PathBuf;
 
-use super::subject::{Subject, build, require_valgrind};
+use super::subject::{Subject, build};
 use super::table::Table;
-use super::{document, instructions, kernels, slopes};
+use super::{document, kernels, slopes};
 use crate::error::Error;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
@@ -72,7 +72,7 @@ fn json_key(label: &str) -> &str {
     }
 }
 
-/// The simulator is measured so often, natively and in Node by turns: the best of them counts.
+/// How many times the subjects that need separate processes take turns.
 const TURNS: usize = 3;
 
 impl Part {
@@ -165,24 +165,13 @@ impl Part {
                     "bench/scale.svg",
                 ],
             ),
-            Self::Raft => {
-                require_valgrind(workspace)?;
-                let times = summary(Subject::Raft, "all", &[])?;
-                Ok(times + &instructions::of_raft(&build(workspace, Subject::Raft)?)?)
-            }
+            Self::Raft => Ok(raft(workspace)?.markdown()),
             Self::Documents => {
-                let folder = workspace.path("bench/documents");
-                let tools = Toolbox::complete(workspace, &[Tool::Node])?;
-                tools.install_locked(&folder)?;
-                let mut node = tools.command("node");
                 let form = match form {
                     Form::Markdown => "--summary",
                     Form::Json => "--json",
                 };
-                process::capture(
-                    node.args(["main.js", form, "--repetitions", "3"])
-                        .current_dir(folder),
-                )
+                documents(workspace, &["main.js", form, "--repetitions", "3"])
             }
             Self::Simulator => simulator(workspace, form),
             Self::Slopes => Ok(form.of(&slopes::table(&kernels::program(workspace)?)?)),
@@ -198,11 +187,12 @@ pub(super) fn write(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> 
     }
     prepare(workspace, parts)?;
     for part in parts {
-        document::replace(
-            &part.page(workspace),
-            part.name(),
-            part.tables(workspace, Form::Markdown)?.trim(),
-        )?;
+        let tables = match part {
+            // Its page shows whole applications, not the single operations that `print` measures.
+            Part::Documents => documents(workspace, &["applications.js", "--seed", "4711"])?,
+            _ => part.tables(workspace, Form::Markdown)?,
+        };
+        document::replace(&part.page(workspace), part.name(), tables.trim())?;
     }
     Ok(())
 }
@@ -221,6 +211,47 @@ fn prepare(workspace: &Workspace, parts: &[Part]) -> Result<(), Error> {
     }
     let mut cargo = process::command("cargo");
     process::run_aside(cargo.args(["xtask", "pack"]).current_dir(workspace.root()))
+}
+
+/// The output of a program in `bench/documents`.
+fn documents(workspace: &Workspace, arguments: &[&str]) -> Result<String, Error> {
+    let folder = workspace.path("bench/documents");
+    let tools = Toolbox::complete(workspace, &[Tool::Node])?;
+    tools.install_locked(&folder)?;
+    process::capture(tools.command("node").args(arguments).current_dir(folder))
+}
+
+/// The throughput of each Raft library, with its fastest way to propose a batch.
+fn raft(workspace: &Workspace) -> Result<Table, Error> {
+    const SUBJECTS: [&str; 3] = ["quorate", "raft-rs-one-proposal", "openraft-write-many"];
+    const WORKLOAD: &str = "encoded --nodes 3 --batch 128 --repetitions 5 --json";
+    let program = build(workspace, Subject::Raft)?;
+    let mut rates = SUBJECTS.map(|_| Vec::new());
+    for _ in 0..TURNS {
+        for (subject, rates) in SUBJECTS.into_iter().zip(&mut rates) {
+            // In a shared process, memory that another library has freed would save Quorate its page faults.
+            let mut measure = process::command(&program);
+            measure
+                .args(WORKLOAD.split(' '))
+                .args(["--subjects", subject]);
+            rates.push(median(&process::capture(&mut measure)?)?);
+        }
+    }
+    let cells = rates.map(|mut rates| {
+        rates.sort_by(f64::total_cmp);
+        format!("{:.0}", rates[TURNS / 2] / 1e3)
+    });
+    let mut table = Table::new("thousand entries per CPU second", SUBJECTS);
+    table.row("3 nodes, batches of 128", cells);
+    Ok(table)
+}
+
+/// The first median in a program's JSON report.
+fn median(report: &str) -> Result<f64, Error> {
+    report
+        .split_once("\"median\": ")
+        .and_then(|(_, rest)| rest.split([',', '\n']).next()?.parse().ok())
+        .ok_or_else(|| Error::Other(format!("no median in: {report}")))
 }
 
 /// How long each policy takes.
