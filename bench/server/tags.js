@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import pg from "pg";
 import { Doc } from "quorate";
 import { serveDocuments } from "quorate/server";
 
@@ -27,7 +28,8 @@ const IDLE_SECONDS = 15;
 const database = await Postgres.create();
 const postgres = { connectionString: database.url };
 const postmaster = await database.sql("SELECT split_part(pg_read_file('postmaster.pid'), chr(10), 1)");
-const sql = await database.connect();
+const sql = new pg.Client(postgres);
+await sql.connect();
 const server = await serveDocuments({ postgres, noServer: true, authorize: () => "none" });
 const follower = start("tag-follower.js");
 let edits = 0;
