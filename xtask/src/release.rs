@@ -33,16 +33,14 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     empty_directory(&files)?;
     empty_directory(&staged)?;
     let notices = notices::write(workspace, &tools)?;
-    let add_notices = |folder: &Path| copy_directory(&notices, &folder.join("notices"));
 
     page::build(workspace, &tools, profile)?;
     let site = staged.join(format!("quorate-site-{VERSION}"));
     copy_directory(&workspace.path("dist"), &site)?;
-    add_notices(&site)?;
-    archive(workspace, &site, &files)?;
+    archive(workspace, &site, &notices, &files)?;
 
     pack::pack(workspace, &tools, profile)?;
-    add_notices(&workspace.path("npm/dist"))?;
+    copy_directory(&notices, &workspace.path("npm/dist/notices"))?;
     copy_into(&pack::archive(workspace, &tools, profile)?, &files)?;
 
     let build = ["build", "--release", "--locked", "--package=quorate-cli"];
@@ -52,8 +50,7 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     let program = staged.join(format!("quorate-cli-{VERSION}-{}", host()?));
     empty_directory(&program)?;
     copy_into(&workspace.target().join("release/quorate"), &program)?;
-    add_notices(&program)?;
-    archive(workspace, &program, &files)?;
+    archive(workspace, &program, &notices, &files)?;
 
     let checksums = write_checksums(&files)?;
     print!("\n{}:\n{checksums}", files.display());
@@ -75,8 +72,14 @@ fn host() -> Result<String, Error> {
     Ok(host.trim().to_owned())
 }
 
-/// Adds the licences to a folder, and packs it into `files` under its own name.
-fn archive(workspace: &Workspace, folder: &Path, files: &Path) -> Result<(), Error> {
+/// Adds the licences and the notices to a folder, and packs it into `files` under its own name.
+fn archive(
+    workspace: &Workspace,
+    folder: &Path,
+    notices: &Path,
+    files: &Path,
+) -> Result<(), Error> {
+    copy_directory(notices, &folder.join("notices"))?;
     for licence in ["LICENSE-APACHE", "LICENSE-MIT"] {
         copy_into(&workspace.path(licence), folder)?;
     }
@@ -129,14 +132,17 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_has_one_folder_with_the_licences_and_a_checksum() {
+    fn an_archive_has_one_folder_with_licences_notices_and_a_checksum() {
         let root = env::temp_dir().join(format!("quorate-release-{}", std::process::id()));
-        let (folder, files) = (root.join("site-1.2.3"), root.join("files"));
+        let [folder, notices, files] =
+            ["site-1.2.3", "generated", "files"].map(|name| root.join(name));
+        empty_directory(&notices).unwrap();
         empty_directory(&folder).unwrap();
         empty_directory(&files).unwrap();
         fs::write(folder.join("index.html"), "").unwrap();
         fs::write(files.join("abc.tgz"), "abc").unwrap();
-        archive(&Workspace::locate().unwrap(), &folder, &files).unwrap();
+        fs::write(notices.join("crates.txt"), "").unwrap();
+        archive(&Workspace::locate().unwrap(), &folder, &notices, &files).unwrap();
         write_checksums(&files).unwrap();
 
         let mut tar = process::command("tar");
@@ -145,7 +151,14 @@ mod tests {
         fs::remove_dir_all(&root).unwrap();
         let mut names: Vec<_> = names.lines().collect();
         names.sort_unstable();
-        let inside = ["", "LICENSE-APACHE", "LICENSE-MIT", "index.html"];
+        let inside = [
+            "",
+            "LICENSE-APACHE",
+            "LICENSE-MIT",
+            "index.html",
+            "notices/",
+            "notices/crates.txt",
+        ];
         assert_eq!(names, inside.map(|name| format!("site-1.2.3/{name}")));
         let of_abc = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  abc.tgz\n";
         assert!(checksums.starts_with(of_abc), "{checksums}");
