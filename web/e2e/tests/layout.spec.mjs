@@ -95,7 +95,6 @@ test("of fifty replicas the ten furthest behind are compared, until all are aske
   await expect(lab.nodes).toHaveCount(50);
   await lab.tab("Sets");
   await expect(lab.replica("n50")).toBeAttached();
-  await lab.pause();
   await lab.tab("Tombstones");
   const all = page.getByRole("button", { name: "Show all 50 replicas" });
   const rows = page.getByRole("region", { name: "Durable version vectors" }).locator("tbody tr");
@@ -104,8 +103,11 @@ test("of fifty replicas the ten furthest behind are compared, until all are aske
   await all.click();
   await expect(rows).toHaveCount(50);
   const columns = page.getByRole("region", { name: "Durable version vectors" }).getByRole("columnheader");
-  await expect(columns).toHaveCount(11);
   const pages = page.getByRole("combobox", { name: "Columns" });
+  // Only authors have a column, so the run must continue until more than ten nodes have written.
+  await expect(pages).toBeVisible();
+  await lab.pause();
+  await expect(columns).toHaveCount(11);
   await pages.selectOption({ index: 1 });
   const [first] = (await pages.locator("option:checked").textContent()).match(/n\d+/);
   await expect(columns.nth(1)).toHaveText(first);
