@@ -132,24 +132,17 @@ impl Part {
             let mut measure = process::command(build(workspace, subject)?);
             process::capture(measure.args(arguments).current_dir(workspace.root()))
         };
-        let summary = |subject, workload, options: &[&str]| {
-            let effort = [
-                workload,
-                "--summary",
-                "--repetitions",
-                "5",
-                "--patience",
-                "3",
-            ];
-            measured(subject, &[&effort, options].concat())
-        };
         match self {
             Self::Sets => {
                 // One churn alone would take Automerge a quarter of an hour.
                 let subjects = "quorate,quorate-in-session,crdts,crdts-operations,yrs,loro";
-                let all = summary(Subject::Sets, "all", &["--subjects", subjects])?;
-                let begin = summary(Subject::Sets, "begin", &["--subjects", "quorate,automerge"])?;
-                Ok(format!("{all}\n{begin}"))
+                let effort = ["--repetitions", "5", "--patience", "3"];
+                let arguments = [
+                    &["all", "--summary"],
+                    &effort[..],
+                    &["--subjects", subjects],
+                ];
+                measured(Subject::Sets, &arguments.concat())
             }
             Self::Growth => measured(
                 Subject::Sets,
