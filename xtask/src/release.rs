@@ -41,7 +41,10 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
 
     pack::pack(workspace, &tools, profile)?;
     copy_directory(&notices, &workspace.path("npm/dist/notices"))?;
-    copy_into(&pack::archive(workspace, &tools, profile)?, &files)?;
+    let tarball = pack::archive(workspace, &tools, profile)?;
+    // npm silently leaves out whatever `files` in its manifest does not cover.
+    check_notices(&tarball)?;
+    copy_into(&tarball, &files)?;
 
     let build = ["build", "--release", "--locked", "--package=quorate-cli"];
     let mut cargo = cargo::command(workspace);
@@ -63,6 +66,17 @@ fn check_tag(tag: &str) -> Result<(), Error> {
     }
     Err(Error::Other(format!(
         "the tag is `{tag}`, but Cargo.toml has version {VERSION}; change the version, or use the tag `v{VERSION}`"
+    )))
+}
+
+fn check_notices(archive: &Path) -> Result<(), Error> {
+    let names = process::capture(process::command("tar").arg("-tf").arg(archive))?;
+    if names.contains("/notices/crates.txt") {
+        return Ok(());
+    }
+    Err(Error::Other(format!(
+        "{} lacks the third-party notices; check `files` in npm/package.json",
+        archive.display()
     )))
 }
 
@@ -113,7 +127,7 @@ fn copy_into(file: &Path, folder: &Path) -> Result<(), Error> {
 mod tests {
     use std::{env, fs};
 
-    use super::{VERSION, archive, check_tag, host, write_checksums};
+    use super::{VERSION, archive, check_notices, check_tag, host, write_checksums};
     use crate::process;
     use crate::workspace::{Workspace, empty_directory};
 
@@ -129,6 +143,21 @@ mod tests {
     fn the_host_is_one_word_that_names_the_processor() {
         let host = host().unwrap();
         assert!(host.starts_with(env::consts::ARCH) && !host.contains(char::is_whitespace));
+    }
+
+    #[test]
+    fn an_archive_without_notices_is_rejected() {
+        let root = env::temp_dir().join(format!("quorate-notices-{}", std::process::id()));
+        let [folder, notices] = ["package", "generated"].map(|name| root.join(name));
+        empty_directory(&notices).unwrap();
+        empty_directory(&folder).unwrap();
+        let accepted = ["other.txt", "crates.txt"].map(|name| {
+            fs::write(notices.join(name), "").unwrap();
+            archive(&Workspace::locate().unwrap(), &folder, &notices, &root).unwrap();
+            check_notices(&root.join("package.tar.gz")).is_ok()
+        });
+        fs::remove_dir_all(&root).unwrap();
+        assert_eq!(accepted, [false, true]);
     }
 
     #[test]
