@@ -27,8 +27,10 @@ impl Report {
 
     /// Formats the report as Markdown: one table per figure, or with `summary` one table of medians per workload.
     pub fn markdown(self, summary: bool) -> String {
-        let groups = self.figures.compared();
+        let mut groups = self.figures.compared();
         let tables: Vec<Table> = if summary {
+            // The workload `begin` already times the encoding of a full state.
+            groups.retain(|row| (row[0].workload, row[0].quantity) != ("merge", "time to encode"));
             let workloads = groups.chunk_by(|a, b| a[0].workload == b[0].workload);
             workloads.map(medians).collect()
         } else {
