@@ -10,15 +10,27 @@ mod files;
 mod policies;
 mod raft;
 mod releases;
+mod tags;
 
 /// The files of every release, and those that are written today.
 #[test]
 fn what_was_stored_opens_whole() {
-    let readers = [crdt::READERS, raft::READERS, policies::READERS].concat();
-    let samples: Vec<_> = [crdt::samples(), raft::samples(), policies::samples()]
-        .into_iter()
-        .flatten()
-        .collect();
+    let readers = [
+        crdt::READERS,
+        raft::READERS,
+        policies::READERS,
+        tags::READERS,
+    ]
+    .concat();
+    let samples: Vec<_> = [
+        crdt::samples(),
+        raft::samples(),
+        policies::samples(),
+        tags::samples(),
+    ]
+    .into_iter()
+    .flatten()
+    .collect();
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored");
     files::check(folder, &readers, &samples);
 }

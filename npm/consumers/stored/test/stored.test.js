@@ -4,7 +4,7 @@
 
 import assert from "node:assert/strict";
 import { cp, mkdtemp, rm } from "node:fs/promises";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -24,6 +24,8 @@ await init();
 const TOKEN = "sixteen letters!";
 /** A client's copy of a document that the server has deleted permanently. It lies among the server's directories. */
 const DELETED_COPY = ".copy";
+/** The application version of a `versioned-raft` directory. */
+const VERSION = 2;
 
 /** What is in a file, or in a directory, which may be written to. */
 const readers = {
@@ -48,16 +50,28 @@ const readers = {
     assert.deepEqual(copy.toJSON(), contents);
     return contents;
   },
+  formatted: (file) => textsOf(Doc.load(readFileSync(file))).map((text) => text.toDelta()),
+  concurrent: (directory) => {
+    const doc = Doc.load(readFileSync(join(directory, "doc")));
+    doc.apply(readFileSync(join(directory, "update")));
+    return doc.toJSON();
+  },
   log: async (directory) => {
     const doc = new Doc();
     await (await storeInDirectory(doc, directory)).close();
     return doc.toJSON();
   },
-  raft: async (directory) => {
-    const { node, words } = await openNode(directory);
-    const all = await node.read(() => [...words]);
-    await node.close();
-    return all;
+  raft: (directory) => readWords(directory),
+  "versioned-raft": async (directory) => {
+    // The older version goes first, because the newer one would commit its version again.
+    await assert.rejects(readWords(directory, VERSION - 1), { code: "outdated" });
+    return readWords(directory, VERSION);
+  },
+  followed: async (directory) => {
+    const server = await openServer(directory);
+    const names = await follow(server);
+    await server.close();
+    return names;
   },
   server: async (directory) => {
     const server = await openServer(directory);
@@ -85,7 +99,7 @@ async function read(path) {
 }
 
 /** A group of one, which keeps a list of words. */
-async function openNode(dir) {
+async function openNode(dir, version = 0) {
   const words = [];
   const machine = {
     apply: (word) => words.push(word),
@@ -93,8 +107,23 @@ async function openNode(dir) {
     restore: (saved) => words.splice(0, Infinity, ...JSON.parse(saved)),
   };
   const secret = "sixteen letters!";
-  const node = await RaftNode.open({ id: 1, peers: {}, dir, machine, secret, port: 0, snapshotBytes: 200 });
+  const node = await RaftNode.open({ id: 1, peers: {}, dir, machine, secret, version, port: 0, snapshotBytes: 200 });
   return { node, words };
+}
+
+async function readWords(directory, version) {
+  const { node, words } = await openNode(directory, version);
+  return node.read(() => [...words]).finally(() => node.close());
+}
+
+async function writeWords(directory, words, version) {
+  const { node } = await openNode(directory, version);
+  for (const word of words) {
+    await node.propose(word);
+    // A group of one commits its version only after its status has been read.
+    node.status();
+  }
+  await node.close();
 }
 
 const openServer = (dir) => serveDocuments({ dir, token: TOKEN, port: 0, basePath: "/" });
@@ -109,6 +138,63 @@ async function writeServer(directory, update) {
   await Promise.all([kept.release(), deleted.release()]);
   await server.delete("Team/plan", { permanent: true });
   await server.close();
+}
+
+/** Returns the names of the documents that the follower had not handled yet. */
+async function follow(server) {
+  const names = [];
+  const follower = await server.follow("index", ({ name }) => void names.push(name));
+  await follower.caughtUp();
+  return names;
+}
+
+/** A server's directory with two documents, of which a follower has handled one. */
+async function writeFollowed(directory) {
+  for (const name of ["handled", "pending"]) {
+    const server = await openServer(directory);
+    const { doc, release } = await server.open(name);
+    doc.list("todos").push(name);
+    await release();
+    if (name === "handled") await follow(server);
+    await server.close();
+  }
+}
+
+/** A counter that was deleted at 7 and created again with 100, and a concurrent update that adds 2. */
+function writeCutoff(directory) {
+  const [doc, offline] = [new Doc(), new Doc()];
+  offline.map("scores").counter("home").add(7);
+  doc.apply(offline.deltaSince());
+  doc.map("scores").delete("home");
+  doc.map("scores").counter("home").add(100);
+  // A single addition would survive without the cutoff.
+  offline.map("scores").counter("home").add(1);
+  offline.map("scores").counter("home").add(1);
+  mkdirSync(directory);
+  writeFileSync(join(directory, "doc"), doc.encode());
+  writeFileSync(join(directory, "update"), offline.deltaSince(doc.version()));
+}
+
+/** A top-level text and a nested one, which store their marks in different places. */
+const textsOf = (doc) => [doc.text("body"), doc.map("card").text("body")];
+
+/** Texts with overlapping marks, a removed mark and a block's attribute. Returns the document and their deltas. */
+function formatted() {
+  const doc = new Doc();
+  for (const text of textsOf(doc)) {
+    text.insert(0, "Pack the tent\n");
+    text.format(0, 13, { bold: true });
+    text.format(4, 5, { bold: null });
+    text.format(9, 4, { link: { href: "/tent" } });
+    text.format(13, 1, { $block: "heading" });
+  }
+  const delta = [
+    { insert: "Pack", attributes: { bold: true } },
+    { insert: " the " },
+    { insert: "tent", attributes: { bold: true, link: { href: "/tent" } } },
+    { insert: "\n", attributes: { $block: "heading" } },
+  ];
+  return [doc, [delta, delta]];
 }
 
 /** A time such as a clock shows, in microseconds. */
@@ -160,14 +246,16 @@ async function write(folder) {
   visits.increment(2 ** 53 - 1, at(0));
   visits.increment(41, at(1));
   const [doc, text] = [trip(), notes()];
+  const [marked, deltas] = formatted();
 
   const log = await storeInDirectory(doc, join(folder, "trip.log"));
   doc.list("todos").push("soap");
   await log.close();
-  const { node } = await openNode(join(folder, "words.raft"));
   const words = [..."abcdefghijklmnopqrstuvwxyz"].map((letter) => letter.repeat(9));
-  for (const word of words) await node.propose(word);
-  await node.close();
+  await writeWords(join(folder, "words.raft"), words);
+  await writeWords(join(folder, "words.versioned-raft"), words, VERSION);
+  await writeFollowed(join(folder, "team.followed"));
+  writeCutoff(join(folder, "scores.concurrent"));
   await writeServer(join(folder, "team.server"), doc.deltaSince());
 
   const files = {
@@ -178,11 +266,19 @@ async function write(folder) {
     "notes.doc": [text.encode(), text.toJSON()],
     "notes-compact.doc": [text.encodeCompact(), text.toJSON()],
     "notes-packed.doc": [text.encodePacked(), text.toJSON()],
+    "body.formatted": [marked.encode(), deltas],
   };
   for (const [file, [bytes]] of Object.entries(files)) writeFileSync(join(folder, file), bytes);
   const says = Object.entries(files).map(([file, [, says]]) => [file, says]);
-  const served = { contents: doc.toJSON(), deleted: "refused" };
-  return { ...Object.fromEntries(says), "trip.log": doc.toJSON(), "words.raft": words, "team.server": served };
+  return {
+    ...Object.fromEntries(says),
+    "trip.log": doc.toJSON(),
+    "words.raft": words,
+    "words.versioned-raft": words,
+    "team.server": { contents: doc.toJSON(), deleted: "refused" },
+    "team.followed": ["pending"],
+    "scores.concurrent": { scores: { home: 102 } },
+  };
 }
 
 async function check(folder, expected) {
