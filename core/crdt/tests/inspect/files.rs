@@ -226,7 +226,12 @@ fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
     {
         let (bytes, now) = (fs::read(&path).unwrap(), Micros(1));
         let opened = open(&bytes, id(8));
-        let logs = ["trip.log/journal", "%54eam%2ftrip/journal"];
+        let logs = [
+            "trip.log/journal",
+            "%54eam%2ftrip/journal",
+            "handled/journal",
+            "pending/journal",
+        ];
         let expected = if logs.iter().any(|log| path.ends_with(log)) {
             let mut doc = SyncedDoc::new(1);
             let store = doc.attach_store(StoreLayout::Log);
@@ -236,11 +241,15 @@ fn the_documents_and_logs_of_every_release_open_and_its_other_files_do_not() {
             let mut doc = SyncedDoc::new(1);
             assert_eq!(doc.apply(now, &bytes, Origin::NONE), Ok(true));
             doc.doc().to_json()
-        } else if path
-            .extension()
-            .is_some_and(|it| it == "doc" || it == "document")
+        } else if path.ends_with("scores.concurrent/doc")
+            || path
+                .extension()
+                .is_some_and(|it| it == "doc" || it == "document" || it == "formatted")
         {
             Doc::decode(&bytes).unwrap().to_json()
+        } else if path.ends_with("scores.concurrent/update") {
+            assert!(matches!(opened, Err(OpenError::NeedsBase)), "{opened:?}");
+            continue;
         } else {
             assert!(
                 matches!(opened, Err(OpenError::NotADocument { .. })),
