@@ -21,6 +21,7 @@ mod page;
 mod process;
 mod release;
 mod report;
+mod rustc_wrapper;
 mod schema;
 mod site;
 mod size;
@@ -31,6 +32,7 @@ mod tools;
 mod workbench;
 mod workspace;
 
+use std::env;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
@@ -92,8 +94,13 @@ enum Command {
 }
 
 fn main() -> ExitCode {
-    let arguments = Arguments::parse();
-    match Workspace::locate().and_then(|workspace| run(&arguments.command, &workspace)) {
+    let outcome = if let Some(mut rustc) = rustc_wrapper::compiler(env::args_os().skip(1)) {
+        process::exec(&mut rustc)
+    } else {
+        let arguments = Arguments::parse();
+        Workspace::locate().and_then(|workspace| run(&arguments.command, &workspace))
+    };
+    match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(Error::Reported) => ExitCode::FAILURE,
         Err(error) => {

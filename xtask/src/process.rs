@@ -71,6 +71,11 @@ pub(crate) fn run(command: &mut Command) -> Result<(), Error> {
 /// this one reaches the command and leaves nothing behind.
 pub(crate) fn hand_over_to(command: &mut Command) -> Result<(), Error> {
     show(command);
+    exec(command)
+}
+
+/// Like [`hand_over_to`], without showing the command.
+pub(crate) fn exec(command: &mut Command) -> Result<(), Error> {
     #[cfg(unix)]
     let status = Err(std::os::unix::process::CommandExt::exec(command));
     #[cfg(not(unix))]

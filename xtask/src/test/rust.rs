@@ -9,8 +9,8 @@ use super::plan::Selection;
 use crate::cargo::{self, Profile};
 use crate::counts::Counts;
 use crate::error::Error;
-use crate::process;
 use crate::workspace::Workspace;
+use crate::{process, rustc_wrapper};
 
 /// Unit, property and integration tests of the native crates.
 pub(super) fn native(context: &Context) -> Ran {
@@ -135,6 +135,7 @@ fn cargo_test(context: &Context) -> Command {
     let mut cargo = context.in_background("cargo");
     cargo.args(["test", "--no-fail-fast"]);
     cargo.args(cargo::native(context.workspace));
+    rustc_wrapper::install(&mut cargo);
     cargo
 }
 
