@@ -1,8 +1,7 @@
 //! The checks that need no test, cheapest first. A failing check does not stop the others.
 
-use std::process::Command;
-
 use crate::error::Error;
+use crate::lints::Crates;
 use crate::process;
 use crate::report::Report;
 use crate::tidy;
@@ -29,27 +28,19 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         tools.require(&[Tool::BareTarget])?;
         kernel_without_std(workspace)
     });
-    report.check("lints", || {
-        process::run(deny(
-            clippy(workspace)
-                .args(cargo::native(workspace))
-                .args(cargo::SCHEMA),
-        ))
-    });
+    report.check("lints", || Crates::Native.lint(workspace));
     report.check("lints-wasm", || {
         tools.require(&[Tool::WasmTarget])?;
-        let mut clippy = clippy(workspace);
-        process::run(deny(
-            clippy
-                .args(["--no-deps", "--target", cargo::WASM])
-                .args(cargo::WASM_CRATES),
-        ))
+        Crates::Wasm.lint(workspace)
     });
     report.check("lints-scripts", || {
         tools.require(&[Tool::Node])?;
         lint_scripts(workspace, &tools)
     });
-    report.check("documentation", || documentation::all(workspace));
+    let lints_passed = !report.has_failed("lints") && !report.has_failed("lints-wasm");
+    report.check("documentation", || {
+        documentation::all(workspace, lints_passed)
+    });
     // The listings are read from the documentation.
     if !report.has_failed("documentation") {
         report.check("api", || api::check_crates(workspace));
@@ -91,14 +82,4 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
             .args(["npm", "bench", "web", "xtask/manual"])
             .current_dir(workspace.root()),
     )
-}
-
-fn clippy(workspace: &Workspace) -> Command {
-    let mut cargo = cargo::command(workspace);
-    cargo.args(["clippy", "--all-targets"]);
-    cargo
-}
-
-fn deny(clippy: &mut Command) -> &mut Command {
-    clippy.args(["--", "-D", "warnings"])
 }

@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use crate::cargo;
 use crate::error::Error;
+use crate::lints::Crates;
 use crate::process;
 use crate::workspace::Workspace;
 
@@ -14,37 +14,44 @@ const PROGRAMS: [&str; 4] = [
     "--bin=xtask",
 ];
 
-/// Documents the programs, the native libraries and the WebAssembly crates.
-pub(crate) fn all(workspace: &Workspace) -> Result<(), Error> {
-    native(workspace, &PROGRAMS)?;
-    libraries(workspace)?;
-    process::run(
-        cargo::command(workspace)
-            .args(["doc", "--no-deps", "--lib", "--target", cargo::WASM])
-            .args(cargo::WASM_CRATES)
-            .env("RUSTDOCFLAGS", "-D warnings"),
-    )
+/// Documents the programs, the native libraries and the WebAssembly crates. This is faster if the lints have passed.
+pub(crate) fn all(workspace: &Workspace, lints_passed: bool) -> Result<(), Error> {
+    document(workspace, Crates::Native, &PROGRAMS, lints_passed)?;
+    remove_program(workspace)?;
+    document(workspace, Crates::Native, &["--lib"], lints_passed)?;
+    document(workspace, Crates::Wasm, &["--lib"], lints_passed)
 }
 
 /// Documents the native libraries.
 pub(crate) fn libraries(workspace: &Workspace) -> Result<(), Error> {
-    // The program `quorate` and the library share a directory. Cargo would take the program's pages for the library's.
+    remove_program(workspace)?;
+    document(workspace, Crates::Native, &["--lib"], false)
+}
+
+/// The program `quorate` and the library share a directory. Cargo would take the program's pages for the library's.
+fn remove_program(workspace: &Workspace) -> Result<(), Error> {
     let shared = workspace.target().join("doc/quorate");
     if shared.join("fn.main.html").exists() {
         fs::remove_dir_all(&shared).map_err(Error::file(&shared))?;
     }
-    native(workspace, &["--lib"])
+    Ok(())
 }
 
-fn native(workspace: &Workspace, targets: &[&str]) -> Result<(), Error> {
-    // With an example among the targets, Cargo resolves features as it does for the lints, and does not check the
-    // dependencies again.
-    process::run(
-        cargo::command(workspace)
-            .args(["doc", "--no-deps", "--example=event_speed"])
-            .args(targets)
-            .args(cargo::native(workspace))
-            .args(cargo::SCHEMA)
-            .env("RUSTDOCFLAGS", "-D warnings"),
-    )
+fn document(
+    workspace: &Workspace,
+    crates: Crates,
+    targets: &[&str],
+    lints_passed: bool,
+) -> Result<(), Error> {
+    let mut cargo = crates.cargo(workspace, "doc");
+    cargo.arg("--no-deps").args(targets);
+    if matches!(crates, Crates::Native) {
+        // With an example among the targets, Cargo resolves features as it does for the lints, and does not check the
+        // dependencies again.
+        cargo.arg("--example=event_speed");
+    }
+    if lints_passed {
+        crates.reuse_lints(workspace, &mut cargo)?;
+    }
+    process::run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
 }

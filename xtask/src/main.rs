@@ -14,6 +14,7 @@ mod counts;
 mod documentation;
 mod error;
 mod laboratory;
+mod lints;
 mod mutants;
 mod notices;
 mod pack;
