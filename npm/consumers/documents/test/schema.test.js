@@ -62,6 +62,23 @@ test("after the upgrade, the release's statements work, except on a name that wa
   await assert.rejects(released.append(schema, "trip"), /deleted permanently/);
 });
 
+test("revision 3 opens with its documents, deletion records and a follower's progress", async (t) => {
+  await database.restore(await readFile(new URL("../revision-3.sql", import.meta.url), "utf8"));
+  const server = await serve(t, { postgres: { connectionString: database.url, schema: "released" } });
+  const changes = {};
+  const follower = await server.follow("index", ({ name, doc }) => {
+    changes[name] = doc?.toJSON() ?? "deleted";
+  });
+  await follower.caughtUp();
+  assert.deepEqual(changes, { trip: STORED, gone: "deleted" });
+  assert.deepEqual(await contentsOf(server, "handled"), { m: { tent: true } });
+  await assert.rejects(released.create("released", "gone"), /deleted permanently/);
+
+  await save(await enter(t, server, "/trip"), "stove");
+  await follower.caughtUp();
+  assert.deepEqual(changes.trip, withKeys("stove"));
+});
+
 const skip = !existsSync(RELEASED) && "the released package is not beside the checkout";
 
 test("a server of the release shares the database through an upgrade", { skip }, async (t) => {
