@@ -107,6 +107,8 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         // A test that failed may have left a connection open, which would keep its process alive.
         node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
             .arg("--test-reporter=tap")
+            .arg("--require")
+            .arg(context.workspace.path("npm/consumers/blocking-stdout.cjs"))
             // The copy does not know where the project is.
             .env("QUORATE_ROOT", context.workspace.root())
             .env(
