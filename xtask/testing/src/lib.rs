@@ -1,6 +1,9 @@
-//! Scales the seeds and cases of the project's own tests.
+//! Scales and runs the seeds of the project's own tests.
 //!
 //! A test states its count for the full tier. `QUORATE_EFFORT` is the percentage of it to run.
+
+mod operations;
+mod sweep;
 
 use std::fmt::Debug;
 use std::io::{self, Write as _};
@@ -8,6 +11,9 @@ use std::io::{self, Write as _};
 /// With `#[macro_use] extern crate`, this makes a crate's `#[test]` functions run as WebAssembly.
 #[cfg(target_family = "wasm")]
 pub use wasm_bindgen_test::wasm_bindgen_test as test;
+
+pub use operations::{Receiver, assert_all_drawn, note, note_variant, operations_of};
+pub use sweep::{seeds, sweep};
 
 const DEFAULT_PERCENT: u64 = 5;
 
