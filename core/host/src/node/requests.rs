@@ -120,7 +120,9 @@ impl Node {
             .draining
             .iter()
             .any(|id| self.requests.is_open(*id));
-        if is_draining && !self.commands.has_callers() && !self.storage.is_writing {
+        // A held command was accepted too, and could be sent between the end of the drain and the stop.
+        let has_callers = self.commands.has_callers() || !self.requests.held.is_empty();
+        if is_draining && !has_callers && !self.storage.is_writing {
             self.save_commit_index();
             for id in self.requests.draining.clone() {
                 self.succeed(id, Output::Done(id));
