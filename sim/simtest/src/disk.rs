@@ -138,6 +138,7 @@ impl Disk {
 
 pub(crate) const FULL: &str = "the disk is full";
 pub(crate) const SYNC_FAILED: &str = "the sync failed";
+pub(crate) const READ_FAILED: &str = "the read failed";
 const NOT_FOUND: &str = "the file does not exist";
 
 impl Inode {

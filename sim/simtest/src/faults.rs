@@ -8,20 +8,20 @@
     reason = "the switches are independent"
 )]
 pub struct Faults {
-    /// Processes are killed and restarted, also for upgrades and rollbacks. Their unsynced writes survive.
+    /// Processes are killed or drained, and restarted, also for upgrades and rollbacks. Their unsynced writes survive.
     pub crashes: bool,
     /// One machine or all lose power. Unsynced writes are torn or lost, and so are unsynced renames.
     pub power_failures: bool,
-    /// Links are reset, stalled in one direction, or cut.
+    /// Links are reset, cut, or stalled or congested in one direction.
     pub partitions: bool,
     /// Processes, their disks or their state machines stand still for a while. One clock may jump.
     pub pauses: bool,
-    /// Disks fill up, and syncs fail. The data of a failed sync stays readable, but never becomes durable.
+    /// Disks fill up, and syncs and reads fail. The data of a failed sync stays readable, but never becomes durable.
     pub disk_errors: bool,
     /// A node of a group of three or more restarts with an empty disk, and is then replaced. At the end, the group may
     /// be restored from a backup.
     pub lost_disks: bool,
-    /// Members are replaced, leadership is transferred, and nodes and clients of an earlier group return.
+    /// Members are replaced or demoted, leadership is transferred, and nodes and clients of an earlier group return.
     pub membership_changes: bool,
 }
 

@@ -101,3 +101,10 @@ fn a_new_snapshot_replaces_the_old_one_and_the_journal_shrinks() {
     );
     assert!(driver.files[&File::Journal].len() < 5_000);
 }
+
+#[test]
+fn a_directory_names_its_node() {
+    let files = Driver::create(options(7), &[7]).files;
+    assert_eq!(read(&files).unwrap().id(), Some(NodeId(7)));
+    assert_eq!(Stored::default().id(), None);
+}

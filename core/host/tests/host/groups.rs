@@ -153,3 +153,18 @@ fn time_is_that_of_a_majority_and_keeps_passing_under_a_slower_clock() {
     group.write(1, 1);
     assert_eq!(seconds(&group), [5_003; 3]);
 }
+
+#[test]
+fn a_lost_proposal_is_sent_again_within_three_election_timeouts() {
+    let mut group = Group::new(|_| {});
+    group.write(1, 1);
+    group.nodes[1].enqueue(Request::Propose(vec![0]));
+    // The outputs of this turn go nowhere.
+    group.nodes[1].settle();
+    let timeout = options(1).raft.election_timeout.as_millis();
+    assert_eq!(group.run(timeout / 2), []);
+    assert!(matches!(
+        group.run(5 * timeout / 2)[..],
+        [Output::Executed { .. }]
+    ));
+}

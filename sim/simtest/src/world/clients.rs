@@ -1,11 +1,13 @@
 //! Clients that write and read through random nodes. Some keep a session, and repeat a command until it is answered.
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::{Input, Request, RequestError, RequestId, Uncertainty};
+use quorate_host::{Input, Refusal, Request, RequestError, RequestId, Uncertainty};
 
+use super::drawn::note_variant;
 use super::machine::{decode_list, encode};
 use super::mistakes::Release;
-use super::process::Life;
+use super::operator::Order;
+use super::process::{Life, Process};
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 
 const CLIENTS: usize = 5;
@@ -28,13 +30,19 @@ impl Client {
     pub(super) fn is_finished(&self) -> bool {
         self.final_requests >= FINAL_REQUESTS
     }
+
+    pub(super) fn is_writing(&self) -> bool {
+        self.command.is_some()
+    }
 }
 
 /// Who waits for a request.
 #[derive(Clone, Copy)]
 pub(super) enum Caller {
     Client(usize),
+    /// The operator, who changes the members.
     Operator,
+    Order(Order),
     Fault,
     /// It must see at least this many commands.
     LocalRead {
@@ -77,8 +85,8 @@ impl World {
     pub(super) fn send_request(&mut self, number: usize) {
         let node = self.pick_node();
         let process = self.server(node).process.as_ref();
-        let is_upgraded =
-            process.is_some_and(|it| it.node.status().version == Release::New.version());
+        let is_upgraded = !self.nemesis.is_lowering
+            && process.is_some_and(|it| it.node.status().version == Release::New.version());
         let client = &mut self.clients[number];
         if client.command.is_none() {
             let can_write = client.session.is_some() || !client.wants_session;
@@ -103,19 +111,41 @@ impl World {
     }
 
     pub(super) fn request(&mut self, node: NodeId, request: Request, caller: Caller) {
+        note_variant(&request);
+        if let Some((life, id, deadline)) = self.open_request(node, caller) {
+            self.input(
+                life,
+                Input::Request {
+                    id,
+                    request,
+                    deadline,
+                },
+            );
+        }
+    }
+
+    /// Makes a request that is a method of the node, and not an input.
+    pub(super) fn call(
+        &mut self,
+        node: NodeId,
+        caller: Caller,
+        method: impl FnOnce(&mut Process, RequestId, Micros),
+    ) {
+        if let Some((life, id, deadline)) = self.open_request(node, caller) {
+            method(self.process(life).expect("it runs"), id, deadline);
+            self.wake_at(life, self.now);
+        }
+    }
+
+    fn open_request(&mut self, node: NodeId, caller: Caller) -> Option<(Life, RequestId, Micros)> {
         let id = RequestId(self.next_number());
         let deadline = self.now + self.delay(ELECTION_TIMEOUT.times(8));
         let Some(process) = &mut self.server_mut(node).process else {
-            return self.abandon(caller);
+            self.abandon(caller);
+            return None;
         };
         process.requests.insert(id, (caller, deadline));
-        let life = process.life;
-        let input = Input::Request {
-            id,
-            request,
-            deadline,
-        };
-        self.input(life, input);
+        Some((process.life, id, deadline))
     }
 
     pub(super) fn executed(
@@ -129,8 +159,20 @@ impl World {
             return Err(format!("{} got the wrong number of replies", life.node));
         }
         for (request, position) in requests.iter().zip(positions) {
-            let process = self.process(life);
-            if process.is_some_and(|process| process.requests.contains_key(request)) {
+            if let Some(process) = self
+                .process(life)
+                .filter(|it| it.requests.contains_key(request))
+            {
+                if process
+                    .draining
+                    .as_ref()
+                    .is_some_and(|accepted| !accepted.contains(request))
+                {
+                    return Err(format!(
+                        "{} accepted a command while it was draining",
+                        life.node
+                    ));
+                }
                 self.finish(life, *request, Outcome::Executed(position))?;
             }
         }
@@ -144,10 +186,11 @@ impl World {
         match open.ok_or_else(|| format!("{} ended a request twice", life.node))? {
             (Caller::Client(client), _) => return self.finish_client(client, outcome),
             (Caller::Operator, _) if matches!(outcome, Outcome::Done) => {
-                self.check_promotion()?;
+                self.check_change(life)?;
                 self.finish_change(true);
             }
             (Caller::Operator, _) => self.finish_change(false),
+            (Caller::Order(order), _) => return self.finish_order(life, order, &outcome),
             (Caller::LocalRead { floor }, _) if matches!(outcome, Outcome::Read(seen) if seen < floor) =>
             {
                 return Err(format!(
@@ -169,7 +212,7 @@ impl World {
                 self.after(self.nemesis.think_time, Event::Client(number));
             }
             Caller::Operator => self.finish_change(false),
-            Caller::Fault | Caller::LocalRead { .. } => {}
+            Caller::Order(_) | Caller::Fault | Caller::LocalRead { .. } => {}
         }
     }
 
@@ -194,6 +237,9 @@ impl World {
                         ),
                         _,
                     ) => return Err(format!("a correct client lost its session: {error}")),
+                    (RequestError::Refused(error @ Refusal::NeedsUpgrade(_)), _) => {
+                        return Err(error.to_string());
+                    }
                     // In a session, an earlier attempt may still be executed.
                     (RequestError::Refused(_), Some(command)) if client.session.is_none() => {
                         self.oracle.refused(command)?;

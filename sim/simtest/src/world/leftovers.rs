@@ -1,9 +1,12 @@
 //! The remains of an earlier group: its nodes, its clients and its backup.
 
 use quorate_base::NodeId;
-use quorate_host::{File, Frame, Identity, Input, Operation, Request, Stored};
+use quorate_host::{
+    Backup, File, Frame, Identity, Input, OpenError, Operation, Options, Request, Stored,
+};
 use quorate_raft::roster::{Disk, DiskId};
 
+use super::ambush::Action;
 use super::clients::Caller;
 use super::machine::encode;
 use super::mistakes::Release;
@@ -12,6 +15,42 @@ use super::{Checked, ELECTION_TIMEOUT, World};
 const STRANGER: NodeId = NodeId(1_000);
 /// What the old group appends after the backup: a day at 100,000 entries a second.
 const LOST_ENTRIES: u64 = 86_400 * 100_000;
+
+/// The backup from which a group is restored.
+pub(super) struct Source {
+    backup: Backup,
+    snapshot: Option<Vec<u8>>,
+    /// The last index to restore, if the operator names one.
+    up_to: Option<u64>,
+}
+
+impl Source {
+    /// Empties a directory, and copies the snapshot into it.
+    pub(super) fn restore(
+        &self,
+        disk: &mut crate::disk::Disk,
+        options: &Options,
+    ) -> Result<Stored, OpenError> {
+        let Backup {
+            snapshot_index,
+            journal,
+            ..
+        } = &self.backup;
+        *disk = crate::disk::Disk::default();
+        if let Some(bytes) = self.snapshot.clone() {
+            let file = File::Snapshot(*snapshot_index);
+            for operation in [
+                Operation::Write { file, bytes },
+                Operation::Sync(file),
+                Operation::SyncDirectory,
+            ] {
+                disk.perform(operation).expect("a new disk works");
+            }
+        }
+        Stored::read_source(None, Some(journal), [*snapshot_index], self.up_to)?
+            .into_new_group(options)
+    }
+}
 
 impl World {
     /// A node of an earlier group with the same founders connects. It remembers other disks under their IDs.
@@ -68,7 +107,7 @@ impl World {
             .expect("the group has recovered")
             .node;
         let (backup, term) = (source.backup(), source.raft().term());
-        let last_index = source.raft().last_index();
+        let (commit_index, last_index) = (source.raft().commit_index(), source.raft().last_index());
         let file = File::Snapshot(backup.snapshot_index);
         let snapshot = server.disk.read(file).map(<[u8]>::to_vec);
         for node in (1..=self.servers.len() as u64).map(NodeId) {
@@ -81,16 +120,13 @@ impl World {
 
         let founder = self.add_server();
         self.server_mut(founder).release = Release::New;
-        let options = self.options(founder);
-        let stored = Stored::read_backup(&backup.journal, [backup.snapshot_index])
-            .and_then(|stored| stored.into_new_group(&options))
-            .map_err(|error| format!("the backup of {survivor} cannot be restored: {error}"))?;
-        if let Some(bytes) = snapshot {
-            self.server_mut(founder)
-                .disk
-                .perform(Operation::Write { file, bytes })?;
-        }
-        self.server_mut(founder).restored = Some(stored);
+        let up_to = self.random.chance(500).then_some(commit_index);
+        self.server_mut(founder).source = Some(Source {
+            backup,
+            snapshot,
+            up_to,
+        });
+        self.begin_action(Action::Restore);
         self.start(founder)?;
         self.server_mut(survivor).is_retired = false;
         self.start(survivor)?;

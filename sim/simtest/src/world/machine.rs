@@ -7,6 +7,7 @@ use quorate_base::codec::{DecodeError, Reader, hash, put_varint};
 use quorate_host::{Batch, Execution, File, Framing, Input, Operation, Replicated, Report, Task};
 
 use super::clients::Outcome;
+use super::drawn::op;
 use super::process::Life;
 use super::{Checked, Event, World};
 use crate::disk::FULL;
@@ -133,7 +134,13 @@ impl World {
     pub(super) fn fail_snapshot(&mut self, life: Life) {
         let now = self.now;
         if let Some(process) = self.process(life) {
-            process.node.abandon_snapshot(now, FULL.into());
+            let before = process.node.status().failed_snapshots;
+            op!(process.node, abandon_snapshot(now, FULL.into()));
+            let is_counted = process.node.status().failed_snapshots == before + 1;
+            assert!(
+                is_counted || process.node.is_stopped(),
+                "the status omits a failed snapshot"
+            );
             self.wake_at(life, now);
         }
     }
@@ -156,6 +163,7 @@ impl World {
     }
 
     fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
+        self.oracle.applying(batch);
         let machine = &mut self.process(life).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
         let report = machine.sessions.apply_with_context(batch, |list, context| {
@@ -172,7 +180,8 @@ impl World {
         });
         machine.executed += commands.len();
         for (position, (command, context)) in (first..).zip(commands) {
-            self.oracle.execute(instance, position, command)?;
+            self.oracle
+                .execute(instance, position, command, context.index)?;
             self.oracle.timed(position, context)?;
             self.check_time(context.time)?;
             self.check_release(life.node, position + 1)?;

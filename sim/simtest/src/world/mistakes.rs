@@ -1,9 +1,9 @@
 //! An operator's mistakes: late rollbacks, a wrong clock, and reads from a node that has only just started.
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::RequestId;
 
 use super::clients::Caller;
+use super::drawn::op;
 use super::{Checked, ELECTION_TIMEOUT, Event, World};
 
 /// The time of day at the start of a run, and how far a correct clock may be ahead of the true time.
@@ -102,15 +102,16 @@ impl World {
             .oracle
             .executed_at(commit_index)
             .max(self.server(node).floor);
-        let (id, deadline) = (
-            RequestId(self.next_number()),
-            self.now + ELECTION_TIMEOUT.times(8),
+        self.read_locally(node, floor);
+    }
+
+    pub(super) fn read_locally(&mut self, node: NodeId, floor: usize) {
+        self.call(
+            node,
+            Caller::LocalRead { floor },
+            |process, id, deadline| {
+                op!(process.node, read_local(id, deadline));
+            },
         );
-        if let Some(process) = &mut self.server_mut(node).process {
-            process
-                .requests
-                .insert(id, (Caller::LocalRead { floor }, deadline));
-            process.node.read_local(id, deadline);
-        }
     }
 }

@@ -1,11 +1,14 @@
 //! The event loop of a simulated group. A run has a period of faults, and then one in which the group must recover.
 
+mod ambush;
 mod clients;
+mod drawn;
 mod leftovers;
 mod machine;
 mod mistakes;
 mod nemesis;
 mod network;
+mod operator;
 mod oracle;
 mod process;
 
@@ -162,11 +165,13 @@ impl World {
         Err(format!("the group has not recovered: {states}"))
     }
 
-    /// Returns whether the members are in place, have executed every command, and have served every client again.
+    /// Returns whether the members are in place, can read every command, and have served every client again.
     fn has_recovered(&self) -> bool {
         let is_current = |node: &NodeId| {
             let process = self.server(*node).process.as_ref();
-            process.is_some_and(|process| process.machine.executed == self.oracle.executed())
+            process.is_some_and(|it| {
+                it.machine.executed == self.oracle.executed() && it.node.is_loaded()
+            })
         };
         self.clients.iter().all(Client::is_finished)
             && self.nemesis.is_idle()

@@ -3,15 +3,19 @@
 use std::collections::VecDeque;
 
 use quorate_base::{Micros, NodeId, Random};
-use quorate_host::{Change, File, Operation, Request};
-use quorate_raft::Role;
+use quorate_host::{Change, File, Input, LinkId, Operation, Request};
+use quorate_raft::{Role, Standing};
 
+use super::ambush::{Action, Ambush};
 use super::clients::Caller;
+use super::drawn::note_variant;
 use super::mistakes::Release;
+use super::process::Life;
 use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 use crate::disk::Disk;
 use crate::faults::Setup;
 
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Nemesis {
     /// The faults of this run, and the longest time between two.
     faults: Vec<Fault>,
@@ -28,6 +32,11 @@ pub(super) struct Nemesis {
     /// Whether the run ends with a restore.
     pub(super) restores: bool,
     pub(super) has_slow_clock: bool,
+    /// Whether the operator has begun to lower the version, after which clients send no new commands.
+    pub(super) is_lowering: bool,
+    /// How many of a thousand actions are interrupted, and the next interruption.
+    pub(super) ambush_permille: u32,
+    pub(super) ambush: Option<Ambush>,
 }
 
 #[derive(Clone, Copy)]
@@ -54,6 +63,12 @@ enum Fault {
     Deploy,
     WrongClock,
     SmallDisk,
+    FailedRead,
+    Congest,
+    Drain,
+    Demote,
+    LocalRead,
+    InvalidCommand,
 }
 
 /// The second half of a fault.
@@ -61,6 +76,7 @@ enum Fault {
 pub(super) enum Repair {
     FreeSpace(NodeId),
     RollBack(NodeId),
+    Decongest(Life, LinkId),
     /// The node restarts with an empty disk, at the worst moment: while the leader is down.
     SwapDisk(NodeId),
 }
@@ -69,21 +85,31 @@ impl Nemesis {
     pub(super) fn new(setup: Setup, random: &mut Random) -> Self {
         use Fault as F;
         let allowed = setup.faults;
-        let kinds: [(bool, &[Fault]); 9] = [
-            (allowed.crashes, &[F::Crash, F::Deploy]),
+        let kinds: [(bool, &[Fault]); 10] = [
+            (true, &[F::LocalRead, F::InvalidCommand]),
+            (allowed.crashes, &[F::Crash, F::Deploy, F::Drain]),
             (allowed.pauses && setup.nodes >= 3, &[F::WrongClock]),
             (allowed.power_failures, &[F::PowerFailure, F::Blackout]),
             (allowed.power_failures, &[F::TornWrite, F::LostRename]),
-            (allowed.partitions, &[F::Isolate, F::Cut, F::Stall]),
+            (
+                allowed.partitions,
+                &[F::Isolate, F::Cut, F::Stall, F::Congest],
+            ),
             (allowed.pauses, &[F::Pause, F::SlowDisk, F::SlowMachine]),
             (
                 allowed.disk_errors,
-                &[F::FullDisk, F::SmallDisk, F::FailedSync],
+                &[F::FullDisk, F::SmallDisk, F::FailedSync, F::FailedRead],
             ),
             (allowed.lost_disks && setup.nodes >= 3, &[F::LostDisk]),
             (
                 allowed.membership_changes,
-                &[F::Replace, F::Transfer, F::Stranger, F::StaleSessions],
+                &[
+                    F::Replace,
+                    F::Demote,
+                    F::Transfer,
+                    F::Stranger,
+                    F::StaleSessions,
+                ],
             ),
         ];
         let mut faults = vec![F::Checkpoint];
@@ -92,7 +118,7 @@ impl Nemesis {
         }
         Self {
             faults,
-            interval: Micros::from_millis([300, 700, 1_500][random.index(3)]),
+            interval: Micros::from_millis([250, 550, 1_200][random.index(3)]),
             snapshot_bytes: [300, 1_500, 6_000][random.index(3)],
             think_time: Micros::from_millis([100, 400][random.index(2)]),
             members: (1..=setup.nodes as u64).map(NodeId).collect(),
@@ -100,6 +126,9 @@ impl Nemesis {
             is_changing: false,
             floor: 0,
             has_slow_clock: false,
+            is_lowering: false,
+            ambush_permille: [0, 200, 700][random.index(3)],
+            ambush: None,
             restores: allowed.lost_disks && setup.nodes >= 3 && random.chance(300),
         }
     }
@@ -145,7 +174,11 @@ impl World {
             (Fault::Stall, _) => self.stall(node, other, until),
             (Fault::Pause, Some(process)) => process.paused_until = until,
             (Fault::SlowMachine, Some(process)) => process.machine.stalled_until = until,
-            (Fault::Pause | Fault::SlowMachine, None) => {}
+            (Fault::LocalRead, Some(process)) => {
+                let floor = process.machine.executed;
+                self.read_locally(node, floor);
+            }
+            (Fault::Pause | Fault::SlowMachine | Fault::LocalRead, None) => {}
             (Fault::SlowDisk, _) => server.disk_stalled_until = until,
             (Fault::FullDisk, _) => {
                 server.disk.is_full = true;
@@ -168,11 +201,16 @@ impl World {
             (Fault::Replace, _) => self.replace(node),
             (Fault::Transfer, _) => {
                 let to = self.random.chance(500).then_some(other);
-                self.request(node, Request::TransferLeadership(to), Caller::Fault);
+                self.transfer(node, to);
             }
             (Fault::Stranger, _) => self.meet_stranger(node, other),
             (Fault::StaleSessions, _) => self.use_stale_sessions(node),
-            (Fault::Checkpoint, _) => self.request(node, Request::Checkpoint, Caller::Fault),
+            (Fault::Checkpoint, _) => self.checkpoint(node),
+            (Fault::FailedRead, _) => server.fails_next_read = true,
+            (Fault::Congest, _) => self.congest(node, other, until),
+            (Fault::Drain, _) => self.drain(node),
+            (Fault::Demote, _) => self.demote(node),
+            (Fault::InvalidCommand, _) => self.send_invalid_command(node),
         }
         self.after(self.nemesis.interval, Event::Fault);
     }
@@ -183,10 +221,13 @@ impl World {
                 let disk = &mut self.server_mut(node).disk;
                 (disk.is_full, disk.is_small) = (false, false);
             }
-            Repair::RollBack(node) if self.now < FAULTS_END => {
-                self.deploy(node, Release::RolledBack);
+            Repair::RollBack(_) if self.now >= FAULTS_END => {}
+            Repair::RollBack(node) if self.random.chance(400) => self.lower_version(node),
+            Repair::RollBack(node) => self.deploy(node, Release::RolledBack),
+            Repair::Decongest(life, link) => {
+                let is_congested = false;
+                self.input(life, Input::Congested { link, is_congested });
             }
-            Repair::RollBack(_) => {}
             Repair::SwapDisk(node) => {
                 if let Some(leader) = self.leader().filter(|leader| *leader != node) {
                     self.kill(leader, ELECTION_TIMEOUT.times(10));
@@ -210,6 +251,8 @@ impl World {
                 .leader()
                 .filter(|_| self.random.chance(800))
                 .unwrap_or(any);
+            note_variant(&change);
+            self.begin_action(Action::Change);
             self.request(node, Request::ChangeMembers(change), Caller::Operator);
         }
     }
@@ -226,16 +269,30 @@ impl World {
                 self.server_mut(node).is_retired = true;
             }
             Some(Change::Voter(node)) => self.nemesis.members.push(node),
-            Some(Change::Learner(_)) | None => {}
+            Some(Change::Learner(node)) => self.nemesis.members.retain(|member| *member != node),
+            None => {}
         }
     }
 
-    /// Checks that a new voter had loaded the state before it was promoted.
-    pub(super) fn check_promotion(&self) -> Checked {
-        match self.nemesis.changes.front() {
-            Some(Change::Voter(node)) => self.oracle.promoted(*node, self.nemesis.floor),
-            _ => Ok(()),
+    /// Checks that a node has applied the change that it reports, and that a new voter had loaded the state.
+    pub(super) fn check_change(&mut self, life: Life) -> Checked {
+        let (node, standing) = match self.nemesis.changes.front() {
+            Some(&Change::Voter(node)) => {
+                self.oracle.promoted(node, self.nemesis.floor)?;
+                (node, Standing::Voter)
+            }
+            Some(&Change::Learner(node)) => (node, Standing::Learner),
+            Some(&Change::Remove(node)) => (node, Standing::Outsider),
+            None => return Ok(()),
+        };
+        let raft = self.process(life).expect("it has answered").node.raft();
+        if raft.membership().standing(node) == standing {
+            return Ok(());
         }
+        Err(format!(
+            "{} reported a change of {node} that it had not applied",
+            life.node
+        ))
     }
 
     pub(super) fn grow_from(&mut self, founder: NodeId) {
@@ -255,6 +312,18 @@ impl World {
             self.server_mut(node).is_doomed = true;
             let successor = self.add_successor();
             self.nemesis.changes = [Change::Voter(successor), Change::Remove(node)].into();
+            if self.random.chance(300) {
+                self.nemesis.changes.push_front(Change::Learner(successor));
+            }
+        }
+    }
+
+    /// Takes a member's vote away, and gives it back.
+    fn demote(&mut self, node: NodeId) {
+        let members = &self.nemesis.members;
+        if self.nemesis.is_idle() && members.len() > 1 && members.contains(&node) {
+            self.nemesis.floor = self.oracle.floor;
+            self.nemesis.changes = [Change::Learner(node), Change::Voter(node)].into();
         }
     }
 

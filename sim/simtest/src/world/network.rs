@@ -6,8 +6,11 @@ use quorate_base::{Micros, NodeId};
 use quorate_host::{File, Frame, Identity, Input, LinkId};
 use quorate_raft::Message;
 
+use super::ambush::Action;
+use super::nemesis::Repair;
 use super::process::Life;
 use super::{Checked, ELECTION_TIMEOUT, Event, World};
+use crate::disk::READ_FAILED;
 
 #[derive(Default)]
 pub(super) struct Network {
@@ -83,8 +86,14 @@ impl World {
     pub(super) fn send_snapshot(&mut self, from: Life, link: LinkId, index: u64, message: Message) {
         let file = self.server(from.node).disk.read(File::Snapshot(index));
         let contents = file.map(<[u8]>::to_vec);
-        if index > 0 && contents.is_none() {
-            let reason = "the file does not exist".into();
+        let fails = std::mem::take(&mut self.server_mut(from.node).fails_next_read);
+        if index > 0 && (contents.is_none() || fails) {
+            let reason = if fails {
+                READ_FAILED
+            } else {
+                "the file does not exist"
+            }
+            .into();
             let input = Input::SnapshotUnreadable {
                 link,
                 index,
@@ -92,6 +101,7 @@ impl World {
             };
             return self.input(from, input);
         }
+        self.begin_action(Action::Snapshot);
         self.transmit(from, link, Packet::Snapshot(message, contents));
     }
 
@@ -149,6 +159,17 @@ impl World {
     pub(super) fn stall(&mut self, from: NodeId, to: NodeId, until: Micros) {
         let blocked = self.network.blocked.entry((from, to)).or_default();
         *blocked = until.max(*blocked);
+    }
+
+    /// Fills the send queues from one node to another, so that the first drops its messages.
+    pub(super) fn congest(&mut self, from: NodeId, to: NodeId, until: Micros) {
+        let joins = |ends: [Life; 2]| [[from, to], [to, from]].contains(&ends.map(|end| end.node));
+        for link in self.network.open_links(joins) {
+            let ends = self.network.links[&link].ends;
+            let (life, is_congested) = (ends[usize::from(ends[1].node == from)], true);
+            self.input(life, Input::Congested { link, is_congested });
+            self.at(until, Event::Repair(Repair::Decongest(life, link)));
+        }
     }
 
     /// Breaks the links between two nodes, and keeps them apart.

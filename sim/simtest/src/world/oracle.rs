@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_base::NodeId;
 use quorate_host::entry::{Contents, Entry};
-use quorate_host::{Context, Frame};
+use quorate_host::{Batch, Context, Frame};
 use quorate_raft::Body;
 use quorate_raft::sessions::Command;
 
@@ -27,6 +27,10 @@ pub(super) struct Oracle {
     /// The commands that only the new release understands, and the position of the first that was executed.
     pub(super) new_commands: BTreeSet<usize>,
     first_new: Option<usize>,
+    /// The index of the entry that first lowered the version. The state is in the old format from there on.
+    lowered_at: Option<u64>,
+    /// Whether the entry with the ID of the group was applied.
+    pub(super) is_founded: bool,
     /// The last index that a group may have used after the backup from which it was restored.
     pub(super) lost_index: u64,
     spans: Vec<Span>,
@@ -61,6 +65,19 @@ impl Oracle {
 
     pub(super) fn needs_upgrade(&self, executed: usize) -> bool {
         self.first_new.is_some_and(|position| position < executed)
+            && self
+                .lowered_at
+                .is_none_or(|index| executed < self.executed_at(index))
+    }
+
+    pub(super) fn applying(&mut self, batch: &Batch) {
+        for (index, entry) in &batch.entries {
+            match Entry::decode(entry).map(|it| it.contents) {
+                Some(Contents::LowerVersion(_)) => _ = self.lowered_at.get_or_insert(*index),
+                Some(Contents::Founding(_)) => self.is_founded = true,
+                _ => {}
+            }
+        }
     }
 
     pub(super) fn new_command(&mut self) -> usize {
@@ -127,6 +144,7 @@ impl Oracle {
         instance: Instance,
         position: usize,
         command: usize,
+        index: u64,
     ) -> Checked {
         let node = self.spans[instance].node;
         self.spans[instance].end = position + 1;
@@ -140,7 +158,9 @@ impl Oracle {
             (None, Fate::Open) => {
                 self.fates[command] = Fate::Executed;
                 self.order.push(command);
-                if self.new_commands.contains(&command) {
+                if self.new_commands.contains(&command)
+                    && self.lowered_at.is_none_or(|at| index < at)
+                {
                     self.first_new.get_or_insert(position);
                 }
                 Ok(())
@@ -174,6 +194,12 @@ impl Oracle {
         }
         self.floor = self.floor.max(executed);
         Ok(())
+    }
+
+    pub(super) fn has_led(&self, node: NodeId, since_term: u64) -> bool {
+        self.leaders
+            .range(since_term..)
+            .any(|(_, leader)| *leader == node)
     }
 
     pub(super) fn leads(&mut self, node: NodeId, term: u64) -> Checked {

@@ -1,6 +1,6 @@
 //! The driver: starts a node from its disk, passes it events, and carries out its outputs.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
@@ -10,10 +10,14 @@ use quorate_host::{
 use quorate_raft::{Role, StepError};
 
 use super::clients::{Caller, Outcome};
+use super::drawn::{note_variant, op};
+use super::leftovers::Source;
 use super::machine::Machine;
 use super::mistakes::Release;
 use super::{Checked, ELECTION_TIMEOUT, Event, World};
-use crate::disk::{Disk, FULL, SYNC_FAILED};
+use crate::disk::{Disk, FULL, READ_FAILED, SYNC_FAILED};
+
+pub(super) const MAX_COMMAND_BYTES: usize = 1 << 10;
 
 /// One process of a node. Events for an earlier one are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -23,18 +27,23 @@ pub(super) struct Life {
 }
 
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Server {
     pub(super) disk: Disk,
     pub(super) release: Release,
     /// The oracle's floor when it was set up.
     pub(super) floor: usize,
+    /// Whether the group already had its ID then, and so the current formats.
+    is_after_founding: bool,
     pub(super) process: Option<Process>,
     /// Whether the group may exclude it, because it has lost its disk or is being removed.
     pub(super) is_doomed: bool,
     /// Whether it stays down.
     pub(super) is_retired: bool,
     /// What it starts from, if it founds a restored group.
-    pub(super) restored: Option<Stored>,
+    pub(super) source: Option<Source>,
+    /// Whether the next snapshot to send cannot be read.
+    pub(super) fails_next_read: bool,
     pub(super) disk_stalled_until: Micros,
     /// The power fails just before this operation, the next time that it comes.
     pub(super) fatal_operation: Option<Operation>,
@@ -48,16 +57,26 @@ pub(super) struct Process {
     pub(super) paused_until: Micros,
     /// The open requests and their deadlines.
     pub(super) requests: BTreeMap<RequestId, (Caller, Micros)>,
+    /// While it drains: the commands that it had accepted before.
+    pub(super) draining: Option<BTreeSet<RequestId>>,
     inbox: Vec<Input>,
     jobs: BTreeMap<JobId, VecDeque<Operation>>,
     /// The time of the next `Event::Wake`.
     wakes_at: Micros,
 }
 
+impl Process {
+    pub(super) fn has_handled(&self, request: RequestId) -> bool {
+        let mut waiting = self.inbox.iter();
+        !waiting.any(|input| matches!(input, Input::Request { id, .. } if *id == request))
+    }
+}
+
 impl World {
     pub(super) fn add_server(&mut self) -> NodeId {
         self.servers.push(Server {
             floor: self.oracle.floor,
+            is_after_founding: self.oracle.is_founded,
             ..Server::default()
         });
         let node = NodeId(self.servers.len() as u64);
@@ -91,10 +110,13 @@ impl World {
             &[]
         };
         let server = self.server_mut(id);
-        let stored = server
-            .restored
-            .take()
-            .map_or_else(|| read(&mut server.disk), Ok);
+        let stored = match &server.source {
+            // A restore that was interrupted has left no journal behind, and is repeated.
+            Some(source) if server.disk.read(File::Journal).is_none() => {
+                source.restore(&mut server.disk, &options)
+            }
+            _ => read(&mut server.disk),
+        };
         let commit_index = stored
             .as_ref()
             .map_or(0, |it| it.raft().hard_state.commit_index);
@@ -111,8 +133,8 @@ impl World {
         }
         let mut node = started.map_err(|error| format!("{id} cannot start: {error}"))?;
         // Each process has another clock, and sometimes another address.
-        node.set_clock(now, self.correct_clock());
-        node.advertise(self.random.below(2).to_string());
+        op!(node, set_clock(now, self.correct_clock()));
+        op!(node, advertise(self.random.below(2).to_string()));
         let mut machine = Machine::new(self.oracle.start(id));
         if voters.is_empty() && self.setup.faults.pauses {
             machine.stalled_until = now + self.delay(ELECTION_TIMEOUT.times(5));
@@ -128,6 +150,7 @@ impl World {
             is_ready: false,
             paused_until: Micros::ZERO,
             requests: BTreeMap::new(),
+            draining: None,
             inbox: Vec::new(),
             jobs: BTreeMap::new(),
             wakes_at: now,
@@ -168,10 +191,12 @@ impl World {
             return Ok(());
         }
         for input in process.inbox.drain(..) {
-            process.node.handle(now, input);
+            note_variant(&input);
+            op!(process.node, handle(now, input));
         }
-        while let Some(output) = self.process(life).and_then(|it| it.node.poll(now)) {
+        while let Some(output) = self.process(life).and_then(|it| op!(it.node, poll(now))) {
             self.carry_out(life, output)?;
+            self.count_output(life.node);
         }
         let Some(process) = self.process(life) else {
             return Ok(());
@@ -260,6 +285,12 @@ impl World {
             Stop::Storage(cause) if cause == FULL || cause == SYNC_FAILED => {
                 self.coverage.storage_failures += 1;
             }
+            Stop::Closed
+                if self
+                    .server(node)
+                    .process
+                    .as_ref()
+                    .is_some_and(|it| it.draining.is_some()) => {}
             Stop::Outdated(_) => self.undo_rollback(node)?,
             Stop::Excluded(_) if self.server(node).is_doomed => {
                 self.server_mut(node).is_retired = true;
@@ -296,6 +327,13 @@ impl World {
         options.version = self.server(id).release.version();
         options.piece_bytes = [48, 8 << 10][self.random.index(2)];
         options.max_backlog_bytes = [500, 64 << 20][self.random.index(2)];
+        if self.server(id).is_after_founding {
+            options.legacy_command = Some(|_| Err("the group has the current formats".into()));
+        }
+        options.max_command_bytes = MAX_COMMAND_BYTES;
+        if self.random.chance(100) {
+            (options.max_requests, options.max_queued_bytes) = (4, 3);
+        }
         options.raft.max_append_entries = [1, 4, 1024][self.random.index(3)];
         #[cfg(feature = "mutants")]
         {
@@ -321,6 +359,7 @@ fn read(disk: &mut Disk) -> Result<Stored, OpenError> {
 fn is_expected(warning: &Warning) -> bool {
     match warning {
         Warning::Rejected { error, .. } => matches!(error, StepError::UnknownSender { .. }),
+        Warning::UnreadableSnapshot { reason, .. } => reason == READ_FAILED,
         warning => matches!(
             warning,
             Warning::Excluded(_) | Warning::Stranger(_) | Warning::ClockSkew { .. }

@@ -1,23 +1,11 @@
 //! The node keeps its guarantees under faults, and the simulation notices when it does not.
 
-use std::ops::Range;
-
 use quorate_simtest::{Coverage, Faults, Setup, simulate};
-use quorate_testing::scaled;
+use quorate_testing::sweep;
 
 type Count = fn(&Coverage) -> usize;
 
 const SEEDS: u64 = 150;
-
-/// `HOST_SEEDS=0..20000` runs more.
-fn seeds() -> Range<u64> {
-    let Ok(text) = std::env::var("HOST_SEEDS") else {
-        return 0..scaled(SEEDS);
-    };
-    let (start, end) = text.split_once("..").expect("HOST_SEEDS is a range");
-    let [start, end] = [start, end].map(|bound| bound.parse().expect("a seed is a number"));
-    start..end
-}
 
 fn setup(seed: u64) -> Setup {
     Setup::new([3, 3, 5, 3, 1, 3, 2, 3, 4, 3][(seed % 10) as usize])
@@ -25,14 +13,10 @@ fn setup(seed: u64) -> Setup {
 
 #[test]
 fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
-    let (mut runs, mut failures) = (Vec::new(), Vec::new());
-    for seed in seeds() {
-        match simulate(setup(seed), seed) {
-            Ok(run) => runs.push(run.coverage),
-            Err(violation) => failures.push(format!("seed {seed}: {violation}")),
-        }
-    }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    let runs = sweep(SEEDS, |seed| match simulate(setup(seed), seed) {
+        Ok(run) => run.coverage,
+        Err(violation) => panic!("{violation}"),
+    });
     let situations: [(&str, Count); 16] = [
         ("commands", |it| it.commands),
         ("reads", |it| it.reads),
@@ -90,12 +74,12 @@ fn every_broken_rule_is_caught() {
         let mut setup = Setup::new(3);
         setup.broken_rule = Some(*rule);
         let recorded = match rule {
+            Rule::UniqueReadIds | Rule::RetriesInSession => 1,
+            Rule::ExcludesLostDisks | Rule::IgnoresStrangers | Rule::PromotesAfterLoading => 2,
             Rule::SyncsBeforeReporting => 3,
-            Rule::ExcludesLostDisks | Rule::SkipsIndexes => 2,
-            Rule::StopsOnFailure | Rule::IgnoresStrangers | Rule::StampsMajorityTime => 1,
-            Rule::AbandonsCommands => 152,
-            Rule::RaisesVersionWithAll => 9,
-            Rule::ReservesDiskSpace => 8,
+            Rule::RefusesNewerVersions | Rule::SkipsIndexes | Rule::ReservesDiskSpace => 5,
+            Rule::AbandonsCommands => 12,
+            Rule::RaisesVersionWithAll => 13,
             _ => 0,
         };
         let caught = quorate_testing::catch_bug(rule, recorded, 0..10 * SEEDS, |seed| {
