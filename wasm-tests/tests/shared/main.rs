@@ -14,16 +14,26 @@
 )]
 
 pub mod autoscale;
+#[cfg(feature = "everything")]
 pub mod autoscale_hpa;
+#[cfg(feature = "everything")]
 pub mod autoscale_kpa;
 pub mod codec;
+#[cfg(feature = "everything")]
 pub mod crdt;
+pub mod damage;
+#[cfg(feature = "everything")]
 pub mod documents;
+#[cfg(feature = "everything")]
 pub mod epochs;
+#[cfg(feature = "everything")]
 pub mod keyspace;
+#[cfg(feature = "everything")]
 pub mod linearizability;
 pub mod raft;
 pub mod raft_wire;
 pub mod runs;
+#[cfg(feature = "everything")]
 pub mod seed;
+#[cfg(feature = "everything")]
 pub mod types;

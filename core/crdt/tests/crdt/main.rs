@@ -9,7 +9,6 @@
 
 pub use std::prelude::v1::test;
 
-pub mod cluster;
 pub mod codec;
 pub mod differential;
 pub mod doc;

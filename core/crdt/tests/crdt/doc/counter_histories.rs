@@ -3,9 +3,8 @@
 //! The addition with the number `n` adds 2ⁿ, so the bits of the value show which additions count.
 
 use quorate::crdt::doc::Undo;
-use quorate_testing::scaled;
+use quorate_testing::sweep;
 
-use super::simulation::chosen_seeds;
 use super::{test, *};
 
 /// A set of calls, with a bit for each.
@@ -193,12 +192,12 @@ fn run(seed: u64, most_parts: u64) -> Vec<String> {
 
 #[test]
 fn a_counter_follows_its_calls_however_amounts_are_split() {
-    for seed in chosen_seeds().unwrap_or(0..scaled(300)) {
+    sweep(300, |seed| {
         let whole = run(seed, 1);
         for most_parts in [2, 4] {
             for (step, split) in run(seed, most_parts).iter().enumerate() {
                 assert_eq!(*split, whole[step], "seed {seed}: {:#?}", &whole[..step]);
             }
         }
-    }
+    });
 }

@@ -39,7 +39,6 @@ mod restore;
 mod reused_ids;
 mod sessions;
 mod shared_log;
-mod simulation;
 #[cfg(feature = "serde")]
 mod structs;
 mod text;

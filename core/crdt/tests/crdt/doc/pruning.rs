@@ -8,12 +8,11 @@ use quorate::crdt::doc::{DocError, FormattedOp};
 use quorate::crdt::sync::{
     Event, HistoryId, HistoryOptions, LinkOptions, Origin, Role, StoreLayout, SyncedDoc, records,
 };
-use quorate_testing::scaled;
+use quorate_testing::sweep;
 
 use super::marks::deltas;
 use super::marks::model::random_attributes;
 use super::peers::{Wire, at, events};
-use super::simulation::chosen_seeds;
 use super::{test, *};
 
 const WRITERS: usize = 3;
@@ -303,7 +302,7 @@ fn no_seed_shows_other_contents_after_pruning_saving_or_loading() {
     } else {
         2_000
     };
-    chosen_seeds().unwrap_or(0..scaled(full)).for_each(check);
+    sweep(full, check);
 }
 
 #[test]

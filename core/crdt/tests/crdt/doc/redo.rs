@@ -2,10 +2,9 @@
 
 use quorate::crdt::doc::DocError;
 use quorate::crdt::sync::{HistoryOptions, Origin, SyncedDoc};
-use quorate_testing::scaled;
+use quorate_testing::sweep;
 
 use super::peers::{at, sync};
-use super::simulation::chosen_seeds;
 use super::{test, *};
 
 /// Edits one of two nested keys, or the container under it. Returns a description.
@@ -96,5 +95,5 @@ fn run(seed: u64) {
 
 #[test]
 fn redo_restores_what_undo_removed() {
-    chosen_seeds().unwrap_or(0..scaled(3_000)).for_each(run);
+    sweep(3_000, run);
 }

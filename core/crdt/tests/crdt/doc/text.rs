@@ -16,20 +16,6 @@ pub(super) fn read(doc: &SyncedDoc) -> String {
     doc.doc().read_text(&text())
 }
 
-/// A string after some operations; `None` if they do not fit it.
-pub(super) fn edited(text: &str, ops: &[TextOp]) -> Option<String> {
-    let old: Vec<u16> = text.encode_utf16().collect();
-    let (mut rest, mut new) = (&old[..], Vec::new());
-    for op in ops {
-        match op {
-            TextOp::Retain(length) => new.extend(rest.split_off(..*length)?),
-            TextOp::Insert(string) => new.extend(string.encode_utf16()),
-            TextOp::Delete(length) => rest = rest.get(*length..)?,
-        }
-    }
-    String::from_utf16(&[&new, rest].concat()).ok()
-}
-
 /// Two replicas of a text that the first has typed.
 fn pair(seed: u64, string: &str) -> (SyncedDoc, SyncedDoc) {
     let (mut left, mut right) = (SyncedDoc::new(2 * seed), SyncedDoc::new(2 * seed + 1));

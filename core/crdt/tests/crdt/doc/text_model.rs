@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorate::crdt::sync::{Event, HistoryOptions, Origin, SyncedDoc};
 use quorate_testing::scaled;
 
+use super::marks::model::edited;
 use super::peers::{Steps, at, events, sync};
-use super::text::{edited, read};
+use super::text::read;
 use super::{test, *};
 
 const SEEDS: u64 = if cfg!(target_arch = "wasm32") { 3 } else { 40 };

@@ -1,6 +1,6 @@
 //! Documents: saved states, updates, sync messages, presence, logs and records, with a field or a byte changed.
 
-use std::{env, fs, panic};
+use std::panic;
 
 use quorate::Random;
 use quorate::crdt::doc::Doc;
@@ -9,7 +9,7 @@ use quorate::crdt::{Answer, News, Replicated};
 use quorate_testing::{is_full, scaled};
 
 use super::document_input::{ENTRIES, Entry, NOW, edit, feed, receiver};
-use super::mutation;
+use super::{mutation, test};
 
 /// For each entry point.
 const SEEDS: u64 = 100;
@@ -192,6 +192,7 @@ fn changed_input_is_refused_or_leaves_a_sound_document() {
 }
 
 /// A seed that is refused, for example after a change of format, would leave the fuzzer at the first check.
+#[cfg(not(target_family = "wasm"))]
 #[test]
 fn the_fuzz_seeds_are_accepted() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../fuzz/document-seeds");
@@ -204,9 +205,9 @@ fn the_fuzz_seeds_are_accepted() {
         let current = input(selector, &honest(entry, &mut Random::new(selector.into())));
         // The stored seeds stay valid in an older encoding, so they cannot show that `feed` lacks a new one.
         assert!(feed(&current), "{entry:?}");
-        if env::var_os("WRITE_FUZZ_SEEDS").is_some() {
-            fs::write(&file, current).unwrap();
+        if std::env::var_os("WRITE_FUZZ_SEEDS").is_some() {
+            std::fs::write(&file, current).unwrap();
         }
-        assert!(feed(&fs::read(&file).unwrap()), "{file}");
+        assert!(feed(&std::fs::read(&file).unwrap()), "{file}");
     }
 }

@@ -18,3 +18,5 @@ mod messages;
 mod mutation;
 mod rows;
 mod sound;
+
+use super::test;

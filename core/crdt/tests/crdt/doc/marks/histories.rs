@@ -8,7 +8,6 @@ use quorate::crdt::sync::{Event, HistoryOptions};
 use quorate_testing::scaled;
 
 use super::super::peers::{Steps, at, events};
-use super::super::simulation::chosen_seeds;
 use super::model::{BLOCK, random_attributes};
 use super::{test, *};
 
@@ -188,21 +187,21 @@ fn random_string(random: &mut Random) -> &'static str {
     ["a", "😀", "wörd", "\n", "\u{fffc}\n", "b\n😀"][random.index(6)]
 }
 
-/// A failed test prints its seed last.
-fn seeds(full: u64) -> impl Iterator<Item = u64> {
-    let count = if cfg!(target_arch = "wasm32") {
-        2
-    } else {
-        scaled(full)
-    };
-    chosen_seeds()
-        .unwrap_or(0..count)
-        .inspect(|seed| println!("seed {seed}"))
+/// WebAssembly runs only the first seed or two.
+fn sweep(full: u64, run: impl Fn(u64) + Sync) {
+    quorate_testing::sweep(
+        if cfg!(target_arch = "wasm32") {
+            2
+        } else {
+            full
+        },
+        run,
+    );
 }
 
 #[test]
 fn one_replica_follows_the_model_through_edits_undo_and_restore() {
-    for seed in seeds(60) {
+    sweep(60, |seed| {
         let random = &mut Random::new(seed);
         let mut editor = Editor::new(seed, ORIGINAL);
         let history = editor.synced.keep_history(HistoryOptions::default());
@@ -241,12 +240,13 @@ fn one_replica_follows_the_model_through_edits_undo_and_restore() {
             assert_eq!(is_swept, Ok(false), "step {time} left a needless mark");
         }
         editor.synced.check_invariants();
-    }
+    });
 }
 
 #[test]
 fn a_text_with_hundreds_of_marks_follows_the_model() {
-    for seed in seeds(2) {
+    for seed in 0..scaled(2) {
+        println!("seed {seed}");
         let random = &mut Random::new(seed);
         let mut editor = Editor::new(seed, &ORIGINAL.repeat(15));
         (0..200).for_each(|time| editor.edit(time, random, 3));
@@ -260,7 +260,8 @@ fn a_text_with_hundreds_of_marks_follows_the_model() {
 
 #[test]
 fn appending_in_alternating_formats_follows_the_model_and_keeps_marks_short() {
-    for seed in seeds(6) {
+    for seed in 0..scaled(6) {
+        println!("seed {seed}");
         let random = &mut Random::new(seed);
         let mut editor = Editor::new(seed, "a");
         for time in 0..100 {
@@ -388,7 +389,7 @@ fn collaborate(
 
 #[test]
 fn replicas_converge_on_the_latest_values_that_no_edit_has_overwritten() {
-    for seed in seeds(100) {
+    sweep(100, |seed| {
         let random = &mut Random::new(seed);
         let first = Editor::new(seed, ORIGINAL);
         let mut editors =
@@ -428,5 +429,5 @@ fn replicas_converge_on_the_latest_values_that_no_edit_has_overwritten() {
                 .iter()
                 .any(|name| String::from_utf8_lossy(&bytes).contains(name))
         );
-    }
+    });
 }

@@ -102,6 +102,20 @@ pub(in super::super) fn attribute(name: &str, value: &str) -> Attributes {
     Attributes::new().with(name, value).expect("JSON")
 }
 
+/// A string after some operations; `None` if they do not fit it.
+pub(in super::super) fn edited(text: &str, ops: &[TextOp]) -> Option<String> {
+    let old: Vec<u16> = text.encode_utf16().collect();
+    let (mut rest, mut new) = (&old[..], Vec::new());
+    for op in ops {
+        match op {
+            TextOp::Retain(length) => new.extend(rest.split_off(..*length)?),
+            TextOp::Insert(string) => new.extend(string.encode_utf16()),
+            TextOp::Delete(length) => rest = rest.get(*length..)?,
+        }
+    }
+    String::from_utf16(&[&new, rest].concat()).ok()
+}
+
 fn changed(style: &Style, attributes: &Attributes) -> Style {
     let mut changed = Rc::clone(style);
     for (name, value) in attributes.iter() {

@@ -2,7 +2,7 @@
 
 use quorate::Random;
 use quorate::crdt::{Input, ReplicaConfig, ReplicaError, ReplicaId};
-use quorate_testing::scaled;
+use quorate_testing::{assert_all_drawn, op, operations_of, sweep};
 
 use super::super::test;
 use super::{Group, add, config, ids, remove};
@@ -64,7 +64,7 @@ impl World {
 
     fn step(&mut self) {
         let at = self.draw_host();
-        match self.random.below(46) {
+        match self.random.below(52) {
             0..=7 => self.write(at, true),
             8..=13 => self.write(at, false),
             14..=16 => self.group.hosts.get_mut(&at).unwrap().is_reachable = false,
@@ -91,6 +91,21 @@ impl World {
                 let under_way = self.group.network.len();
                 self.group.deliver_early(self.random.index(under_way));
             }
+            39..=40 => {
+                let to = self.draw_host();
+                self.group.cuts.insert((at, to));
+            }
+            41 => self.group.cuts.clear(),
+            42 => {
+                let host = self.group.hosts.get_mut(&at).unwrap();
+                host.config.prune.max_tombstones = [0, 3, 10_000][self.random.index(3)];
+                op!(
+                    host.replica,
+                    replace_prune_options(host.config.prune.clone())
+                );
+            }
+            // One hop of every exchange, so that the next fault strikes in the middle of it.
+            43..=44 => self.group.deliver(),
             _ => self.group.rounds(1),
         }
         if let Some(host) = self.group.hosts.get(&at) {
@@ -172,54 +187,47 @@ pub(super) fn after(seed: u64, steps: usize) -> Group {
 }
 
 /// Whatever happens, all replicas that are left take part in the end, and have what any of them had.
-fn run(seeds: core::ops::Range<u64>, config: &ReplicaConfig) -> Tally {
-    let mut sum = Tally::default();
-    for seed in seeds {
-        println!("seed {seed}");
-        let mut world = World::new(seed, config);
-        for _ in 0..80 {
-            world.step();
-        }
-        world.group.heal();
-        world.group.check_stability();
-        sum.fences += world.tally.fences;
-        sum.newcomers += world.tally.newcomers;
-        sum.leavers += world.tally.leavers;
-        sum.restarts += world.tally.restarts;
-        sum.entries += world.group.log.len();
-        sum.in_vain += world.group.in_vain;
+fn run(seed: u64, config: &ReplicaConfig) -> Tally {
+    let mut world = World::new(seed, config);
+    for _ in 0..90 {
+        world.step();
     }
-    sum
+    world.group.heal();
+    world.group.check_stability();
+    Tally {
+        entries: world.group.log.len(),
+        in_vain: world.group.in_vain,
+        ..world.tally
+    }
 }
 
 #[test]
-fn replicas_come_and_go_and_nothing_is_lost() {
-    let count = scaled(100);
-    let tally = run(0..count, &config(""));
-    println!("{tally:?}");
-    let Tally {
-        fences,
-        newcomers,
-        leavers,
-        restarts,
-        entries,
-        in_vain,
-    } = tally;
-    let enough = usize::try_from(count).unwrap();
-    assert!(
-        [fences, newcomers, leavers, restarts]
-            .iter()
-            .all(|&it| it > enough),
-        "{tally:?}"
-    );
-    assert!(in_vain < entries, "{tally:?}");
+fn no_seed_loses_anything_while_replicas_come_and_go() {
+    let runs = sweep(100, |seed| run(seed, &config("")));
+    let sum = |count: fn(&Tally) -> usize| runs.iter().map(count).sum::<usize>();
+    let events = [
+        sum(|it| it.fences),
+        sum(|it| it.newcomers),
+        sum(|it| it.leavers),
+        sum(|it| it.restarts),
+    ];
+    // One seed may be repeated alone.
+    if runs.len() > 1 {
+        assert!(events.iter().all(|&count| count > runs.len()), "{events:?}");
+        assert!(sum(|it| it.in_vain) < sum(|it| it.entries));
+    }
+}
+
+#[test]
+fn every_public_operation_is_drawn() {
+    let expected = operations_of(&["quorate::crdt::Input", "quorate::crdt::Replica"]);
+    assert_all_drawn(expected, 100, |seed| _ = run(seed, &config("")));
 }
 
 /// The backup can be older than the member's admission, or than the retirement of others.
 #[test]
-fn a_restored_member_returns_without_a_new_entry_in_the_log() {
-    for seed in 0..scaled(200) {
-        println!("seed {seed}");
+fn no_seed_needs_an_entry_in_the_log_for_a_restored_member_to_return() {
+    sweep(200, |seed| {
         let mut world = World::new(seed, &config(""));
         (0..60).for_each(|_| world.step());
         world.newcomer();
@@ -234,7 +242,7 @@ fn a_restored_member_returns_without_a_new_entry_in_the_log() {
             world.write(at, false);
             world.group.heal();
         }
-    }
+    });
 }
 
 /// Rules that a replica keeps beyond those of its store. Broken, each of them shows in such histories.
@@ -255,7 +263,7 @@ fn broken_rules_of_replicas_are_found() {
             broken_rule: Some(*rule),
             ..config("")
         };
-        std::panic::catch_unwind(|| run(0..100, &config)).is_ok()
+        std::panic::catch_unwind(|| (0..100).for_each(|seed| _ = run(seed, &config))).is_ok()
     };
     let missed: Vec<Rule> = rules.into_iter().filter(is_missed).collect();
     assert_eq!(missed, []);

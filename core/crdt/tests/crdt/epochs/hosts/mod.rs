@@ -17,6 +17,7 @@ use quorate::crdt::{
     Replica, ReplicaConfig, ReplicaError, ReplicaId, Store, SyncMessage, Table,
 };
 use quorate::{Micros, NodeId, Random};
+use quorate_testing::{note_variant, op};
 
 use super::ledger::Ledger;
 use crate::sets::values;
@@ -69,6 +70,8 @@ pub(crate) struct Group {
     /// What the author of each event had seen.
     causes: BTreeMap<Dot, BTreeSet<Dot>>,
     pub(crate) network: Vec<(ReplicaId, Envelope)>,
+    /// The links that lose every message, by sender and receiver.
+    cuts: BTreeSet<(ReplicaId, ReplicaId)>,
     /// Every message that was ever sent.
     past: Vec<(ReplicaId, Envelope)>,
     pub(crate) now: Micros,
@@ -117,6 +120,7 @@ impl Group {
             ledger: Ledger::default(),
             causes: BTreeMap::new(),
             network: Vec::new(),
+            cuts: BTreeSet::new(),
             past: Vec::new(),
             now: Micros::from_secs(1),
         };
@@ -185,7 +189,8 @@ impl Group {
     pub(crate) fn give(&mut self, at: ReplicaId, input: Input) -> Result<Effects, ReplicaError> {
         let host = self.hosts.get_mut(&at).unwrap();
         let before = host.replica.store().clone();
-        let effects = std::mem::take(host.replica.step(self.now, input)?);
+        note_variant(&input);
+        let effects = std::mem::take(op!(host.replica, step(self.now, input))?);
         host.unwritten.extend(effects.persist.clone());
         assert_eq!(effects.diverged_from, None);
         if let Some(event) = &effects.event {
@@ -211,10 +216,8 @@ impl Group {
         let (disk, store) = (&host.disk, host.replica.store());
         assert_eq!(disk, store, "not what was written down");
         for Persist { io, .. } in unwritten {
-            let host = self.hosts.get_mut(&at).unwrap();
-            let released = host.replica.step(self.now, Input::Persisted { io });
-            let released = std::mem::take(released.unwrap());
-            self.carry(at, &released);
+            // This step can prune too, and then asks for another write.
+            self.give(at, Input::Persisted { io }).unwrap();
         }
     }
 
@@ -313,7 +316,8 @@ impl Group {
     fn deliver(&mut self) {
         for (from, envelope) in std::mem::take(&mut self.network) {
             self.past.push((from, envelope.clone()));
-            if self.is_reached(from) && self.is_reached(envelope.to) {
+            let is_cut = self.cuts.contains(&(from, envelope.to));
+            if self.is_reached(from) && self.is_reached(envelope.to) && !is_cut {
                 self.receive(from, envelope);
             }
         }
@@ -400,6 +404,7 @@ impl Group {
 
     /// All are in reach again. They must take part before long, and hold what any of them held.
     pub(crate) fn heal(&mut self) {
+        self.cuts.clear();
         for at in self.hosts.keys().copied().collect::<Vec<_>>() {
             let host = self.hosts.get_mut(&at).unwrap();
             (host.is_reachable, host.is_disk_slow) = (true, false);

@@ -1,6 +1,8 @@
 //! A replica returns to a group in which it no longer knows any other.
 
-use quorate::crdt::{Entry, EntryRefused, ReplicaConfig, VersionVector};
+use std::sync::Arc;
+
+use quorate::crdt::{Entry, EntryRefused, Envelope, ReplicaConfig, SyncMessage, VersionVector};
 
 use super::super::test;
 use super::{Group, Log, add, config, id};
@@ -121,4 +123,25 @@ fn the_last_that_can_hand_over_the_state_stay_until_a_newcomer_has_joined() {
     assert_eq!(group.fence(replica), Ok(()));
     group.heal();
     assert_eq!(group.elements('C'), ["e"]);
+}
+
+/// It does not read the log. The only member that it knows refuses it, and then leaves.
+#[test]
+fn a_refusal_names_the_members_that_have_joined_since() {
+    let mut group = Group::new("AB", &config(""));
+    group.rounds(3);
+    group.commit(Entry::Fence { replica: id('A') });
+    group.read_log(id('A'), group.table.epoch());
+    let host = group.host('A');
+    (host.is_reachable, host.log) = (false, Log::OnDemand);
+    group.join('C', config("B"));
+    group.rounds(20);
+    let disk = &group.hosts[&id('B')].disk;
+    let (table, full) = (Arc::clone(disk.table()), disk.full_state());
+    let (to, message) = (id('A'), SyncMessage::Admission { table, full });
+    group.receive(id('B'), Envelope { to, message });
+    group.hosts.remove(&id('B'));
+    group.commit(Entry::Fence { replica: id('B') });
+    group.heal();
+    assert!(group.table.active().eq([id('A'), id('C')]), "{group}");
 }

@@ -209,6 +209,14 @@ impl Doc {
         events.find(|&live| is_mark(live)).map(|live| live.dot)
     }
 
+    /// Returns what the mark with this dot covers, in UTF-16 code units. Only for simulations.
+    #[doc(hidden)]
+    pub fn mark_range(&self, text: &Path, dot: Dot) -> Option<core::ops::Range<usize>> {
+        let view = self.view(text);
+        let mark = view.marks.all().into_iter().find(|mark| mark.dot == dot)?;
+        Some(mark.range(view.characters))
+    }
+
     fn view(&self, text: &Path) -> View<'_> {
         View {
             characters: self.store.texts.visible(text),

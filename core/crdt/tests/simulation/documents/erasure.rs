@@ -7,9 +7,9 @@ use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
 use quorate::crdt::sync::{HistoryOptions, Origin, StoreLayout, SyncedDoc};
 use quorate::{Micros, Random};
 
-use super::super::marks::model::{Model, attribute};
-use super::super::peers::{Steps, Wire, at, sync};
+use super::marks::model::{Model, attribute};
 use super::oracle::{Property, Verdict};
+use super::peers::{Steps, Wire, at, sync};
 use super::users::{top, within};
 
 const MARK: &str = "~secret~";

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, DocRule, FormattedOp, Place, Preview};
+use quorate::crdt::doc::{Doc, DocError, DocRule, FormattedOp, Place, Preview, TextOp};
 use quorate::crdt::sync::{Event, HistoryId, HistoryOptions, LinkId, Origin, SyncError, SyncedDoc};
 use quorate::{Micros, Random};
+use quorate_testing::op;
 use serde_json::{Value, json};
 
-use super::super::marks::model::Model;
 use super::bulk::{self, Bulk};
+use super::marks::model::Model;
 use super::mirror;
 use super::network::{ALL, CHUNK, LAST_CHUNK};
 use super::oracle::{Call, Oracle, Property, Verdict, Witness};
@@ -48,7 +49,7 @@ impl Session {
         }
         assert!(mutant.is_none() || cfg!(feature = "mutants"));
         if prunes {
-            doc.keep_tombstones(random.index(8));
+            op!(doc, keep_tombstones(random.index(8)));
         }
         Self {
             doc,
@@ -67,14 +68,44 @@ impl Session {
 
     /// Subscribes to all events and keeps an undo history, as an application with a user does.
     pub(super) fn watch(&mut self, has_updates: bool) {
-        self.doc.subscribe(has_updates, true);
-        self.doc.subscribe_text(true);
-        self.doc.subscribe_formatting(true);
+        op!(self.doc, subscribe(has_updates, true));
+        op!(self.doc, subscribe_text(true));
+        op!(self.doc, subscribe_formatting(true));
         self.copy = Some(json!({}));
+        self.keep_history();
+    }
+
+    /// Empties the undo history, or replaces it.
+    pub(super) fn reset_history(&mut self) -> Verdict {
+        let Some(history) = self.history else {
+            return Ok(());
+        };
+        if self.random.chance(500) {
+            op!(self.doc, clear_history(history));
+        } else {
+            op!(self.doc, drop_history(history));
+            self.keep_history();
+        }
+        let has_steps = self.doc.can_undo(history) || self.doc.can_redo(history);
+        Property::OwnUndo.require(!has_steps, || "a history has kept its steps".into())
+    }
+
+    /// Takes the last step back and repeats it, which writes copies of what it wrote.
+    pub(super) fn undo_and_redo(&mut self, oracle: &mut Oracle, now: Micros) -> Verdict {
+        for revert in [SyncedDoc::undo, SyncedDoc::redo] {
+            let outcome = self
+                .history
+                .map(|history| revert(&mut self.doc, now, history, Origin::NONE));
+            self.check_revert(oracle, &outcome.unwrap_or(Ok(false)))?;
+        }
+        Ok(())
+    }
+
+    fn keep_history(&mut self) {
         let mut options = HistoryOptions::default();
         options.group_within = Micros::from_millis([0, 500][self.random.index(2)]);
         options.depth = [3, 200, 200][self.random.index(3)];
-        self.history = Some(self.doc.keep_history(options));
+        self.history = Some(op!(self.doc, keep_history(options)));
     }
 
     pub(super) fn observe(&mut self, oracle: &mut Oracle, call: Call<'_>) -> Verdict {
@@ -84,20 +115,20 @@ impl Session {
 
     fn begin(&mut self, oracle: &mut Oracle) -> Verdict {
         self.is_in_step = true;
-        self.doc.begin();
+        op!(self.doc, begin());
         self.observe(oracle, Call::Other)
     }
 
     /// Makes an edit, and leaves the step open.
     pub(super) fn edit(&mut self, oracle: &mut Oracle, users: &mut Users, now: Micros) -> Verdict {
         self.begin(oracle)?;
-        let edit = users.edit(self.doc.begin(), now);
+        let edit = users.edit(op!(self.doc, begin()), now);
         self.observe(oracle, Call::Edit(&edit))
     }
 
     pub(super) fn commit(&mut self, oracle: &mut Oracle, now: Micros) -> Verdict {
         self.is_in_step = false;
-        self.doc.commit(now, Origin::NONE);
+        op!(self.doc, commit(now, Origin::NONE));
         self.observe(oracle, Call::Other)
     }
 
@@ -112,11 +143,12 @@ impl Session {
         let steps = match bulk {
             Bulk::Steps => 140,
             Bulk::Replicas => 270,
+            Bulk::Stripes => 20,
             _ => 1,
         };
         for step in 1..=steps {
             self.begin(oracle)?;
-            let Ok(edit) = users.edit_in_bulk(self.doc.begin(), now, bulk) else {
+            let Ok(edit) = users.edit_in_bulk(op!(self.doc, begin()), now, bulk) else {
                 return self.commit(oracle, now).map(|()| false);
             };
             self.observe(oracle, Call::Edit(&edit))?;
@@ -125,7 +157,7 @@ impl Session {
             }
             self.commit(oracle, now)?;
             if bulk == Bulk::Replicas {
-                self.doc.hand_over();
+                op!(self.doc, hand_over());
             }
         }
         check_encoding(self.doc.doc(), 2, oracle)?;
@@ -147,12 +179,16 @@ impl Session {
         };
         let outcome = match self.random.below(20) {
             0 => {
-                self.doc.end_group(history);
+                op!(self.doc, end_group(history));
                 return Ok(());
             }
-            1..7 => self.doc.redo(now, history, Origin::NONE),
-            _ => self.doc.undo(now, history, Origin::NONE),
+            1..7 => op!(self.doc, redo(now, history, Origin::NONE)),
+            _ => op!(self.doc, undo(now, history, Origin::NONE)),
         };
+        self.check_revert(oracle, &outcome)
+    }
+
+    fn check_revert(&mut self, oracle: &mut Oracle, outcome: &Result<bool, DocError>) -> Verdict {
         // It is refused while the replica ID is in dispute.
         Property::Liveness.require(outcome.is_ok() || oracle.reuses_ids, || {
             format!("{outcome:?}")
@@ -161,7 +197,7 @@ impl Session {
     }
 
     pub(super) fn next_message(&mut self, link: LinkId) -> Option<Vec<u8>> {
-        let mut messages = std::iter::from_fn(|| self.doc.next_message(link));
+        let mut messages = std::iter::from_fn(|| op!(self.doc, next_message(link)));
         messages.find_map(|message| self.release.translate(&message).map(Vec::from))
     }
 
@@ -188,7 +224,7 @@ impl Session {
             kind => kind,
         };
         let replica = self.doc.doc().store().replica();
-        let outcome = self.doc.receive(now, link, message);
+        let outcome = op!(self.doc, receive(now, link, message));
         let has_reconciled = kind == ALL && self.doc.doc().store().replica() != replica;
         oracle.reached.extend(match kind {
             ALL if has_reconciled => Some("reconciliation"),
@@ -219,7 +255,7 @@ impl Session {
     /// Returns the next event that the copy and the editors do not consume.
     pub(super) fn next_event(&mut self) -> Verdict<Option<Event>> {
         loop {
-            match (self.doc.next_event(), &mut self.copy) {
+            match (op!(self.doc, next_event()), &mut self.copy) {
                 (Some(Event::Changes { patches, .. }), Some(copy)) => {
                     for patch in &patches {
                         let fits = mirror::apply(copy, patch).is_some();
@@ -242,9 +278,19 @@ impl Session {
 
     fn update_editor(&mut self, place: Place, ops: &[FormattedOp]) -> Verdict {
         let editor = self.editors.entry(place).or_default();
-        Property::ChangeEvents.require(editor.apply(ops).is_some(), || {
-            format!("{ops:?} in {editor:?}")
-        })
+        // Editors refuse or misread an empty operation.
+        let is_empty = |op: &FormattedOp| {
+            [
+                TextOp::Retain(0),
+                TextOp::Delete(0),
+                TextOp::Insert(String::new()),
+            ]
+            .contains(&op.op)
+        };
+        Property::ChangeEvents.require(
+            editor.apply(ops).is_some() && !ops.iter().any(is_empty),
+            || format!("{ops:?} in {editor:?}"),
+        )
     }
 
     /// Checks what the document shows, after its events were handled. A large one is checked less often.

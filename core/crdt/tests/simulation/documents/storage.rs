@@ -6,6 +6,7 @@ use quorate::crdt::sync::{
     Origin, StoreId, StoreLayout, StoreWrite, SyncError, SyncedDoc, records,
 };
 use quorate::{Micros, Random};
+use quorate_testing::op;
 
 use super::oracle::{Property, Verdict};
 
@@ -17,6 +18,8 @@ pub(super) struct Store {
     /// The writes that have begun, in order, each with its process.
     pub(super) in_flight: VecDeque<(usize, StoreWrite)>,
     pub(super) is_full: bool,
+    /// Whether the last process to open the log ended with everything stored.
+    pub(super) is_closed: bool,
     /// The part of the log whose fsync has failed. It stays readable, but no later fsync writes it.
     pub(super) unwritten: Option<std::ops::Range<usize>>,
 }
@@ -33,6 +36,7 @@ impl Store {
             records: Vec::new(),
             in_flight: VecDeque::new(),
             is_full: false,
+            is_closed: false,
             unwritten: None,
         }
     }
@@ -84,7 +88,11 @@ impl Store {
         id: StoreId,
         now: Micros,
     ) -> Result<(), SyncError> {
-        let intact = self.read(&self.log, doc, id, now)?;
+        let intact = if std::mem::take(&mut self.is_closed) {
+            op!(doc, load_closed_log(now, id, &self.log, Origin::NONE))?
+        } else {
+            self.read(&self.log, doc, id, now)?
+        };
         self.log.truncate(intact);
         Ok(())
     }
@@ -134,10 +142,9 @@ impl Store {
         now: Micros,
     ) -> Result<usize, SyncError> {
         if self.is_log() {
-            doc.load_log(now, id, log, Origin::NONE)
+            op!(doc, load_log(now, id, log, Origin::NONE))
         } else {
-            doc.load_records(now, id, &self.slices(), Origin::NONE)
-                .map(|()| 0)
+            op!(doc, load_records(now, id, &self.slices(), Origin::NONE)).map(|()| 0)
         }
     }
 

@@ -17,11 +17,21 @@ use super::{Property, Verdict};
 pub(super) struct Calls {
     /// Any write in the counter, which tells what containers it lies in.
     pub(super) sample: WriteId,
+    /// Whether a reconciliation has written in it.
+    pub(super) is_reconciled: bool,
     additions: Vec<Addition>,
     /// Each undo and redo, with the difference that its user saw if it could only revert additions.
     undos: Vec<(ChangeId, Option<i128>)>,
     /// Clearings and deletions.
     removals: Vec<ChangeId>,
+}
+
+/// How many checks of an existing counter allowed one value, a range, or any value.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in super::super) struct Precision {
+    pub(in super::super) exact: u64,
+    pub(in super::super) range: u64,
+    pub(in super::super) any: u64,
 }
 
 struct Addition {
@@ -123,7 +133,15 @@ impl Ledger {
     pub(super) fn check_counters(&self, view: &View) -> Verdict {
         for counter in self.counters.keys() {
             let expected = if self.exists(view, counter) {
-                self.expected_count(view, counter)
+                let (expected, mut precision) =
+                    (self.expected_count(view, counter), self.precision.get());
+                match expected.clone().into_inner() {
+                    (i128::MIN, _) => precision.any += 1,
+                    (least, most) if least == most => precision.exact += 1,
+                    _ => precision.range += 1,
+                }
+                self.precision.set(precision);
+                expected
             } else {
                 0..=0
             };
@@ -140,11 +158,10 @@ impl Ledger {
 
     /// The total of the additions in a version that no clearing or deletion in that version has seen.
     pub(super) fn expected_count(&self, view: &View, counter: &Path) -> RangeInclusive<i128> {
-        // A reconciliation can lose an addition, or count it twice.
-        if self.has_reuse {
+        let calls = &self.counters[counter];
+        if self.is_in_doubt(calls) {
             return i128::MIN..=i128::MAX;
         }
-        let calls = &self.counters[counter];
         let additions = calls
             .additions
             .iter()
@@ -183,6 +200,17 @@ impl Ledger {
             }
         }
         least..=most
+    }
+
+    /// Whether a reused ID can have changed a counter. A reconciliation can lose an addition or count it twice, and
+    /// can drop the tombstones of a removal.
+    fn is_in_doubt(&self, calls: &Calls) -> bool {
+        let additions = calls.additions.iter().map(|it| it.change);
+        let mut changes = additions.chain(calls.undos.iter().map(|undo| undo.0));
+        let is_disputed =
+            |id: ChangeId| self.changes[id].is_contested || self.changes[id].is_renamed;
+        self.has_reuse
+            && (calls.is_reconciled || !calls.removals.is_empty() || changes.any(is_disputed))
     }
 
     fn exists(&self, view: &View, counter: &Path) -> bool {

@@ -1,11 +1,22 @@
 //! Random edits of a document. Every value and every character is unique.
 
+/// Edits a container, and records the operation together with the kind of place.
+macro_rules! call {
+    ($doc:expr, $method:ident($now:expr, $place:expr $(, $argument:expr)*)) => {{
+        quorate_testing::note(|| describe(stringify!($method), $place));
+        quorate_testing::op!($doc, $method($now, $place $(, $argument)*))
+    }};
+}
+
+pub(super) mod roaming;
+
 use quorate::crdt::Path;
 use quorate::crdt::doc::{Doc, DocError, FormattedOp, Held, Key, Place, Shape, TextOp};
 use quorate::{Micros, Random};
 
-use super::super::marks::model::{Model, random_attributes};
+use super::marks::model::{Model, attribute, random_attributes};
 use super::oracle::{Edit, FIRST_VALUE, Removes, Token};
+use roaming::describe;
 
 type Done = Result<Edit, DocError>;
 
@@ -40,6 +51,9 @@ pub(super) struct Users {
     /// Which of the kinds of edit this run has. Few kinds make many conflicts.
     kinds: Vec<u64>,
     texts: Texts,
+    /// How many of a thousand edits go to any container, and the number of the one that most of those go to.
+    pub(super) roaming: u32,
+    favourite: usize,
 }
 
 impl Users {
@@ -53,12 +67,16 @@ impl Users {
             alphabets: ALPHABETS,
             kinds,
             texts,
+            roaming: 0,
+            favourite: Random::new(!seed).index(12),
         }
     }
 
     /// Makes an edit within the open step, and says what it was meant to do.
     pub(super) fn edit(&mut self, doc: &mut Doc, now: Micros) -> Edit {
-        let done = if self.texts != Texts::None && self.random.chance(600) {
+        let done = if self.roaming > 0 && self.random.chance(self.roaming) {
+            self.edit_anywhere(doc, now)
+        } else if self.texts != Texts::None && self.random.chance(600) {
             self.edit_text(doc, now)
         } else {
             self.edit_container(doc, now)
@@ -130,9 +148,9 @@ impl Users {
         let (token, json) = self.value();
         let is_empty = is_card && token.is_multiple_of(2);
         let item = match (is_card, Held::Json(&json)) {
-            _ if is_empty => doc.insert(now, list, index, Held::Container(Shape::Map)),
-            (true, title) => doc.insert_map(now, list, index, &[("title", title)]),
-            (false, value) => doc.insert(now, list, index, value),
+            _ if is_empty => call!(doc, insert(now, list, index, Held::Container(Shape::Map))),
+            (true, title) => call!(doc, insert_map(now, list, index, &[("title", title)])),
+            (false, value) => call!(doc, insert(now, list, index, value)),
         }?;
         assert_eq!(doc.item(list, index), Some(&item[..]));
         Ok(edit(
@@ -156,7 +174,7 @@ impl Users {
         } else {
             Held::Json(&json)
         };
-        doc.put(now, container, key, value)?;
+        call!(doc, put(now, container, key, value))?;
         Ok(edit(now, entry_of(container, key), Removes::Value, [token]))
     }
 
@@ -173,7 +191,11 @@ impl Users {
             (7, _) => top("mixed", Shape::Text),
             _ => top("text", Shape::Text),
         };
-        let length = doc.read_text(&text).chars().count();
+        self.edit_text_at(doc, now, &text)
+    }
+
+    fn edit_text_at(&mut self, doc: &mut Doc, now: Micros, text: &Place) -> Done {
+        let length = doc.read_text(text).chars().count();
         let index = if self.random.chance(300) {
             length
         } else {
@@ -182,46 +204,39 @@ impl Users {
         let most = if self.random.chance(200) { 12 } else { 3 };
         let count = 1 + self.random.index(most);
         if self.texts == Texts::Formatted && self.random.chance(400) {
-            return self.format(doc, now, &text, index);
+            return self.format(doc, now, text, index);
         }
         match self.random.below(30) {
-            0 if length < 100 => clear(doc, now, &text),
-            0..=10 => self.delete_text(doc, now, &text, index.saturating_sub(1), count),
+            0 if length < 100 => clear(doc, now, text),
+            0..=10 => self.delete_text(doc, now, text, index.saturating_sub(1), count),
             _ => {
                 let width = 1 + self.random.index(4);
-                self.type_text(doc, now, &text, index, (count, width))
+                self.type_text(doc, now, text, index, (count, width))
             }
         }
     }
 
-    /// Formats characters before an index or inserts formatted ones there, and compares the result with a model's.
+    /// Formats characters before an index or inserts formatted ones there.
     fn format(&mut self, doc: &mut Doc, now: Micros, text: &Place, index: usize) -> Done {
-        let mut expected = Model::of(doc, text);
-        let mut typed = String::new();
-        let (range, op) = if index == 0 || self.random.chance(250) {
+        let model = Model::of(doc, text);
+        if index == 0 || self.random.chance(250) {
             let [count, width] = [3, 4].map(|most| 1 + self.random.index(most));
-            typed = self.characters(count, width);
-            (index..index + count, TextOp::Insert(typed.clone()))
-        } else {
-            let start = self.random.index(index);
-            (start..index, TextOp::Retain(expected.units(start..index)))
-        };
-        let ops = [
-            TextOp::Retain(expected.units(0..range.start)).into(),
-            FormattedOp::new(op, random_attributes(&mut self.random)),
-        ];
-        doc.apply_text_delta(now, text, &ops)?;
-        expected.apply(&ops).expect("it fits");
-        assert_eq!(Model::of(doc, text), expected);
-        Ok(Edit {
-            characters: Some(range),
-            ..edit(
-                now,
-                path_of(text),
-                Removes::Nothing,
-                typed.chars().map(Token::from),
-            )
-        })
+            let typed = TextOp::Insert(self.characters(count, width));
+            let op = FormattedOp::new(typed, random_attributes(&mut self.random));
+            return apply_formatted(doc, now, text, index..index + count, op);
+        }
+        let range = self.random.index(index)..index;
+        let kept = TextOp::Retain(model.units(range.clone()));
+        let op = FormattedOp::new(kept, random_attributes(&mut self.random));
+        apply_formatted(doc, now, text, range, op)
+    }
+
+    /// Appends a character in another colour than the last. It lies inside the marks of all earlier stripes.
+    pub(super) fn append_stripe(&mut self, doc: &mut Doc, now: Micros, text: &Place) -> Done {
+        let length = doc.read_text(text).chars().count();
+        let colour = attribute("color", ["1", "2"][length % 2]);
+        let op = FormattedOp::new(TextOp::Insert(self.characters(1, 2)), colour);
+        apply_formatted(doc, now, text, length..length + 1, op)
     }
 
     /// New characters of at least this width in UTF-8.
@@ -243,10 +258,10 @@ impl Users {
         let [start, end] = [range.start, range.end].map(|index| expected.string(0..index).len());
         let [from, to] = [range.start, range.end].map(|index| expected.units(0..index));
         match (typed.is_empty(), self.random.chance(300)) {
-            (true, true) => doc.delete_text_utf8(now, text, start, end - start)?,
-            (true, false) => doc.delete_text(now, text, from, to - from)?,
-            (false, true) => doc.insert_text_utf8(now, text, start, typed)?,
-            (false, false) => doc.insert_text(now, text, from, typed)?,
+            (true, true) => call!(doc, delete_text_utf8(now, text, start, end - start))?,
+            (true, false) => call!(doc, delete_text(now, text, from, to - from))?,
+            (false, true) => call!(doc, insert_text_utf8(now, text, start, typed))?,
+            (false, false) => call!(doc, insert_text(now, text, from, typed))?,
         }
         expected.0.drain(range.clone());
         expected.type_text(range.start, typed);
@@ -285,7 +300,7 @@ impl Users {
                     1 + self.random.below(1_000).cast_signed(),
                     top("total", Shape::Counter),
                 );
-                doc.increment(now, &total, amount)?;
+                call!(doc, increment(now, &total, amount))?;
                 Ok(Edit {
                     amount: amount.into(),
                     ..edit(now, path_of(&total), Removes::Sums, [])
@@ -333,7 +348,8 @@ impl Users {
                 self.random.index(len),
             ),
             _ => {
-                let is_card = path_of(list).segments().count() > 2 && self.random.chance(700);
+                let is_nested = path_of(list).segments().count() > 2;
+                let is_card = (is_nested || self.roaming > 0) && self.random.chance(700);
                 let index = self.random.index(len + 1);
                 self.insert_item(doc, now, list, index, is_card)
             }
@@ -343,7 +359,7 @@ impl Users {
     fn edit_set(&mut self, doc: &mut Doc, now: Micros, set: &Place) -> Done {
         let first = doc.elements(set).next().map(String::from);
         if let (0, Some(element)) = (self.random.below(4), first) {
-            doc.discard(now, set, &element)?;
+            call!(doc, discard(now, set, &element))?;
             return Ok(edit(
                 now,
                 entry_of(set, Key::Name(&element)),
@@ -352,7 +368,7 @@ impl Users {
             ));
         }
         self.values += 1;
-        doc.add(now, set, &format!("#{}", self.values))?;
+        call!(doc, add(now, set, &format!("#{}", self.values)))?;
         Ok(edit(
             now,
             path_of(set),
@@ -366,14 +382,14 @@ impl Users {
             return clear(doc, now, counter);
         }
         let before = doc.count(counter);
-        doc.increment(now, counter, 1)?;
+        call!(doc, increment(now, counter, 1))?;
         assert_eq!(doc.count(counter), before + 1);
         Ok(edit(now, path_of(counter), Removes::Sums, []))
     }
 
     fn edit_flag(&mut self, doc: &mut Doc, now: Micros, flag: &Place) -> Done {
         let is_up = self.random.chance(500);
-        doc.raise(now, flag, is_up)?;
+        call!(doc, raise(now, flag, is_up))?;
         assert_eq!(doc.is_up(flag), is_up);
         Ok(edit(now, path_of(flag), Removes::Everything, []))
     }
@@ -441,6 +457,55 @@ pub(super) fn edit(
     }
 }
 
+/// Formats or inserts a range of characters, and compares the result with a model's.
+fn apply_formatted(
+    doc: &mut Doc,
+    now: Micros,
+    text: &Place,
+    range: std::ops::Range<usize>,
+    op: FormattedOp,
+) -> Done {
+    let mut expected = Model::of(doc, text);
+    let typed = match &op.op {
+        TextOp::Insert(typed) => typed.clone(),
+        _ => String::new(),
+    };
+    let ops = [TextOp::Retain(expected.units(0..range.start)).into(), op];
+    match &ops {
+        [
+            _,
+            FormattedOp {
+                op: TextOp::Retain(units),
+                attributes,
+                ..
+            },
+        ] if units % 2 == 1 => {
+            call!(
+                doc,
+                format_text(
+                    now,
+                    text,
+                    expected.units(0..range.start),
+                    *units,
+                    attributes
+                )
+            )?;
+        }
+        _ => call!(doc, apply_text_delta(now, text, &ops))?,
+    }
+    expected.apply(&ops).expect("it fits");
+    assert_eq!(Model::of(doc, text), expected);
+    Ok(Edit {
+        characters: Some(range),
+        ..edit(
+            now,
+            path_of(text),
+            Removes::Nothing,
+            typed.chars().map(Token::from),
+        )
+    })
+}
+
 fn shift(doc: &mut Doc, now: Micros, list: &Place, from: usize, to: usize) -> Done {
     let order = |doc: &Doc| -> Vec<Vec<u8>> {
         (0..)
@@ -448,7 +513,7 @@ fn shift(doc: &mut Doc, now: Micros, list: &Place, from: usize, to: usize) -> Do
             .collect()
     };
     let mut expected = order(doc);
-    doc.shift(now, list, from, to)?;
+    call!(doc, shift(now, list, from, to))?;
     let item = expected.remove(from);
     expected.insert(to, item);
     assert_eq!(order(doc), expected);
@@ -463,7 +528,7 @@ fn entry_of(container: &Place, key: Key<'_>) -> Path {
 }
 
 fn delete(doc: &mut Doc, now: Micros, container: &Place, key: Key<'_>) -> Done {
-    let removes = if doc.remove(now, container, key)? {
+    let removes = if call!(doc, remove(now, container, key))? {
         Removes::Everything
     } else {
         Removes::Nothing
@@ -473,7 +538,7 @@ fn delete(doc: &mut Doc, now: Micros, container: &Place, key: Key<'_>) -> Done {
 }
 
 fn clear(doc: &mut Doc, now: Micros, container: &Place) -> Done {
-    doc.clear(now, container)?;
+    call!(doc, clear(now, container))?;
     let removes = match container.shape() {
         Shape::Map => Removes::Keys(0..=0xfb),
         Shape::Counter => {

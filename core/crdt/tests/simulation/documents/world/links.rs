@@ -3,10 +3,11 @@
 use std::collections::VecDeque;
 
 use quorate::crdt::sync::{LinkId, LinkOptions, Role, SyncError};
+use quorate_testing::op;
 
 use super::super::network::{CHUNK, Channel, HELLO, Medium, Member};
 use super::super::oracle::{Property, Verdict};
-use super::{SERVER, World};
+use super::{SERVER, World, device};
 
 impl World {
     /// Connects a tab to the server, after both have noticed the connections that broke.
@@ -43,9 +44,17 @@ impl World {
         // No document comes near this limit, so the server must refuse nothing.
         options.document_bytes =
             (role == Role::Server && self.random.chance(500)).then_some(16 << 20);
+        let owner = self.channels[channel]
+            .members
+            .first()
+            .map(|tab| device(tab.process) as u64);
+        let owner = owner.filter(|_| role == Role::Server && self.setting.is_varied);
         let doc = &mut self.session(process).doc;
-        let link = doc.connect(options);
-        doc.start(link);
+        let link = op!(doc, connect(options));
+        if let Some(owner) = owner {
+            op!(doc, set_presence_owner(link, owner));
+        }
+        op!(doc, start(link));
         if role == Role::Peer {
             self.session(process).lossy = Some(link);
         }
@@ -61,6 +70,7 @@ impl World {
             process,
             link,
             inbox,
+            is_deaf: false,
             awaited,
             witness,
         });
@@ -69,7 +79,7 @@ impl World {
     pub(super) fn hang_up(&mut self, channel: usize, member: usize) {
         if member < self.channels[channel].members.len() {
             let member = self.channels[channel].members.remove(member);
-            self.session(member.process).doc.disconnect(member.link);
+            op!(self.session(member.process).doc, disconnect(member.link));
         }
     }
 
@@ -82,9 +92,9 @@ impl World {
         for member in self.channels.iter().flat_map(|channel| &channel.members) {
             if member.process == process && self.random.chance(700) {
                 if self.random.chance(300) {
-                    doc.leave(member.link);
+                    op!(doc, leave(member.link));
                 }
-                doc.start(member.link);
+                op!(doc, start(member.link));
             }
         }
     }
@@ -97,7 +107,7 @@ impl World {
             .filter(|channel| !matches!(channel.medium, Medium::Tabs(_)));
         for member in channels.flat_map(|channel| &mut channel.members) {
             if member.process == index && index != SERVER {
-                let revision = doc.confirm(member.link);
+                let revision = op!(doc, confirm(member.link));
                 if member
                     .awaited
                     .replace(revision)
@@ -179,8 +189,8 @@ impl World {
         } = &mut self.channels[channel];
         let first = self.random.index(members.len().max(1));
         let mut turns = (0..members.len()).map(|turn| (first + turn) % members.len());
-        let Some(index) = turns.find(|&index| !members[index].inbox.is_empty() && !*is_stalled)
-        else {
+        let can_receive = |member: &Member| !member.inbox.is_empty() && !member.is_deaf;
+        let Some(index) = turns.find(|&index| can_receive(&members[index]) && !*is_stalled) else {
             return Ok(false);
         };
         let (member, medium) = (&mut members[index], *medium);

@@ -6,36 +6,76 @@
 //! sessions run an older [`release`]. Then the faults stop. A second topology, in [`cluster`], has several servers on
 //! one database. The seed chooses what is large in a run.
 //!
-//! `DOCUMENT_SEEDS=0..100000` selects other seeds. With a single seed, a violation comes with the oracle's ledger.
+//! `cargo xtask sweep documents` runs more seeds. With a single seed, a violation comes with the oracle's ledger.
 
 mod bulk;
 mod cluster;
 mod database;
 mod erasure;
+#[cfg(feature = "serde")]
+mod handles;
 mod mirror;
 mod network;
 mod oracle;
+#[cfg(feature = "serde")]
+mod pairs;
 mod release;
 mod session;
 mod storage;
 mod users;
 mod world;
 
-use std::collections::BTreeMap;
+#[allow(
+    dead_code,
+    clippy::duplicate_mod,
+    reason = "it is shared with the scripted tests"
+)]
+#[path = "../../crdt/doc/marks"]
+mod marks {
+    pub(super) mod model;
+}
+#[allow(
+    dead_code,
+    clippy::duplicate_mod,
+    reason = "it is shared with the scripted tests"
+)]
+#[path = "../../crdt/doc/peers.rs"]
+mod peers;
+
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use quorate::crdt::doc::DocRule;
-use quorate_testing::scaled;
+use quorate::Micros;
+use quorate::crdt::Replicated;
+use quorate::crdt::doc::{Doc, DocRule, Held, Key, Place, Shape};
+use serde_json::Value;
 
 use super::test;
 use cluster::Cluster;
-use oracle::{Losses, Oracle, Property, Verdict, Violation};
+use oracle::{Losses, Oracle, Precision, Property, Verdict, Violation};
+use users::top as place;
 use world::World;
 
 type Topology = fn(u64, Option<DocRule>) -> (Verdict<Losses>, Oracle);
 
 /// With this many seeds, every theme has its share.
 const SEEDS: u64 = 240;
+
+/// The least share of the checks of counters that must allow only one value, and the most that may allow any.
+const EXACT_PERCENT: u64 = 65;
+const ANY_PERCENT: u64 = 25;
+
+/// Whether a run has every kind of edit, call and fault. The other runs keep to a few, which makes more conflicts.
+const fn is_varied(seed: u64) -> bool {
+    matches!(seed % 5, 0 | 2)
+}
+
+fn within(outer: &Place, key: &str, shape: Shape) -> Place {
+    users::within(outer, Key::Name(key), shape)
+}
+
+fn json(doc: &Doc) -> Value {
+    mirror::parse(&doc.to_json())
+}
 
 fn one_server(seed: u64, mutant: Option<DocRule>) -> (Verdict<Losses>, Oracle) {
     let mut world = World::new(seed, mutant);
@@ -62,12 +102,6 @@ fn without_panic(run: impl FnOnce() -> Verdict<Losses>) -> Verdict<Losses> {
     })
 }
 
-pub(super) fn chosen_seeds() -> Option<std::ops::Range<u64>> {
-    let range = std::env::var("DOCUMENT_SEEDS").ok()?;
-    let (from, to) = range.split_once("..").expect("a range such as 0..1000");
-    Some(from.parse().expect("a seed")..to.parse().expect("a seed"))
-}
-
 #[test]
 fn no_seed_violates_a_property_with_one_server() {
     sweep(one_server, world::SITUATIONS);
@@ -83,60 +117,72 @@ fn undo_keeps_the_marker_with_which_another_replica_shows_a_container() {
     one_server(17_359, None).0.unwrap();
 }
 
+#[cfg(feature = "serde")]
+#[test]
+fn no_seed_loses_an_edit_beside_a_restore_a_sweep_or_a_struct() {
+    quorate_testing::sweep(SEEDS, pairs::run);
+}
+
+#[cfg(all(feature = "serde", not(target_arch = "wasm32")))]
+#[test]
+fn every_public_operation_is_drawn_and_every_edit_at_every_kind_of_place() {
+    let mut expected = quorate_testing::operations_of(&[
+        "quorate::crdt::doc::CounterMut",
+        "quorate::crdt::doc::Doc",
+        "quorate::crdt::doc::Edit",
+        "quorate::crdt::doc::FlagMut",
+        "quorate::crdt::doc::ListMut",
+        "quorate::crdt::doc::MapMut",
+        "quorate::crdt::doc::SetMut",
+        "quorate::crdt::doc::TextMut",
+        "quorate::crdt::sync::SyncedDoc",
+        "quorate::crdt::sync::shared::SharedLog",
+    ]);
+    // It injects the bugs of the next test.
+    expected.remove("Doc::break_rule");
+    expected.extend(users::roaming::edits_everywhere());
+    quorate_testing::assert_all_drawn(expected, SEEDS, |seed| {
+        // The large runs draw nothing else.
+        if is_varied(seed) && bulk::Theme::of(seed) == bulk::Theme::Small {
+            one_server(seed, None).0.unwrap();
+            many_servers(seed, None).0.unwrap();
+            pairs::run(seed);
+        }
+    });
+}
+
 fn sweep(topology: Topology, expected: &[&str]) {
     let full = if cfg!(target_arch = "wasm32") {
         4
     } else {
         SEEDS
     };
-    let seeds = chosen_seeds().unwrap_or(0..scaled(full));
-    let (runs, mut violations) = (seeds.end - seeds.start, Vec::new());
-    let (mut reached, mut losses) = (BTreeMap::<&str, u64>::new(), [Losses::default(); 2]);
-    for seed in seeds {
+    let runs = quorate_testing::sweep(full, |seed| {
         let (verdict, oracle) = topology(seed, None);
-        match verdict {
-            Ok(Losses {
-                tried,
-                in_doubt,
-                excused,
-            }) => {
-                let sum = &mut losses[usize::from(oracle.has_reuse())];
-                sum.tried += tried;
-                sum.in_doubt += in_doubt;
-                sum.excused += excused;
-                if excused > 0 {
-                    violations.push(format!("seed {seed}: the oracle missed a loss"));
-                }
+        let losses = verdict.unwrap_or_else(|Violation { property, details }| {
+            if quorate_testing::seeds(full).count() == 1 {
+                println!("{}", oracle.story());
             }
-            Err(Violation { property, details }) => {
-                if runs == 1 {
-                    println!("{}", oracle.story());
-                }
-                violations.push(format!("seed {seed}: {property:?}: {details}"));
-                // A search lists all violations.
-                if chosen_seeds().is_none() {
-                    break;
-                }
-            }
-        }
-        for situation in oracle.reached {
-            *reached.entry(situation).or_default() += 1;
-        }
+            panic!("{property:?}: {details}");
+        });
+        assert_eq!(losses.excused, 0, "the oracle missed a loss");
+        (oracle.precision(), oracle.reached)
+    });
+    let sum = |count: fn(&Precision) -> u64| runs.iter().map(|run| count(&run.0)).sum::<u64>();
+    let [exact, range, any] = [sum(|it| it.exact), sum(|it| it.range), sum(|it| it.any)];
+    println!("Checks of counters: {exact} exact, {range} of a range, {any} of any value.");
+    // A few seeds cannot be expected to reach every situation.
+    if (runs.len() as u64) < SEEDS {
+        return;
     }
-    println!("Of {runs} runs, these reached each situation: {reached:#?}");
-    println!("Saved values taken out, without and with a reused ID: {losses:?}");
-    assert!(
-        violations.is_empty(),
-        "{} violations:\n{}",
-        violations.len(),
-        violations[..violations.len().min(40)].join("\n")
-    );
-    if runs >= SEEDS {
-        let is_rare = |situation: &&&str| reached.get(*situation).unwrap_or(&0) * 20 < runs;
-        let rare: Vec<_> = expected.iter().filter(is_rare).collect();
+    let checks = exact + range + any;
+    assert!(exact * 100 >= checks * EXACT_PERCENT && any * 100 <= checks * ANY_PERCENT);
+    for situation in expected {
+        let reached = runs.iter().filter(|run| run.1.contains(situation)).count();
+        println!("{situation}: {reached} of {} runs", runs.len());
         assert!(
-            rare.is_empty(),
-            "fewer than 5% of the runs reached: {rare:?}"
+            reached * 20 >= runs.len(),
+            "fewer than 5% of the runs reached: {situation}"
         );
     }
 }
@@ -188,14 +234,16 @@ fn every_mutant_violates_its_property() {
             DocRule::UnresolvedTextIsRequested => 271,
             DocRule::UndoKeepsOthersEdits => 216,
             DocRule::LaterWriteWins => 21,
-            DocRule::LostRowsAreAppendedAgain => 17,
+            DocRule::LoadedLogIsRewritten => 42,
+            DocRule::LostRowsAreAppendedAgain | DocRule::TextReturnsToItsPosition => 17,
             DocRule::ReconciliationKeepsText => 73,
             DocRule::IndicesAreSequential => 24,
             DocRule::LinksRetry => 16,
             DocRule::RestoredMarksKeepTheirTime => 13,
-            DocRule::TextReturnsToItsPosition | DocRule::FullStateDeletesText => 7,
-            DocRule::OnlyCommitsCount => 6,
+            DocRule::FullStateDeletesText => 7,
+            DocRule::OnlyCommitsCount | DocRule::DamageIsReported => 6,
             DocRule::StoreBeforeSend
+            | DocRule::RewriteAfterFailure
             | DocRule::AuthorsConflict
             | DocRule::MarksFollowMerges
             | DocRule::TextUndoIsLocal => 3,

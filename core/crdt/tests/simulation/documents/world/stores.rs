@@ -1,6 +1,7 @@
 //! The stores of the processes: loading, writing and acknowledging.
 
-use quorate::crdt::sync::{Origin, StoreId};
+use quorate::crdt::sync::{Origin, StoreId, StoreLayout};
+use quorate_testing::op;
 
 use super::super::erasure;
 use super::super::oracle::{Call, Property, Verdict};
@@ -25,7 +26,7 @@ impl World {
     pub(super) fn attach_stores(&mut self, process: usize) {
         for store in self.stores_of(process) {
             let layout = self.stores[store].layout;
-            let id = self.session(process).doc.attach_store(layout);
+            let id = op!(self.session(process).doc, attach_store(layout));
             self.process(process).stores.push(Attachment {
                 store,
                 id,
@@ -34,11 +35,24 @@ impl World {
         }
     }
 
+    /// Lets the next process continue the logs of one that ends with everything stored.
+    pub(super) fn close_logs(&mut self, index: usize) {
+        let Some(process) = &self.processes[index] else {
+            return;
+        };
+        for attachment in &process.stores {
+            let store = &mut self.stores[attachment.store];
+            store.is_closed = store.layout == StoreLayout::Log
+                && attachment.is_loaded
+                && process.session.doc.is_stored();
+        }
+    }
+
     /// Detaches the stores of a process, and attaches them again.
     pub(super) fn attach_again(&mut self, process: usize) {
         self.abort_writes(process);
         for attachment in std::mem::take(&mut self.process(process).stores) {
-            self.session(process).doc.detach_store(attachment.id);
+            op!(self.session(process).doc, detach_store(attachment.id));
         }
         self.attach_stores(process);
     }
@@ -69,6 +83,7 @@ impl World {
         let mut loaded = None;
         if let Some(damaged) = self.stores[store].damaged_log(&mut self.random) {
             self.oracle.reached.insert("flipped bit");
+            self.stores[store].is_closed = false;
             // When damage is reported, the operator puts the backup in place.
             let intact = doc.load_log(now, id, &damaged, Origin::NONE).ok();
             loaded = intact.map(|intact| self.stores[store].log.truncate(intact));
@@ -94,7 +109,7 @@ impl World {
         for attachment in &process.stores {
             let store = &mut self.stores[attachment.store];
             if store.takes_write() {
-                let write = process.session.doc.next_write(attachment.id);
+                let write = op!(process.session.doc, next_write(attachment.id));
                 let is_grown = write
                     .as_ref()
                     .is_some_and(|write| write.replaces && store.log.len() > 200 << 10);
@@ -131,7 +146,7 @@ impl World {
             .find(|it| it.store == store)
             .expect("it wrote")
             .id;
-        process.session.doc.finish_write(id, is_durable);
+        op!(process.session.doc, finish_write(id, is_durable));
         let revision = process.session.doc.stored_revision(id);
         self.acknowledge(owner, revision, store)?;
         Ok(true)
@@ -169,7 +184,7 @@ impl World {
         self.oracle.forget_store(erased);
         for process in self.processes.iter_mut().flatten() {
             for attachment in process.stores.iter().filter(|it| it.store == erased) {
-                process.session.doc.invalidate_store(attachment.id);
+                op!(process.session.doc, invalidate_store(attachment.id));
             }
         }
         Ok(())
@@ -214,7 +229,7 @@ impl World {
                 if let Some((_, write)) = store.in_flight.pop_front() {
                     store.is_full = self.random.chance(100);
                     let is_durable = store.write(&write, &mut self.random);
-                    process.session.doc.finish_write(attachment.id, is_durable);
+                    op!(process.session.doc, finish_write(attachment.id, is_durable));
                 }
             }
         }

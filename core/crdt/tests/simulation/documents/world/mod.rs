@@ -1,14 +1,17 @@
 //! One server, and devices whose tabs share a database: the processes of a run, and the random steps that move them.
 
 mod links;
+mod rare;
 mod stores;
 
 use quorate::crdt::doc::DocRule;
 use quorate::crdt::sync::{Event, Origin, Role};
 use quorate::crdt::{Dot, Replicated};
 use quorate::{Micros, Random};
+use quorate_testing::op;
 
 use super::bulk::{Bulk, Theme};
+use super::is_varied;
 use super::network::{Channel, Medium};
 use super::oracle::{Call, Losses, Oracle, Property, Verdict};
 use super::session::Session;
@@ -35,6 +38,7 @@ pub(super) const SITUATIONS: &[&str] = &[
     "list of several runs",
     "mark in a nested text",
     "mark restored",
+    "marks flattened",
     "message in an open step",
     "more than 128 queued updates",
     "more than 2,048 sums",
@@ -72,6 +76,8 @@ struct Setting {
     theme: Theme,
     mutant: Option<DocRule>,
     prunes: bool,
+    /// See [`is_varied`].
+    is_varied: bool,
     /// Whether the last tab reaches the others only through a lossy link to the first.
     has_peer: bool,
     /// Whether the application also carries updates between tabs by hand.
@@ -115,6 +121,7 @@ impl World {
             theme,
             mutant,
             prunes: random.chance(400),
+            is_varied: is_varied(seed),
             has_peer: random.chance(400),
             carries_updates: random.chance(250),
             reuses_eagerly: seed % 7 == 3,
@@ -131,7 +138,12 @@ impl World {
         oracle.reuses_ids = setting.reuses_eagerly || random.chance(100);
         let devices = device(processes - 1) + 1;
         let tabs = (1..devices).map(Medium::Tabs);
-        let users = Users::new(random.next_u64(), Texts::of(seed, theme == Theme::Text));
+        let texts = Texts::of(seed, theme == Theme::Text);
+        let (mut users, mut bulk) = (Users::new(random.next_u64(), texts), theme.bulk());
+        if setting.is_varied {
+            users.roaming = [400, 900][random.index(2)];
+            bulk.extend((texts == Texts::Formatted).then_some(Bulk::Stripes));
+        }
         Self {
             setting,
             time: Micros::from_secs(1_000_000_000),
@@ -144,7 +156,7 @@ impl World {
             carried: Vec::new(),
             free_ids: Vec::new(),
             users,
-            bulk: theme.bulk(),
+            bulk,
             oracle,
             random,
         }
@@ -161,6 +173,8 @@ impl World {
             } else if self.random.chance(self.setting.undos) {
                 let (now, session, oracle) = self.call(process);
                 session.undo_or_redo(oracle, now)?;
+            } else if self.setting.is_varied && self.random.chance(40) {
+                self.rare_call(process)?;
             } else {
                 self.step(process)?;
             }
@@ -179,13 +193,13 @@ impl World {
             0..18 => self.edit(process)?,
             18..22 => self.connect(process),
             22..26 => self.confirm(process),
-            26..29 => self.session(process).doc.tick(),
+            26..29 => op!(self.session(process).doc, tick()),
             29..31 => self.take_over(process),
             31..35 => self.load_stores(process)?,
             35..38 => self.carry_update(process)?,
             38 if self.setting.prunes => {
                 let (_, session, oracle) = self.call(process);
-                session.doc.prune_all();
+                op!(session.doc, prune_all());
                 session.observe(oracle, Call::Other)?;
             }
             39 | 40 => self.start_again(process),
@@ -225,7 +239,7 @@ impl World {
             }
             3..6 => {
                 // A reload, or a session that gives up its ID and goes on.
-                let last = self.session(process).doc.hand_over();
+                let last = op!(self.session(process).doc, hand_over());
                 self.free_ids.extend(last);
                 if self.random.chance(700) {
                     self.crash(process);
@@ -242,6 +256,10 @@ impl World {
                     Micros::from_secs([0, 1, 3_600, 400_000_000][self.random.index(4)]);
             }
             13 if device != SERVER && self.random.chance(300) => self.erase(device)?,
+            15..18 if self.setting.is_varied => {
+                let members = self.channels[channel].members.iter_mut();
+                members.for_each(|member| member.is_deaf = self.random.chance(400));
+            }
             14 if process != SERVER => self.attach_again(process),
             _ => {
                 for channel in &mut self.channels {
@@ -258,9 +276,13 @@ impl World {
         self.stores
             .iter_mut()
             .for_each(|store| store.is_full = false);
-        self.channels
-            .iter_mut()
-            .for_each(|channel| channel.is_stalled = false);
+        for channel in &mut self.channels {
+            channel.is_stalled = false;
+            channel
+                .members
+                .iter_mut()
+                .for_each(|member| member.is_deaf = false);
+        }
         for process in 0..self.processes.len() {
             while self.processes[process]
                 .as_ref()
@@ -313,7 +335,7 @@ impl World {
         for _ in 0..ticks {
             for process in 0..self.processes.len() {
                 self.connect(process);
-                self.session(process).doc.tick();
+                op!(self.session(process).doc, tick());
             }
             loop {
                 self.serve()?;
@@ -350,6 +372,14 @@ impl World {
         } = self.setting;
         let mut session = Session::new(&mut self.oracle, self.random.next_u64(), mutant, prunes);
         session.watch(carries_updates);
+        if self.setting.is_varied {
+            let name = format!("session {}", session.witness.session);
+            op!(session.doc, set_participant_id(&name));
+            if process == SERVER {
+                let deleted = rare::deleted_document().version();
+                op!(session.doc, refuse_copies_of(&deleted)).expect("a version");
+            }
+        }
         self.processes[process] = Some(Process {
             session,
             stores: Vec::new(),
@@ -359,10 +389,7 @@ impl World {
             self.load_stores(process)?;
         }
         if process != SERVER {
-            self.session(process)
-                .doc
-                .set_presence(Some("true"))
-                .expect("JSON");
+            op!(self.session(process).doc, set_presence(Some("true"))).expect("JSON");
             self.join(
                 self.channel(Medium::Tabs(device(process))),
                 process,
@@ -377,6 +404,9 @@ impl World {
     }
 
     fn crash(&mut self, process: usize) {
+        if self.setting.is_varied {
+            self.close_logs(process);
+        }
         self.abort_writes(process);
         self.processes[process] = None;
         for channel in &mut self.channels {
@@ -427,7 +457,7 @@ impl World {
             }
         }
         if let Some(&last) = self.free_ids.last()
-            && self.session(process).doc.take_over(last)
+            && op!(self.session(process).doc, take_over(last))
         {
             self.free_ids.pop();
             self.oracle.reached.insert("ID taken over");
@@ -450,7 +480,7 @@ impl World {
             _ => Some(self.carried[self.random.index(self.carried.len())].clone()),
         };
         let (now, session, oracle) = self.call(process);
-        match update.map(|update| session.doc.apply(now, &update, Origin::REMOTE)) {
+        match update.map(|update| op!(session.doc, apply(now, &update, Origin::REMOTE))) {
             Some(Ok(false)) => _ = oracle.reached.insert("update that waits for another"),
             Some(Err(error)) => Property::Liveness
                 .require(error.is_reused_id() && oracle.reuses_ids, || {

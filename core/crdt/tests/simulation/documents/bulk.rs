@@ -32,6 +32,8 @@ pub(super) enum Bulk {
     Middle,
     /// More deletions than a writer remembers.
     Deletions,
+    /// Characters in alternating colours, whose marks are stacked until they are flattened.
+    Stripes,
     /// A value that travels in more chunks than a socket buffers.
     LongValue,
     Append,
@@ -88,7 +90,7 @@ impl Theme {
 }
 
 impl Users {
-    /// Makes a bulk edit within the open step. [`Bulk::Steps`] and [`Bulk::Replicas`] repeat a small one.
+    /// Makes a bulk edit within the open step. The caller repeats those that are small.
     pub(super) fn edit_in_bulk(
         &mut self,
         doc: &mut Doc,
@@ -106,6 +108,7 @@ impl Users {
             | Bulk::Deletions => {
                 return self.edit_long_text(doc, now, bulk);
             }
+            Bulk::Stripes => return self.append_stripe(doc, now, &top("stripes", Shape::Text)),
             Bulk::LongValue => {
                 self.padding = [32_650 + random.index(150), 200_000 + random.index(100_000)]
                     [random.index(3).min(1)];

@@ -1,5 +1,6 @@
 //! The record of all changes in a run, and the view of a document in its terms.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
@@ -8,7 +9,7 @@ use quorate::Micros;
 use quorate::crdt::doc::{Doc, Place, Shape};
 use quorate::crdt::{Dot, Path, PathRef, ReplicaId, Replicated, VersionVector};
 
-use super::counters::Calls;
+use super::counters::{Calls, Precision};
 use super::marks::Intent;
 use super::write::{Content, EntryId, Write, is_repair};
 use super::{Property, Verdict, Violation};
@@ -73,6 +74,7 @@ pub(super) struct Ledger {
     /// The writes directly in each nested container.
     pub(super) by_container: BTreeMap<(EntryId, Option<u8>), Vec<WriteId>>,
     pub(super) counters: BTreeMap<Path, Calls>,
+    pub(super) precision: Cell<Precision>,
     /// The marks of each text.
     pub(super) marks: BTreeMap<Path, Vec<WriteId>>,
     /// By the original of a mark.
@@ -359,7 +361,9 @@ impl Ledger {
             self.by_container.entry(container).or_default().push(id);
         }
         if let Some(counter) = write.counter() {
-            self.counters.entry(counter).or_default().sample = id;
+            let calls = self.counters.entry(counter).or_default();
+            calls.sample = id;
+            calls.is_reconciled |= self.changes[change].kind == Kind::Reconciliation;
         }
         if write.content == Content::Mark {
             self.marks.entry(write.owner.clone()).or_default().push(id);

@@ -3,10 +3,10 @@
 use quorate::crdt::doc::{Json, Patch, Step};
 use serde_json::{Value, json};
 
-use super::super::text::edited;
+use super::marks::model::edited;
 
-/// The containers that are sets. Like any application, the copy knows its schema.
-const SETS: [&str; 2] = ["set", "tags"];
+/// The top-level set. An application knows the shapes at the top level, which no patch reports.
+const SET: &str = "set";
 
 pub(super) fn parse(json: &Json) -> Value {
     serde_json::from_str(&json.text).expect("JSON")
@@ -29,13 +29,11 @@ pub(super) fn apply(copy: &mut Value, patch: &Patch) -> Option<()> {
         patch.change.new.as_ref().map(parse),
     );
     let (last, parents) = patch.change.path.split_last()?;
-    let is_set = matches!(parents.last(), Some(Step::Name(name)) if SETS.contains(&&**name));
     let mut container = copy;
     for (depth, step) in parents.iter().enumerate() {
         container = match step {
             Step::Name(name) if depth == 0 => {
-                let is_array = matches!(patch.change.path[1], Step::Item { .. })
-                    || is_set && parents.len() == 1;
+                let is_array = matches!(patch.change.path[1], Step::Item { .. }) || name == SET;
                 let top = container
                     .as_object_mut()?
                     .entry(name)
@@ -50,7 +48,7 @@ pub(super) fn apply(copy: &mut Value, patch: &Patch) -> Option<()> {
         };
     }
     let replaced = match last {
-        Step::Name(element) if is_set => {
+        Step::Name(element) if container.is_array() => {
             let elements = container.as_array_mut()?;
             let found = elements.binary_search_by(|other| other.as_str().cmp(&Some(element)));
             match found {
@@ -80,6 +78,11 @@ pub(super) fn apply(copy: &mut Value, patch: &Patch) -> Option<()> {
                 return (whole(replaced) == whole(old)).then_some(());
             }
             replaced
+        }
+        Step::Item { index, .. } if !patch.text.is_empty() => {
+            let text = container.get_mut((*index)?)?;
+            *text = edited(text.as_str()?, &patch.text)?.into();
+            None
         }
         Step::Item { index, .. } => splice(container.as_array_mut()?, patch, *index, new)?,
     };

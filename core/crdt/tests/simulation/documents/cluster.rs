@@ -11,15 +11,16 @@ use quorate::crdt::sync::shared::{Reply, Request, SharedLog};
 use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError};
 use quorate::crdt::{Dot, News, ReplicaId, Replicated, VersionVector};
 use quorate::{Micros, Random};
+use quorate_testing::op;
 
-use super::super::peers::Steps;
 use super::bulk::{Bulk, Theme};
 use super::database::Database;
-use super::erasure;
 use super::oracle::{Call, Losses, Oracle, Property, Verdict, View};
+use super::peers::Steps;
 use super::release::Release;
 use super::session::Session;
 use super::users::{Texts, Users};
+use super::{erasure, is_varied};
 
 /// Rare situations, each of which 5% of the runs must reach.
 pub(super) const SITUATIONS: &[&str] = &[
@@ -29,6 +30,7 @@ pub(super) const SITUATIONS: &[&str] = &[
     "edit of a reader declined",
     "late append",
     "mark in a nested text",
+    "mark restored",
     "one ID at two servers",
     "part of a mark removed",
     "reconciliation",
@@ -64,6 +66,8 @@ struct Socket {
     server_link: LinkId,
     to_server: VecDeque<Vec<u8>>,
     awaited: Option<u64>,
+    /// Whether messages are held up on their way to the server, and to the client.
+    is_stalled: [bool; 2],
 }
 
 pub(super) struct Cluster {
@@ -74,6 +78,8 @@ pub(super) struct Cluster {
     /// An earlier state of the database, in the runs with asynchronous replication.
     standby: Option<Database>,
     prunes: bool,
+    /// See [`is_varied`].
+    is_varied: bool,
     /// Every event that was ever committed.
     committed: VersionVector,
     /// Requests whose senders have given up on them.
@@ -96,13 +102,15 @@ impl Cluster {
         } else {
             Theme::Small
         };
-        let users = Users::new(random.next_u64(), Texts::of(seed, false));
+        let mut users = Users::new(random.next_u64(), Texts::of(seed, false));
+        users.roaming = if is_varied(seed) { 500 } else { 0 };
         let mut cluster = Self {
             mutant,
             now: Micros::from_secs(1_000_000_000),
             database: Database::new(),
             standby: random.chance(250).then(Database::new),
             prunes: random.chance(300),
+            is_varied: is_varied(seed),
             committed: VersionVector::new(),
             strays: Vec::new(),
             servers: Vec::new(),
@@ -137,6 +145,11 @@ impl Cluster {
                     self.connect(client, server);
                     for _ in 0..=self.random.below(8) {
                         self.exchange(client)?;
+                    }
+                }
+                92..94 if self.is_varied => {
+                    if let Some(socket) = &mut self.clients[client].socket {
+                        socket.is_stalled = [(); 2].map(|()| self.random.chance(400));
                     }
                 }
                 _ => self.fault(server, client)?,
@@ -200,6 +213,9 @@ impl Cluster {
         self.servers
             .iter_mut()
             .for_each(|server| server.is_paused = false);
+        for socket in self.clients.iter_mut().filter_map(|it| it.socket.as_mut()) {
+            socket.is_stalled = [false; 2];
+        }
         // A server cannot compare two events with one ID after one was pruned. Its copy differs until it reloads.
         if self.oracle.has_reuse() && self.prunes {
             self.settle()?;
@@ -319,7 +335,7 @@ impl Cluster {
                 ..
             } = &mut self.servers[index];
             let Some(sent) = request.take() else {
-                *request = log.next_request(&mut session.doc);
+                *request = op!(log, next_request(&mut session.doc));
                 continue;
             };
             let reply = if self.random.chance(100) {
@@ -328,8 +344,11 @@ impl Cluster {
             } else {
                 self.database.perform(&sent)
             };
-            log.finish(&mut session.doc, self.now, reply, Origin::REMOTE)
-                .expect("a readable log");
+            op!(
+                log,
+                finish(&mut session.doc, self.now, reply, Origin::REMOTE)
+            )
+            .expect("a readable log");
         }
         Property::Liveness.require(false, || "the requests never end".into())
     }
@@ -356,7 +375,7 @@ impl Cluster {
     fn new_server(&mut self) -> Server {
         let mut session = self.new_session();
         let mut log = SharedLog::attach(&mut session.doc);
-        log.set_slack([0, 1_000, 100_000][self.random.index(3)]);
+        op!(log, set_slack([0, 1_000, 100_000][self.random.index(3)]));
         Server {
             session,
             log,
@@ -391,7 +410,7 @@ impl Cluster {
     fn poll(&mut self, server: usize) {
         let log = &mut self.servers[server].log;
         if log.cursor() != self.database.head() {
-            log.refresh();
+            op!(log, refresh());
         }
     }
 
@@ -414,8 +433,8 @@ impl Cluster {
         let doc = &mut session.doc;
         let finished = reply
             .take()
-            .map(|reply| log.finish(doc, self.now, reply, Origin::REMOTE));
-        *request = log.next_request(doc);
+            .map(|reply| op!(log, finish(doc, self.now, reply, Origin::REMOTE)));
+        *request = op!(log, next_request(doc));
         let is_busy = finished.is_some() || request.is_some();
         if let Some(Ok(())) = finished {
             session.observe(&mut self.oracle, Call::Other)?;
@@ -469,6 +488,9 @@ impl Cluster {
             None => session.edit(&mut self.oracle, &mut self.users, self.now)?,
         }
         session.commit(&mut self.oracle, self.now)?;
+        if self.is_varied && index != READER && self.random.chance(300) {
+            session.undo_and_redo(&mut self.oracle, self.now)?;
+        }
         let written = session
             .doc
             .doc()
@@ -508,6 +530,7 @@ impl Cluster {
             server_link: self.servers[server].session.doc.connect(options),
             to_server: VecDeque::new(),
             awaited: None,
+            is_stalled: [false; 2],
         });
     }
 
@@ -544,10 +567,14 @@ impl Cluster {
             return Ok(false);
         };
         let (oracle, mut outcomes) = (&mut self.oracle, Vec::new());
-        if let Some(message) = socket.to_server.pop_front() {
+        if !socket.is_stalled[0]
+            && let Some(message) = socket.to_server.pop_front()
+        {
             outcomes.push(server.receive(oracle, self.now, socket.server_link, &message)?);
         }
-        if let Some(message) = server.next_message(socket.server_link) {
+        if !socket.is_stalled[1]
+            && let Some(message) = server.next_message(socket.server_link)
+        {
             outcomes.push(session.receive(oracle, self.now, socket.client_link, &message)?);
         }
         self.observe(index)?;

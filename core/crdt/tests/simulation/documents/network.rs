@@ -31,6 +31,8 @@ pub(super) struct Member {
     pub(super) process: usize,
     pub(super) link: LinkId,
     pub(super) inbox: VecDeque<Vec<u8>>,
+    /// Whether nothing reaches it, while its own messages still arrive.
+    pub(super) is_deaf: bool,
     /// The revision that the process waits to have confirmed.
     pub(super) awaited: Option<u64>,
     /// The first session that was on the other side. A confirmation may be from it, even after it has ended.
@@ -61,7 +63,9 @@ impl Channel {
             .iter_mut()
             .filter(|member| member.process != sender)
         {
-            member.inbox.push_back(message.to_vec());
+            if !(member.is_deaf && self.medium == Medium::Lossy) {
+                member.inbox.push_back(message.to_vec());
+            }
         }
     }
 

@@ -20,11 +20,12 @@ use quorate::crdt::Replicated;
 use quorate::crdt::doc::Doc;
 
 pub(super) use authors::{Edit, Removes};
+pub(super) use counters::Precision;
 pub(super) use durability::Losses;
 pub(super) use ledger::View;
 pub(super) use write::{FIRST_VALUE, Token};
 
-use super::super::marks::model::Model;
+use super::marks::model::Model;
 use contents::History;
 use ledger::{ChangeId, Kind, Ledger};
 
@@ -156,8 +157,10 @@ impl Oracle {
         match call {
             Call::Edit(edit) => {
                 ledger.check_edit(edit, before, &after, own)?;
-                if let Some(own) = own {
-                    ledger.enter_marks(edit, doc, &after, own)?;
+                if let Some(own) = own
+                    && ledger.enter_marks(edit, doc, &after, own)?
+                {
+                    self.reached.insert("marks flattened");
                 }
             }
             Call::UndoOrRedo => ledger.check_undo(before, &after, own)?,
@@ -182,6 +185,11 @@ impl Oracle {
         }
         (witness.view, witness.revision) = (after, doc.revision());
         Ok(true)
+    }
+
+    /// How closely the values of counters were checked.
+    pub(super) fn precision(&self) -> Precision {
+        self.ledger.precision.get()
     }
 
     /// Whether two different events have had one dot.

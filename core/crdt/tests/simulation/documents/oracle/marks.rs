@@ -1,7 +1,8 @@
 //! Derives the attributes of each character from the marks that a replica holds.
 //!
 //! It reads only the name and the value of a mark. What the mark covers follows from the user's call, and what it
-//! overwrites from the marks that its author held.
+//! overwrites from the marks that its author held. Where a call flattens a stack of marks, the range of each new one is
+//! checked against what its author saw there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -9,12 +10,12 @@ use std::ops::Range;
 
 use quorate::crdt::doc::{Doc, Place, Shape};
 
-use super::super::super::marks::model::Model;
+use super::super::marks::model::Model;
 use super::ledger::{ChangeId, Ledger, View, WriteId};
 use super::write::Content;
 use super::{Edit, Oracle, Property, Verdict};
 
-/// A call that finds this many marks with one end writes their formatting again.
+/// A call may write the formatting of other characters again only in place of this many marks.
 const DEEPEST_STACK: usize = 15;
 
 /// What the author of a mark saw.
@@ -34,17 +35,18 @@ struct Placed {
 }
 
 impl Ledger {
-    /// Records what the marks of an edit are meant to do.
+    /// Records what the marks of an edit are meant to do. Returns whether it has flattened a stack.
     pub(super) fn enter_marks(
         &mut self,
         edit: &Edit,
         doc: &Doc,
         after: &View,
         own: ChangeId,
-    ) -> Verdict {
+    ) -> Verdict<bool> {
         let change = &self.changes[own];
         let is_mark = |&&id: &&WriteId| self.records[id].write.content == Content::Mark;
-        let is_flattened = change.removed.iter().filter(is_mark).count() >= DEEPEST_STACK;
+        let may_flatten = change.removed.iter().filter(is_mark).count() >= DEEPEST_STACK;
+        let mut has_flattened = false;
         for &id in change.added.iter().filter(is_mark) {
             let write = self.write(id);
             let is_asked = write.owner == edit.target && write.time == edit.time;
@@ -56,21 +58,39 @@ impl Ledger {
                 overwrites: kept.map(|&other| self.records[other].original).collect(),
                 ..Intent::default()
             };
-            if let Some(range) = edit.characters.clone().filter(|_| !is_flattened) {
+            if let Some(mut range) = edit.characters.clone() {
                 let model = Model::of(doc, &text_at(edit.target.as_bytes()));
                 let (name, value) = write.attribute();
+                let shows = |index| model.value(index, name).unwrap_or("null") == value;
                 // The mark of a keystroke can extend that of the previous one.
                 let is_keystroke = matches!(edit.tokens.len(), 1 | 2);
                 let mut start = range.start;
                 while is_keystroke && start > 0 && model.value(start - 1, name) == Some(value) {
                     start -= 1;
                 }
+                let units = doc.mark_range(&edit.target, write.dot).expect("it is held");
+                let index = |units| {
+                    (0..=model.0.len())
+                        .find(|&end| model.units(0..end) >= units)
+                        .unwrap()
+                };
+                let covered = index(units.start)..index(units.end);
+                if may_flatten {
+                    has_flattened |= covered != range;
+                    (start, range) = (covered.start, covered.clone());
+                }
+                let is_right = (start..=range.start).contains(&covered.start)
+                    && covered.end == range.end
+                    && covered.clone().all(shows);
+                Property::Formatting.require(is_right, || {
+                    format!("{edit:?} wrote {name}: {value} over {covered:?}")
+                })?;
                 let rest = range.end..model.0.len();
                 intent.parts = [0..start, range, rest].map(|part| model.string(part));
             }
             self.intents.insert(self.records[id].original, intent);
         }
-        Ok(())
+        Ok(has_flattened)
     }
 
     fn intent(&self, id: WriteId) -> &Intent {

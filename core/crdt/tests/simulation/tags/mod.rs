@@ -1,16 +1,35 @@
 //! Replicas on a simulated network: what syncing costs, and what survives faults.
 
 mod costs;
-mod faults;
+mod ledger;
+mod logs;
 mod network;
 mod replicas;
+mod world;
 
 use quorate::crdt::keyspace::{Operation, TagName};
 use quorate::crdt::{Mutation, ReplicaId};
 use quorate::{Micros, NodeId};
+use quorate_testing::{assert_all_drawn, operations_of, sweep};
 
 const START: Micros = Micros::from_secs(1_800_000_000);
 const YEAR: Micros = Micros::from_secs(365 * 86_400);
+
+#[test]
+fn no_seed_loses_an_accepted_write_unless_its_only_copy_is_destroyed() {
+    sweep(400, world::run);
+}
+
+#[test]
+fn every_public_operation_is_drawn_and_a_fault_strikes_at_every_kind_of_message() {
+    let mut expected = operations_of(&[
+        "quorate::crdt::Mutation",
+        "quorate::crdt::TagStore",
+        "quorate::crdt::keyspace::Operation",
+    ]);
+    expected.extend(world::MESSAGES.map(String::from));
+    assert_all_drawn(expected, 400, world::run);
+}
 
 fn id(node: usize) -> ReplicaId {
     ReplicaId::first(NodeId(node as u64))
