@@ -3,6 +3,7 @@
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
+use crate::scenario::RESTARTS_UNDER_OLD_ID;
 use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};
 
@@ -97,6 +98,8 @@ fn preset(
     scenario: Scenario,
 ) -> Preset {
     let scenario = Scenario {
+        // A preset's name stands for one run in every release.
+        version: RESTARTS_UNDER_OLD_ID,
         name: title.into(),
         ..scenario
     };

@@ -8,7 +8,7 @@ use quorate_testing::{catch_bug, sampled, scaled};
 
 /// The seed that kills each mutant, where it is not 0.
 const RECORDED: &[(&str, u64)] = &[
-    ("commits_own_term_only", 10),
+    ("commits_own_term_only", 11),
     ("vote_outlives_role", 3),
     ("entries_before_hard_state", 1),
     ("change_after_own_commit", 8),

@@ -11,8 +11,8 @@ use super::fault::{Draw, Fault};
 use super::{outside, peace};
 use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{
-    ClockSpec, DiskSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, Scenario, SetSpec,
-    WorkloadSpec, threshold_policy,
+    ClockSpec, DiskSpec, NetworkSpec, PruneSpec, RESTARTS_UNDER_OLD_ID, RaftSpec, ReadSpec,
+    Scenario, SetSpec, WorkloadSpec, threshold_policy,
 };
 
 /// When faults begin: a leader should have been elected.
@@ -51,6 +51,10 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
     let troubled = Micros::from_secs(10 + random.below(31));
     let mut scenario = Scenario::quiet(&format!("Swarm {seed}"), voters);
     scenario.seed = seed;
+    // Released programs still restart with `Replica::new`, which needs every event of its ID.
+    if seed % 4 == 3 {
+        scenario.version = RESTARTS_UNDER_OLD_ID;
+    }
     scenario.autoscale = threshold_policy(voters, voters + workers);
     if workers > 0 {
         scenario.load = crowd(voters);

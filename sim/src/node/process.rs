@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-use quorate::Micros;
 use quorate::crdt::{Replica, ReplicaConfig, ReplicaId};
 use quorate::raft::ConfigError;
+use quorate::{Micros, Random};
 use quorate_host::OpenError;
 
 use super::{Node, Process};
@@ -28,6 +28,8 @@ impl Node {
     pub(crate) fn start(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.note_lost_disks(env);
         let scenario = Arc::clone(&env.scenario);
+        // The first process has no past, so it keeps the short ID that the laboratory shows.
+        let has_session = self.life > 0 && scenario.restarts_in_sessions();
         self.life += 1;
         self.reports = Reports::new(scenario.service.report_interval, env.now);
         if self.id.0 <= u64::from(scenario.voters) || self.has_joined_group() {
@@ -50,11 +52,20 @@ impl Node {
         self.mutant.break_replica(&mut config);
         let durable = self.replica_disk.durable().clone();
         self.entered = durable.retired().unwrap_or_else(|| durable.epoch());
-        let mut replica = Replica::new(config, durable, self.clock.local(env.now));
+        let now = self.clock.local(env.now);
+        let mut replica = if has_session {
+            let random = Random::new(config.seed ^ self.id.0.rotate_left(32)).next_u64();
+            Replica::restart(config, durable, now, random.to_le_bytes())
+        } else {
+            Replica::new(config, durable, now)
+        };
         if scenario.has_sets_of_0_3() {
             replica.replay_version_0_3();
         }
         let (sets, ledger) = env.sets();
+        if has_session {
+            sets.session_begins(self.id);
+        }
         sets.restarted(ledger, self.id, replica.store());
         self.replica = Some(replica);
         self.raft_timer = Micros::MAX;

@@ -26,6 +26,7 @@ use serde::{Deserialize, Serialize};
 use crate::scenario::action::TimedAction;
 
 pub use error::ScenarioError;
+pub(crate) use format::RESTARTS_UNDER_OLD_ID;
 use format::VERSION;
 pub use specs::{
     ClockSpec, DiskSpec, FaultSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, ServiceSpec,
@@ -41,7 +42,8 @@ pub(crate) use format::MAX_BYTES;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the scenario file format. Use 3. In version 2, the sets sync and prune as in release 0.3.0.
+    /// The version of the scenario file format. Use 4. Up to 3, restarted nodes keep their replica ID; in 2, the sets
+    /// sync and prune as in release 0.3.0.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::known_versions))]
     pub version: u32,
     /// The scenario's title, for display.
@@ -186,6 +188,11 @@ impl Scenario {
     /// Whether the sets behave as in release 0.3.0.
     pub(crate) fn has_sets_of_0_3(&self) -> bool {
         self.version == format::SETS_OF_0_3
+    }
+
+    /// Whether a restarted node writes to the sets in a new session, as the guide recommends.
+    pub(crate) fn restarts_in_sessions(&self) -> bool {
+        self.version > format::RESTARTS_UNDER_OLD_ID
     }
 
     /// The kernel's pruning options.

@@ -50,7 +50,7 @@ fn each_deadline_is_missed_by_its_own_mutant() {
 
     for (name, invariant, recorded) in [
         ("returning_worker_rejoins", "Log catch-up", 0),
-        ("old_log_is_not_membership", "Set catch-up", 2),
+        ("old_log_is_not_membership", "Set catch-up", 3),
         ("successor_finishes_removals", "Order outcome", 2),
     ] {
         let mutant = Mutant::find(name).unwrap();

@@ -6,7 +6,7 @@ use quorate::Micros;
 use quorate_sim::fuzz::{Peace, run, swarm};
 use quorate_sim::shrink::{NotFailing, shrink, story};
 use quorate_sim::{Action, Mutant, Scenario};
-use quorate_testing::scaled;
+use quorate_testing::{scaled, sweep};
 use std::ops::ControlFlow;
 
 #[test]
@@ -44,14 +44,14 @@ fn seeds_differ_in_what_they_have() {
 }
 
 #[test]
-fn the_program_as_it_is_breaks_nothing_and_comes_right() {
-    for seed in 0..scaled(250) {
+fn no_seed_breaks_an_invariant_or_fails_to_recover() {
+    sweep(250, |seed| {
         let outcome = run(&swarm(seed)).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
         if seed < scaled(5) {
             assert_eq!(run(&swarm(seed)).unwrap(), outcome, "seed {seed}");
         }
-    }
+    });
 }
 
 /// A scenario that leaves somebody down or cut off is not asked to come right.

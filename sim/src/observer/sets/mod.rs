@@ -57,6 +57,8 @@ struct Seen {
     records: usize,
     /// The highest event of its own that it has told others of, and under which name.
     exposed: Option<Dot>,
+    /// Whether it has restarted in a session, and so never writes under an earlier ID again.
+    has_session: bool,
     /// The table it is in, or was in before it was retired.
     table: Option<Arc<Table>>,
     /// Whether it was retired, and waits to be admitted.
@@ -173,11 +175,19 @@ impl Sets {
         let seen = self.seen.entry(node).or_default();
         if let Some((own, upto)) = told {
             let dot = Dot::new(own, upto.get(own));
-            let broken = (dot.counter > seen.disk.get(own)).then(|| {
-                let durable = seen.disk.get(own);
-                let words = format!("{node} sent {dot} with only {durable} of its events on disk");
-                Finding::of(node, words)
-            });
+            // Its sessions have other IDs on the same node.
+            let authors = upto
+                .iter()
+                .filter(|(author, _)| *author == own || seen.has_session && author.node == node);
+            let mut dots = authors.map(|(author, counter)| Dot::new(author, counter));
+            let broken = dots
+                .find(|dot| dot.counter > seen.disk.get(dot.replica))
+                .map(|dot| {
+                    let durable = seen.disk.get(dot.replica);
+                    let words =
+                        format!("{node} sent {dot} with only {durable} of its events on disk");
+                    Finding::of(node, words)
+                });
             ledger.check(Invariant::PersistBeforeExpose, broken);
             if seen
                 .exposed
@@ -198,13 +208,19 @@ impl Sets {
         }
     }
 
+    /// Records that a node is about to restart in a new session.
+    pub(crate) fn session_begins(&mut self, node: NodeId) {
+        self.seen.entry(node).or_default().has_session = true;
+    }
+
     /// Checks a replica that restarted from its disk. Lost events that no other replica had count as never created.
     pub fn restarted(&mut self, ledger: &mut Ledger, node: NodeId, store: &Store) {
         let own = store.replica();
         let kept = store.table().expand(store.context());
         let exposed = self.seen.get(&node).and_then(|seen| seen.exposed);
         let lost = exposed.filter(|dot| dot.replica == own && !kept.contains(*dot));
-        let broken = lost.map(|dot| {
+        let has_session = self.seen.get(&node).is_some_and(|seen| seen.has_session);
+        let broken = lost.filter(|_| !has_session).map(|dot| {
             let words = format!(
                 "{node} restarted as {own} with {} of its own events, but had already sent {dot}",
                 kept.get(own)
@@ -227,6 +243,7 @@ impl Sets {
             disk_floor: floor,
             records,
             exposed,
+            has_session,
             table: Some(Arc::clone(store.table())),
             is_retired: store.retired().is_some(),
         };

@@ -14,6 +14,8 @@ pub(super) const MILK: &str = "milk";
 /// A cluster without background traffic, and its actions with their times in milliseconds.
 pub(super) fn cluster(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
+    // In later versions, a restarted node writes under a long session ID.
+    scenario.version = 3;
     scenario.until = Micros::from_secs(30);
     scenario.workload.client_operations_per_second_milli = 0;
     scenario.workload.set_operations_per_second_milli = 0;

@@ -21,6 +21,8 @@ const N5: NodeId = NodeId(5);
 /// An idle cluster that n1 offers to lead, with an election timeout of one second.
 fn script(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
+    // In later versions, a restarted node writes under a long session ID.
+    scenario.version = 3;
     scenario.until = Micros::from_secs(12);
     scenario.network.latency_min = Micros::from_millis(20);
     scenario.network.latency_max = Micros::from_millis(20);
