@@ -247,3 +247,54 @@ fn unused_id(store: &Store, theirs: &VersionVector) -> ReplicaId {
         more += 1;
     }
 }
+
+/// Gives a class whose field `document` is a [`Document`] the methods that are the same for all of them.
+macro_rules! sync_methods {
+    ($class:ident) => {
+        #[wasm_bindgen]
+        impl $class {
+            /// The ID under which this replica writes, such as `n1` or `n1~2`.
+            #[wasm_bindgen(getter)]
+            pub fn replica(&self) -> String {
+                self.document.replica()
+            }
+
+            /// Returns the version vector, for `deltaSince` on another replica.
+            ///
+            /// A version only counts events, so it cannot reveal a reused replica ID. `greeting` can.
+            #[wasm_bindgen(unchecked_return_type = "Version")]
+            pub fn version(&self) -> Result<JsValue, QuorateError> {
+                self.document.version()
+            }
+
+            /// Returns the update that a replica at version `since` is missing. Without a version, returns the full
+            /// state.
+            ///
+            /// If two programs used one replica ID, the update may silently omit events. `answer` detects that case.
+            #[wasm_bindgen(js_name = deltaSince, unchecked_return_type = "Update")]
+            pub fn delta_since(
+                &self,
+                #[wasm_bindgen(unchecked_optional_param_type = "Version")] since: &JsValue,
+            ) -> Result<JsValue, QuorateError> {
+                self.document.delta_since(since)
+            }
+
+            /// Returns a sync request: this replica's version and a hash of its state. Pass it to `answer` on another
+            /// replica.
+            #[wasm_bindgen(unchecked_return_type = "Bytes")]
+            pub fn greeting(&self) -> Vec<u8> {
+                self.document.greeting()
+            }
+
+            /// Returns the sync response to a `greeting`: the update that its sender is missing.
+            #[wasm_bindgen(unchecked_return_type = "Update")]
+            pub fn answer(
+                &mut self,
+                #[wasm_bindgen(unchecked_param_type = "Uint8Array")] greeting: &JsValue,
+            ) -> Result<JsValue, QuorateError> {
+                self.document.answer(greeting)
+            }
+        }
+    };
+}
+pub(super) use sync_methods;

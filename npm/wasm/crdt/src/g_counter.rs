@@ -4,7 +4,7 @@ use quorate_crdt as crdt;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::document::Document;
+use super::document::{Document, sync_methods};
 use super::prune;
 use super::replica::IDENTITY;
 use quorate_wasm::argument;
@@ -17,6 +17,8 @@ use quorate_wasm::record::{number, record};
 pub struct GCounter {
     document: Document<crdt::GCounter>,
 }
+
+sync_methods!(GCounter);
 
 #[wasm_bindgen]
 impl GCounter {
@@ -46,48 +48,6 @@ impl GCounter {
     #[wasm_bindgen(getter)]
     pub fn value(&self) -> u128 {
         self.document.value().value()
-    }
-
-    /// The ID under which this replica writes, such as `n1` or `n1~2`.
-    #[wasm_bindgen(getter)]
-    pub fn replica(&self) -> String {
-        self.document.replica()
-    }
-
-    /// Returns the version vector, for `deltaSince` on another replica.
-    ///
-    /// A version only counts events, so it cannot reveal a reused replica ID. `greeting` can.
-    #[wasm_bindgen(unchecked_return_type = "Version")]
-    pub fn version(&self) -> Result<JsValue, QuorateError> {
-        self.document.version()
-    }
-
-    /// Returns the update that a replica at version `since` is missing. Without a version, returns the full
-    /// state.
-    ///
-    /// If two programs used one replica ID, the update may silently omit events. `answer` detects that case.
-    #[wasm_bindgen(js_name = deltaSince, unchecked_return_type = "Update")]
-    pub fn delta_since(
-        &self,
-        #[wasm_bindgen(unchecked_optional_param_type = "Version")] since: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
-        self.document.delta_since(since)
-    }
-
-    /// Returns a sync request: this replica's version and a hash of its state. Pass it to `answer` on another
-    /// replica.
-    #[wasm_bindgen(unchecked_return_type = "Bytes")]
-    pub fn greeting(&self) -> Vec<u8> {
-        self.document.greeting()
-    }
-
-    /// Returns the sync response to a `greeting`: the update that its sender is missing.
-    #[wasm_bindgen(unchecked_return_type = "Update")]
-    pub fn answer(
-        &mut self,
-        #[wasm_bindgen(unchecked_param_type = "Uint8Array")] greeting: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
-        self.document.answer(greeting)
     }
 
     /// Merges an update from `answer` or `deltaSince`.

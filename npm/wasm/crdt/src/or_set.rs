@@ -5,7 +5,7 @@ use quorate_crdt::{self as crdt, Dot, MergeReport, Path, PruneOptions, Replicate
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::document::Document;
+use super::document::{Document, sync_methods};
 use super::prune;
 use quorate_wasm::argument;
 use quorate_wasm::clock::moment;
@@ -24,6 +24,8 @@ pub struct OrSet {
     /// The limits of automatic pruning, if it is on.
     auto_prune: Option<PruneOptions>,
 }
+
+sync_methods!(OrSet);
 
 #[wasm_bindgen]
 impl OrSet {
@@ -117,12 +119,6 @@ impl OrSet {
         self.document.value().store().journal_len()
     }
 
-    /// The ID under which this replica writes, such as `n1` or `n1~2`.
-    #[wasm_bindgen(getter)]
-    pub fn replica(&self) -> String {
-        self.document.replica()
-    }
-
     /// Returns the IDs of the events that added the element. There are several after concurrent additions.
     pub fn dots(
         &self,
@@ -135,42 +131,6 @@ impl OrSet {
             .dots(&element)
             .map(|dot| dot.to_string())
             .collect())
-    }
-
-    /// Returns the version vector, for `deltaSince` on another replica.
-    ///
-    /// A version only counts events, so it cannot reveal a reused replica ID. `greeting` can.
-    #[wasm_bindgen(unchecked_return_type = "Version")]
-    pub fn version(&self) -> Result<JsValue, QuorateError> {
-        self.document.version()
-    }
-
-    /// Returns the update that a replica at version `since` is missing. Without a version, returns the full
-    /// state.
-    ///
-    /// If two programs used one replica ID, the update may silently omit events. `answer` detects that case.
-    #[wasm_bindgen(js_name = deltaSince, unchecked_return_type = "Update")]
-    pub fn delta_since(
-        &self,
-        #[wasm_bindgen(unchecked_optional_param_type = "Version")] since: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
-        self.document.delta_since(since)
-    }
-
-    /// Returns a sync request: this replica's version and a hash of its state. Pass it to `answer` on another
-    /// replica.
-    #[wasm_bindgen(unchecked_return_type = "Bytes")]
-    pub fn greeting(&self) -> Vec<u8> {
-        self.document.greeting()
-    }
-
-    /// Returns the sync response to a `greeting`: the update that its sender is missing.
-    #[wasm_bindgen(unchecked_return_type = "Update")]
-    pub fn answer(
-        &mut self,
-        #[wasm_bindgen(unchecked_param_type = "Uint8Array")] greeting: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
-        self.document.answer(greeting)
     }
 
     /// Merges an update from `answer` or `deltaSince`.
