@@ -44,4 +44,4 @@ jobs:
       - run: cargo test -p quorate
       - run: cargo run -p quorate-cli -- run five-nodes
       # Builds the site and the npm package, and runs their quick tests.
-      - run: cargo xtask test --except native wasm-node
+      - run: cargo xtask test --except native

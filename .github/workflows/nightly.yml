@@ -1,4 +1,4 @@
-# The full tier, with every seed and case, the licences of the dependencies, and other versions of Rust and Node.
+# The full tier, long sweeps of seeds, the licences of the dependencies, and other versions of Rust and Node.
 name: Nightly
 
 on:
@@ -22,6 +22,17 @@ jobs:
       - run: cargo xtask test --full
       - run: cargo xtask test licences
         if: ${{ !cancelled() }}
+
+  seeds:
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    container:
+      image: rust:bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - run: cargo xtask sweep tags members documents host cluster --seeds 0..20000
 
   # A failure here announces what the next update of the pinned versions needs.
   newest:

@@ -7,14 +7,27 @@ use std::env;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::process;
 use crate::workspace::Workspace;
+use crate::{process, rustc_wrapper};
 
-/// The features that are tested and linted natively. That of the command line enables `mutants` in all libraries.
-const FEATURES: &str = "quorate/hmac,quorate-cli/mutants,quorate-simtest/mutants";
+/// The package that gives every selection of native crates the same features.
+const FEATURES: &str = "quorate-features";
 
-/// The tests on public load traces and recorded histories, which are too large for the repository.
-const TRACES: &str = "quorate-sim/traces";
+/// The kernel, with the simulation of its host and the tools of its tests.
+pub(crate) const KERNEL: [&str; 8] = [
+    "quorate",
+    "quorate-autoscale",
+    "quorate-base",
+    "quorate-crdt",
+    "quorate-host",
+    "quorate-raft",
+    "quorate-simtest",
+    "quorate-testkit",
+];
+
+/// The native crates that are not default members.
+pub(crate) const SCHEMA_TESTS: &str = "quorate-schema-tests";
+pub(crate) const BINDGEN: &str = "quorate-bindgen";
 
 /// Lints and documentation also cover the code that writes the schema.
 pub(crate) const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
@@ -23,18 +36,20 @@ pub(crate) const SCHEMA: [&str; 2] = ["--features", "quorate-sim/schema"];
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
 /// The crates that only run as WebAssembly, and are therefore tested and linted for that target.
-pub(crate) const WASM_CRATES: [&str; 7] = [
-    "--package=quorate-engine",
-    "--package=quorate-front",
-    "--package=quorate-wasm*",
-    "--package=quorate-web",
-    "--package=quorate-workbench",
-    "--package=wasm-tests",
-    "--features=quorate-web/mutants",
+pub(crate) const WASM_ONLY: [&str; 6] = [
+    "quorate-engine",
+    "quorate-front",
+    "quorate-wasm*",
+    "quorate-web",
+    "quorate-workbench",
+    "wasm-tests",
 ];
 
-/// The programs of the cluster laboratory.
-pub(crate) const LABORATORY: [&str; 2] = ["--bin=quorate-web", "--bin=quorate-engine"];
+/// With these features, the first screen shares the laboratory's build of the CRDTs.
+pub(crate) const FRONT_FEATURES: &str = "--features=quorate-crdt/serde,quorate-crdt/mutants";
+
+/// The variable that optimizes the CRDTs in a development build, for tests that give them much work.
+pub(crate) const OPTIMIZED_CRDTS: (&str, &str) = ("CARGO_PROFILE_WASM_DEV_OPT_LEVEL", "1");
 
 /// The libraries that do the work of a simulation.
 const LIBRARIES: [&str; 13] = [
@@ -129,13 +144,31 @@ fn set_release_flags(command: &mut Command, target: &str, mut flags: Vec<String>
     command.env(format!("CARGO_TARGET_{target}_RUSTFLAGS"), flags.join(" "));
 }
 
-/// The arguments that select the native build: the default members, with the features that are tested.
-pub(crate) fn native(workspace: &Workspace) -> Vec<&'static str> {
-    let mut arguments = vec!["--features", FEATURES];
+/// The arguments that select native packages, or the default members, with the features that are tested.
+pub(crate) fn native(workspace: &Workspace, packages: &[&str]) -> Vec<String> {
+    let mut arguments = vec![format!("--features={FEATURES}/mutants")];
     if has_public_data(workspace) {
-        arguments.extend(["--features", TRACES]);
+        arguments.push(format!("--features={FEATURES}/traces"));
+    }
+    if packages.is_empty() || packages.contains(&"quorate-cli") {
+        arguments.push("--features=quorate-cli/mutants".into());
+    }
+    if !packages.is_empty() {
+        let selected = packages.iter().chain(&[FEATURES]);
+        arguments.extend(selected.map(|name| format!("--package={name}")));
     }
     arguments
+}
+
+/// Makes a `cargo test` command use the one native build.
+pub(crate) fn native_tests(workspace: &Workspace, cargo: &mut Command, packages: &[&str]) {
+    rustc_wrapper::install(cargo.args(native(workspace, packages)));
+}
+
+/// The arguments that select the crates that only run as WebAssembly.
+pub(crate) fn wasm_crates() -> impl Iterator<Item = String> {
+    let packages = WASM_ONLY.iter().map(|name| format!("--package={name}"));
+    packages.chain(["--features=quorate-web/mutants".into()])
 }
 
 /// Whether the public load traces and recorded histories are beside the checkout.
@@ -181,7 +214,7 @@ pub(crate) fn optimized_at(profile: &str, level: &str) -> [String; 13] {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::{Profile, WASM, command};
+    use super::{FEATURES, KERNEL, Profile, SCHEMA_TESTS, WASM, command, native};
     use crate::process;
     use crate::workspace::Workspace;
 
@@ -208,25 +241,38 @@ mod tests {
         );
     }
 
+    /// Each crate that Cargo would build, with its features.
+    fn tree(arguments: &[impl AsRef<str>]) -> BTreeSet<String> {
+        let mut cargo = command(&Workspace::locate().unwrap());
+        cargo.args(["tree", "--locked", "--prefix=none", "--format={p} {f}"]);
+        let tree = process::capture(cargo.args(arguments.iter().map(AsRef::as_ref))).unwrap();
+        let lines = tree.lines().map(|line| line.trim_end_matches(" (*)"));
+        lines
+            .filter(|line| !line.is_empty())
+            .map(Into::into)
+            .collect()
+    }
+
+    #[test]
+    fn every_selection_of_native_crates_shares_one_build_of_the_libraries() {
+        let workspace = Workspace::locate().unwrap();
+        for packages in [&[][..], &KERNEL, &[SCHEMA_TESTS]] {
+            let mut alone = native(&workspace, &[FEATURES]);
+            // The test of the schema uses only the libraries.
+            alone.extend((packages == [SCHEMA_TESTS]).then(|| "--edges=no-dev".into()));
+            let shared = tree(&alone);
+            let selected = tree(&native(&workspace, packages));
+            let again: Vec<_> = shared.difference(&selected).collect();
+            assert!(
+                again.is_empty(),
+                "{packages:?} gives these further features; add those in xtask/features/Cargo.toml: {again:?}"
+            );
+        }
+    }
+
     #[test]
     fn the_pages_share_one_build_of_leptos_and_leave_out_the_advisor() {
-        let workspace = Workspace::locate().unwrap();
-        let crates = |package: &str| {
-            let mut cargo = command(&workspace);
-            cargo.args([
-                "tree",
-                "--locked",
-                "--edges=no-dev",
-                "--prefix=none",
-                "--format={p} {f}",
-            ]);
-            let tree =
-                process::capture(cargo.args(["--target", WASM, "--package", package])).unwrap();
-            let lines = tree
-                .lines()
-                .map(|line| line.trim_end_matches(" (*)").to_owned());
-            lines.collect::<BTreeSet<_>>()
-        };
+        let crates = |package| tree(&["--edges=no-dev", "--target", WASM, "--package", package]);
         let (front, laboratory) = (crates("quorate-front"), crates("quorate-web"));
         for unused in ["quorate-advisor ", "quorate-manifests "] {
             assert!(

@@ -4,8 +4,8 @@ use std::fs;
 
 use crate::error::Error;
 use crate::lints::Crates;
-use crate::process;
 use crate::workspace::Workspace;
+use crate::{process, rustc_wrapper};
 
 const PROGRAMS: [&str; 4] = [
     "--bin=quorate",
@@ -51,7 +51,8 @@ fn document(
         cargo.arg("--example=event_speed");
     }
     if lints_passed {
-        crates.reuse_lints(workspace, &mut cargo)?;
+        // This reuses the metadata of the lints. It would fail for a library that fails them.
+        rustc_wrapper::install_clippy(&mut cargo);
     }
     process::run(cargo.env("RUSTDOCFLAGS", "-D warnings"))
 }

@@ -26,6 +26,7 @@ mod rustc_wrapper;
 mod schema;
 mod site;
 mod size;
+mod sweep;
 mod test;
 mod tidy;
 mod times;
@@ -77,13 +78,12 @@ enum Command {
     Size,
     /// Measure our own sets beside those of other libraries
     Bench(bench::Options),
-    /// Measure the build and test times of CONTRIBUTING.md, each in a fresh clone
+    /// Compare the CPU times of a cold CI run with their budgets
     Times(times::Options),
-    /// Inject bugs into the code of documents, and list those that no test catches
+    /// Run many seeds of a simulation on all cores
+    Sweep(sweep::Options),
+    /// Inject bugs into documents, replicas and the Raft host, and list those that no test catches
     Mutants(mutants::Options),
-    /// Run the tests of one mutant; `mutants` has Cargo run this
-    #[command(hide = true)]
-    RunMutant(mutants::Runner),
     /// Install the tools that trunk needs; trunk runs this
     #[command(hide = true)]
     TrunkTools,
@@ -126,9 +126,9 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Schema => schema::write(workspace),
         Command::Size => size::run(workspace),
         Command::Bench(options) => bench::run(workspace, options),
-        Command::Times(options) => times::run(workspace, options),
+        Command::Times(options) => times::run(options),
+        Command::Sweep(options) => sweep::run(workspace, options),
         Command::Mutants(options) => mutants::run(workspace, options),
-        Command::RunMutant(runner) => mutants::run_tests(runner),
         Command::TrunkTools => tools::prepare_for_trunk(workspace),
         Command::Site(options) => site::run(workspace, options),
         Command::Tools(options) => tools::print_path(workspace, options),

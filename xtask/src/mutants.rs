@@ -1,47 +1,34 @@
-//! Mutation testing of documents: `cargo-mutants` on a seeded sample of `sync`, `doc` and `text`.
+//! Mutation testing: injects a seeded sample of the bugs that `cargo-mutants` lists, and runs their tests from CI.
+//!
+//! It works in a copy of the checkout, which keeps its build. One mutant is compiled while the previous one is tested.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::{env, fs};
+use std::sync::Mutex;
+use std::{fs, thread};
 
 use clap::Args;
 
 use crate::error::Error;
-use crate::process;
+use crate::sweep::{SEEDS, Simulation};
 use crate::tools::{Tool, Toolbox};
-use crate::workspace::Workspace;
+use crate::workspace::{Workspace, empty_directory};
+use crate::{cargo, process};
 
-/// The code to mutate. What only tests call is left out.
-const SELECTION: [&str; 4] = [
+/// The code to mutate. What only tests and the cluster simulator call is left out.
+const SELECTION: [&str; 6] = [
     "--package=quorate-crdt",
-    "--file=core/crdt/src/{sync,doc,text}/**",
-    "--exclude={check,rules}.rs",
+    "--package=quorate-host",
+    "--file=core/crdt/src/{sync,doc,text,replica,store}/**",
+    "--file=core/host/src/**",
+    "--exclude={check,text_checks,rules,broken,replay,laboratory}.rs",
     "--exclude-re=check_invariants|is_sent_valid|measures",
 ];
 
-/// The arguments of `cargo test` in each round, its filter, and the CPU seconds that mean an endless loop.
-///
-/// A round tests only the survivors of the one before, because an optimized build takes five times as long. `doc::cost`
-/// is left out: it notices a slow algorithm only by running long.
-const ROUNDS: [(&str, &str, u32); 3] = [
-    (
-        "--profile=dev --test=crdt",
-        "doc:: --skip simulation --skip doc::cost --skip text_model --skip damage --skip _small --skip _stable",
-        70,
-    ),
-    (
-        "--profile=dev --package=quorate --lib --test=stored",
-        "",
-        70,
-    ),
-    (
-        "--test=crdt",
-        "doc:: hostile::documents --skip doc::cost",
-        300,
-    ),
-];
+/// A test program that needs more CPU seconds than this is in an endless loop.
+const CPU_SECONDS: u32 = 200;
 
 /// Which mutants to test.
 #[derive(Debug, Args)]
@@ -49,164 +36,258 @@ pub(crate) struct Options {
     /// The seed of the sample
     #[arg(long, default_value_t = 0)]
     seed: u64,
-    /// The size of the sample. About one mutant in seven does not compile
-    #[arg(long, default_value_t = 120)]
+    /// How many mutants to test. Those that do not compile are not counted
+    #[arg(long, default_value_t = 40)]
     count: usize,
-    /// Draw only from the mutants whose names contain this text, such as `sync/link.rs`
-    #[arg(long, value_name = "TEXT", default_value = "")]
-    only: String,
+    /// Draw only from the mutants whose names contain one of these texts, such as `sync/link.rs`
+    #[arg(long, value_name = "TEXT", num_args = 1..)]
+    only: Vec<String>,
     /// How many mutants to test at once
     #[arg(long, default_value_t = 2)]
     jobs: usize,
 }
 
-/// The test program that Cargo asks its runner to run.
-#[derive(Debug, Args)]
-pub(crate) struct Runner {
-    seconds: u32,
-    program: PathBuf,
-    #[arg(allow_hyphen_values = true)]
-    arguments: Vec<String>,
+/// The tests of one part of the code.
+struct Tests {
+    /// Each program's package and name, and the arguments that select the tests. Likely failures come first.
+    programs: &'static [(&'static str, &'static str, &'static str)],
+    simulations: &'static [Simulation],
+}
+
+impl Tests {
+    fn of(mutant: &str) -> Self {
+        use Simulation::{Documents, Histories, Host, Members, Tags};
+        const CRDT: &str = "quorate-crdt";
+        let (programs, simulations): (&[_], &[_]) = if mutant.starts_with("core/host/") {
+            let programs = &[
+                ("quorate-host", "host", ""),
+                ("quorate-simtest", "simtest", ""),
+            ];
+            (programs, &[Host])
+        } else if mutant.contains("/replica/") {
+            let programs = &[
+                (CRDT, "simulation", "tags::"),
+                (CRDT, "crdt", "--skip doc::"),
+            ];
+            (programs, &[Tags, Members])
+        } else if mutant.contains("/store/") {
+            let programs = &[(CRDT, "simulation", ""), (CRDT, "crdt", "")];
+            (programs, &[Tags, Members, Documents, Histories])
+        } else {
+            let programs = &[(CRDT, "crdt", "doc"), (CRDT, "simulation", "documents::")];
+            (programs, &[Histories, Documents])
+        };
+        Self {
+            programs,
+            simulations,
+        }
+    }
+
+    /// Returns the first failure of the programs in `directory`.
+    fn run(&self, checkout: &Path, directory: &Path) -> Result<Option<String>, Error> {
+        let quick = self
+            .programs
+            .iter()
+            .map(|&(_, name, filter)| (name, filter, None));
+        let sweeps = self.simulations.iter().map(|simulation| {
+            let [_, name, filter] = simulation.tests();
+            (name, filter, Some(simulation.ci_seeds()))
+        });
+        for (name, filter, seeds) in quick.chain(sweeps) {
+            let limits = format!("ulimit -t {CPU_SECONDS}; ulimit -v 6000000; exec \"$@\"");
+            let mut shell = process::command("sh");
+            shell.args(["-c", &limits, "sh"]).arg(directory.join(name));
+            shell
+                .args(filter.split_whitespace())
+                .arg("--test-threads=1");
+            shell.envs(seeds.map(|seeds| (SEEDS, seeds)));
+            if let Some(failure) = first_failure(shell.current_dir(checkout))? {
+                return Ok(Some(failure));
+            }
+        }
+        Ok(None)
+    }
 }
 
 /// Tests a sample, and prints the mutants that no test caught.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     let tools = Toolbox::complete(workspace, &[Tool::Mutants])?;
-    let all = process::capture(cargo_mutants(workspace, &tools).arg("--list"))?;
-    let sample = sample(&all, &options.only, options.seed, options.count);
-    let output = workspace.target().join(format!("mutants-{}", options.seed));
-    leave_out(all.lines().filter(|name| !sample.contains(name)), &output)?;
-    let xtask = env::current_exe().map_err(Error::file(workspace.root()))?;
-
-    let read = |list: &str| {
-        fs::read_to_string(output.join(format!("mutants.out/{list}.txt"))).unwrap_or_default()
+    let cache = workspace.target().join("mutants");
+    let mut copy = process::command("bash");
+    copy.args([".ci/cached", "true"])
+        .env("QUORATE_CI_CACHE", &cache);
+    process::capture(copy.current_dir(workspace.root()))?;
+    let checkout = &cache.join("quorate-ci/checkout");
+    let list = |arguments: &[&str]| {
+        let mut command = tools.command("cargo-mutants");
+        command
+            .args(["mutants", "--list", "--colors=never"])
+            .args(arguments);
+        process::capture(command.current_dir(checkout))
     };
-    let mut viable = sample.len();
-    for (build, filter, seconds) in ROUNDS {
-        let runner = format!(
-            "--config=target.'cfg(unix)'.runner=['{}','run-mutant','{seconds}']",
-            xtask.display()
-        );
-        let mut test = cargo_mutants(workspace, &tools);
-        test.args([
-            "--iterate",
-            "--features=serde,mutants",
-            "--gitignore=true",
-            "--timeout=3000",
-            "--caught",
-        ])
-        .args(
-            build
-                .split(' ')
-                .chain([&*runner])
-                .map(|argument| format!("--cargo-arg={argument}")),
-        )
-        .arg(format!("--jobs={}", options.jobs))
-        .arg("--output")
-        .arg(&output)
-        .args(["--", "--", "--test-threads=1"])
-        .args(filter.split_whitespace())
-        .env("QUORATE_EFFORT", "100")
-        .env("CARGO_PROFILE_DEV_DEBUG", "none");
-        let status = test.status().map_err(Error::file(workspace.root()))?;
-        // 2 and 3 say that a mutant survived or timed out.
-        if !matches!(status.code(), Some(0 | 2 | 3)) {
-            return Err(Error::Other(format!(
-                "cargo-mutants ended with {status}; see {}",
-                output.display()
-            )));
+    let all = list(&SELECTION)?;
+    let mut candidates = shuffled(&all, options);
+    // Up to half of them may not compile.
+    candidates.truncate(2 * options.count + 20);
+    let positions = candidates.iter().filter_map(|name| name.split(' ').next());
+    let pattern = format!("--re={}", positions.collect::<Vec<_>>().join("|"));
+    let diffs = list(&[&SELECTION[..], &["--diff", &pattern]].concat())?;
+    // The lock also keeps a second mutant out of the copy.
+    let queue = Mutex::new((candidates.into_iter(), options.count));
+    let work = |directory: PathBuf| {
+        let mut verdicts = Vec::new();
+        loop {
+            let mut queue = queue.lock().expect("no job panics");
+            let Some(name) = queue.0.next().filter(|_| queue.1 > 0) else {
+                return Ok::<_, Error>(verdicts);
+            };
+            let patch = patch_of(&diffs, name);
+            if !compile(workspace, checkout, &patch, &Tests::of(name), &directory)? {
+                println!("does not compile: {name}");
+                continue;
+            }
+            queue.1 -= 1;
+            drop(queue);
+            let failure = Tests::of(name).run(checkout, &directory)?;
+            match &failure {
+                Some(failure) => println!("caught: {name}\n    {failure}"),
+                None => println!("NOT CAUGHT: {name}"),
+            }
+            verdicts.push((name, failure.is_some()));
         }
-        viable -= read("unviable").lines().count();
-        if status.success() {
-            break;
-        }
-    }
-    let missed = read("missed") + &read("timeout");
-    println!("\nNot caught:\n{missed}");
+    };
+    let verdicts = thread::scope(|scope| {
+        let start = |job| {
+            let directory = cache.join(format!("job-{job}"));
+            scope.spawn(move || work(directory))
+        };
+        let jobs: Vec<_> = (0..options.jobs.max(1)).map(start).collect();
+        let ended = jobs
+            .into_iter()
+            .map(|job| job.join().expect("no job panics"));
+        ended.collect::<Result<Vec<_>, _>>()
+    })?;
+    let (caught, missed): (Vec<_>, Vec<_>) = verdicts.concat().into_iter().partition(|it| it.1);
     println!(
-        "Caught {} of the {viable} mutants that compile.",
-        viable - missed.lines().count()
+        "\nCaught {} of {} mutants.",
+        caught.len(),
+        caught.len() + missed.len()
     );
+    for (name, _) in missed {
+        println!("Not caught: {name}");
+    }
     Ok(())
 }
 
-/// Runs the tests of one mutant, and stops at the first failure.
-pub(crate) fn run_tests(runner: &Runner) -> Result<(), Error> {
-    let Runner {
-        seconds,
-        program,
-        arguments,
-    } = runner;
-    let script = format!("ulimit -t {seconds}; ulimit -v 6000000; exec \"$0\" \"$@\"");
-    let mut shell = process::command("sh");
-    shell.args(["-c", &script]).arg(program).args(arguments);
-    let mut tests = shell
-        .stdout(Stdio::piped())
-        .spawn()
-        .map_err(Error::file(Path::new("sh")))?;
+/// Builds the test programs with a patch, and copies them into `directory`. Returns whether they compile.
+fn compile(
+    workspace: &Workspace,
+    checkout: &Path,
+    patch: &str,
+    tests: &Tests,
+    directory: &Path,
+) -> Result<bool, Error> {
+    empty_directory(directory)?;
+    let file = directory.join("mutant.patch");
+    fs::write(&file, patch).map_err(Error::file(&file))?;
+    let apply = |options: &[&str]| {
+        let mut git = process::command("git");
+        process::capture(
+            git.arg("apply")
+                .args(options)
+                .arg(&file)
+                .current_dir(checkout),
+        )
+    };
+    let mut cargo = process::command("cargo");
+    cargo.args(["test", "--no-run", "--color=never"]);
+    cargo.current_dir(checkout).env_remove("CARGO_TARGET_DIR");
+    let packages: Vec<&str> = tests.programs.iter().map(|it| it.0).collect();
+    cargo::native_tests(workspace, &mut cargo, &packages);
+    cargo.args(tests.programs.iter().flat_map(|it| ["--test", it.1]));
+    apply(&[])?;
+    let output = cargo.output().map_err(Error::file(checkout))?;
+    apply(&["--reverse"])?;
+    let log = String::from_utf8_lossy(&output.stderr);
+    let mutated = patch.split('/').nth(2).unwrap_or_default();
+    if !output.status.success() && !log.contains(&format!("`quorate-{mutated}` (lib)")) {
+        return Err(Error::Other(format!("the tests do not compile:\n{log}")));
+    }
+    // Each line is `Executable tests/NAME/main.rs (PATH)`.
+    for line in log
+        .lines()
+        .filter(|line| line.contains("Executable tests/"))
+    {
+        let name = line.split('/').nth(1).unwrap_or_default();
+        let program = checkout.join(line.split(['(', ')']).nth(1).unwrap_or_default());
+        fs::copy(&program, directory.join(name)).map_err(Error::file(&program))?;
+    }
+    Ok(output.status.success())
+}
+
+/// Runs tests until one fails.
+fn first_failure(program: &mut Command) -> Result<Option<String>, Error> {
+    let started = program.stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+    let mut tests = started.map_err(Error::file(Path::new("sh")))?;
     let lines = BufReader::new(tests.stdout.take().expect("it is piped")).lines();
     let failure = lines
         .map_while(Result::ok)
-        .find(|line| line.ends_with("... FAILED"));
+        .find(|line| line.contains("FAILED"));
     if failure.is_some() {
         let _ = tests.kill();
     }
-    let status = tests.wait().map_err(Error::file(program))?;
-    match failure {
-        None if status.success() => Ok(()),
-        _ => {
-            Err(Error::Other(failure.unwrap_or_else(|| {
-                format!("the tests ended with {status}")
-            })))
-        }
-    }
+    let status = tests.wait().map_err(Error::file(Path::new("sh")))?;
+    Ok(failure.or_else(|| (!status.success()).then(|| format!("the tests ended with {status}"))))
 }
 
-fn cargo_mutants(workspace: &Workspace, tools: &Toolbox) -> Command {
-    let mut command = tools.command("cargo-mutants");
-    command
-        .arg("mutants")
-        .args(SELECTION)
-        .current_dir(workspace.root());
-    command
+/// Cuts the diff of one mutant out of a listing, in which each follows its name.
+fn patch_of(diffs: &str, name: &str) -> String {
+    let file = name.split(':').next().unwrap_or_default();
+    let lines = diffs.lines().skip_while(|line| *line != name);
+    let hunks = lines.skip_while(|line| !line.starts_with("@@"));
+    let hunks = hunks.take_while(|line| line.starts_with([' ', '+', '-', '@']));
+    let hunks: String = hunks.flat_map(|line| [line, "\n"]).collect();
+    format!("--- a/{file}\n+++ b/{file}\n{hunks}")
 }
 
-/// The same seed draws the same lines from the same list.
-fn sample<'a>(list: &'a str, only: &str, seed: u64, count: usize) -> Vec<&'a str> {
-    let mut names: Vec<&str> = list.lines().filter(|name| name.contains(only)).collect();
+/// The same seed gives the same order.
+fn shuffled<'a>(list: &'a str, options: &Options) -> Vec<&'a str> {
+    let is_wanted = |name: &&str| options.only.iter().any(|text| name.contains(text));
+    let mut names: Vec<&str> = list.lines().collect();
+    names.retain(|name| options.only.is_empty() || is_wanted(name));
     names.sort_by_cached_key(|name| {
         let mut hasher = DefaultHasher::new();
-        (seed, name).hash(&mut hasher);
+        (options.seed, name).hash(&mut hasher);
         hasher.finish()
     });
-    names.truncate(count);
     names
-}
-
-/// Lists mutants as already caught, which makes `--iterate` skip them. `--re` would let all deleted fields through.
-fn leave_out<'a>(names: impl Iterator<Item = &'a str>, output: &Path) -> Result<(), Error> {
-    let lists = output.join("mutants.out");
-    let _ = fs::remove_dir_all(&lists);
-    fs::create_dir_all(&lists).map_err(Error::file(&lists))?;
-    let file = lists.join("previously_caught.txt");
-    fs::write(
-        &file,
-        names.flat_map(|name| [name, "\n"]).collect::<String>(),
-    )
-    .map_err(Error::file(&file))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::sample;
+    use super::{Options, patch_of, shuffled};
 
     #[test]
     fn a_seed_fixes_the_sample() {
-        let list = ('a'..='z')
-            .flat_map(|name| [name, '\n'])
-            .collect::<String>();
-        assert_eq!(sample(&list, "", 1, 5), sample(&list, "", 1, 9)[..5]);
-        assert_ne!(sample(&list, "", 1, 5), sample(&list, "", 2, 5));
-        assert_eq!(sample(&list, "q", 1, 5), ["q"]);
+        let sample = |seed, only: &[&str]| {
+            let only = only.iter().map(ToString::to_string).collect();
+            let options = Options {
+                seed,
+                count: 1,
+                only,
+                jobs: 1,
+            };
+            shuffled("a\nb\nc\nd\ne\nf", &options)
+        };
+        assert_eq!(sample(1, &[]), sample(1, &[]));
+        assert_ne!(sample(1, &[]), sample(2, &[]));
+        assert_eq!(sample(1, &["e", "x"]), ["e"]);
+    }
+
+    #[test]
+    fn a_patch_has_the_lines_of_one_mutant() {
+        let diffs =
+            "f:1\n--- f\n+++ one\n@@ 1\n-a\n\nf:2\n--- f\n+++ two\n@@ 2\n b\n+c\n\nf:3\n@@ 3\n";
+        assert_eq!(patch_of(diffs, "f:2"), "--- a/f\n+++ b/f\n@@ 2\n b\n+c\n");
     }
 }

@@ -134,6 +134,14 @@ const LOADING: &str = "export type InitInput";
 /// The same for our own scripts, which are the only ones that load it.
 const LOAD: &str = "declare const load: import(\"./module.js\").Load;\nexport default load;\n";
 
+/// What a build for tests contains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Contents {
+    Everything,
+    /// The scripts and the main module, without types. It shares its libraries with the first screen.
+    MainModule,
+}
+
 /// What to build.
 #[derive(Debug, Default, Args)]
 pub(crate) struct PackOptions {
@@ -147,7 +155,21 @@ pub(crate) fn pack_alone(workspace: &Workspace, options: &PackOptions) -> Result
     let tools = Toolbox::complete(workspace, tools(Profile::Release))?;
     let is_wanted =
         |name: &str| options.only.is_empty() || options.only.iter().any(|it| it == name);
-    let tarball = build(workspace, &tools, Profile::Release, is_wanted)?;
+    let dist = workspace.path("npm/dist");
+    let (wanted, kept): (Vec<&Module>, _) =
+        MODULES.iter().partition(|module| is_wanted(module.name));
+    let kept = generated(&dist, &kept)?;
+    empty_directory(&dist)?;
+    for (file, bytes) in kept {
+        fs::write(&file, bytes).map_err(Error::file(&file))?;
+    }
+    let tarball = build(
+        workspace,
+        &tools,
+        Profile::Release,
+        &wanted,
+        Contents::Everything,
+    )?;
     println!("{}", tarball.display());
     Ok(())
 }
@@ -157,9 +179,13 @@ pub(crate) fn pack(
     workspace: &Workspace,
     tools: &Toolbox,
     profile: Profile,
+    contents: Contents,
 ) -> Result<PathBuf, Error> {
     tools.require(self::tools(profile))?;
-    let tarball = build(workspace, tools, profile, |_| true);
+    let is_wanted = |module: &&Module| contents == Contents::Everything || module.name == "quorate";
+    let wanted: Vec<&Module> = MODULES.iter().filter(is_wanted).collect();
+    empty_directory(&workspace.path("npm/dist"))?;
+    let tarball = build(workspace, tools, profile, &wanted, contents);
     if profile == Profile::Development {
         // npm installs and publishes whatever is there, which must never be a development build.
         empty_directory(&workspace.path("npm/dist"))?;
@@ -184,21 +210,15 @@ fn build(
     workspace: &Workspace,
     tools: &Toolbox,
     profile: Profile,
-    is_wanted: impl Fn(&str) -> bool,
+    wanted: &[&Module],
+    contents: Contents,
 ) -> Result<PathBuf, Error> {
     let dist = workspace.path("npm/dist");
-    let (wanted, kept): (Vec<&Module>, _) =
-        MODULES.iter().partition(|module| is_wanted(module.name));
-    let kept = generated(&dist, &kept)?;
-    empty_directory(&dist)?;
-    for (file, bytes) in kept {
-        fs::write(&file, bytes).map_err(Error::file(&file))?;
-    }
     // For a release, Cargo compiles one module at a time, and the last step of that takes one core.
     thread::scope(|scope| {
         let mut finishing = Vec::new();
         for module in wanted {
-            let compiled = compile(workspace, module, profile)?;
+            let compiled = compile(workspace, module, profile, contents)?;
             let dist = &dist;
             finishing.push(scope.spawn(move || {
                 finish(workspace, module, profile, &compiled, dist, tools)?;
@@ -214,8 +234,10 @@ fn build(
     })?;
     copy_entries(&workspace.path("npm/src"), &dist)?;
     tools.install_locked(&workspace.path("npm"))?;
-    write_types(workspace, tools)?;
-    declare(workspace, tools)?;
+    if contents == Contents::Everything {
+        write_types(workspace, tools)?;
+        declare(workspace, tools)?;
+    }
     process::run(
         tools
             .command("node")
@@ -270,12 +292,25 @@ fn generated(dist: &Path, modules: &[&Module]) -> Result<Vec<(PathBuf, Vec<u8>)>
 }
 
 /// Compiles a module, and returns its file.
-fn compile(workspace: &Workspace, module: &Module, profile: Profile) -> Result<PathBuf, Error> {
+fn compile(
+    workspace: &Workspace,
+    module: &Module,
+    profile: Profile,
+    contents: Contents,
+) -> Result<PathBuf, Error> {
     let mut cargo = cargo::command(workspace);
     let mut directory = workspace.target();
-    if profile == Profile::Development {
+    if contents == Contents::MainModule {
+        cargo.arg("build").args(cargo::front(profile));
+        cargo.args([
+            cargo::FRONT_FEATURES,
+            "--package=quorate-wasm-crdt",
+            "--lib",
+        ]);
+    } else if profile == Profile::Development {
         // The first call builds all modules, with the page's features, and so with the page's kernel.
         cargo.arg("build").args(cargo::page(profile));
+        cargo.envs([cargo::OPTIMIZED_CRDTS]);
         cargo.args(["--package=quorate-wasm-*", "--lib"]);
     } else {
         // Cargo locks its directory, and the page is linked at the same time.

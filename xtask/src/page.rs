@@ -13,6 +13,9 @@ use crate::process;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
+/// The variable that keeps trunk's hook from building the other pages.
+pub(crate) const FIRST_SCREEN_ONLY: &str = "QUORATE_FIRST_SCREEN_ONLY";
+
 /// What a build of the page needs.
 pub(crate) const fn tools(profile: Profile) -> &'static [Tool] {
     match profile {
@@ -55,7 +58,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "on two cores, 3 to 7 minutes for the first screen and as long again for the rest; seconds after an edit"
+            "on two cores, about 4 minutes for the first screen and as long again for the rest; seconds after an edit"
         }
         Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
     };
@@ -86,15 +89,18 @@ pub(crate) fn build_alone(workspace: &Workspace, options: &BuildOptions) -> Resu
     fs::write(&page, with_preview_at(&text, url)).map_err(Error::file(&page))
 }
 
-/// Builds the page into `dist/` for tests and measurements.
+/// Builds the site into `dist/` for tests and measurements.
 pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     tools.require(self::tools(profile))?;
-    let mut trunk = trunk(workspace, tools, "build", profile);
-    if profile == Profile::Development {
-        // With the laboratory's features, the first screen needs no build of the CRDTs of its own.
-        trunk.arg("--features=quorate-crdt/serde,quorate-crdt/mutants");
-    }
-    process::run(&mut trunk)
+    // The site shares its libraries with the npm package, whose tests need them optimized.
+    process::run(trunk(workspace, tools, "build", profile).envs([cargo::OPTIMIZED_CRDTS]))
+}
+
+/// Builds only the first screen into `dist/`, as `serve` does.
+pub(crate) fn build_first_screen(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
+    tools.require(self::tools(Profile::Development))?;
+    let mut trunk = trunk(workspace, tools, "build", Profile::Development);
+    process::run(trunk.env(FIRST_SCREEN_ONLY, "1"))
 }
 
 /// Installs the tools and compiles the page at the same time, because each alone leaves a core idle for long stretches.
@@ -103,16 +109,16 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
     thread::scope(|scope| {
         scope.spawn(|| {
             process::label_output(Some("page"));
-            // Cargo would start the CRDTs last, and they keep only one core busy for a minute.
-            for targets in [&["--package=quorate-crdt", "--lib"][..], &[]] {
-                let mut cargo = cargo::command(workspace);
-                cargo.args(["build", "--locked"]);
-                if profile == Profile::Release {
-                    cargo::release_page(&mut cargo);
-                }
-                // Trunk reports a compile error again, and then waits for the fix.
-                let _ = process::run(cargo.args(cargo::front(profile)).args(targets));
+            let mut cargo = cargo::command(workspace);
+            cargo
+                .args(["build", "--locked"])
+                .args(cargo::front(profile));
+            match profile {
+                Profile::Development => _ = cargo.arg(cargo::FRONT_FEATURES),
+                Profile::Release => cargo::release_page(&mut cargo),
             }
+            // Trunk reports a compile error again, and then waits for the fix.
+            let _ = process::run(&mut cargo);
         });
         Toolbox::complete(workspace, tools(profile))
     })
@@ -127,6 +133,9 @@ fn with_preview_at(page: &str, url: &str) -> String {
 fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
     let mut trunk = tools.command("trunk");
     configure(trunk.current_dir(workspace.root()), action, profile);
+    if profile == Profile::Development {
+        trunk.arg(cargo::FRONT_FEATURES);
+    }
     trunk
 }
 

@@ -13,7 +13,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{laboratory, pack, process, workbench};
+use crate::{laboratory, pack, page, process, workbench};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
@@ -52,11 +52,15 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     if profile == Profile::Release {
         pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
     }
-    if !html.contains(SERVED) {
+    let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
+    if !html.contains(SERVED) && !is_alone {
         return build(workspace, profile, &staged);
     }
     write_pages(&staged, &[laboratory::PAGE, workbench::PAGE], PLACEHOLDER)?;
     write_pages(&staged, &MANUAL, PLACEHOLDER)?;
+    if is_alone {
+        return Ok(());
+    }
     let program = env::current_exe().map_err(Error::file(workspace.root()))?;
     process::command(&program)
         .args(["site", "--into"])

@@ -180,7 +180,7 @@ test("on a phone, it fits and works by touch", async ({ browser }) => {
   await context.close();
 });
 
-test("the first screen and the manual open without a network", QUICK, async ({ page }) => {
+test("the first screen and the manual open without a network", CI, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
     await page.goto(`http://127.0.0.1:${server.address().port}/#d1.AA`);

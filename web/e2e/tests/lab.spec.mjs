@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { Lab } from "./lab.mjs";
-import { BOTH, CI, QUICK, RELEASE } from "./tags.mjs";
+import { BOTH, CI, RELEASE } from "./tags.mjs";
 
 let lab;
 
@@ -14,7 +14,7 @@ test.afterEach(() => {
   expect(lab.complaints).toEqual([]);
 });
 
-test("a leader appears, and another when it crashes", QUICK, async () => {
+test("a leader appears, and another when it crashes", CI, async () => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);

@@ -1,11 +1,11 @@
 // The manual's search, page tree, code samples and theme switch.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
-import { CI, QUICK } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
 test.use({ permissions: ["clipboard-read", "clipboard-write"] });
 
-test("a search by keyboard loads the index, forgives a typo and opens the section", QUICK, async ({ page }) => {
+test("a search by keyboard loads the index, forgives a typo and opens the section", CI, async ({ page }) => {
   await page.goto("/manual/guides/undo.html");
   await expect(page.locator("pre .hljs-keyword").first()).toBeVisible();
   const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));

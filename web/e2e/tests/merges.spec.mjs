@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { QUICK } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
 const inspector = (page) => page.getByRole("region", { name: "Merge", exact: true });
 const summary = (page) => page.getByRole("note", { name: "Summary of the stage" });
@@ -15,7 +15,7 @@ async function openShowcase(lab) {
   await expect(lab.headline).toContainText("“milk” survives, although n1 removed it.");
 }
 
-test("the three carts show what merged, why milk survived, and why a tombstone waits", QUICK, async ({ lab, page }) => {
+test("the three carts show what merged, why milk survived, and why a tombstone waits", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await openShowcase(lab);
   const operand = (name) => inspector(page).getByRole("group", { name });
@@ -53,7 +53,7 @@ test("merges are stepped through until the replicas converge", async ({ lab, pag
   await expect(summary(page)).toContainText(/All 3 replicas converged at 0:20\.\d+/);
 });
 
-test("a conflict made on the cards survives a visit to another subject", QUICK, async ({ lab, page }) => {
+test("a conflict made on the cards survives a visit to another subject", CI, async ({ lab, page }) => {
   await lab.navigation.getByRole("link", { name: "Merges" }).click();
   await lab.follow("Explore freely");
   await lab.faster(3);

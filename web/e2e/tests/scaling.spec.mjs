@@ -2,12 +2,12 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { CI, QUICK } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
 const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
 
-test("the first flash crowd pauses at its scale-out, with the whole reason in view", QUICK, async ({ lab, page }) => {
+test("the first flash crowd pauses at its scale-out, with the whole reason in view", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.choose("flash-crowd");
   const decision = decisionOf(page);

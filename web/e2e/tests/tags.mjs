@@ -1,13 +1,13 @@
 // Tags that choose the tiers in which a test runs. An untagged test runs in the full tier, on the development build.
 
 /**
- * Runs in every tier, and on the release build: one test for each page and subject.
+ * Runs in every tier, and on the release build. The quick tier builds only the first screen.
  * @type {import("@playwright/test").TestDetails}
  */
 export const QUICK = { tag: ["@quick", "@both"] };
 
 /**
- * Runs in CI and the full tier, and on the release build: accessibility, released links and the main features.
+ * Runs in CI and the full tier, and on the release build: each page and subject, accessibility and released links.
  * @type {import("@playwright/test").TestDetails}
  */
 export const CI = { tag: ["@ci", "@both"] };

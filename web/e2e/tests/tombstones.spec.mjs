@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { CI, QUICK } from "./tags.mjs";
+import { CI } from "./tags.mjs";
 
 /** Opens the preset and returns a function that shows it, paused, at a number of seconds. */
 async function openPreset(lab) {
@@ -25,7 +25,7 @@ const life = (page, element) =>
 const classicSet = (page) => page.getByRole("region", { name: "Classic OR-Set" });
 const resurrected = (page) => classicSet(page).getByText("milk is back");
 
-test("a tombstone is created, spreads, becomes safe and is pruned", QUICK, async ({ lab, page }) => {
+test("a tombstone is created, spreads, becomes safe and is pruned", CI, async ({ lab, page }) => {
   const visit = await openPreset(lab);
   await visit(3.1);
   await expect(life(page, "bread")).toContainText("on 1 of 3 nodes, waiting for n2 and n3");

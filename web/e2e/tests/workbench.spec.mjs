@@ -7,7 +7,7 @@ import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test as base } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { Lab } from "./lab.mjs";
-import { BOTH, CI, QUICK } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 import { drop, shared, Workbench, WORLD_CUP } from "./workbench.mjs";
 
 /** The command line's scores. To record them again, set `QUORATE_RECORD_WITH` to the path of `quorate`. */
@@ -68,7 +68,7 @@ base("a phone shows the advice and its download, asks for a capacity, and rememb
   await expect(bench.card("Scores")).toBeVisible();
 });
 
-test("the saved manifest changes only the advised lines, and gives the promised numbers", QUICK, async ({ bench, page }) => {
+test("the saved manifest changes only the advised lines, and gives the promised numbers", CI, async ({ bench, page }) => {
   // The capacity follows from the recorded replicas and the CPU target, which the advice changes.
   const replicas = (row) => 3 + Math.abs((row % 12) - 6);
   const day = csv((row) => [replicas(row) * 24_000, replicas(row)], 144, { step: 10 }).replace("\n", ",replicas\n");

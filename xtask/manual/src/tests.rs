@@ -1,8 +1,12 @@
 //! Tests on the real manual, and on small pages for the cases that it may not contain.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::process::Command;
 
-use crate::paths::{relative, resolve};
+use pulldown_cmark::{Event, Parser, Tag};
+
+use crate::paths::{is_markdown, relative, resolve};
 use crate::{checkout, page, site};
 
 /// The addresses outside the manual that its pages link to or embed. The empty one is the site's root.
@@ -66,6 +70,46 @@ fn every_link_image_and_anchor_resolves() {
         }
     }
     assert!(anchors > 100, "only {anchors} anchors were checked");
+}
+
+/// The manual serves only some of the Markdown files, and shows a link to source code as text.
+#[test]
+fn every_link_in_the_repository_leads_to_a_file_and_a_heading() {
+    let mut git = Command::new("git");
+    git.args([
+        "ls-files",
+        "--cached",
+        "--others",
+        "--exclude-standard",
+        "*.md",
+    ]);
+    let listing = String::from_utf8(git.current_dir(checkout()).output().unwrap().stdout).unwrap();
+    assert!(listing.contains("CONTRIBUTING.md"));
+    let read = |file: &str| fs::read_to_string(checkout().join(file)).unwrap_or_default();
+    for source in listing.lines() {
+        for event in Parser::new(&read(source)) {
+            let Event::Start(Tag::Link { dest_url: link, .. } | Tag::Image { dest_url: link, .. }) =
+                event
+            else {
+                continue;
+            };
+            let (path, anchor) = link.split_once('#').unwrap_or((&link, ""));
+            let target = match path {
+                "" => source.to_owned(),
+                _ if path.contains(':') => continue,
+                _ => resolve(source, path),
+            };
+            assert!(
+                checkout().join(&target).exists(),
+                "{source}: {link} does not exist"
+            );
+            if !anchor.is_empty() && is_markdown(&target) {
+                let sections = page::render(&checkout(), &target, &read(&target)).sections;
+                let has_heading = sections.iter().any(|section| section.anchor == anchor);
+                assert!(has_heading, "{source}: {link} has no heading");
+            }
+        }
+    }
 }
 
 #[test]

@@ -32,14 +32,17 @@ pub(super) struct Context<'a> {
 }
 
 impl Context<'_> {
+    /// Whether only the first screen and the main module of the npm package are built.
+    pub(super) fn is_minimal(&self) -> bool {
+        self.selection == Selection::Quick && self.profile == Profile::Development
+    }
+
     /// A command in the root of the workspace, with the tools and the tier's number of seeds.
     pub(super) fn command(&self, program: &str) -> Command {
         let mut command = self.tools.command(program);
         command.current_dir(self.workspace.root());
         if self.is_full {
-            // A setting that was left in the shell may add seeds, but must not thin out the full tier.
-            let percent = env::var(EFFORT).ok().and_then(|it| it.parse().ok());
-            command.env(EFFORT, percent.unwrap_or(0_u64).max(100).to_string());
+            use_all_seeds(&mut command);
         }
         command
     }
@@ -54,6 +57,13 @@ impl Context<'_> {
         }
         command
     }
+}
+
+/// Makes tests use all their seeds and cases.
+pub(super) fn use_all_seeds(command: &mut Command) {
+    // A setting that was left in the shell may add seeds, but must not thin out the full tier.
+    let percent = env::var(EFFORT).ok().and_then(|it| it.parse().ok());
+    command.env(EFFORT, percent.unwrap_or(0_u64).max(100).to_string());
 }
 
 /// An error before any test ran.

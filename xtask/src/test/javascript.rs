@@ -21,8 +21,14 @@ pub(super) const MANUAL: &str = "npm/consumers/manual";
 pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
 pub(super) const RUST_CLIENT: &str = "npm/consumers/rust-client";
 
-/// The consumers of the quick tier. Together they load every WebAssembly module.
-const QUICK: [&str; 3] = ["autoscale", "node", "stored"];
+/// The consumers of the quick tier, with the test files that need only the main module.
+const QUICK: [(&str, &str); 2] = [
+    (
+        "documents",
+        "containers documents marks presence snapshots undo updates versions",
+    ),
+    ("node", "counters errors pruning sets"),
+];
 
 /// The file in the target directory that describes the native build to a consumer.
 const NATIVE_BUILD: &str = "native-build.json";
@@ -48,11 +54,8 @@ pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
 /// The suite `consumers`.
 pub(super) fn run_selected_consumers(context: &Context) -> Ran {
     let mut selected = consumers(context.workspace);
-    let is_quick = |path: &PathBuf| QUICK.iter().any(|name| path.ends_with(name));
-    match context.selection {
-        Selection::Quick => selected.retain(is_quick),
-        Selection::Ci => selected.retain(|path| !is_quick(path)),
-        Selection::All | Selection::ReleaseCheck => {}
+    if context.selection == Selection::Quick {
+        selected.retain(|path| QUICK.iter().any(|(name, _)| path.ends_with(name)));
     }
     run_consumers(context, &selected)
 }
@@ -79,7 +82,7 @@ pub(super) fn run_with_native_build(context: &Context, consumer: &str) -> Ran {
 
 /// Writes Cargo's JSON messages, which tell a consumer where the libraries and the programs are.
 fn describe_native_build(context: &Context) -> Result<(), Error> {
-    let mut cargo = rust::native_tests(context);
+    let mut cargo = rust::beyond_the_kernel(context);
     cargo.args(["--no-run", "--message-format=json-render-diagnostics"]);
     let file = context.workspace.target().join(NATIVE_BUILD);
     fs::write(&file, process::capture(&mut cargo)?).map_err(Error::file(&file))
@@ -92,7 +95,12 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     let mut total = Counts::default();
     for consumer in consumers {
         let name = consumer.file_name().unwrap_or_default();
+        let quick = QUICK
+            .iter()
+            .filter(|it| it.0 == name && context.selection == Selection::Quick);
+        let files: Vec<&str> = quick.flat_map(|it| it.1.split(' ')).collect();
         let needed: &[Tool] = match name.to_str() {
+            _ if !files.is_empty() => &[],
             Some("documents") => &[Tool::Postgres],
             Some("editors" | "kanban") => &[Tool::Browser],
             _ => &[],
@@ -104,11 +112,8 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         let copy = context.workspace.target().join("consumers").join(name);
         set_up(context, consumer, &copy, &tarball).map_err(|error| (total.clone(), error))?;
         let mut node = context.command("node");
-        // A test that failed may have left a connection open, which would keep its process alive.
-        node.args(["--test", "--test-force-exit", "--test-timeout=600000"])
-            .arg("--test-reporter=tap")
-            .arg("--require")
-            .arg(context.workspace.path("npm/consumers/blocking-stdout.cjs"))
+        node.args(["--test", "--test-timeout=600000", "--test-reporter=tap"])
+            .args(files.iter().map(|file| format!("test/{file}.test.js")))
             // The copy does not know where the project is.
             .env("QUORATE_ROOT", context.workspace.root())
             .env(

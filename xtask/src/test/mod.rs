@@ -18,10 +18,11 @@ use clap::{Args, ValueEnum as _};
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
+use crate::pack::Contents;
 use crate::report::Report;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{api, bench, check, pack, page, process, schema, size, times};
+use crate::{api, bench, check, pack, page, process, schema, size};
 use context::{Context, Ran, before_counting, counted};
 use plan::{Plan, Selection};
 use suite::{Lane, Suite};
@@ -41,6 +42,10 @@ pub(crate) struct Options {
     /// Run every test with all its seeds and cases
     #[arg(long)]
     full: bool,
+    /// Only one native crate, followed by any arguments of `cargo test`, as in `-p quorate-raft election`
+    #[arg(short, long, num_args = 1.., allow_hyphen_values = true, value_name = "CRATE")]
+    #[arg(conflicts_with_all = ["suites", "except", "release"])]
+    package: Vec<String>,
 }
 
 impl Options {
@@ -79,7 +84,10 @@ pub(crate) struct ReleaseOptions {
 
 /// Runs the tests and prints the counts.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
-    run_plan(workspace, &options.plan()).finish()
+    match options.package.split_first() {
+        Some((package, arguments)) => rust::one_crate(workspace, package, arguments, options.full),
+        None => run_plan(workspace, &options.plan()).finish(),
+    }
 }
 
 /// Runs the quick tier, and then the checks beside the tests that CI adds.
@@ -194,11 +202,17 @@ impl Context<'_> {
             return report.suite(suite.name(), || Err(before_counting(reason)));
         }
         match suite {
-            Suite::Package => {
-                report.check(suite.name(), || {
-                    pack::pack(self.workspace, self.tools, self.profile).map(drop)
-                });
-            }
+            Suite::Package => report.check(suite.name(), || {
+                let contents = if self.is_minimal() {
+                    Contents::MainModule
+                } else {
+                    Contents::Everything
+                };
+                pack::pack(self.workspace, self.tools, self.profile, contents).map(drop)
+            }),
+            Suite::Page if self.is_minimal() => report.check(suite.name(), || {
+                page::build_first_screen(self.workspace, self.tools)
+            }),
             Suite::Page => report.check(suite.name(), || {
                 page::build(self.workspace, self.tools, self.profile)
             }),
@@ -214,6 +228,7 @@ impl Context<'_> {
     fn tests(&self, suite: Suite) -> Ran {
         match suite {
             Suite::Native => rust::native(self),
+            Suite::Seeds => rust::seeds(self),
             Suite::Doc => rust::documentation(self),
             Suite::Schema => counted(&mut schema::test(self.workspace)),
             Suite::Licences => licences::run(self),
@@ -238,7 +253,6 @@ impl Context<'_> {
             Suite::Manual => javascript::run_with_native_build(self, javascript::MANUAL),
             Suite::E2e => javascript::end_to_end(self),
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
-            Suite::BuildTime => times::check_budgets(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
             Suite::Fuzz => rust::fuzz(self).map_err(before_counting),
             Suite::Package | Suite::Page => Ok(Counts::default()),

@@ -20,9 +20,9 @@ pub(super) struct Plan {
 /// Which tests to run of the suites that several tiers share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Selection {
-    /// A sample.
+    /// The kernel, the main module of the npm package and the first screen.
     Quick,
-    /// What CI adds to that sample. It tests the builds that the quick tier has left.
+    /// What CI adds to those.
     Ci,
     /// Every test.
     All,
@@ -34,7 +34,7 @@ impl Plan {
     /// `cargo xtask test`.
     pub(super) fn quick() -> Self {
         Self {
-            suites: vec![Suite::Native, Suite::Consumers, Suite::E2e, Suite::WasmNode],
+            suites: vec![Suite::Native, Suite::Consumers, Suite::E2e],
             selection: Selection::Quick,
             profile: Profile::Development,
             is_full: false,
@@ -46,6 +46,7 @@ impl Plan {
         Self {
             suites: vec![
                 Suite::Native,
+                Suite::Seeds,
                 Suite::Doc,
                 Suite::Exports,
                 Suite::Consumers,
@@ -53,6 +54,7 @@ impl Plan {
                 Suite::Compat,
                 Suite::Manual,
                 Suite::E2e,
+                Suite::WasmNode,
                 Suite::WasmChrome,
             ],
             selection: Selection::Ci,
@@ -107,10 +109,8 @@ impl Plan {
     /// The suites in order, with the builds for those that can run.
     pub(super) fn steps(&self, can_run: impl Fn(Suite) -> bool) -> Vec<Suite> {
         let mut steps = self.suites.clone();
-        if self.selection != Selection::Ci {
-            let runnable = self.suites.iter().filter(|suite| can_run(**suite));
-            steps.extend(runnable.flat_map(|suite| suite.after()));
-        }
+        let runnable = self.suites.iter().filter(|suite| can_run(**suite));
+        steps.extend(runnable.flat_map(|suite| suite.after()));
         steps.sort();
         steps.dedup();
         steps

@@ -4,21 +4,25 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::context::{Context, Ran, before_counting, counted};
+use clap::ValueEnum as _;
+
+use super::context::{Context, Ran, before_counting, counted, use_all_seeds};
 use super::plan::Selection;
 use crate::cargo::{self, Profile};
 use crate::counts::Counts;
 use crate::error::Error;
+use crate::process;
+use crate::sweep::Simulation;
 use crate::workspace::Workspace;
-use crate::{process, rustc_wrapper};
 
-/// Unit, property and integration tests of the native crates.
+/// Unit, property and integration tests of the native crates. The quick tier has the kernel's, and CI the others.
 pub(super) fn native(context: &Context) -> Ran {
-    if context.selection == Selection::Ci {
-        // The quick tier has run the others.
-        return counted(cargo_test(context).args(["--test=commands", "prometheus::"]));
-    }
-    let mut counts = counted(&mut native_tests(context))?;
+    let mut counts = match context.selection {
+        Selection::Quick => return counted(cargo_test(context, &cargo::KERNEL).arg("--tests")),
+        Selection::Ci => counted(&mut beyond_the_kernel(context))?,
+        _ => counted(cargo_test(context, &[]).arg("--tests"))?,
+    };
+    counts += counted(cargo_test(context, &[cargo::SCHEMA_TESTS]).arg("--tests"))?;
     if !cargo::has_public_data(context.workspace) {
         counts += Counts::skipped(
             "the tests on public traces and histories",
@@ -28,16 +32,72 @@ pub(super) fn native(context: &Context) -> Ran {
     Ok(counts)
 }
 
-/// The command of the `native` suite.
-pub(super) fn native_tests(context: &Context) -> Command {
-    let mut cargo = cargo_test(context);
-    cargo.arg("--tests");
+/// The command that tests the default members outside the kernel.
+pub(super) fn beyond_the_kernel(context: &Context) -> Command {
+    let mut cargo = cargo_test(context, &[]);
+    let others = cargo::KERNEL.iter().chain(&cargo::WASM_ONLY);
+    let others = others.chain(&[cargo::SCHEMA_TESTS, cargo::BINDGEN]);
+    cargo.args(["--tests", "--workspace"]);
+    cargo.args(others.map(|name| format!("--exclude={name}")));
     cargo
+}
+
+/// The tests of one crate, in the build of the `native` suite.
+pub(super) fn one_crate(
+    workspace: &Workspace,
+    package: &str,
+    arguments: &[String],
+    is_full: bool,
+) -> Result<(), Error> {
+    let mut cargo = cargo::command(workspace);
+    cargo::native_tests(workspace, cargo.arg("test"), &[package]);
+    if is_full {
+        use_all_seeds(&mut cargo);
+    }
+    let mut options = arguments.iter().take_while(|argument| *argument != "--");
+    if !options.any(|option| {
+        ["--lib", "--test", "--doc", "--bin", "--example"]
+            .iter()
+            .any(|it| option.starts_with(it))
+    }) {
+        // The examples in the documentation are compiled again on every run.
+        cargo.arg("--tests");
+    }
+    let counts = counted(cargo.args(arguments)).map_err(|(_, error)| error)?;
+    match (counts.passed, counts.failed) {
+        (0, 0)
+            if !arguments
+                .iter()
+                .any(|it| it == "--no-run" || it == "--list") =>
+        {
+            Err(Error::Other(format!(
+                "no test of {package} matches; to list them, run: cargo xtask test -p {package} -- --list"
+            )))
+        }
+        (_, 0) => Ok(()),
+        _ => Err(Error::Reported),
+    }
+}
+
+/// More seeds of each simulation than the `native` suite runs, in the same build.
+pub(super) fn seeds(context: &Context) -> Ran {
+    let mut counts = Counts::default();
+    for simulation in Simulation::value_variants() {
+        let mut cargo = context.in_background("cargo");
+        simulation.select(context.workspace, cargo.arg("test"), simulation.ci_seeds());
+        let ran = counted(&mut cargo)?;
+        // A filter that matches nothing passes.
+        if ran == Counts::default() {
+            return Err((counts, Error::Other(format!("{simulation:?} has no test"))));
+        }
+        counts += ran;
+    }
+    Ok(counts)
 }
 
 /// The examples in the documentation.
 pub(super) fn documentation(context: &Context) -> Ran {
-    counted(cargo_test(context).arg("--doc"))
+    counted(cargo_test(context, &[]).arg("--doc"))
 }
 
 /// A minute of fuzzing each for what CRDTs decode, what documents receive and load, and what Raft
@@ -131,11 +191,10 @@ fn with_browser(capabilities: &str, browser: &Path) -> String {
     capabilities.replacen("\"args\"", &format!("\"binary\": \"{path}\", \"args\""), 1)
 }
 
-fn cargo_test(context: &Context) -> Command {
+fn cargo_test(context: &Context, packages: &[&str]) -> Command {
     let mut cargo = context.in_background("cargo");
     cargo.args(["test", "--no-fail-fast"]);
-    cargo.args(cargo::native(context.workspace));
-    rustc_wrapper::install(&mut cargo);
+    cargo::native_tests(context.workspace, &mut cargo, packages);
     cargo
 }
 
@@ -145,9 +204,14 @@ fn wasm_test(context: &Context) -> Command {
     cargo
         .args(["test", "--no-fail-fast", "--target", cargo::WASM])
         .args(["--profile", Profile::Development.name()])
-        .args(cargo::WASM_CRATES)
+        .args(cargo::wasm_crates())
+        .envs([cargo::OPTIMIZED_CRDTS])
         // Optimizing the pages' unit tests would take far longer than running them.
         .arg("--config=profile.wasm-dev.package.quorate-web.opt-level=0");
+    if context.selection == Selection::Ci {
+        // This leaves the digests, the codecs and damaged input, where the width of `usize` matters.
+        cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);
+    }
     cargo
 }
 

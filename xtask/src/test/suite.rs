@@ -15,6 +15,8 @@ pub(crate) enum Suite {
     /// they lie beside the checkout
     #[value(alias = "traces")]
     Native,
+    /// About a CPU minute of seeds for each simulation
+    Seeds,
     /// The examples in the Rust API documentation
     Doc,
     /// The JSON Schema and the generated tables are up to date (release only)
@@ -59,8 +61,6 @@ pub(crate) enum Suite {
     Fuzz,
     /// Download sizes against their budgets (release only)
     Size,
-    /// The CPU time of the first build and of the test tiers, against a reference build (release only)
-    BuildTime,
 }
 
 /// Suites that run one after the other. Lanes run side by side, so that a core compiles while a browser test waits.
@@ -80,6 +80,7 @@ impl Suite {
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Native => "native",
+            Self::Seeds => "seeds",
             Self::Doc => "doc",
             Self::Schema => "schema",
             Self::Licences => "licences",
@@ -101,7 +102,6 @@ impl Suite {
             Self::E2e => "e2e",
             Self::Engines => "engines",
             Self::Size => "size",
-            Self::BuildTime => "build-time",
             Self::Instructions => "instructions",
         }
     }
@@ -120,13 +120,13 @@ impl Suite {
                 | Self::WasmPack
                 | Self::Fuzz
                 | Self::Size
-                | Self::BuildTime
         )
     }
 
     pub(super) fn lane(self) -> Lane {
         match self {
             Self::Native
+            | Self::Seeds
             | Self::Doc
             | Self::Schema
             | Self::Licences
@@ -144,30 +144,34 @@ impl Suite {
             | Self::Compat
             | Self::Manual => Lane::Package,
             Self::Page | Self::E2e | Self::WasmNode | Self::WasmChrome => Lane::Page,
-            Self::Engines | Self::Size | Self::BuildTime => Lane::Last,
+            Self::Engines | Self::Size => Lane::Last,
         }
     }
 
     /// The tools without which none of its tests can run.
     pub(crate) fn tools(self, profile: Profile) -> &'static [Tool] {
         match self {
-            Self::Native | Self::Doc | Self::Schema | Self::Size | Self::NodeUpgrade => &[],
+            Self::Native
+            | Self::Seeds
+            | Self::Doc
+            | Self::Schema
+            | Self::Size
+            | Self::NodeUpgrade => &[],
             Self::Fuzz => &[Tool::Fuzz],
             Self::Licences => &[Tool::Deny, Tool::About],
-            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmBindgen, Tool::Node],
+            Self::WasmNode => &[Tool::WasmTarget, Tool::WasmTestRunner, Tool::Node],
             Self::WasmChrome => &[
                 Tool::WasmTarget,
-                Tool::WasmBindgen,
+                Tool::WasmTestRunner,
                 Tool::Browser,
                 Tool::BrowserDriver,
             ],
             Self::WasmPack => &[
                 Tool::WasmTarget,
-                Tool::WasmBindgen,
+                Tool::WasmTestRunner,
                 Tool::WasmPack,
                 Tool::Node,
             ],
-            Self::BuildTime => &[Tool::WasmTarget],
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
@@ -206,7 +210,7 @@ impl Suite {
     pub(crate) fn is_present(self, workspace: &Workspace) -> bool {
         let has = |file: &str| workspace.path(file).exists();
         match self {
-            Self::Native | Self::Doc | Self::Schema | Self::Licences => true,
+            Self::Native | Self::Seeds | Self::Doc | Self::Schema | Self::Licences => true,
             Self::Fuzz => has("core/fuzz/Cargo.toml"),
             Self::WasmNode | Self::WasmChrome | Self::WasmPack => has("wasm-tests/Cargo.toml"),
             Self::Package | Self::Exports => has("npm/package.json"),
@@ -220,7 +224,6 @@ impl Suite {
             Self::Install => has(install::MANUAL) && has(".git"),
             Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
             Self::Manual => has(javascript::MANUAL) && has(".git"),
-            Self::BuildTime => has(".git"),
             Self::Page => has("index.html"),
             Self::E2e => has("web/e2e/package.json"),
             Self::Engines | Self::Size => has("npm/package.json") && has("index.html"),

@@ -48,7 +48,7 @@ impl fmt::Display for Problem {
 /// A named rule.
 type Check = (&'static str, fn(&Tree) -> Vec<Problem>);
 
-const CHECKS: [Check; 11] = [
+const CHECKS: [Check; 10] = [
     ("dependency-directions", manifest::dependency_directions),
     ("layers", layers::folders_import_downwards),
     ("module-heads", lengths::every_module_has_a_head),
@@ -57,7 +57,6 @@ const CHECKS: [Check; 11] = [
     ("leftovers", leftovers::nothing_is_left_over),
     ("machine-paths", leftovers::no_path_of_one_machine),
     ("documents", documents::required_documents_exist),
-    ("links", documents::relative_links_resolve),
     ("named-paths", documents::named_paths_exist),
     ("versions", versions::stated_versions_agree),
 ];

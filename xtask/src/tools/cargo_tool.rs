@@ -41,14 +41,14 @@ pub(crate) struct CargoTool {
     minutes: &'static str,
 }
 
-/// The generator of JavaScript bindings and the test runner. They must match the crate in `Cargo.lock` exactly.
+/// The runner of WebAssembly tests. It must match the crate in `Cargo.lock` exactly.
 pub(crate) fn wasm_bindgen_cli(version: String) -> CargoTool {
     CargoTool {
         package: "wasm-bindgen-cli",
         version,
         programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
         is_on_conda_forge: false,
-        // It reads and writes the whole page after every edit.
+        // It reads and writes each test program.
         optimized: &["rustc-demangle", "walrus"],
         features: "",
         minutes: "1.5",
@@ -187,12 +187,19 @@ impl CargoTool {
             self.minutes
         );
         // A published lock file can name a version that a registry's mirror lacks.
-        let outcome = create(cache)
-            .and_then(|()| process::run_aside(self.install_command(root, &build).arg("--locked")))
-            .or_else(|_| {
-                eprintln!("trying again with the newest versions of its dependencies");
-                process::run_aside(&mut self.install_command(root, &build))
-            });
+        let outcome = create(cache).and_then(|()| {
+            process::run_aside(self.install_command(root, &build).arg("--locked")).or_else(|_| {
+                let package = self.package;
+                eprintln!(
+                    "warning: {package} cannot be installed with its lock file, for the reason above; trying the \
+                     newest versions of its dependencies"
+                );
+                process::run_aside(&mut self.install_command(root, &build))?;
+                // The first warning has scrolled away.
+                eprintln!("warning: {package} was built without its lock file");
+                Ok(())
+            })
+        });
         if outcome.is_ok() && self.is_in(&root.join("bin")) {
             // Only disk space is at stake, so a failure to remove it is no reason to stop.
             let _ = fs::remove_dir_all(&build);

@@ -6,6 +6,7 @@
 //! directory per tool and version, and put on PATH for child processes only. A tool that cannot be
 //! installed from here is explained with the exact command to run, and only what needs it fails.
 
+mod bindgen;
 mod browser;
 mod cargo_tool;
 mod conda;
@@ -54,7 +55,11 @@ pub(crate) enum Tool {
     Firefox,
     /// The driver of `WebKitGTK`, for the same suite.
     WebKit,
-    /// `wasm-bindgen-test-runner` and `wasm-bindgen`, of exactly the version in `Cargo.lock`.
+    /// `wasm-bindgen-cli`, of exactly the version in `Cargo.lock`, for its test runner.
+    ///
+    /// It precedes [`Tool::WasmBindgen`] on PATH, because wasm-pack looks for the runner beside `wasm-bindgen`.
+    WasmTestRunner,
+    /// `wasm-bindgen` alone, of the same version.
     WasmBindgen,
     /// `wasm-pack`, for running the wasm tests by hand.
     WasmPack,
@@ -103,7 +108,8 @@ impl Tool {
     const fn takes_minutes(self) -> bool {
         matches!(
             self,
-            Self::WasmBindgen
+            Self::WasmTestRunner
+                | Self::WasmBindgen
                 | Self::WasmPack
                 | Self::Trunk
                 | Self::Mutants
@@ -120,6 +126,7 @@ const MINIMAL: &[Tool] = &[
     Tool::Node,
     Tool::Browser,
     Tool::BrowserDriver,
+    Tool::WasmTestRunner,
     Tool::WasmBindgen,
     Tool::Trunk,
     Tool::Postgres,
@@ -240,7 +247,10 @@ impl Toolbox {
                     .extend(browser::variable(tool).map(|name| (name, program)));
                 Ok(())
             }
-            Tool::WasmBindgen => {
+            Tool::WasmBindgen => self.add_directory(
+                bindgen::ensure(workspace).map_err(|error| format!("wasm-bindgen ({error})")),
+            ),
+            Tool::WasmTestRunner => {
                 let version = workspace.locked_version("wasm-bindgen");
                 let version = version.map_err(|error| error.to_string())?;
                 self.add_directory(cargo_tool::wasm_bindgen_cli(version).ensure())

@@ -54,7 +54,7 @@ struct Schema {
 
 impl Schema {
     fn load() -> Self {
-        let text = include_str!("../../docs/scenario.schema.json");
+        let text = include_str!("../../../docs/scenario.schema.json");
         let tree: Value = serde_json::from_str(text).unwrap();
         let validator = jsonschema::validator_for(&tree).unwrap();
         Self { tree, validator }
@@ -264,7 +264,7 @@ fn every_preset_fits_the_schema() {
 #[test]
 fn every_stored_scenario_fits_the_schema() {
     let (schema, mut found) = (Schema::load(), 0);
-    let releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored")).unwrap();
+    let releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/stored")).unwrap();
     for release in releases
         .map(|entry| entry.unwrap().path())
         .filter(|path| path.is_dir())

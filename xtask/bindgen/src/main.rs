@@ -1,0 +1,80 @@
+//! Generates JavaScript bindings, in place of the program of `wasm-bindgen-cli`.
+//!
+//! Other projects can find this program in trunk's cache, so it takes every option that trunk can pass.
+
+use std::error::Error;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use clap::{Parser, ValueEnum};
+use wasm_bindgen_cli_support::Bindgen;
+
+/// Generates JavaScript bindings. For further options, install wasm-bindgen-cli.
+#[derive(Debug, Parser)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
+struct Arguments {
+    #[arg(required_unless_present = "version")]
+    input: Option<PathBuf>,
+    #[arg(long, value_enum, default_value = "bundler")]
+    target: Target,
+    #[arg(long, default_value = ".")]
+    out_dir: PathBuf,
+    #[arg(long)]
+    out_name: Option<String>,
+    #[arg(long)]
+    keep_debug: bool,
+    #[arg(long)]
+    no_demangle: bool,
+    #[arg(long)]
+    no_typescript: bool,
+    /// These have no effect any more
+    #[arg(long, aliases = ["reference-types"], overrides_with = "weak_refs")]
+    weak_refs: bool,
+    #[arg(long)]
+    version: bool,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Target {
+    Bundler,
+    Web,
+    NoModules,
+    Nodejs,
+    Deno,
+}
+
+fn main() -> ExitCode {
+    match run(Arguments::parse()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("error: {error:?}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn run(arguments: Arguments) -> Result<(), Box<dyn Error>> {
+    let Some(input) = arguments.input else {
+        println!("wasm-bindgen {}", wasm_bindgen_shared::version());
+        return Ok(());
+    };
+    let mut bindgen = Bindgen::new();
+    match arguments.target {
+        Target::Bundler => bindgen.bundler(true),
+        Target::Web => bindgen.web(true),
+        Target::NoModules => bindgen.no_modules(true),
+        Target::Nodejs => bindgen.nodejs(true),
+        Target::Deno => bindgen.deno(true),
+    }?;
+    if let Some(name) = &arguments.out_name {
+        bindgen.out_name(name);
+    }
+    // The library and the command line differ in their default for the module's path.
+    bindgen
+        .input_path(input)
+        .omit_default_module_path(false)
+        .keep_debug(arguments.keep_debug)
+        .demangle(!arguments.no_demangle)
+        .typescript(!arguments.no_typescript);
+    Ok(bindgen.generate(arguments.out_dir)?)
+}
