@@ -71,7 +71,8 @@ pub(crate) const SEEDS: &str = "QUORATE_SEEDS";
 /// What to run.
 #[derive(Debug, Args)]
 pub(crate) struct Options {
-    #[arg(value_enum, required = true)]
+    /// [default: all]
+    #[arg(value_enum)]
     simulations: Vec<Simulation>,
     /// A range of seeds, or one seed, whose failure is then shown in detail
     #[arg(long, default_value = "0..2000", value_parser = parse_seeds)]
@@ -81,7 +82,11 @@ pub(crate) struct Options {
 /// Runs each simulation, also after another has failed.
 pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     let mut outcome = Ok(());
-    for simulation in &options.simulations {
+    let simulations = match &options.simulations[..] {
+        [] => Simulation::value_variants(),
+        chosen => chosen,
+    };
+    for simulation in simulations {
         let mut cargo = cargo::command(workspace);
         simulation.select(workspace, cargo.arg("test"), &options.seeds);
         outcome = outcome.and(process::run(cargo.arg("--show-output")));
