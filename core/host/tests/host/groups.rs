@@ -15,11 +15,21 @@ struct Group {
     /// The frames from one node to another, with their arrival times.
     links: [[VecDeque<(Micros, Frame)>; 3]; 3],
     sent_bytes: u64,
+    /// Decides by its sender whether a frame is lost.
+    loses: fn(usize, &Frame) -> bool,
 }
 
 impl Group {
     /// Node 0 leads.
     fn new(configure: impl Fn(&mut Options)) -> Self {
+        let mut group = Self::connected(configure);
+        group.run(2_000);
+        group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(0))));
+        group.run(100);
+        group
+    }
+
+    fn connected(configure: impl Fn(&mut Options)) -> Self {
         let mut nodes = [0, 1, 2].map(|id| {
             let mut options = options(id);
             configure(&mut options);
@@ -31,15 +41,12 @@ impl Group {
                 .node
                 .handle(Micros::ZERO, Input::Connected { link, peer });
         }
-        let mut group = Self {
+        Self {
             nodes,
             links: Default::default(),
             sent_bytes: 0,
-        };
-        group.run(2_000);
-        group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(0))));
-        group.run(100);
-        group
+            loses: |_, _| false,
+        }
     }
 
     /// Returns all outputs except frames.
@@ -59,6 +66,9 @@ impl Group {
                     others.push(output);
                     continue;
                 };
+                if (self.loses)(own, &frame) {
+                    continue;
+                }
                 let mut bytes = Vec::new();
                 frame.encode_into(&mut bytes);
                 self.sent_bytes += bytes.len() as u64;
@@ -167,4 +177,20 @@ fn a_lost_proposal_is_sent_again_within_three_election_timeouts() {
         group.run(5 * timeout / 2)[..],
         [Output::Executed { .. }]
     ));
+}
+
+#[test]
+fn commands_wait_for_a_proposed_group_id_although_an_old_member_appears() {
+    let mut group =
+        Group::connected(|options| options.legacy_command = Some(|_| Err("old".into())));
+    // The leader proposes the ID while node 2 is silent, and no node applies it.
+    group.nodes.iter_mut().for_each(|it| it.is_stuck = true);
+    group.loses = |from, _| from == 2;
+    group.run(3_000);
+    // Version 0.2.0 sends no announcements.
+    group.loses = |from, frame| from == 2 && matches!(frame, Frame::Announcement(_));
+    group.run(1_000);
+    let leader = group.nodes[0].node.status().leader.unwrap();
+    group.nodes[usize::from(leader == NodeId(0))].enqueue(Request::Propose(vec![0]));
+    assert_eq!(group.run(200), []);
 }
