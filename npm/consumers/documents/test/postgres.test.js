@@ -102,6 +102,9 @@ test("appends share a transaction, and do not wait for the lock of another docum
   const resume = await holdAppends(t, schema, "2");
   // On a busy machine, the scheduler would run out of time and leave some appends to a later batch.
   t.mock.method(performance, "now", () => 0);
+  // The 5 ms for which a batch gathers can also pass between two of the appends.
+  const { setTimeout: after } = globalThis;
+  t.mock.method(globalThis, "setTimeout", (run, ms, ...rest) => after(run, ms === 5 ? 1_000 : ms, ...rest));
   const saved = edit();
   await resume(1, () => Promise.all(saved.toSpliced(2, 1)));
   await saved[2];
