@@ -2,10 +2,11 @@
 //!
 //! It works in a copy of the checkout, which keeps its build. One mutant is compiled while the previous one is tested.
 
+use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::sync::Mutex;
 use std::{fs, thread};
 
@@ -47,10 +48,13 @@ pub(crate) struct Options {
     jobs: usize,
 }
 
+/// A test program's package and name, and the arguments that select its tests.
+type Program = (&'static str, &'static str, &'static str);
+
 /// The tests of one part of the code.
 struct Tests {
-    /// Each program's package and name, and the arguments that select the tests. Likely failures come first.
-    programs: &'static [(&'static str, &'static str, &'static str)],
+    /// Likely failures come first.
+    programs: &'static [Program],
     simulations: &'static [Simulation],
 }
 
@@ -83,8 +87,8 @@ impl Tests {
         }
     }
 
-    /// Returns the first failure of the programs in `directory`.
-    fn run(&self, checkout: &Path, directory: &Path) -> Result<Option<String>, Error> {
+    /// Returns the first test that fails in the programs of the directory `mutated`.
+    fn run(&self, checkout: &Path, mutated: &Path, intact: &Path) -> Result<Option<String>, Error> {
         let quick = self
             .programs
             .iter()
@@ -94,16 +98,18 @@ impl Tests {
             (name, filter, Some(simulation.ci_seeds()))
         });
         for (name, filter, seeds) in quick.chain(sweeps) {
-            let limits = format!("ulimit -t {CPU_SECONDS}; ulimit -v 6000000; exec \"$@\"");
-            let mut shell = process::command("sh");
-            shell.args(["-c", &limits, "sh"]).arg(directory.join(name));
-            shell
-                .args(filter.split_whitespace())
-                .arg("--test-threads=1");
-            shell.envs(seeds.map(|seeds| (SEEDS, seeds)));
-            if let Some(failure) = first_failure(shell.current_dir(checkout))? {
-                return Ok(Some(failure));
+            let run = |directory: &Path, filter: &str| {
+                first_failure(checkout, &directory.join(name), filter, seeds)
+            };
+            let Some(test) = run(mutated, filter)? else {
+                continue;
+            };
+            // A broken test, or one that exceeds the limits on this machine, would seem to catch every mutant.
+            if run(intact, &format!("--exact {test}"))?.is_some() {
+                let text = format!("`{test}` also fails without a mutant; fix it first");
+                return Err(Error::Other(text));
             }
+            return Ok(Some(test));
         }
         Ok(None)
     }
@@ -127,11 +133,20 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     };
     let all = list(&SELECTION)?;
     let mut candidates = shuffled(&all, options);
+    if candidates.is_empty() {
+        let text = "no mutant matches --only; pass a part of a path, such as sync/link.rs";
+        return Err(Error::Other(text.into()));
+    }
     // Up to half of them may not compile.
     candidates.truncate(2 * options.count + 20);
     let positions = candidates.iter().filter_map(|name| name.split(' ').next());
     let pattern = format!("--re={}", positions.collect::<Vec<_>>().join("|"));
     let diffs = list(&[&SELECTION[..], &["--diff", &pattern]].concat())?;
+    println!("Building the tests. The first build takes about five minutes on two cores.");
+    let intact = &cache.join("intact");
+    let programs = candidates.iter().flat_map(|name| Tests::of(name).programs);
+    let programs = Vec::from_iter(programs.copied().collect::<BTreeSet<_>>());
+    compile(workspace, checkout, &programs, intact)?;
     // The lock also keeps a second mutant out of the copy.
     let queue = Mutex::new((candidates.into_iter(), options.count));
     let work = |directory: PathBuf| {
@@ -141,16 +156,17 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
             let Some(name) = queue.0.next().filter(|_| queue.1 > 0) else {
                 return Ok::<_, Error>(verdicts);
             };
-            let patch = patch_of(&diffs, name);
-            if !compile(workspace, checkout, &patch, &Tests::of(name), &directory)? {
+            let tests = Tests::of(name);
+            let build = || compile(workspace, checkout, tests.programs, &directory);
+            if with_patch(checkout, &patch_of(&diffs, name), build)?.is_err() {
                 println!("does not compile: {name}");
                 continue;
             }
             queue.1 -= 1;
             drop(queue);
-            let failure = Tests::of(name).run(checkout, &directory)?;
+            let failure = tests.run(checkout, &directory, intact)?;
             match &failure {
-                Some(failure) => println!("caught: {name}\n    {failure}"),
+                Some(test) => println!("caught: {name}\n    by {test}"),
                 None => println!("NOT CAUGHT: {name}"),
             }
             verdicts.push((name, failure.is_some()));
@@ -179,38 +195,34 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     Ok(())
 }
 
-/// Builds the test programs with a patch, and copies them into `directory`. Returns whether they compile.
+/// Calls `work` while a patch is applied.
+fn with_patch<T>(checkout: &Path, patch: &str, work: impl FnOnce() -> T) -> Result<T, Error> {
+    let file = checkout.join("mutant.patch");
+    fs::write(&file, patch).map_err(Error::file(&file))?;
+    let mut git = process::command("git");
+    process::capture(git.arg("apply").arg(&file).current_dir(checkout))?;
+    let result = work();
+    process::capture(git.arg("--reverse"))?;
+    Ok(result)
+}
+
+/// Builds test programs, and copies them into `directory`.
 fn compile(
     workspace: &Workspace,
     checkout: &Path,
-    patch: &str,
-    tests: &Tests,
+    programs: &[Program],
     directory: &Path,
-) -> Result<bool, Error> {
+) -> Result<(), Error> {
     empty_directory(directory)?;
-    let file = directory.join("mutant.patch");
-    fs::write(&file, patch).map_err(Error::file(&file))?;
-    let apply = |options: &[&str]| {
-        let mut git = process::command("git");
-        process::capture(
-            git.arg("apply")
-                .args(options)
-                .arg(&file)
-                .current_dir(checkout),
-        )
-    };
     let mut cargo = process::command("cargo");
     cargo.args(["test", "--no-run", "--color=never"]);
     cargo.current_dir(checkout).env_remove("CARGO_TARGET_DIR");
-    let packages: Vec<&str> = tests.programs.iter().map(|it| it.0).collect();
+    let packages: Vec<&str> = programs.iter().map(|it| it.0).collect();
     cargo::native_tests(workspace, &mut cargo, &packages);
-    cargo.args(tests.programs.iter().flat_map(|it| ["--test", it.1]));
-    apply(&[])?;
+    cargo.args(programs.iter().flat_map(|it| ["--test", it.1]));
     let output = cargo.output().map_err(Error::file(checkout))?;
-    apply(&["--reverse"])?;
     let log = String::from_utf8_lossy(&output.stderr);
-    let mutated = patch.split('/').nth(2).unwrap_or_default();
-    if !output.status.success() && !log.contains(&format!("`quorate-{mutated}` (lib)")) {
+    if !output.status.success() {
         return Err(Error::Other(format!("the tests do not compile:\n{log}")));
     }
     // Each line is `Executable tests/NAME/main.rs (PATH)`.
@@ -222,22 +234,38 @@ fn compile(
         let program = checkout.join(line.split(['(', ')']).nth(1).unwrap_or_default());
         fs::copy(&program, directory.join(name)).map_err(Error::file(&program))?;
     }
-    Ok(output.status.success())
+    Ok(())
 }
 
-/// Runs tests until one fails.
-fn first_failure(program: &mut Command) -> Result<Option<String>, Error> {
-    let started = program.stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
-    let mut tests = started.map_err(Error::file(Path::new("sh")))?;
+/// Runs tests until one fails or exceeds a limit, and returns its name.
+fn first_failure(
+    checkout: &Path,
+    program: &Path,
+    filter: &str,
+    seeds: Option<&str>,
+) -> Result<Option<String>, Error> {
+    let limits = format!("ulimit -t {CPU_SECONDS}; ulimit -v 6000000; exec \"$@\"");
+    let mut shell = process::command("sh");
+    shell.args(["-c", &limits, "sh"]).arg(program);
+    // With one thread, the harness prints the name of a test before it runs it.
+    shell.arg("--test-threads=1");
+    shell.args(filter.split_whitespace()).current_dir(checkout);
+    shell.envs(seeds.map(|seeds| (SEEDS, seeds)));
+    let started = shell.stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+    let mut tests = started.map_err(Error::file(program))?;
     let lines = BufReader::new(tests.stdout.take().expect("it is piped")).lines();
-    let failure = lines
-        .map_while(Result::ok)
-        .find(|line| line.contains("FAILED"));
-    if failure.is_some() {
-        let _ = tests.kill();
+    let mut running = String::new();
+    for line in lines.map_while(Result::ok) {
+        if let Some((name, _)) = line.strip_prefix("test ").and_then(|it| it.split_once(' ')) {
+            name.clone_into(&mut running);
+        }
+        if line.contains("FAILED") {
+            let _ = tests.kill();
+            break;
+        }
     }
-    let status = tests.wait().map_err(Error::file(Path::new("sh")))?;
-    Ok(failure.or_else(|| (!status.success()).then(|| format!("the tests ended with {status}"))))
+    let status = tests.wait().map_err(Error::file(program))?;
+    Ok((!status.success()).then_some(running))
 }
 
 /// Cuts the diff of one mutant out of a listing, in which each follows its name.
