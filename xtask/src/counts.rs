@@ -48,7 +48,7 @@ impl Counts {
 
     /// Takes in one line of a runner's output; most lines say nothing about counts.
     pub(crate) fn read(&mut self, line: &str) {
-        let line = without_colours(line);
+        let line = anstream::adapter::strip_str(line).to_string();
         let line = line.trim();
         if let Some(counts) = libtest(line)
             .or_else(|| node(line))
@@ -175,20 +175,6 @@ fn compatibility(line: &str) -> Option<Counts> {
 fn number_and_word(text: &str) -> Option<(u64, &str)> {
     let (number, what) = text.trim().split_once(' ')?;
     Some((number.parse().ok()?, what))
-}
-
-fn without_colours(line: &str) -> String {
-    let mut plain = String::with_capacity(line.len());
-    let mut characters = line.chars();
-    while let Some(character) = characters.next() {
-        if character == '\x1b' {
-            // A control sequence ends with its first letter.
-            characters.find(char::is_ascii_alphabetic);
-        } else {
-            plain.push(character);
-        }
-    }
-    plain
 }
 
 #[cfg(test)]

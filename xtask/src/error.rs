@@ -63,12 +63,3 @@ impl fmt::Display for Error {
         }
     }
 }
-
-impl std::error::Error for Error {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            Self::NotStarted { source, .. } | Self::File { source, .. } => Some(source),
-            _ => None,
-        }
-    }
-}

@@ -149,7 +149,7 @@ pub(crate) fn find_on_path(name: &str) -> Option<PathBuf> {
     which::which(name).ok()
 }
 
-/// The version a program states as the second word of `--version`, if it runs at all.
+/// The version that a program states for `--version`, if it runs at all.
 pub(crate) fn version_of(program: &Path) -> Option<String> {
     // An extension of Cargo expects its own name first.
     let subcommand = program.file_stem()?.to_str()?.strip_prefix("cargo-");
@@ -161,7 +161,18 @@ pub(crate) fn version_of(program: &Path) -> Option<String> {
         .ok()?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     output.status.success().then_some(())?;
-    text.split_whitespace().nth(1).map(str::to_owned)
+    version_in(&text).map(str::to_owned)
+}
+
+/// Whether a version such as `3.11.2` is at least `oldest`.
+pub(crate) fn is_at_least(version: &str, oldest: &[u32]) -> bool {
+    let numbers = version.split('.').map_while(|it| it.parse::<u32>().ok());
+    numbers.ge(oldest.iter().copied())
+}
+
+fn version_in(text: &str) -> Option<&str> {
+    let start = text.find(|it: char| it.is_ascii_digit())?;
+    text[start..].split_whitespace().next()
 }
 
 /// Shows a command before it runs.
@@ -284,6 +295,13 @@ mod tests {
     #[test]
     fn a_program_that_does_not_run_has_no_version() {
         assert_eq!(super::version_of(Path::new("no/such/program")), None);
+    }
+
+    #[test]
+    fn versions_are_found_and_compared_as_numbers() {
+        let fits = |text| super::is_at_least(super::version_in(text).unwrap(), &[3, 9]);
+        assert!(fits("Python 3.11.2") && fits("v3.9.0\n") && fits("wasm-opt version 132 (v_1)"));
+        assert!(!fits("Python 3.8.20"));
     }
 
     #[test]

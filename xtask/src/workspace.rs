@@ -53,13 +53,6 @@ impl Workspace {
     /// The version of a package in `Cargo.lock`, which is the one that gets compiled.
     pub(crate) fn locked_version(&self, package: &str) -> Result<String, Error> {
         let path = self.path("Cargo.lock");
-        if !path.exists() {
-            crate::process::run_aside(
-                crate::process::command("cargo")
-                    .arg("generate-lockfile")
-                    .current_dir(&self.root),
-            )?;
-        }
         let text = fs::read_to_string(&path).map_err(Error::file(&path))?;
         locked_version(&text, package)
             .ok_or_else(|| Error::Other(format!("Cargo.lock names no package `{package}`")))
@@ -67,7 +60,7 @@ impl Workspace {
 }
 
 /// The version a lock file gives for a package.
-pub(crate) fn locked_version(lock: &str, package: &str) -> Option<String> {
+fn locked_version(lock: &str, package: &str) -> Option<String> {
     let lock: Table = lock.parse().ok()?;
     let packages = lock.get("package")?.as_array()?;
     let named = packages

@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::process;
 
 /// The page whose commands are tested.
-pub(super) const MANUAL: &str = "docs/install.md";
+const MANUAL: &str = "docs/install.md";
 
 /// Clones the checkout in `$SOURCE`, and adds what `cargo xtask pack` would build there.
 const CLONE: &str = r#"git clone --quiet "$SOURCE" checkout && cd checkout && mkdir target &&
@@ -20,10 +20,8 @@ const CLONE: &str = r#"git clone --quiet "$SOURCE" checkout && cd checkout && mk
     git -c user.name=test -c user.email=test@example.org commit --quiet --message "Add the built package""#;
 
 /// Packages every crate that can be published, and looks for both licences in each.
-const PACKAGE: &str = r#"cargo package --quiet --workspace --no-verify --exclude 'quorate-wasm*' \
-    --exclude quorate-front --exclude quorate-workbench \
-    --exclude quorate-engine --exclude quorate-web --exclude quorate-manual --exclude quorate-arrange \
-    --exclude quorate-testing --exclude wasm-tests --exclude xtask &&
+const PACKAGE: &str = r#"private=$(git grep -l '^publish = false' | xargs grep -hm1 '^name' | cut -d'"' -f2) &&
+    cargo package --quiet --workspace --no-verify $(printf -- '--exclude=%s ' $private) &&
     for crate in target/package/*.crate; do [ "$(tar tf "$crate" | grep -c /LICENSE-)" = 2 ] || exit; done"#;
 
 /// Does everything that publishing the npm package does, except for the upload.

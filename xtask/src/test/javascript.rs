@@ -34,7 +34,7 @@ const QUICK: [(&str, &str); 2] = [
 const NATIVE_BUILD: &str = "native-build.json";
 
 /// The other directories of `npm/consumers/` that are npm packages.
-pub(super) fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
+fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(workspace.path("npm/consumers")) else {
         return Vec::new();
     };

@@ -205,9 +205,7 @@ fn wasm_test(context: &Context) -> Command {
         .args(["test", "--no-fail-fast", "--target", cargo::WASM])
         .args(["--profile", Profile::Development.name()])
         .args(cargo::wasm_crates())
-        .envs([cargo::OPTIMIZED_CRDTS])
-        // Optimizing the pages' unit tests would take far longer than running them.
-        .arg("--config=profile.wasm-dev.package.quorate-web.opt-level=0");
+        .envs([cargo::OPTIMIZED_CRDTS]);
     if context.selection == Selection::Ci {
         // This leaves the digests, the codecs and damaged input, where the width of `usize` matters.
         cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);

@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 
-use super::{compat, install, javascript};
+use super::compat;
 use crate::cargo::Profile;
 use crate::tools::Tool;
 use crate::workspace::Workspace;
@@ -210,24 +210,10 @@ impl Suite {
     pub(crate) fn is_present(self, workspace: &Workspace) -> bool {
         let has = |file: &str| workspace.path(file).exists();
         match self {
-            Self::Native | Self::Seeds | Self::Doc | Self::Schema | Self::Licences => true,
-            Self::Fuzz => has("core/fuzz/Cargo.toml"),
-            Self::WasmNode | Self::WasmChrome | Self::WasmPack => has("wasm-tests/Cargo.toml"),
-            Self::Package | Self::Exports => has("npm/package.json"),
-            Self::Consumers => {
-                has("npm/package.json") && !javascript::consumers(workspace).is_empty()
-            }
-            Self::Bundlers => has("npm/package.json") && has(javascript::BUNDLERS),
-            Self::Platforms => has("npm/package.json") && has(javascript::PLATFORMS),
-            Self::RustClient => has("npm/package.json") && has(javascript::RUST_CLIENT),
-            Self::NodeUpgrade => has("node/Cargo.toml") && has(".git"),
-            Self::Install => has(install::MANUAL) && has(".git"),
-            Self::Compat => has("npm/package.json") && has(compat::PROGRAM),
-            Self::Manual => has(javascript::MANUAL) && has(".git"),
-            Self::Page => has("index.html"),
-            Self::E2e => has("web/e2e/package.json"),
-            Self::Engines | Self::Size => has("npm/package.json") && has("index.html"),
-            Self::Instructions => has("bench/kernels/base.toml"),
+            Self::NodeUpgrade | Self::Install | Self::Manual => has(".git"),
+            Self::Compat => has(compat::PROGRAM),
+            // These need only tracked files, so a missing one is a failure.
+            _ => true,
         }
     }
 }

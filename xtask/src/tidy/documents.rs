@@ -1,7 +1,6 @@
 //! The documents: that they exist, and that the paths they name exist. `xtask/manual/` checks their links.
 
 use super::Problem;
-use super::rust_source::before_tests;
 use super::tree::{SourceFile, Tree};
 
 const REQUIRED: [&str; 6] = [
@@ -37,8 +36,7 @@ pub(super) fn named_paths_exist(tree: &Tree) -> Vec<Problem> {
     let mut problems = Vec::new();
     for file in tree.files() {
         let is_page = file.has_extension(&["md"]);
-        let text = before_tests(&file.text);
-        for (index, line) in text.lines().enumerate() {
+        for (index, line) in file.before_tests().lines().enumerate() {
             let is_path = |c: char| c.is_alphanumeric() || "/._-".contains(c);
             let named: Vec<&str> = if is_page {
                 let spans = line.split('`').skip(1).step_by(2);

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use super::Problem;
-use super::rust_source::{before_tests, code_of, is_for_tests, words};
 use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
@@ -62,7 +61,7 @@ fn check(tree: &Tree, directory: &str, layers: &str) -> Vec<Problem> {
     let parent = ["mod.rs", "lib.rs", "main.rs"]
         .iter()
         .find_map(|name| tree.text(&format!("{directory}/{name}")));
-    let parent = code_of(parent.unwrap_or_default());
+    let parent = without_comments(parent.unwrap_or_default());
     let origins = re_exports(&parent);
     for file in tree.files().iter().filter(|it| !is_for_tests(&it.path)) {
         let Some(inside) = file.path.strip_prefix(&format!("{directory}/")) else {
@@ -80,6 +79,21 @@ fn check(tree: &Tree, directory: &str, layers: &str) -> Vec<Problem> {
         }
     }
     problems
+}
+
+fn is_for_tests(path: &str) -> bool {
+    path.ends_with("/tests.rs") || path.contains("/tests/")
+}
+
+/// Strings stay, because a path in one, as in `#[serde(with = "…")]`, is also an import.
+fn without_comments(source: &str) -> String {
+    let code = source.lines().filter_map(|line| line.split("//").next());
+    code.flat_map(|line| [line, "\n"]).collect()
+}
+
+fn words(code: &str) -> impl Iterator<Item = &str> {
+    code.split(|it: char| !it.is_alphanumeric() && it != '_')
+        .filter(|word| !word.is_empty())
 }
 
 fn module_name(entry: &str) -> &str {
@@ -105,7 +119,7 @@ fn imports(file: &SourceFile, directory: &str, inside: &str) -> Vec<(usize, Stri
         let module = directory.split_once("/src").map_or("", |(_, path)| path);
         let absolute = format!("crate{}::", module.replace('/', "::"));
         let relative = "super::".repeat(depth + usize::from(!inside.ends_with("/mod.rs")));
-        let code = before_tests(&code_of(&file.text)).to_owned();
+        let code = without_comments(file.before_tests());
         (code, vec![absolute, relative])
     } else {
         let relative = format!("from \"{}", "../".repeat(depth));
@@ -148,6 +162,7 @@ mod tests {
             ("a/src/low/mod.rs", "\nuse super::high;"),
             ("a/src/low/b.rs", "\nuse super::super::{Other,\nUpper};"),
             ("a/src/low/b.rs", "fn f() {\ncrate::Top::new() }"),
+            ("a/src/low/b.rs", "\n#[serde(with = \"crate::high\")]"),
             ("a/src/low/b.js", "\nimport { c } from \"../high/c.js\";"),
         ] {
             assert_eq!(lines_with_problems(path, text), [2], "{text}");

@@ -9,7 +9,6 @@ mod layers;
 mod leftovers;
 mod lengths;
 mod manifest;
-mod rust_source;
 mod tree;
 mod versions;
 

@@ -28,6 +28,11 @@ impl SourceFile {
             .is_some_and(|(_, found)| extensions.contains(&found))
     }
 
+    /// The text before the unit tests.
+    pub(super) fn before_tests(&self) -> &str {
+        self.text.split("\nmod tests {").next().unwrap_or_default()
+    }
+
     /// The lines with their numbers, counted from one.
     pub(super) fn numbered_lines(&self) -> impl Iterator<Item = (usize, &str)> {
         self.text
@@ -136,9 +141,7 @@ impl Tree {
 fn is_text(path: &str) -> bool {
     let name = path.rsplit_once('/').map_or(path, |(_, name)| name);
     let extension = name.rsplit_once('.').map(|(_, extension)| extension);
-    extension.is_none_or(|extension| TEXT.contains(&extension))
-        || name.starts_with('.')
-        || path == "Cargo.lock"
+    extension.is_none_or(|extension| TEXT.contains(&extension)) || name.starts_with('.')
 }
 
 #[cfg(test)]

@@ -18,19 +18,13 @@ use super::conda;
 use crate::error::Error;
 use crate::process;
 
-/// The last series that builds with the stable compiler the project supports; 0.22 asks for a newer
-/// one. Without its own lock file it does not compile.
-pub(crate) const TRUNK_VERSION: &str = "0.21.14";
-/// The version the tests were verified with.
-pub(crate) const WASM_PACK_VERSION: &str = "0.15.1";
-
 /// A package whose executables the commands need.
 #[derive(Debug)]
 pub(crate) struct CargoTool {
     package: &'static str,
     version: String,
     /// Executables; all of one version, all in one directory.
-    programs: &'static [&'static str],
+    programs: Vec<&'static str>,
     /// Whether conda-forge has this version under the same name.
     is_on_conda_forge: bool,
     /// The features that the executables require.
@@ -42,100 +36,72 @@ pub(crate) struct CargoTool {
 }
 
 /// The runner of WebAssembly tests. It must match the crate in `Cargo.lock` exactly.
-pub(crate) fn wasm_bindgen_cli(version: String) -> CargoTool {
+pub(crate) fn wasm_bindgen_cli(version: &str) -> CargoTool {
     CargoTool {
-        package: "wasm-bindgen-cli",
-        version,
-        programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
-        is_on_conda_forge: false,
+        programs: vec!["wasm-bindgen", "wasm-bindgen-test-runner"],
         // It reads and writes each test program.
         optimized: &["rustc-demangle", "walrus"],
-        features: "",
-        minutes: "1.5",
+        ..CargoTool::new("wasm-bindgen-cli", version, "1.5")
     }
 }
 
 /// The launcher of WebAssembly tests.
 pub(crate) fn wasm_pack() -> CargoTool {
-    CargoTool {
-        package: "wasm-pack",
-        version: WASM_PACK_VERSION.to_owned(),
-        programs: &["wasm-pack"],
-        is_on_conda_forge: false,
-        optimized: &[],
-        features: "",
-        minutes: "1.5",
-    }
+    CargoTool::new("wasm-pack", "0.15.1", "1.5")
 }
 
 /// The mutation tester.
 pub(crate) fn mutants() -> CargoTool {
-    CargoTool {
-        package: "cargo-mutants",
-        version: "27.1.0".to_owned(),
-        programs: &["cargo-mutants"],
-        is_on_conda_forge: false,
-        optimized: &[],
-        features: "",
-        minutes: "1.5",
-    }
+    CargoTool::new("cargo-mutants", "27.1.0", "1.5")
 }
 
 /// The driver of libFuzzer.
 pub(crate) fn fuzz() -> CargoTool {
-    CargoTool {
-        package: "cargo-fuzz",
-        version: "0.13.2".to_owned(),
-        programs: &["cargo-fuzz"],
-        is_on_conda_forge: false,
-        optimized: &[],
-        features: "",
-        minutes: "0.5",
-    }
+    CargoTool::new("cargo-fuzz", "0.13.2", "0.5")
 }
 
 /// The checker of licences.
 pub(crate) fn deny() -> CargoTool {
     CargoTool {
-        package: "cargo-deny",
-        version: "0.19.0".to_owned(),
-        programs: &["cargo-deny"],
         is_on_conda_forge: true,
-        optimized: &[],
-        features: "",
-        minutes: "3",
+        ..CargoTool::new("cargo-deny", "0.19.0", "3")
     }
 }
 
 /// The generator of third-party notices.
 pub(crate) fn about() -> CargoTool {
     CargoTool {
-        package: "cargo-about",
-        version: "0.9.3".to_owned(),
-        programs: &["cargo-about"],
-        is_on_conda_forge: false,
         // They compare each licence file with all known licences.
         optimized: &["regex-automata", "spdx"],
         features: "cli",
-        minutes: "3",
+        ..CargoTool::new("cargo-about", "0.9.3", "3")
     }
 }
 
-/// The bundler and development server.
+/// The bundler and development server. Version 0.22 needs a newer compiler than the project does.
 pub(crate) fn trunk() -> CargoTool {
     CargoTool {
-        package: "trunk",
-        version: TRUNK_VERSION.to_owned(),
-        programs: &["trunk"],
         is_on_conda_forge: true,
         // It hashes the whole page after every edit.
         optimized: &["seahash", "sha2"],
-        features: "",
-        minutes: "2.5",
+        ..CargoTool::new("trunk", "0.21.14", "2.5")
     }
 }
 
 impl CargoTool {
+    /// A package with one program of the same name, which is built from source without optimization.
+    fn new(package: &'static str, version: &str, minutes: &'static str) -> Self {
+        Self {
+            package,
+            version: version.to_owned(),
+            programs: vec![package],
+            is_on_conda_forge: false,
+            features: "",
+            optimized: &[],
+            minutes,
+        }
+    }
+
     /// Makes the tool available and returns the directory to put on PATH, or none if it is on PATH
     /// already. The error is a sentence that says what to run.
     pub(crate) fn ensure(&self) -> Result<Option<PathBuf>, String> {
@@ -235,7 +201,7 @@ impl CargoTool {
         for name in self.optimized {
             command.arg(format!("--config=profile.dev.package.{name}.opt-level=1"));
         }
-        for program in self.programs {
+        for program in &self.programs {
             command.args(["--bin", program]);
         }
         command.arg("--root").arg(root);
@@ -287,14 +253,11 @@ mod tests {
 
     #[test]
     fn a_directory_without_all_programs_is_not_an_installation() {
+        let version = crate::process::version_of("cargo".as_ref()).unwrap();
+        assert!(CargoTool::new("cargo", &version, "0").is_on_path());
         let tool = CargoTool {
-            package: "none",
-            version: "1.0.0".to_owned(),
-            programs: &["cargo", "no-such-program"],
-            is_on_conda_forge: false,
-            optimized: &[],
-            features: "",
-            minutes: "0",
+            programs: vec!["cargo", "no-such-program"],
+            ..CargoTool::new("none", &version, "0")
         };
         assert!(!tool.is_on_path());
     }

@@ -34,7 +34,6 @@ use crate::process;
 use crate::workspace::Workspace;
 
 pub(crate) use browser::headless_shell;
-pub(crate) use cargo_tool::{TRUNK_VERSION, WASM_PACK_VERSION};
 
 /// Something a command needs on the machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -253,7 +252,7 @@ impl Toolbox {
             Tool::WasmTestRunner => {
                 let version = workspace.locked_version("wasm-bindgen");
                 let version = version.map_err(|error| error.to_string())?;
-                self.add_directory(cargo_tool::wasm_bindgen_cli(version).ensure())
+                self.add_directory(cargo_tool::wasm_bindgen_cli(&version).ensure())
             }
             Tool::WasmPack => self.add_directory(cargo_tool::wasm_pack().ensure()),
             Tool::Trunk => self.add_directory(cargo_tool::trunk().ensure()),

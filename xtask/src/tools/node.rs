@@ -18,9 +18,8 @@ pub(crate) fn check() -> Result<(), String> {
     if process::find_on_path("npm").is_none() {
         return Err(advice);
     }
-    let version = process::capture(process::command("node").arg("--version"));
-    match version.ok().as_deref().and_then(major) {
-        Some(found) if found >= OLDEST_MAJOR => Ok(()),
+    match process::version_of(Path::new("node")) {
+        Some(found) if process::is_at_least(&found, &[OLDEST_MAJOR]) => Ok(()),
         Some(found) => Err(format!("{advice} (found Node {found})")),
         None => Err(advice),
     }
@@ -57,27 +56,5 @@ impl Toolbox {
             }
             _ => Ok(()),
         }
-    }
-}
-
-/// The first number of `v20.1.0`.
-fn major(version: &str) -> Option<u32> {
-    version
-        .trim()
-        .trim_start_matches('v')
-        .split('.')
-        .next()?
-        .parse()
-        .ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::major;
-
-    #[test]
-    fn the_major_version_is_the_first_number() {
-        assert_eq!(major("v20.20.2\n"), Some(20));
-        assert_eq!(major("not found"), None);
     }
 }

@@ -14,26 +14,8 @@ pub(super) fn check() -> Result<(), String> {
     let advice = system::advice(Tool::Python, &format!("Python {major}.{minor} or newer"));
     let found = process::find_on_path(NAME).and_then(|program| process::version_of(&program));
     match found {
-        Some(found) if numbers(&found).is_some_and(|found| found >= OLDEST) => Ok(()),
+        Some(found) if process::is_at_least(&found, &[major, minor]) => Ok(()),
         Some(found) => Err(format!("{advice} (found Python {found})")),
         None => Err(advice),
-    }
-}
-
-/// The first two numbers of `3.11.2`.
-fn numbers(version: &str) -> Option<(u32, u32)> {
-    let mut numbers = version.split('.').map(|number| number.parse().ok());
-    Some((numbers.next()??, numbers.next()??))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{OLDEST, numbers};
-
-    #[test]
-    fn versions_are_compared_as_numbers() {
-        assert!(numbers("3.11.2") > Some(OLDEST));
-        assert!(numbers("3.8.20") < Some(OLDEST));
-        assert_eq!(numbers("none"), None);
     }
 }

@@ -6,7 +6,6 @@
 //! package holds a current version that runs in Node: slower, and right.
 
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 
 use super::cargo_tool::cache_directory;
 use super::node;
@@ -52,34 +51,5 @@ fn install(root: &Path, directory: &Path) -> Result<(), String> {
 }
 
 fn will_do(program: &Path) -> bool {
-    let output = process::command(program)
-        .arg("--version")
-        .stdin(Stdio::null())
-        .output();
-    let text = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-    text.ok()
-        .as_deref()
-        .and_then(version)
-        .is_some_and(|found| found >= OLDEST)
-}
-
-/// The number in `wasm-opt version 132 (version_132)`.
-fn version(text: &str) -> Option<u32> {
-    text.strip_prefix("wasm-opt version ")?
-        .split_whitespace()
-        .next()?
-        .parse()
-        .ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::version;
-
-    #[test]
-    fn the_version_is_a_number_in_a_sentence() {
-        assert_eq!(version("wasm-opt version 108\n"), Some(108));
-        assert_eq!(version("wasm-opt version 132 (version_132)\n"), Some(132));
-        assert_eq!(version("command not found"), None);
-    }
+    process::version_of(program).is_some_and(|found| process::is_at_least(&found, &[OLDEST]))
 }
