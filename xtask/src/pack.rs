@@ -236,7 +236,7 @@ fn build(
     tools.install_locked(&workspace.path("npm"))?;
     if contents == Contents::Everything {
         write_types(workspace, tools)?;
-        declare(workspace, tools)?;
+        declare(workspace, tools, profile)?;
     }
     process::run(
         tools
@@ -394,12 +394,13 @@ fn write_types(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     )
 }
 
-/// Checks the types of the scripts in the folders of the package, and writes them down for consumers.
-fn declare(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
+/// Writes the type declarations of the scripts. Only the development build, which CI makes, also checks their types.
+fn declare(workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<(), Error> {
     process::run(
         tools
             .command("npx")
             .args(["--no-install", "tsc", "--project", "."])
+            .args((profile == Profile::Release).then_some("--noCheck"))
             .current_dir(workspace.path("npm")),
     )
 }

@@ -44,7 +44,7 @@ pub fn replay(
             .and_then(|tree| json::read(&tree))
             .map_err(|error| QuorateError::bad_argument(error.within("fleet").to_string()))?;
     }
-    let trace = trace::trace(&Fields::of(file, "trace", &trace::FIELDS)?)?;
+    let trace = trace::trace_without_json(&Fields::of(file, "trace", &trace::FIELDS)?)?;
     let recording = Recording::new(&trace, Refinement::default())
         .map_err(|error| QuorateError::new(Code::BadTrace, error.to_string()))?;
     let reports = Array::new();

@@ -8,8 +8,8 @@ use std::io::Cursor;
 
 use js_sys::JSON;
 use quorate_traces::{
-    Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Question, ReadOptions,
-    TimeUnit, Trace, TraceError,
+    Answer, Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Opened, Question,
+    ReadOptions, TimeUnit, Trace, TraceError,
 };
 
 use crate::argument::{self, Fields, shown};
@@ -49,9 +49,25 @@ const WORDS: [(&str, &str, Choice); 15] = [
 
 /// Reads the trace that has these fields.
 pub fn trace(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
+    read(fields, |name, bytes, choices| {
+        Trace::open(name, Cursor::new(bytes), choices, &mut |_| {})
+    })
+}
+
+/// Like [`trace`], but refuses JSON. Its readers would enlarge a small module by a tenth.
+pub fn trace_without_json(fields: &Fields<'_>) -> Result<Trace, QuorateError> {
+    read(fields, |name, bytes, choices| {
+        Trace::open_without_json(name, Cursor::new(bytes), choices, &mut |_| {})
+    })
+}
+
+fn read(
+    fields: &Fields<'_>,
+    reader: impl Fn(&str, &[u8], &Choices) -> Result<Opened, OpenError>,
+) -> Result<Trace, QuorateError> {
     let name = argument::text(&fields.get("name")?, "trace.name")?;
     let bytes = argument::bytes(&fields.get("bytes")?, "trace.bytes")?;
-    let open = |choices: &Choices| Trace::open(&name, Cursor::new(&bytes), choices, &mut |_| {});
+    let open = |choices: &Choices| reader(&name, &bytes, choices);
     // Of several columns the first is taken, as ever.
     let mut opened = open(&said(fields, Choices::from(&ReadOptions::default()))?);
     if let Err(OpenError::Refused(TraceError::SeveralSeries { .. })) = opened {

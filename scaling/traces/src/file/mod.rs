@@ -186,19 +186,40 @@ impl Trace {
         choices: &Choices,
         progress: &mut dyn FnMut(u64),
     ) -> Result<Opened, OpenError> {
-        let mut source = Source::new(source, choices.limits.bytes)?;
-        let head = source.head()?;
-        if let Some(what) = foreign::of_head(&head) {
-            return Err(refused(what));
-        }
-        let mut found = find(&mut source, &head, choices, progress)?;
-        if str::from_utf8(&head).is_err_and(|error| error.error_len().is_some()) {
-            found
-                .notes
-                .push("the text is not UTF-8, and was read as Windows-1252".into());
-        }
-        finish(name, found, choices)
+        open_with(find, name, source, choices, progress)
     }
+
+    /// Like [`Trace::open`], but refuses JSON, so that the linker can drop its readers from a WebAssembly module.
+    #[doc(hidden)]
+    pub fn open_without_json(
+        name: &str,
+        source: impl Read + Seek,
+        choices: &Choices,
+        progress: &mut dyn FnMut(u64),
+    ) -> Result<Opened, OpenError> {
+        open_with(without_json, name, source, choices, progress)
+    }
+}
+
+fn open_with(
+    find: impl FnOnce(&mut Source, &[u8], &Choices, &mut dyn FnMut(u64)) -> Result<Found, OpenError>,
+    name: &str,
+    source: impl Read + Seek,
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Opened, OpenError> {
+    let mut source = Source::new(source, choices.limits.bytes)?;
+    let head = source.head()?;
+    if let Some(what) = foreign::of_head(&head) {
+        return Err(refused(what));
+    }
+    let mut found = find(&mut source, &head, choices, progress)?;
+    if str::from_utf8(&head).is_err_and(|error| error.error_len().is_some()) {
+        found
+            .notes
+            .push("the text is not UTF-8, and was read as Windows-1252".into());
+    }
+    finish(name, found, choices)
 }
 
 fn refused(what: &str) -> OpenError {
@@ -208,17 +229,28 @@ fn refused(what: &str) -> OpenError {
     })
 }
 
+#[cfg(feature = "all-traces")]
 fn find(
     source: &mut Source,
     head: &[u8],
     choices: &Choices,
     progress: &mut dyn FnMut(u64),
 ) -> Result<Found, OpenError> {
-    #[cfg(feature = "all-traces")]
     if json::is_json(head) {
         return json::find(source, choices, progress);
     }
-    #[cfg(not(feature = "all-traces"))]
+    table(source, head, choices, progress)
+}
+
+#[cfg(not(feature = "all-traces"))]
+use without_json as find;
+
+fn without_json(
+    source: &mut Source,
+    head: &[u8],
+    choices: &Choices,
+    progress: &mut dyn FnMut(u64),
+) -> Result<Found, OpenError> {
     if text::starts_json(head) {
         return Err(refused("this build cannot read JSON traces; use CSV"));
     }
