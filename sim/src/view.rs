@@ -212,7 +212,7 @@ fn sides(world: &World, leader: Option<NodeId>) -> Vec<Vec<NodeId>> {
         side.sort_unstable();
         sides.push(side);
     }
-    sides.sort_by_key(|side| (std::cmp::Reverse(side.len()), side[0]));
+    sides.sort_unstable_by_key(|side| (std::cmp::Reverse(side.len()), side[0]));
     if sides.len() < 2 { Vec::new() } else { sides }
 }
 
@@ -379,7 +379,7 @@ fn replica_view(
         .journal()
         .filter(|record| record.path.is_under(&root) && !store.is_live_under(&record.path))
         .collect();
-    removals.sort_by_key(|record| (std::cmp::Reverse(record.at), record.dot));
+    removals.sort_unstable_by_key(|record| (std::cmp::Reverse(record.at), record.dot));
     let tombstones = removals
         .into_iter()
         .filter(|record| buried.insert(record.path.clone()));

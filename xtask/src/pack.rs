@@ -70,14 +70,14 @@ const MODULES: [Module; 8] = [
         directory: "autoscale",
         compiled: "'z'",
         linked: &[],
-        optimised: &["-Oz"],
+        optimised: &["-Oz", KEEP_REPETITIONS],
     },
     Module {
         name: "quorate_manifests",
         directory: "manifests",
         compiled: "'z'",
         linked: &[],
-        optimised: &["-Oz"],
+        optimised: &["-Oz", KEEP_REPETITIONS],
     },
     Module {
         name: "quorate_advise",

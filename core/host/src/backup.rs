@@ -11,7 +11,7 @@ use crate::entry::encode_founding;
 use crate::error::OpenError;
 use crate::journal;
 use crate::options::Options;
-use crate::stored::Stored;
+use crate::stored::{Stored, index_set};
 
 /// The committed state of a running node. A backup is a directory with a copy of its snapshot, and its journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -125,7 +125,7 @@ impl Stored {
         let is_usable = last_index(&restored) > 0 && (index == 0 || snapshots.contains(&index));
         is_usable.then(|| Self {
             restored,
-            snapshots: snapshots.iter().copied().collect(),
+            snapshots: index_set(snapshots.iter().copied()),
             is_created: true,
             ..Self::default()
         })

@@ -36,7 +36,7 @@ impl Stored {
     ) -> Result<Self, OpenError> {
         let roster = roster.map(RosterFile::decode).transpose();
         let roster = roster.map_err(OpenError::DamagedRoster)?;
-        let snapshots = BTreeSet::from_iter(snapshots);
+        let snapshots = index_set(snapshots);
         if journal.is_none() && (roster.is_some() || !snapshots.is_empty()) {
             return Err(OpenError::MissingJournal);
         }
@@ -98,4 +98,11 @@ impl Stored {
     pub fn raft(&self) -> &Restored {
         &self.restored
     }
+}
+
+/// `collect` would sort first, and that code would enlarge the WebAssembly module.
+pub(crate) fn index_set(indexes: impl IntoIterator<Item = u64>) -> BTreeSet<u64> {
+    let mut set = BTreeSet::new();
+    set.extend(indexes);
+    set
 }

@@ -91,7 +91,7 @@ impl Before {
             Some(Outcome { element, rule, add })
         });
         let outcomes = outcomes.collect();
-        ranked.sort_by_key(|(path, ..)| *path);
+        ranked.sort_unstable_by_key(|(path, ..)| *path);
 
         let [mut local, mut message, mut result] =
             [&self.version, &received.version, store.context()].map(|version| Operand {

@@ -78,8 +78,11 @@ fn ladder(policy: &StepPolicy, adds: bool, path: &str, notes: &mut Vec<Note>) ->
         })
     };
     let all = policy.bands.as_slice();
-    let mut bands: Vec<_> = all.iter().filter_map(outwards).collect();
-    bands.sort_by_key(|band| band.from);
+    // There are few bands, and this would be the only sort in the WebAssembly module.
+    let mut bands: Vec<Band> = Vec::new();
+    for band in all.iter().filter_map(outwards) {
+        bands.insert(bands.partition_point(|it| it.from <= band.from), band);
+    }
     if bands.len() < all.len() {
         notes.push(Note::new(
             format!("{path}.bands"),

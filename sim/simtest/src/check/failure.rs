@@ -1,5 +1,6 @@
 //! Explains a failure to the author of the state machine.
 
+use std::collections::BinaryHeap;
 use std::fmt::{self, Write};
 
 use super::replay::{Found, Symptom};
@@ -190,7 +191,7 @@ pub(crate) fn excerpts(values: &[String; 2]) -> [String; 2] {
 
 fn words(text: &str) -> Vec<&str> {
     let words = text.split(|letter: char| !letter.is_alphanumeric());
-    let mut words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-    words.sort_unstable();
-    words
+    // A heap sort adds the least code to the WebAssembly module.
+    let heap: BinaryHeap<_> = words.filter(|word| !word.is_empty()).collect();
+    heap.into_sorted_vec()
 }

@@ -1,7 +1,5 @@
 //! An operator's requests to one node, and what must hold when they succeed.
 
-use std::collections::BTreeSet;
-
 use quorate_base::NodeId;
 use quorate_host::{File, Input, Request, RequestError, RequestId, Stop};
 
@@ -65,7 +63,7 @@ impl World {
                 matches!(caller, Caller::Client(client) if self.clients[*client].is_writing());
             is_command && process.has_handled(**id)
         });
-        let accepted: BTreeSet<RequestId> = accepted.map(|(id, _)| *id).collect();
+        let accepted: Vec<RequestId> = accepted.map(|(id, _)| *id).collect();
         self.begin_action(Action::Drain);
         self.call(
             node,

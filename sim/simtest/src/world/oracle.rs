@@ -258,7 +258,7 @@ impl Oracle {
 
     pub(super) fn into_steps(self) -> Vec<Step> {
         // At each position, instances begin, then others end, and then the next command is executed.
-        let mut steps = Vec::new();
+        let mut steps = BTreeMap::new();
         for (
             instance,
             Span {
@@ -277,12 +277,11 @@ impl Oracle {
                     from,
                 },
             };
-            steps.push(((start, 0, instance), begin));
-            steps.push(((end, 1, instance), Step::End(instance)));
+            steps.insert((start, 0, instance), begin);
+            steps.insert((end, 1, instance), Step::End(instance));
         }
         steps.extend((0..self.order.len()).map(|at| ((at, 2, 0), Step::Command(at))));
-        let ordered: BTreeMap<_, _> = steps.into_iter().collect();
-        ordered.into_values().collect()
+        steps.into_values().collect()
     }
 
     fn add_span(&mut self, node: NodeId, from: Option<Instance>, start: usize) -> Instance {

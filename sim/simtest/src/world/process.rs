@@ -1,6 +1,6 @@
 //! The driver: starts a node from its disk, passes it events, and carries out its outputs.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
@@ -58,7 +58,7 @@ pub(super) struct Process {
     /// The open requests and their deadlines.
     pub(super) requests: BTreeMap<RequestId, (Caller, Micros)>,
     /// While it drains: the commands that it had accepted before.
-    pub(super) draining: Option<BTreeSet<RequestId>>,
+    pub(super) draining: Option<Vec<RequestId>>,
     inbox: Vec<Input>,
     jobs: BTreeMap<JobId, VecDeque<Operation>>,
     /// The time of the next `Event::Wake`.
