@@ -25,6 +25,8 @@ pub(super) fn run(context: &Context) -> Ran {
         .arg(workspace.path(PROGRAM))
         .arg(workspace.root())
         .env("CARGO_TARGET_DIR", built)
+        // It compiles the crates three times, and incremental state would lengthen each first build.
+        .env("CARGO_INCREMENTAL", "0")
         .env("QUORATE_NPM_TGZ", tarball);
     counted(&mut program)
 }
