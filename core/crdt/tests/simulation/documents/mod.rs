@@ -61,8 +61,8 @@ type Topology = fn(u64, Option<DocRule>) -> (Verdict<Losses>, Oracle);
 const SEEDS: u64 = 240;
 
 /// The least share of the checks of counters that must allow only one value, and the most that may allow any.
-const EXACT_PERCENT: u64 = 65;
-const ANY_PERCENT: u64 = 25;
+const EXACT_PERCENT: u64 = 72;
+const ANY_PERCENT: u64 = 21;
 
 /// Whether a run has every kind of edit, call and fault. The other runs keep to a few, which makes more conflicts.
 const fn is_varied(seed: u64) -> bool {
@@ -121,6 +121,13 @@ fn undo_keeps_the_marker_with_which_another_replica_shows_a_container() {
 #[test]
 fn no_seed_loses_an_edit_beside_a_restore_a_sweep_or_a_struct() {
     quorate_testing::sweep(SEEDS, pairs::run);
+}
+
+#[cfg(feature = "serde")]
+#[test]
+fn a_restore_can_replace_a_list_item_by_an_equal_one() {
+    pairs::run(560);
+    pairs::run(1_295);
 }
 
 #[cfg(all(feature = "serde", not(target_arch = "wasm32")))]

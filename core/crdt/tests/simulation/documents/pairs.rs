@@ -4,12 +4,12 @@
 //! its own to check, and must leave the concurrent edits alone wherever it has changed nothing.
 
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, Expand, Shape};
+use quorate::crdt::doc::{Doc, Expand, Item, List, Map, Shape};
 use quorate::crdt::sync::{Origin, SyncedDoc};
 use quorate::{Micros, Random};
 use quorate_testing::op;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::marks::model::{Model, attribute};
 use super::users::top;
@@ -29,7 +29,7 @@ pub(super) fn run(seed: u64) {
     let [mut caller, mut other] = from_templates(seed);
     let mut saved = vec![caller.clone()];
     for round in 1..=ROUNDS {
-        let (now, base) = (Micros::from_secs(round), shown(&caller));
+        let (now, base) = (Micros::from_secs(round), with_ids(&caller));
         // Only these calls promise to write nothing where the contents stay the same.
         let is_minimal = match random.below(10) {
             0..3 => restore(&mut caller, now, &saved[random.index(saved.len())]),
@@ -41,10 +41,10 @@ pub(super) fn run(seed: u64) {
         for _ in 0..random.below(4) {
             handles::edit(&mut other, random, now + Micros(1));
         }
-        let sides = [shown(&caller), shown(&other)];
+        let sides = [with_ids(&caller), with_ids(&other)];
         exchange(&mut caller, &mut other);
         if is_minimal {
-            check_untouched(&base, [&sides[0], &sides[1]], &shown(&caller));
+            check_untouched(&base, [&sides[0], &sides[1]], &with_ids(&caller));
         }
         saved.push(caller.clone());
         if random.chance(300) {
@@ -180,6 +180,39 @@ fn exchange(left: &mut Doc, right: &mut Doc) {
 
 fn shown(doc: &Doc) -> Value {
     mirror::normalized(&mirror::parse(&doc.to_json()))
+}
+
+/// The contents, with the ID of each list item. A restore can replace an item by another one with the same value.
+fn with_ids(doc: &Doc) -> Value {
+    let mut contents = shown(doc);
+    if let Some(value) = contents.get_mut("map") {
+        identify_in_map(value, &doc.map("map"));
+    }
+    if let Some(value) = contents.get_mut("list") {
+        identify_in_list(value, &doc.list("list"));
+    }
+    contents
+}
+
+fn identify(value: &mut Value, item: &Item<'_>) {
+    if let Some(map) = item.as_map() {
+        identify_in_map(value, &map);
+    } else if let Some(list) = item.as_list() {
+        identify_in_list(value, &list);
+    }
+}
+
+fn identify_in_map(value: &mut Value, map: &Map<'_>) {
+    for (key, item) in map.iter() {
+        identify(&mut value[key], &item);
+    }
+}
+
+fn identify_in_list(value: &mut Value, list: &List<'_>) {
+    for (index, (id, item)) in list.iter().enumerate() {
+        identify(&mut value[index], &item);
+        value[index] = json!([format!("{id:?}"), value[index]]);
+    }
 }
 
 fn formatting(doc: &Doc) -> Model {
