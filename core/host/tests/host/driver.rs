@@ -22,6 +22,8 @@ pub(crate) struct Driver {
     /// While it is set, snapshot tasks are returned instead of performed.
     pub(crate) holds_snapshots: bool,
     pub(crate) time: Micros,
+    /// The digests that it reports for every result and for every snapshot.
+    pub(crate) digests: [Option<u64>; 2],
     sessions: Replicated,
     requests: u64,
 }
@@ -53,6 +55,7 @@ impl Driver {
             is_stuck: false,
             holds_snapshots: false,
             time: Micros::ZERO,
+            digests: [None; 2],
             sessions: Replicated::default(),
             requests: 0,
         }
@@ -120,14 +123,14 @@ impl Driver {
                         .apply_with_context(&batch, |commands, context| {
                             self.time = context.time;
                             self.executions += 1;
-                            let (replies, digest) = (commands.to_vec(), None);
+                            let (replies, digest) = (commands.to_vec(), self.digests[0]);
                             Ok(Execution { replies, digest })
                         });
                     Input::Report(report.unwrap())
                 }
                 Output::Task(Task::Snapshot { file, .. }) if !self.holds_snapshots => {
                     self.files.insert(file, self.sessions.encode());
-                    let (bytes, digest) = (0, None);
+                    let (bytes, digest) = (0, self.digests[1]);
                     Input::Report(Report::SnapshotWritten { bytes, digest })
                 }
                 Output::Task(Task::Restore { index }) => {

@@ -3,7 +3,9 @@
 use std::collections::VecDeque;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::{Frame, Input, LinkId, Options, Output, Request, RequestId, Task, Warning};
+use quorate_host::{
+    AuditKind, Frame, Framing, Input, LinkId, Options, Output, Request, RequestId, Task, Warning,
+};
 
 use crate::driver::{Driver, options};
 
@@ -71,6 +73,7 @@ impl Group {
                 }
                 let mut bytes = Vec::new();
                 frame.encode_into(&mut bytes);
+                assert_eq!(Frame::decode(frame.kind(), &bytes), Ok(Some(frame.clone())));
                 self.sent_bytes += bytes.len() as u64;
                 let queue = &mut self.links[own][usize::try_from(link.0).unwrap()];
                 let start = queue.back().map_or(driver.now, |(at, _)| *at);
@@ -193,4 +196,46 @@ fn commands_wait_for_a_proposed_group_id_although_an_old_member_appears() {
     let leader = group.nodes[0].node.status().leader.unwrap();
     group.nodes[usize::from(leader == NodeId(0))].enqueue(Request::Propose(vec![0]));
     assert_eq!(group.run(200), []);
+}
+
+/// Lets node 2 compute other digests of one kind, and returns how many nodes find themselves outvoted.
+fn outvoted(kind: AuditKind, configure: impl Fn(&mut Options)) -> usize {
+    let mut group = Group::new(configure);
+    for driver in &mut group.nodes {
+        driver.digests = [Some(1); 2];
+    }
+    let mut findings = |digest| {
+        group.nodes[2].digests[kind as usize] = Some(digest);
+        let mut outputs = group.write(1, 1);
+        group.nodes[0].enqueue(Request::Checkpoint);
+        outputs.extend(group.run(500));
+        Vec::from_iter(outputs.into_iter().filter_map(|output| match output {
+            Output::Diverged(found) => Some(found),
+            _ => None,
+        }))
+    };
+    assert_eq!(findings(1), []);
+    let found = findings(2);
+    assert!(found.iter().all(|it| it.kind == kind), "{found:?}");
+    found.iter().filter(|it| it.is_outvoted).count()
+}
+
+#[test]
+fn a_node_that_diverges_is_outvoted_if_its_digests_are_comparable() {
+    for kind in [AuditKind::Result, AuditKind::Snapshot] {
+        for (framing, is_upgraded, expected) in [
+            (Framing::Binary, false, 1),
+            (Framing::Binary, true, 1),
+            (Framing::Json, false, 1),
+            // A new field would change the digest of a JSON value.
+            (Framing::Json, true, 0),
+        ] {
+            let count = outvoted(kind, |options| {
+                options.framing = framing;
+                options.version = (is_upgraded && options.raft.id == NodeId(2)).into();
+            });
+            assert_eq!(count, expected, "{kind:?} {framing:?} {is_upgraded}");
+        }
+        assert_eq!(outvoted(kind, |options| options.audits = false), 0);
+    }
 }

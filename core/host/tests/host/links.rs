@@ -189,3 +189,18 @@ fn frames_have_the_bytes_of_earlier_releases() {
     }
     assert_eq!(Frame::decode(200, b"from a later release"), Ok(None));
 }
+
+#[test]
+fn an_announcement_keeps_each_flag_and_ignores_the_fields_of_later_releases() {
+    for flags in 0..128 {
+        let mut bytes = vec![flags, 9 * (flags & 1), 5];
+        bytes.extend((flags & 32 != 0).then_some(3));
+        bytes.extend((flags & 64 != 0).then_some(4));
+        let later = [&[flags | 128], &bytes[1..], &[6]].concat();
+        for contents in [&bytes, &later] {
+            let (frame, mut again) = (Frame::decode(7, contents).unwrap().unwrap(), Vec::new());
+            frame.encode_into(&mut again);
+            assert_eq!(again, bytes);
+        }
+    }
+}

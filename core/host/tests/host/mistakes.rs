@@ -183,3 +183,14 @@ fn a_planned_stop_stores_the_commit_index() {
         driver.node.raft().last_index()
     );
 }
+
+#[test]
+fn a_restored_node_has_committed_the_id_of_its_group_when_it_is_ready() {
+    let mut new = restore(&Driver::leader(options(1)), options(2), None, TODAY).unwrap();
+    assert_eq!(new.settle(), [Output::Ready]);
+    let stored = read(&new.files).unwrap();
+    assert_eq!(
+        stored.raft().hard_state.commit_index,
+        new.node.status().snapshot_index + 1
+    );
+}

@@ -4,7 +4,7 @@ use quorate_base::{Micros, NodeId};
 use quorate_host::{Input, Refusal, Request, RequestError, RequestId, Uncertainty};
 
 use super::drawn::note_variant;
-use super::machine::{decode_list, encode};
+use super::machine::{decode_list, encode_item};
 use super::mistakes::Release;
 use super::operator::Order;
 use super::process::{Life, Process};
@@ -97,7 +97,8 @@ impl World {
                 .new_commands
                 .extend(client.command.filter(|_| is_upgraded));
         }
-        let request = match (client.command.map(encode), client.session) {
+        let command = client.command.map(|it| encode_item(self.framing, it));
+        let request = match (command, client.session) {
             (Some(command), None) => Request::Propose(command),
             (Some(command), Some((session, sequence))) => Request::Call {
                 session,

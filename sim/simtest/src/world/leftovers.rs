@@ -8,7 +8,7 @@ use quorate_raft::roster::{Disk, DiskId};
 
 use super::ambush::Action;
 use super::clients::Caller;
-use super::machine::encode;
+use super::machine::encode_item;
 use super::mistakes::Release;
 use super::{Checked, ELECTION_TIMEOUT, World};
 
@@ -85,7 +85,7 @@ impl World {
     }
 
     pub(super) fn call_stale(&mut self, node: NodeId, session: u64, sequence: u64) {
-        let command = encode(self.oracle.forbidden_command());
+        let command = encode_item(self.framing, self.oracle.forbidden_command());
         self.request(
             node,
             Request::Call {

@@ -51,7 +51,15 @@ impl Machine {
     }
 }
 
-pub(super) fn encode(number: usize) -> Vec<u8> {
+/// Encodes a command or a reply.
+pub(super) fn encode_item(framing: Framing, number: usize) -> Vec<u8> {
+    match framing {
+        Framing::Binary => encode(number),
+        Framing::Json => number.to_string().into(),
+    }
+}
+
+fn encode(number: usize) -> Vec<u8> {
     let mut bytes = Vec::new();
     put_varint(&mut bytes, number as u64);
     bytes
@@ -63,6 +71,12 @@ fn decode(reader: &mut Reader<'_>) -> Result<usize, DecodeError> {
 
 /// Decodes a list of commands or of replies.
 pub(super) fn decode_list(bytes: &[u8]) -> Result<Vec<usize>, String> {
+    // A binary list starts with the length of a number, which is never this large.
+    if let [b'[', items @ .., b']'] = bytes {
+        let parse = |item| str::from_utf8(item).ok()?.parse().ok();
+        let numbers: Option<_> = items.split(|byte| *byte == b',').map(parse).collect();
+        return numbers.ok_or_else(|| "a list is not valid JSON".into());
+    }
     let numbers = Framing::split_binary(bytes).and_then(|items| {
         let items = items.into_iter();
         items.map(|item| decode(&mut Reader::new(item))).collect()
@@ -164,6 +178,7 @@ impl World {
 
     fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
         self.oracle.applying(batch);
+        let framing = self.framing;
         let machine = &mut self.process(life).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
         let report = machine.sessions.apply_with_context(batch, |list, context| {
@@ -173,8 +188,10 @@ impl World {
                     .into_iter()
                     .map(|command| (command, context)),
             );
-            let positions: Vec<_> = (start..first + commands.len()).map(encode).collect();
-            let replies = Framing::Binary.join(positions.iter().map(Vec::as_slice));
+            let positions: Vec<_> = (start..first + commands.len())
+                .map(|position| encode_item(framing, position))
+                .collect();
+            let replies = framing.join(positions.iter().map(Vec::as_slice));
             let digest = Some(hash(&replies));
             Ok(Execution { replies, digest })
         });

@@ -15,7 +15,7 @@ mod process;
 use std::collections::BTreeMap;
 
 use quorate_base::{Micros, NodeId, Random};
-use quorate_host::{File, JobId, LinkId};
+use quorate_host::{File, Framing, JobId, LinkId};
 
 use self::clients::Client;
 use self::nemesis::{Nemesis, Repair};
@@ -34,6 +34,8 @@ type Checked = Result<(), String>;
 
 struct World {
     setup: Setup,
+    /// `RaftNode` uses JSON, and `quorate-node` the binary framing.
+    framing: Framing,
     random: Random,
     now: Micros,
     /// Ordered by time, and then by the order in which they were scheduled.
@@ -105,6 +107,11 @@ impl World {
             task_delay: delay(),
             nemesis: Nemesis::new(setup, &mut random),
             setup,
+            framing: if seed % 7 == 4 {
+                Framing::Json
+            } else {
+                Framing::Binary
+            },
             random,
             now: Micros::ZERO,
             events: BTreeMap::new(),

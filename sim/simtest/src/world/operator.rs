@@ -6,7 +6,7 @@ use quorate_host::{File, Input, Request, RequestError, RequestId, Stop};
 use super::ambush::Action;
 use super::clients::{Caller, Outcome};
 use super::drawn::{note, op};
-use super::machine::encode;
+use super::machine::encode_item;
 use super::mistakes::Release;
 use super::process::{Life, MAX_COMMAND_BYTES};
 use super::{Checked, ELECTION_TIMEOUT, World};
@@ -95,7 +95,7 @@ impl World {
     }
 
     pub(super) fn send_invalid_command(&mut self, node: NodeId) {
-        let mut command = encode(self.oracle.forbidden_command());
+        let mut command = encode_item(self.framing, self.oracle.forbidden_command());
         let request = if self.random.chance(500) {
             command.resize(MAX_COMMAND_BYTES + 1, 0);
             Request::Propose(command)

@@ -323,6 +323,7 @@ impl World {
     pub(super) fn options(&mut self, id: NodeId) -> Options {
         let options = Options::new(id, self.random.next_u64());
         let mut options = options.with_election_timeout(ELECTION_TIMEOUT);
+        options.framing = self.framing;
         options.snapshot_bytes = self.nemesis.snapshot_bytes;
         options.version = self.server(id).release.version();
         options.piece_bytes = [48, 8 << 10][self.random.index(2)];

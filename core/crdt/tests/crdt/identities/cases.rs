@@ -307,3 +307,18 @@ fn an_answer_over_a_gap_is_refused_as_one() {
         "{refused:?}"
     );
 }
+
+#[test]
+fn a_reconciliation_refuses_an_id_that_only_one_side_has_seen_in_use() {
+    let [mut ours, theirs] = [fresh(1), fresh(2)].map(|id| {
+        let mut set = Set::new(id);
+        set.add(Micros(1), &id.to_string()).unwrap();
+        set
+    });
+    let before = ours.encode();
+    for used in [fresh(1), fresh(2)] {
+        let result = ours.reconcile(Micros(2), used, &theirs.full_state());
+        assert!(matches!(result, Err(ReconcileError::Id(_))), "{result:?}");
+        assert_eq!(ours.encode(), before);
+    }
+}

@@ -209,6 +209,56 @@ fn another_peer_continues_a_transfer_whose_sender_fails() {
 }
 
 #[test]
+fn a_transfer_whose_link_fails_in_either_direction_moves_to_another_peer() {
+    for seed in 0..scaled(80) {
+        let mut cluster = cluster(seed / 2, 3);
+        let sender = begin_transfer(&mut cluster);
+        // Each side waits 16 rounds. A sender that hears nothing gives up first, and only then does the receiver.
+        let (cut, limit) = if seed.is_multiple_of(2) {
+            ((sender, 1), 24)
+        } else {
+            ((1, sender), 40)
+        };
+        cluster.cuts.push(cut);
+        let rounds = cluster.rounds_until(1, WRITES);
+        assert!(rounds <= limit, "{rounds} rounds without {cut:?}");
+    }
+}
+
+#[test]
+fn the_next_transfer_starts_soon_after_one_ends() {
+    for seed in 0..scaled(60) {
+        let mut cluster = cluster(seed, 3);
+        cluster.network.latency = Micros::from_millis(cluster.pick(&LATENCIES_MS[..3]));
+        // Each of two peers has events that the other lacks.
+        (cluster.down, cluster.cuts) = (Some(1), vec![(0, 2), (2, 0)]);
+        (0..2 * WRITES).for_each(|object| cluster.write(2 * (object % 2), tag(object, 0)));
+        cluster.run(2);
+        cluster.down = None;
+        cluster.rounds_until(1, WRITES);
+        let rounds = cluster.rounds_until(1, 2 * WRITES);
+        assert!(rounds <= 8, "{rounds} rounds");
+    }
+}
+
+#[test]
+fn a_lost_write_arrives_within_a_few_rounds() {
+    for seed in 0..scaled(100) {
+        let mut cluster = cluster(seed, 2);
+        cluster.fill(1);
+        // Earlier losses must not slow down the later repairs.
+        for object in 1..8 {
+            cluster.cuts.push((0, 1));
+            cluster.write(0, tag(object, 0));
+            (0..=cluster.random.below(100)).for_each(|_| cluster.advance());
+            cluster.cuts.clear();
+            let rounds = cluster.rounds_until(1, object + 1);
+            assert!(rounds <= 3, "{rounds} rounds");
+        }
+    }
+}
+
+#[test]
 fn a_node_catches_up_while_more_than_a_batch_is_written_in_each_round_trip() {
     let mut cluster = cluster(0, 2);
     cluster.fill(WRITES);

@@ -23,6 +23,8 @@ pub(super) struct Replicas {
     pub(super) random: Random,
     pub(super) now: Micros,
     pub(super) down: Option<usize>,
+    /// The links that lose every message, by sender and receiver.
+    pub(super) cuts: Vec<(usize, usize)>,
     /// Whether a disk syncs every 10 ms, instead of after each step.
     pub(super) groups_commits: bool,
     /// By sender and receiver.
@@ -51,6 +53,7 @@ impl Replicas {
             random: Random::new(seed),
             now: START,
             down: None,
+            cuts: Vec::new(),
             groups_commits: seed.is_multiple_of(2),
             traffic: BTreeMap::new(),
             pruning_steps: 0,
@@ -121,7 +124,7 @@ impl Replicas {
             self.step(node, self.now, Input::Tick);
         }
         while let Some((from, to, bytes)) = self.network.next(self.now) {
-            if self.down != Some(to) {
+            if self.down != Some(to) && !self.cuts.contains(&(from, to)) {
                 let (from, message) = (id(from), SyncMessage::decode(&bytes).unwrap());
                 self.step(to, self.now, Input::Receive { from, message });
             }
@@ -130,6 +133,17 @@ impl Replicas {
 
     pub(super) fn run(&mut self, seconds: u64) {
         (0..100 * seconds).for_each(|_| self.advance());
+    }
+
+    /// Runs until a node has this many live events, and returns the number of rounds that it took.
+    pub(super) fn rounds_until(&mut self, node: usize, events: usize) -> u64 {
+        let start = self.now;
+        let arrives = (0..60_000).any(|_| {
+            self.advance();
+            self.nodes[node].store().live_len() >= events
+        });
+        assert!(arrives, "node {node} never has {events} events");
+        (self.now - start).0 / self.config.sync_interval.0
     }
 
     /// Runs until the running nodes agree, and then long enough for a needless copy to be sent.
