@@ -16,7 +16,8 @@ use crate::{tombstone, turns};
 const ROWS_AT_ONCE: usize = 5;
 
 const KEY: &str = "The set is a CRDT: each replica accepts edits on its own, and merging always leads to the same \
-                   result. A dot such as n3·2 identifies an edit: the second one made on n3. A version vector \
+                   result. A dot such as n3·2 identifies an edit: the second one made on n3. A number after ~ \
+                   identifies a session, which a node starts when it restarts. A version vector \
                    counts the edits seen from each replica.";
 
 /// The replicas and what they hold.

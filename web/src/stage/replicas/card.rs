@@ -4,7 +4,7 @@ use leptos::ev::{MouseEvent, SubmitEvent};
 use leptos::html::Input;
 use leptos::prelude::*;
 use quorate::NodeId;
-use quorate::crdt::Dot;
+use quorate::crdt::{Dot, ReplicaId};
 use quorate_sim::{Action, ProcessState};
 
 use super::{colour, use_note};
@@ -147,11 +147,29 @@ fn elements(
 }
 
 fn dot(dot: Dot) -> AnyView {
-    let title = format!(
-        "Added by edit number {} of {}",
-        dot.counter, dot.replica.node
-    );
-    view! { <code class=colour(dot.replica.node) title=title>{dot.to_string()}</code> }.into_any()
+    let title = format!("Added by edit number {} of {}", dot.counter, dot.replica);
+    view! { <code class=colour(dot.replica.node) title=title>{abbreviated(dot)}</code> }.into_any()
+}
+
+/// Keeps the first digits of a session ID. All fifteen would leave no room for the name of the element.
+fn abbreviated(dot: Dot) -> String {
+    if dot.replica.incarnation < 1_000 {
+        return dot.to_string();
+    }
+    let session = dot.replica.incarnation.to_string();
+    format!("{}~{session:.3}·{}", dot.replica.node, dot.counter)
+}
+
+/// Adds up the sessions of each node, so that those of one node do not crowd out the other nodes.
+fn edits_by_node(version: impl Iterator<Item = (ReplicaId, u64)>) -> Vec<(NodeId, u64)> {
+    let mut totals: Vec<(NodeId, u64)> = Vec::new();
+    for (replica, count) in version {
+        match totals.last_mut() {
+            Some((node, total)) if *node == replica.node => *total += count,
+            _ => totals.push((replica.node, count)),
+        }
+    }
+    totals
 }
 
 /// The field is made once for the card, so nothing that happens in the run clears it.
@@ -216,9 +234,7 @@ fn metadata(state: LabState, node: NodeId) -> AnyView {
         let context = facts::replica(snapshot, node)
             .into_iter()
             .flat_map(|it| it.context.iter());
-        context
-            .map(|(replica, count)| (replica.node, count))
-            .collect::<Vec<_>>()
+        edits_by_node(context)
     });
     let tombstone = |(name, is_confirmed): (String, bool)| {
         let title = if is_confirmed {
@@ -259,4 +275,25 @@ fn outcomes(note: ReplicaNote) -> AnyView {
         .map(outcome)
         .collect_view()
         .into_any()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Dot, NodeId, ReplicaId, abbreviated, edits_by_node};
+
+    #[test]
+    fn sessions_take_little_room_on_a_card() {
+        let [first, second] = [1, 2].map(|node| ReplicaId::first(NodeId(node)));
+        let session = ReplicaId {
+            incarnation: 552_026_095_995_319,
+            ..first
+        };
+        assert_eq!(abbreviated(Dot::new(first, 4)), "n1·4");
+        assert_eq!(abbreviated(Dot::new(session, 4)), "n1~552·4");
+        let version = [(first, 2), (session, 4), (second, 1)];
+        assert_eq!(
+            edits_by_node(version.into_iter()),
+            [(NodeId(1), 6), (NodeId(2), 1)]
+        );
+    }
 }
