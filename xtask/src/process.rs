@@ -177,7 +177,7 @@ fn version_in(text: &str) -> Option<&str> {
 
 /// Shows a command before it runs.
 pub(crate) fn show(command: &Command) {
-    eprintln!("{}\x1b[2m$ {}\x1b[0m", prefix(), line(command));
+    anstream::eprintln!("{}\x1b[2m$ {}\x1b[0m", prefix(), line(command));
 }
 
 fn prefix() -> String {

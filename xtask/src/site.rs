@@ -162,7 +162,8 @@ fn publish(
             fs::remove_file(&page).map_err(Error::file(&page))?;
             copy_directory(directory, site)?;
             write_pages(site, &pages[..1], &html)
-        });
+        })
+        .inspect(|()| eprintln!("{} is built.", pages[0]));
     if let Err(error) = &result {
         eprintln!("error: {} was not built: {error}", pages[0]);
         let reason = error.to_string().replace('&', "&amp;").replace('<', "&lt;");

@@ -75,7 +75,7 @@ pub(crate) struct Options {
     #[arg(value_enum)]
     simulations: Vec<Simulation>,
     /// A range of seeds, or one seed, whose failure is then shown in detail
-    #[arg(long, default_value = "0..2000", value_parser = parse_seeds)]
+    #[arg(long, default_value = "0..2000", value_parser = parse_seeds, allow_hyphen_values = true)]
     seeds: String,
 }
 

@@ -9,7 +9,7 @@ use std::process::ExitCode;
 use clap::{Parser, ValueEnum};
 use wasm_bindgen_cli_support::Bindgen;
 
-/// Generates JavaScript bindings. For further options, install wasm-bindgen-cli.
+/// Quorate's reduced build of wasm-bindgen. For further options, install wasm-bindgen-cli.
 #[derive(Debug, Parser)]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 struct Arguments {
@@ -30,7 +30,7 @@ struct Arguments {
     /// These have no effect any more
     #[arg(long, aliases = ["reference-types"], overrides_with = "weak_refs")]
     weak_refs: bool,
-    #[arg(long)]
+    #[arg(short = 'V', long)]
     version: bool,
 }
 

@@ -35,6 +35,7 @@ pub(crate) struct Options {
     suites: Vec<Suite>,
     /// The tier's suites without these
     #[arg(long, value_enum, num_args = 1.., value_name = "SUITES", conflicts_with = "suites")]
+    #[arg(hide_possible_values = true)]
     except: Vec<Suite>,
     /// Test release builds of the page and the npm package; the suites `size` and `install` imply this
     #[arg(long)]

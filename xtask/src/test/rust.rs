@@ -49,6 +49,12 @@ pub(super) fn one_crate(
     arguments: &[String],
     is_full: bool,
 ) -> Result<(), Error> {
+    // Cargo would suggest the name of some dependency.
+    if workspace.locked_version(package).is_err() {
+        let names = cargo::KERNEL.join(", ");
+        let text = format!("no crate is named `{package}`; pass a name such as {names}");
+        return Err(Error::Other(text));
+    }
     let mut cargo = cargo::command(workspace);
     cargo::native_tests(workspace, cargo.arg("test"), &[package]);
     if is_full {
