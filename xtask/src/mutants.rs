@@ -106,8 +106,8 @@ impl Tests {
             };
             // A broken test, or one that exceeds the limits on this machine, would seem to catch every mutant.
             if run(intact, &format!("--exact {test}"))?.is_some() {
-                let text = format!("`{test}` also fails without a mutant; fix it first");
-                return Err(Error::Other(text));
+                let advice = format!("`{test}` also fails without a mutant; fix it first");
+                return Err(Error::Other(advice));
             }
             return Ok(Some(test));
         }

@@ -209,10 +209,11 @@ fn outvoted(kind: AuditKind, configure: impl Fn(&mut Options)) -> usize {
         let mut outputs = group.write(1, 1);
         group.nodes[0].enqueue(Request::Checkpoint);
         outputs.extend(group.run(500));
-        Vec::from_iter(outputs.into_iter().filter_map(|output| match output {
+        let found = outputs.into_iter().filter_map(|output| match output {
             Output::Diverged(found) => Some(found),
             _ => None,
-        }))
+        });
+        found.collect::<Vec<_>>()
     };
     assert_eq!(findings(1), []);
     let found = findings(2);
