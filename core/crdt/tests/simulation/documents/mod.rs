@@ -130,6 +130,15 @@ fn a_restore_can_replace_a_list_item_by_an_equal_one() {
     pairs::run(1_295);
 }
 
+#[cfg(feature = "serde")]
+#[test]
+fn a_restore_keeps_a_container_whose_creation_was_undone() {
+    use Shape::{Counter, Flag, List, Map, Set, Text};
+    for shape in [Counter, Flag, List, Map, Set, Text] {
+        pairs::restore_after_an_undone_creation(shape);
+    }
+}
+
 #[cfg(all(feature = "serde", not(target_arch = "wasm32")))]
 #[test]
 fn every_public_operation_is_drawn_and_every_edit_at_every_kind_of_place() {

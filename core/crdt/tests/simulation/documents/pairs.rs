@@ -4,7 +4,7 @@
 //! its own to check, and must leave the concurrent edits alone wherever it has changed nothing.
 
 use quorate::crdt::Replicated;
-use quorate::crdt::doc::{Doc, Expand, Item, List, Map, Shape};
+use quorate::crdt::doc::{Doc, Expand, Held, Item, Key, List, Map, Shape};
 use quorate::crdt::sync::{Origin, SyncedDoc};
 use quorate::{Micros, Random};
 use quorate_testing::op;
@@ -217,4 +217,34 @@ fn identify_in_list(value: &mut Value, list: &List<'_>) {
 
 fn formatting(doc: &Doc) -> Model {
     Model::of(doc, &top("text", Shape::Text))
+}
+
+/// Restores an empty container that only another user's edit keeps visible, because its creation was undone.
+pub(super) fn restore_after_an_undone_creation(shape: Shape) {
+    let [mut creator, mut other] = from_templates(0);
+    let (now, outer) = (Micros::from_secs(1), top("outer", Shape::Map));
+    creator.watch(true);
+    creator
+        .put(now, &outer, Key::Name("inner"), Held::Container(shape))
+        .unwrap();
+    let (_, undo) = creator.changes();
+    exchange(&mut creator, &mut other);
+    let saved = other.clone();
+    let mut edit = other.edit(now);
+    let mut map = edit.map("outer");
+    match shape {
+        Shape::Map => map.map("inner").set("key", &1),
+        Shape::List => map.list("inner").push(&1).map(drop),
+        Shape::Set => map.set_of("inner").insert("element"),
+        Shape::Counter => map.counter("inner").add(1),
+        Shape::Flag => map.flag("inner").set(true),
+        _ => map.text("inner").insert(0, "a"),
+    }
+    .unwrap();
+    creator.undo(now, &undo).unwrap();
+    exchange(&mut creator, &mut other);
+    assert!(shown(&other).get("outer").is_some(), "{shape:?}");
+    restore(&mut other, now + Micros(1), &saved);
+    exchange(&mut creator, &mut other);
+    assert_eq!(shown(&creator), shown(&saved));
 }
