@@ -102,6 +102,7 @@ export async function startCluster(program, directory) {
   await Promise.all(servers.map((server) => once(server.close(), "close")));
   const nodes = ports.map((port) => new Node(program, directory, port, ports));
   await Promise.all(nodes.map((node) => node.start()));
+  for (const node of nodes) await until(async () => !(await node.ask("status"))?.includes("is_ready: false"));
   return nodes;
 }
 

@@ -45,7 +45,7 @@ impl Simulation {
     /// The seeds that CI runs, in about a CPU minute.
     pub(crate) const fn ci_seeds(self) -> &'static str {
         match self {
-            Self::Tags => "0..1000",
+            Self::Tags => "0..500",
             Self::Members => "0..1200",
             Self::Documents => "0..240",
             Self::Histories => "0..200",

@@ -65,7 +65,7 @@ impl Path {
 
     /// Creates the path of a replicated value from its nested keys, outermost first, such as `["cart", "milk"]`.
     pub fn of<S: AsRef<[u8]>>(segments: impl IntoIterator<Item = S>) -> Self {
-        let mut bytes = Vec::new();
+        let mut bytes = Vec::with_capacity(SHORT);
         for segment in segments {
             push_segment(&mut bytes, segment.as_ref());
         }
@@ -219,6 +219,12 @@ impl<'a> PathRef<'a> {
         Some((&segment[..segment.len() - END.len()], Self(rest)))
     }
 
+    /// The first segment as a path, and what follows it.
+    pub(super) fn split_first(self) -> Option<(Self, Self)> {
+        let (first, rest) = self.0.split_at(split_segment(self.0)?.1);
+        Some((Self(first), Self(rest)))
+    }
+
     /// Iterates over the unescaped segments. A segment is copied only if it has a zero byte.
     pub fn segments(self) -> impl Iterator<Item = Cow<'a, [u8]>> + 'a {
         let mut rest = self;
@@ -303,7 +309,7 @@ pub(super) fn first_zero(bytes: &[u8]) -> Option<usize> {
     found.or_else(|| among(bytes.len() - 8, last))
 }
 
-fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
+pub(super) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
     let mut rest = segment;
     while let Some(zero) = first_zero(rest) {
         bytes.extend_from_slice(&rest[..zero]);

@@ -308,8 +308,8 @@ impl FromIterator<(ReplicaId, u64)> for VersionVector {
     fn from_iter<I: IntoIterator<Item = (ReplicaId, u64)>>(entries: I) -> Self {
         let (mut vector, mut unordered) = (Self::new(), Vec::new());
         for (replica, counter) in entries {
-            if vector.entries.last().is_none_or(|last| last.0 <= replica) {
-                vector.raise(replica, counter);
+            if vector.entries.last().is_none_or(|last| last.0 < replica) && counter > 0 {
+                vector.entries.push((replica, counter));
             } else {
                 unordered.push(Dot { replica, counter });
             }

@@ -13,7 +13,10 @@ use std::sync::Mutex;
 use quorate::crdt::keyspace::{
     Keyspace, Operation, Query, Registry, TagIndex, TagName, TagValue, apply,
 };
-use quorate::crdt::{HybridClock, OrSet, ReplicaId, Replicated, Store, VersionVector};
+use quorate::crdt::{
+    ChangeLog, HybridClock, Mutation, OrSet, ReplicaConfig, ReplicaId, Replicated, Store, TagStore,
+    VersionVector,
+};
 use quorate::{Micros, NodeId, Random};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
@@ -174,4 +177,107 @@ fn cutting_a_state_into_batches_takes_linear_time() {
         steps
     });
     assert!(large < 5 * small, "{large} against {small}");
+}
+
+fn open(store: &Store) -> TagStore {
+    TagStore::open(
+        ReplicaConfig::default(),
+        NodeId(1),
+        &ChangeLog::start(store),
+        Micros(2),
+        [0; 8],
+    )
+    .unwrap()
+}
+
+fn write(store: &mut TagStore, key: String, value: TagValue) {
+    let operation = Operation::Tag {
+        name: name(0),
+        value,
+        source: String::new(),
+    };
+    store
+        .write(
+            Micros(2),
+            Mutation::Apply {
+                key: key.into(),
+                operation,
+            },
+        )
+        .unwrap();
+}
+
+#[test]
+fn a_page_costs_the_same_in_a_larger_store() {
+    let _turn = TURN.lock();
+    let even = || Query::equals(name(1), 0);
+    let queries = [
+        even(),
+        !even(),
+        even().and(Query::exists(name(0))),
+        Query::All(Vec::new()),
+    ];
+    let [small, large] = [4_000, 16_000].map(|objects| {
+        let store = open(&tagged(objects, 2, |object, number| {
+            if number == 0 { object } else { object % 2 }.into()
+        }));
+        let (keys, _, steps) = measure(|| {
+            queries
+                .each_ref()
+                .map(|query| store.find_page(query, Some(b"2"), 5).len())
+        });
+        let (values, _, more) = measure(|| {
+            store
+                .values(&name(0), &queries[3], Some(&7.into()), 5)
+                .len()
+        });
+        assert_eq!((keys, values), ([5; 4], 5));
+        steps + more
+    });
+    assert!(large < 2 * small, "{large} against {small}");
+}
+
+#[test]
+fn a_large_value_or_key_slows_no_other_write() {
+    let _turn = TURN.lock();
+    let large = "x".repeat(1 << 20);
+    let neighbours = [
+        ("1".into(), 0.into()),
+        ("1".into(), large.clone().into()),
+        ("1".into(), TagValue::list(0..20_000)),
+        (large, 0.into()),
+    ];
+    let costs = neighbours.map(|(key, value)| {
+        let mut store = open(&tagged(3, 1, |_, _| 0.into()));
+        write(&mut store, key, value);
+        let churn = |store: &mut TagStore| {
+            write(store, "2".into(), 0.into());
+            store
+                .write(
+                    Micros(2),
+                    Mutation::Apply {
+                        key: "2".into(),
+                        operation: Operation::Delete,
+                    },
+                )
+                .unwrap();
+            store.commit(Micros(2), |_| Ok::<_, ()>(())).unwrap();
+        };
+        churn(&mut store);
+        measure(|| (0..100).for_each(|_| churn(&mut store))).2
+    });
+    assert!(costs.iter().all(|&cost| cost < 2 * costs[0]), "{costs:?}");
+}
+
+#[test]
+fn a_snapshot_shares_the_memory_of_its_store() {
+    let _turn = TURN.lock();
+    let original = tagged(30_000, 1, |object, _| format!("{object:30}").into());
+    let (mut store, held, _) = measure(|| open(&original));
+    let (_snapshot, _, copied) = measure(|| {
+        let snapshot = store.snapshot();
+        write(&mut store, "7".into(), 0.into());
+        snapshot
+    });
+    assert!(copied < held / 10, "{copied} of {held}");
 }

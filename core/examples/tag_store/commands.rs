@@ -6,31 +6,30 @@ use quorate::crdt::{Mutation, TagStore};
 
 use crate::Result;
 
-pub(crate) const HELP: &str = "tag KEY NAME VALUE... | untag KEY NAME | show KEY | query [!]NAME[=VALUE]... | tombstones | version | sent";
+pub(crate) const HELP: &str = "tag KEY NAME VALUE... | untag KEY NAME | show KEY | \
+    query [!]NAME[=VALUE]... | count [!]NAME[=VALUE]... | \
+    values NAME | erase | status | tombstones | version | sent";
+
+pub(crate) enum Reply {
+    /// It holds only if the next commit succeeds.
+    Write(String),
+    Read(String),
+}
 
 pub(crate) fn run(
     store: &mut TagStore,
     now: Micros,
     bytes_sent: usize,
     line: &str,
-) -> Result<String> {
-    let mut write = |key: &str, operation| {
-        store.write(
-            now,
-            Mutation::Apply {
-                key: key.into(),
-                operation,
-            },
-        )?;
-        Ok("ok".into())
-    };
-    match line.split_whitespace().collect::<Vec<_>>()[..] {
+) -> Result<Reply> {
+    let words: Vec<_> = line.split_whitespace().collect();
+    let (key, operation) = match words[..] {
         ["tag", key, name, ref values @ ..] if !values.is_empty() => {
             let value = match values {
                 [one] => scalar(one).into(),
                 _ => TagValue::list(values.iter().map(|item| scalar(item))),
             };
-            write(
+            (
                 key,
                 Operation::Tag {
                     name: name.parse()?,
@@ -39,12 +38,47 @@ pub(crate) fn run(
                 },
             )
         }
-        ["untag", key, name] => write(
+        ["untag", key, name] => (
             key,
             Operation::Untag {
                 name: name.parse()?,
             },
         ),
+        ["erase"] => {
+            store.erase();
+            return Ok(Reply::Read(
+                "started; `status` shows when it is done".into(),
+            ));
+        }
+        _ => return read(store, bytes_sent, &words).map(Reply::Read),
+    };
+    let receipt = store.apply(
+        now,
+        &[Mutation::Apply {
+            key: key.into(),
+            operation,
+        }],
+    )?;
+    let has_missed = words[0] == "untag" && receipt.changed == 0;
+    Ok(Reply::Write(
+        if has_missed {
+            "ok, but this node had no such tag"
+        } else {
+            "ok"
+        }
+        .into(),
+    ))
+}
+
+fn read(store: &TagStore, bytes_sent: usize, words: &[&str]) -> Result<String> {
+    let all = |words: &[&str]| {
+        words
+            .iter()
+            .map(|word| condition(word))
+            .collect::<Result<_>>()
+            .map(Query::All)
+    };
+    match *words {
         ["show", key] => {
             let tags = store.keyspace().tags(key);
             Ok(list(tags.map(|(name, tag)| {
@@ -52,12 +86,21 @@ pub(crate) fn run(
             })))
         }
         ["query", ref words @ ..] => {
-            let conditions = words.iter().map(|word| condition(word));
-            let keys = store.find(&Query::All(conditions.collect::<Result<_>>()?));
+            let keys = store.find(&all(words)?);
             Ok(list(
                 keys.iter().map(|key| String::from_utf8_lossy(key).into()),
             ))
         }
+        ["count", ref words @ ..] => Ok(format!("{} found", store.count(&all(words)?))),
+        ["values", name] => {
+            let values = store.values(&name.parse()?, &all(&[])?, None, usize::MAX);
+            Ok(list(
+                values
+                    .iter()
+                    .map(|(value, count)| format!("{value} ({count})")),
+            ))
+        }
+        ["status"] => Ok(format!("{:?}", store.status())),
         ["tombstones"] => Ok(list(
             store
                 .replica()

@@ -4,6 +4,8 @@
 //! tag_store DIRECTORY [PORT...]             starts all nodes and a console
 //! tag_store --node DIRECTORY PORT PEER...   starts one node
 //! ```
+//!
+//! The variable `TAG_CLUSTER` sets the name of the cluster.
 
 mod commands;
 mod node;
@@ -80,6 +82,7 @@ fn console(directory: &str, arguments: &[&str]) -> Result<()> {
         eprintln!("node {number} is process {}, {line}", child.id());
         processes.push(Process(child));
     }
+    execute(&ports, "sync")?;
     eprintln!("Type a node's number and a command: {}", commands::HELP);
     eprintln!("`sync` waits until the nodes agree. Ctrl-D stops them.");
     let mut result = Ok(());
@@ -104,7 +107,10 @@ fn execute(ports: &[u16], line: &str) -> Result<String> {
                 .iter()
                 .map(|&port| ask(port, "version"))
                 .collect::<Result<Vec<_>>>()?;
-            if versions.iter().all(|version| *version == versions[0]) {
+            let is_ready =
+                |&port: &u16| ask(port, "status").is_ok_and(|it| it.contains("is_ready: true"));
+            if versions.iter().all(|version| *version == versions[0]) && ports.iter().all(is_ready)
+            {
                 return Ok("ok".into());
             }
             thread::sleep(Duration::from_millis(20));
@@ -150,6 +156,7 @@ fn tags_reach_other_nodes_and_survive_in_a_copy_of_the_log() -> Result<()> {
     start(first, &ports[..2]);
     start(second, &ports[..2]);
     for line in [
+        "sync",
         "1 tag a x:v 1.9",
         "1 tag a x:v 1.10",
         "1 tag b x:v 2 3",

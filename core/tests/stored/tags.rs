@@ -1,19 +1,29 @@
-//! The log of a tag store, written by two sessions.
+//! The logs of tag stores with and without a name, each written by two sessions.
 
 use std::convert::Infallible;
 
 use quorate::crdt::keyspace::{Operation, Query, TagName};
-use quorate::crdt::{LogWrite, Mutation, ReplicaConfig, TagStore};
+use quorate::crdt::{ClusterConfig, LogWrite, Mutation, ReplicaConfig, TagStore};
 use quorate::{Micros, NodeId};
 use serde_json::{Value, json};
 
 use crate::files::{Reader, Sample};
 
-pub(crate) const READERS: &[Reader] = &[("tag-log", tiers)];
+pub(crate) const READERS: &[Reader] = &[
+    ("tag-log", |log| tiers(&open(log, 9))),
+    ("named-tag-log", |log| tiers(&open_named(log, 9))),
+];
 
 const NOW: Micros = Micros(1_750_000_000_000_000);
 
 pub(crate) fn samples() -> Vec<Sample> {
+    vec![
+        sample("photos.tag-log", open),
+        sample("photos.named-tag-log", open_named),
+    ]
+}
+
+fn sample(file: &'static str, open: fn(&[u8], u8) -> TagStore) -> Sample {
     let tag = |value: i64| Operation::Tag {
         name: tier(),
         value: value.into(),
@@ -42,16 +52,15 @@ pub(crate) fn samples() -> Vec<Sample> {
             store.commit(NOW, save).unwrap();
         }
     }
-    vec![Sample {
-        file: "photos.tag-log",
+    Sample {
+        file,
         bytes: log,
         says: json!([["a.jpg", "3", 2], ["c.jpg", "1", 1], ["d.jpg", "2", 1]]),
-    }]
+    }
 }
 
 /// The key, the tier and the tag's version of every object that has a tier.
-fn tiers(log: &[u8]) -> Value {
-    let store = open(log, 9);
+fn tiers(store: &TagStore) -> Value {
     let describe = |key: Vec<u8>| {
         let tag = store.keyspace().tag(&key, &tier()).unwrap();
         json!([
@@ -69,6 +78,11 @@ fn tiers(log: &[u8]) -> Value {
 
 fn open(log: &[u8], session: u8) -> TagStore {
     TagStore::open(ReplicaConfig::default(), NodeId(1), log, NOW, [session; 8]).unwrap()
+}
+
+fn open_named(log: &[u8], session: u8) -> TagStore {
+    let config = ClusterConfig::new("photos", [NodeId(1)]);
+    TagStore::open_named(config, NodeId(1), log, NOW, [session; 8]).unwrap()
 }
 
 fn tier() -> TagName {

@@ -20,6 +20,7 @@ mod names;
 mod one_event;
 mod outgoing;
 mod paths;
+mod piece;
 mod records;
 mod replicas;
 mod session;
@@ -38,6 +39,7 @@ pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};
 pub(super) use replicas::sorted;
+pub(super) use sync::read_hash;
 
 use compat::version_1;
 use interval::Interval;

@@ -88,7 +88,7 @@ impl SyncMessage {
     }
 }
 
-pub(super) fn read_hash(reader: &mut Reader<'_>) -> Result<u64, EncodingError> {
+pub(crate) fn read_hash(reader: &mut Reader<'_>) -> Result<u64, EncodingError> {
     let mut bytes = [0; 8];
     bytes.copy_from_slice(reader.take(8)?);
     Ok(u64::from_le_bytes(bytes))

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use super::Keyspace;
 use super::kind::KeyKind;
 use super::paths::{DEPTH_MAX, is_reserved};
-use super::place::Place;
+use super::place::tag_at;
 use super::tags;
 use crate::types::lww_register;
 use crate::{
@@ -39,9 +39,7 @@ impl Layout for Keyspace<'_> {
                 let row = path.below(2);
                 row.is_some_and(|row| PnCounter::fits(row, payload))
             }
-            Some(KeyKind::Tags) => {
-                matches!(Place::of(path), Place::Tag(..)) && tags::is_fact(payload)
-            }
+            Some(KeyKind::Tags) => tag_at(path).is_some() && tags::is_fact(payload),
             Some(_) => depth(path) <= DEPTH_MAX && OrMap::<Vec<u8>>::fits(path, payload),
         }
     }
@@ -59,7 +57,7 @@ impl Layout for Keyspace<'_> {
         match kind {
             None => true,
             Some(Some(KeyKind::Counter)) => segments.next().is_some() && segments.next().is_none(),
-            Some(Some(KeyKind::Tags)) => matches!(Place::of(path), Place::Tags(_) | Place::Tag(..)),
+            Some(Some(KeyKind::Tags)) => segments.next().is_none() || tag_at(path).is_some(),
             Some(_) => depth(path) <= DEPTH_MAX && OrMap::<Vec<u8>>::may_kill(path),
         }
     }
@@ -79,7 +77,7 @@ pub fn is_stamped(path: PathRef<'_>) -> bool {
     let mut segments = path.segments();
     segments.next();
     match segments.next().and_then(|kind| KeyKind::of_segment(&kind)) {
-        Some(KeyKind::Tags) => matches!(Place::of(path), Place::Tag(..)),
+        Some(KeyKind::Tags) => tag_at(path).is_some(),
         Some(_) => Kind::of_path(path) == Some(Kind::Register),
         None => false,
     }
@@ -88,9 +86,13 @@ pub fn is_stamped(path: PathRef<'_>) -> bool {
 /// Creates a hybrid clock that is ahead of every timestamp in `store`, for use after loading it. O(n).
 pub fn clock_of(store: &Store) -> HybridClock {
     let mut clock = HybridClock::new();
-    let stamped = store.iter().filter(|live| is_stamped(live.path));
-    for (stamp, _) in stamped.filter_map(|live| Stamp::split(live.payload)) {
-        clock.observe(stamp);
+    for live in store.iter_by_dot() {
+        if let Some((stamp, _)) = Stamp::split(live.payload)
+            && stamp > clock.last()
+            && is_stamped(live.path)
+        {
+            clock.observe(stamp);
+        }
     }
     clock
 }

@@ -29,6 +29,7 @@ mod place;
 mod query;
 mod read;
 mod registry;
+mod rehearsal;
 mod tags;
 mod value;
 
@@ -46,3 +47,6 @@ pub use tags::{
     TagValue, clear_merge_mode, set_merge_mode,
 };
 pub use value::Value;
+
+pub(crate) use place::object_at;
+pub(crate) use rehearsal::{Rehearsal, Written};

@@ -1,59 +1,29 @@
 //! What a path of a keyspace leads to.
 
-use alloc::vec::Vec;
-
 use super::kind::KeyKind;
-use super::paths::SCHEMA;
+use super::paths::is_reserved;
 use super::tags::{Fact, TagName};
 use crate::{Live, PathRef};
 
-/// What an event of a keyspace is about.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Place {
-    /// Everything there is.
-    Everything,
-    /// All of an object: a deletion.
-    Object(Vec<u8>),
-    /// All tags of an object.
-    Tags(Vec<u8>),
-    /// A tag.
-    Tag(Vec<u8>, TagName),
-    /// How the tags of a name are merged, or those of every name.
-    Schema(Option<TagName>),
-    /// Something without tags.
-    Elsewhere,
+/// The path of the object in which a path lies, unless its key is reserved.
+pub(crate) fn object_at(mut path: PathRef<'_>) -> Option<PathRef<'_>> {
+    let (object, _) = path.split_first()?;
+    (!is_reserved(&path.take_segment()?)).then_some(object)
 }
 
-impl Place {
-    /// Where the path of an event leads.
-    pub(super) fn of(path: PathRef<'_>) -> Self {
-        let mut segments = path.segments();
-        let Some(key) = segments.next() else {
-            return Self::Everything;
-        };
-        let kind = segments.next();
-        if *key == *SCHEMA {
-            let scope = segments.next().unwrap_or_default();
-            return Self::Schema(TagName::from_bytes(&scope));
-        }
-        match kind.map(|kind| KeyKind::of_segment(&kind)) {
-            None => Self::Object(key.into_owned()),
-            Some(Some(KeyKind::Tags)) => match segments.next() {
-                None => Self::Tags(key.into_owned()),
-                Some(name) => match TagName::from_bytes(&name) {
-                    Some(name) if segments.next().is_none() => Self::Tag(key.into_owned(), name),
-                    _ => Self::Elsewhere,
-                },
-            },
-            Some(_) => Self::Elsewhere,
-        }
-    }
+/// The last segment of a path, if the path is that of a tag.
+pub(super) fn tag_at(mut path: PathRef<'_>) -> Option<PathRef<'_>> {
+    let is_tag = !is_reserved(&path.take_segment()?)
+        && KeyKind::of_segment(&path.take_segment()?) == Some(KeyKind::Tags)
+        && TagName::check(core::str::from_utf8(&path.only()?).ok()?).is_ok();
+    is_tag.then_some(path)
+}
+
+pub(super) fn name_at(path: PathRef<'_>) -> Option<TagName> {
+    TagName::from_bytes(&tag_at(path)?.only()?)
 }
 
 /// The name of the tag at a path, and its fact.
 pub(super) fn fact_of(live: Live<'_>) -> Option<(TagName, Fact)> {
-    match Place::of(live.path) {
-        Place::Tag(_, name) => Some((name, Fact::of(live)?)),
-        _ => None,
-    }
+    Some((name_at(live.path)?, Fact::of(live)?))
 }

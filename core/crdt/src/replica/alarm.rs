@@ -1,9 +1,10 @@
 //! What no synchronisation mends: an operator has to know.
 
+use alloc::string::String;
 use core::fmt;
 
 use super::{Replica, ReplicaError};
-use crate::{ApplyError, EntryRefused, Micros, ReplicaId, SyncMessage};
+use crate::{ApplyError, EntryRefused, LiveEvent, Micros, NodeId, ReplicaId, SyncMessage};
 
 /// A problem that a replica detected and cannot fix by itself, such as another process using its replica ID. See
 /// [`Replica::alarm`].
@@ -65,6 +66,36 @@ pub enum Alarm {
         /// The number of bytes that were dropped.
         bytes: usize,
     },
+    /// A member of a named cluster has not answered for [`peer_timeout`](crate::ClusterConfig::peer_timeout).
+    ///
+    /// Raised again whenever the silence has doubled, and at least every ten minutes.
+    #[non_exhaustive]
+    SilentPeer {
+        /// The member.
+        node: NodeId,
+        /// The time since its last answer.
+        silence: Micros,
+    },
+    /// Two processes of a named cluster use one node ID. Only the one that receives this node's messages replicates.
+    #[non_exhaustive]
+    DuplicateNode {
+        /// The ID.
+        node: NodeId,
+    },
+    /// A [`TagStore`](crate::TagStore) could not rewrite its log. It keeps the old one, and tries again in a minute.
+    #[non_exhaustive]
+    RewriteFailed {
+        /// The host's error.
+        reason: String,
+    },
+    /// A [`TagStore`](crate::TagStore) has discarded a peer's snapshot, and will request another.
+    #[non_exhaustive]
+    InvalidTransfer {
+        /// The sender.
+        node: NodeId,
+        /// What is wrong with the snapshot.
+        reason: String,
+    },
 }
 
 impl Replica {
@@ -74,6 +105,16 @@ impl Replica {
     /// [`Effects::diverged_from`](super::Effects::diverged_from) as an alarm.
     pub fn alarm(&self) -> Option<&Alarm> {
         self.alarm.as_ref()
+    }
+
+    pub(super) fn clock_skew(&self, now: Micros, live: &[LiveEvent]) -> Option<Alarm> {
+        let event = live
+            .iter()
+            .find(|event| event.at > now + self.config.max_clock_skew)?;
+        Some(Alarm::ClockSkew {
+            author: event.dot.replica,
+            ahead: event.at - now,
+        })
     }
 
     /// Refuses a message that came under the own id. If it counts events that were not made here, the id
@@ -139,6 +180,22 @@ impl fmt::Display for Alarm {
                 "dropped {bytes} unreadable bytes at the end of the log; check the disk, unless \
                  the node crashed or the log is a copy"
             ),
+            Self::SilentPeer { node, silence } => write!(
+                f,
+                "{node} has not answered for {silence} s; check that it runs, and has \
+                 this node among its members"
+            ),
+            Self::DuplicateNode { node } => write!(
+                f,
+                "two processes use the ID {node}; stop one, or restart it with a new ID"
+            ),
+            Self::RewriteFailed { reason } => write!(
+                f,
+                "the log cannot be rewritten, and keeps growing: {reason}"
+            ),
+            Self::InvalidTransfer { node, reason } => {
+                write!(f, "{node} sent an invalid snapshot: {reason}")
+            }
             Self::Refused { by, reason } => {
                 write!(f, "{by} refused to admit this replica: {reason}")
             }

@@ -41,14 +41,14 @@ fn takes_away(operation: &Operation) -> bool {
 }
 
 impl Replica {
-    /// Whether one more write fits into the budget, if every record gives way to it.
-    pub(super) fn check_budget(&self) -> Result<(), ReplicaError> {
+    /// Checks that this many writes fit into the budget, once all tombstones are pruned.
+    pub(super) fn check_budget(&self, writes: usize) -> Result<(), ReplicaError> {
         let Some(budget) = self.config.metadata_budget else {
             return Ok(());
         };
         let size = self.store.size();
         let metadata = size.metadata() - size.journal;
-        if metadata.saturating_add(WRITE) > budget {
+        if metadata.saturating_add(writes * WRITE) > budget {
             return Err(ReplicaError::OverBudget { metadata, budget });
         }
         Ok(())
@@ -59,9 +59,9 @@ impl Replica {
         // A removal whose tombstone is pruned before it is pushed would cost every peer a state.
         self.push();
         let mut frontier = self.frontier();
-        if trigger == PruneTrigger::Automatic && self.replay.is_none() {
+        if trigger == PruneTrigger::Automatic {
             // Tombstones from a wrong clock would always count as the newest, and crowd out all others.
-            let limit = now + self.config.max_clock_skew;
+            let limit = self.protocol.latest_tombstone(self, now);
             for record in self.store.journal().filter(|record| record.at > limit) {
                 frontier.raise(record.dot.replica, record.dot.counter);
             }
@@ -94,13 +94,14 @@ impl Replica {
             .frontier(&Table::initial(self.config.contacts.iter().copied()))
     }
 
-    /// Prunes if there are too many tombstones, and then halves the rest until the metadata budget is met.
-    pub(super) fn shrink_journal(&mut self, now: Micros) {
-        if self.replay.is_none()
-            && let Some(options) = self.config.prune.when_over_limit(&self.store)
-        {
+    pub(super) fn prune_when_over_limit(&mut self, now: Micros) {
+        if let Some(options) = self.config.prune.when_over_limit(&self.store) {
             self.prune(now, &options, PruneTrigger::Automatic);
         }
+    }
+
+    /// Halves the number of tombstones until the metadata budget is met.
+    pub(super) fn meet_budget(&mut self, now: Micros) {
         let Some(budget) = self.config.metadata_budget else {
             return;
         };

@@ -69,9 +69,7 @@ impl Replica {
     pub(super) fn forget_conversations(&mut self) {
         self.pending.clear();
         self.reset_links();
-        if let Some(answered) = &mut self.replay {
-            answered.clear();
-        }
+        self.answered.clear();
         self.proposals.clear();
     }
 

@@ -5,9 +5,8 @@
 
 use alloc::vec::Vec;
 
-use super::link::{Link, Round, Transfer};
-use super::signal::Signal;
-use super::{Alarm, Replica};
+use super::link::{Link, Offer, Release};
+use super::{Alarm, Replica, Signal};
 use crate::ReplicaId;
 use crate::version_vector::position;
 
@@ -19,9 +18,6 @@ const PATIENCE: u64 = 16;
 const EVENTS_PER_ROUND: u64 = 20_000;
 /// The most rounds that it adds in this way.
 const LONGEST_MESSAGE: u64 = 1_024;
-/// The number of rounds after a transfer in which its sender relays other authors' events. Those authors stop pushing
-/// while they wait for their own turn, so the peer could otherwise merge none of the sender's pushes.
-const RELAY_ROUNDS: u64 = 256;
 /// The number of silent rounds after which a link is dropped. Without a table, peers can change their IDs forever.
 const LINK_LIFETIME: u64 = 4_096;
 
@@ -38,14 +34,16 @@ pub(super) struct Flow {
 impl Flow {
     pub(super) fn link(&mut self, peer: ReplicaId) -> &mut Link {
         let index = position(&self.links, peer, |row| row.0).unwrap_or_else(|index| {
-            self.links.insert(index, (peer, Link::new(self.round)));
+            self.links
+                .insert(index, (peer, Link::new(self.round, Release::Unknown)));
             index
         });
         &mut self.links[index].1
     }
 
     pub(super) fn heard(&mut self, peer: ReplicaId) {
-        self.link(peer).heard_in = self.round;
+        let round = self.round;
+        self.link(peer).hear(round);
     }
 }
 
@@ -59,7 +57,7 @@ impl Replica {
         // An empty member has nothing to send, and a peer that has something will ping it.
         if self.store.size().total() == 0 && self.store.retired().is_none() {
             for (_, link) in &mut flow.links {
-                link.this_round = Round::default();
+                link.begin_idle_round();
             }
             return;
         }
@@ -69,12 +67,12 @@ impl Replica {
         let table = self.store.table();
         let mut signals = Vec::new();
         flow.links.retain_mut(|&mut (peer, ref mut link)| {
-            let silence = round - link.heard_in;
+            let silence = link.silence(round);
             if link.begin_round(round, drawn.contains(&peer)) {
                 signals.push((peer, Signal::Ping { round }));
             }
             // Otherwise a peer that cannot reach us would wait for our transfer forever.
-            if let Some(Transfer { events, .. }) = link.transfer.filter(|_| silence <= PATIENCE) {
+            if let Some(events) = link.transfer().filter(|_| silence <= PATIENCE) {
                 signals.push((peer, Signal::Offer { events }));
             }
             if link.is_outdated() && table.is_managed() && self.store.session_count() > 0 {
@@ -110,11 +108,7 @@ impl Replica {
                 flow.source = Some((from, flow.round + wait));
                 self.reply(from, Signal::Accept);
             }
-            Signal::Accept => {
-                if let Some(transfer) = &mut flow.link(from).transfer {
-                    transfer.is_accepted = true;
-                }
-            }
+            Signal::Accept => flow.link(from).accept(),
             // Not at once, because the signal may have overtaken the last batch.
             Signal::Done if is_source => flow.source = Some((from, flow.round + 1)),
             Signal::Offer { .. } | Signal::Done => {}
@@ -123,30 +117,17 @@ impl Replica {
 
     /// Returns whether the peer has accepted a bulk transfer, and offers one otherwise.
     pub(super) fn may_transfer(&mut self, to: ReplicaId, events: u64) -> bool {
-        let link = self.flow.link(to);
-        if link.is_outdated() {
-            return true;
+        let offer = self.flow.link(to).offer(events);
+        if offer == Offer::New {
+            self.signal(to, Signal::Offer { events });
         }
-        if let Some(transfer) = &mut link.transfer {
-            transfer.events = events;
-            return transfer.is_accepted;
-        }
-        link.transfer = Some(Transfer {
-            events,
-            is_accepted: false,
-        });
-        self.signal(to, Signal::Offer { events });
-        false
+        offer == Offer::Accepted
     }
 
     /// Records that the peer has been sent everything.
     pub(super) fn finish_transfer(&mut self, to: ReplicaId) {
         let round = self.flow.round;
-        let link = self.flow.link(to);
-        link.backlog = 0;
-        link.expect(self.store.context());
-        if link.transfer.take().is_some() {
-            link.relays_until = round + RELAY_ROUNDS;
+        if self.flow.link(to).finish(round, self.store.context()) {
             self.signal(to, Signal::Done);
         }
     }
@@ -162,7 +143,7 @@ impl Replica {
     }
 
     /// A signal waits for the disk like the events before it, so that it does not overtake them.
-    fn signal(&mut self, to: ReplicaId, signal: Signal) {
+    pub(super) fn signal(&mut self, to: ReplicaId, signal: Signal) {
         self.send_held(to, signal.to_message(self.store.epoch()));
     }
 }

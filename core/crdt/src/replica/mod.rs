@@ -36,6 +36,7 @@ mod alarm;
 mod budget;
 mod change_log;
 mod config;
+mod disguise;
 mod effects;
 mod epochs;
 mod flow;
@@ -44,10 +45,10 @@ mod message;
 mod peers;
 mod pending;
 mod proposals;
+mod protocol;
 mod readmission;
 mod replay;
 mod send;
-mod signal;
 mod sync;
 mod tag_store;
 
@@ -59,7 +60,10 @@ pub use change_log::{ChangeLog, ChangeLogError};
 pub use config::ReplicaConfig;
 pub use effects::{Change, Effects, Persist, ReplicaError};
 pub use message::{Digest, Envelope, SyncMessage};
-pub use tag_store::{LogWrite, TagStore, TagStoreError};
+pub use tag_store::{
+    ChangedKeys, ClusterConfig, LogFiles, LogWrite, PeerStatus, TagSnapshot, TagStatus, TagStore,
+    TagStoreError, WriteReceipt, WriteToken,
+};
 
 use super::keyspace::{self, Keyspace, KeyspaceError, MergeMode, Operation, TagScope};
 use super::{
@@ -67,10 +71,12 @@ use super::{
     VersionVector,
 };
 use crate::{Micros, Random};
+use disguise::{Message, Signal};
 use flow::Flow;
 use peers::Peers;
 use pending::Pending;
 use proposals::Proposals;
+use protocol::Protocol;
 use send::Pushed;
 
 /// A local edit to a [`Replica`]'s keyspace.
@@ -179,8 +185,9 @@ pub struct Replica {
     peers: Peers,
     flow: Flow,
     pushed: Pushed,
-    /// Set while the simulator replays a run of version 0.3.0.
-    replay: Option<replay::Answered>,
+    protocol: &'static dyn Protocol,
+    /// Empty, unless the simulator replays a run of version 0.3.0.
+    answered: replay::Answered,
     /// So that the log is not filled with what it has not come to yet.
     proposals: Proposals,
     /// Entries of the log since it was retired: those above the table that takes it in again have to
@@ -196,6 +203,8 @@ pub struct Replica {
     /// Messages that cover changes of a persist that is still under way; numbers ascend.
     held: VecDeque<(u64, Envelope)>,
     next_round: Micros,
+    /// Whether its [`TagStore`] has background work for the next commit.
+    has_work: bool,
     /// Whether the host was told to write down that the id is used up.
     is_standing_persisted: bool,
     /// The floor before the first pruning of this step.
@@ -254,7 +263,8 @@ impl Replica {
             pending: Pending::default(),
             peers,
             flow: Flow::default(),
-            replay: None,
+            protocol: &protocol::Current,
+            answered: replay::Answered::new(),
             proposals: Proposals::default(),
             noted: Vec::new(),
             random,
@@ -262,6 +272,7 @@ impl Replica {
             unpersisted: VecDeque::new(),
             held: VecDeque::new(),
             next_round,
+            has_work: false,
             pruned_from: None,
             alarm: None,
             effects: Effects {
@@ -278,12 +289,7 @@ impl Replica {
     /// Fails if a mutation is invalid or over the metadata budget, a message or membership entry is rejected, or a
     /// write that was never requested is reported as durable.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, ReplicaError> {
-        self.effects.clear();
-        self.pruned_from = None;
-        self.alarm = None;
-        if self.replay.is_none() {
-            self.follow_clock(now);
-        }
+        self.begin_step(now);
         match input {
             Input::Tick => self.tick(now),
             Input::Mutate(mutation) => self.mutate(now, &mutation)?,
@@ -295,11 +301,7 @@ impl Replica {
                 self.prune(now, &options, PruneTrigger::Explicit);
             }
         }
-        self.push_when_due();
-        self.shrink_journal(now);
-        self.finish_pruning();
-        self.persist_standing();
-        self.effects.next_deadline = self.next_round;
+        self.end_step(now);
         Ok(&mut self.effects)
     }
 
@@ -333,9 +335,13 @@ impl Replica {
         &self.acks
     }
 
-    /// Returns the time at which to pass the next [`Input::Tick`].
+    /// Returns the time at which to pass the next [`Input::Tick`], or to commit its [`TagStore`]. It may have passed.
     pub fn next_deadline(&self) -> Micros {
-        self.next_round
+        if self.has_work {
+            Micros::ZERO
+        } else {
+            self.next_round
+        }
     }
 
     /// Returns the version vector of the durable events.
@@ -382,6 +388,21 @@ impl Replica {
         Ok(())
     }
 
+    fn begin_step(&mut self, now: Micros) {
+        self.effects.clear();
+        self.pruned_from = None;
+        self.alarm = None;
+        self.protocol.begin_step(self, now);
+    }
+
+    fn end_step(&mut self, now: Micros) {
+        self.protocol.end_step(self, now);
+        self.meet_budget(now);
+        self.finish_pruning();
+        self.persist_standing();
+        self.effects.next_deadline = self.next_round;
+    }
+
     /// Recovers from a time in the future, whether it was read from the local clock or from a peer's write.
     fn follow_clock(&mut self, now: Micros) {
         let interval = self.config.sync_interval;
@@ -411,25 +432,19 @@ impl Replica {
                 self.greet(to);
             }
         }
-        match &mut self.replay {
-            Some(answered) => answered.clear(),
-            None => self.probe(&drawn),
-        }
+        self.protocol.begin_round(self, &drawn);
     }
 
     fn mutate(&mut self, now: Micros, mutation: &Mutation) -> Result<(), ReplicaError> {
         if !budget::makes_room(mutation) {
-            self.check_budget()?;
+            self.check_budget(1)?;
         }
-        let before = self.replay.is_some().then(|| self.store.context().clone());
         let Some(event) = self.make_event(now, mutation)? else {
             return Ok(());
         };
         self.persist(Change::Event(event.clone()));
+        self.protocol.after_write(self, event.dot);
         self.effects.event = Some(event);
-        if let Some(before) = before {
-            self.replay_push(&before);
-        }
         Ok(())
     }
 

@@ -10,20 +10,26 @@ use crate::{Delta, Dot, VersionVector};
 /// The buffer.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Pending {
-    /// Oldest first, each with an event that it waits for. A merge checks only that event, and not the vectors.
-    deltas: VecDeque<(Dot, Delta)>,
+    /// Oldest first, each with an event that it waits for, and its weight. A merge checks only that event.
+    deltas: VecDeque<(Dot, usize, Delta)>,
     /// The total weight of the deltas.
-    events: usize,
+    weight: usize,
 }
 
 impl Pending {
-    /// Keeps a delta that depends on more than `context`, and drops the oldest until at most `limit` events wait.
-    pub(super) fn keep(&mut self, delta: Delta, context: &VersionVector, limit: usize) {
+    /// Keeps a delta that depends on more than `context`, and drops the oldest until the rest weigh at most `limit`.
+    pub(super) fn keep(
+        &mut self,
+        delta: Delta,
+        weight: usize,
+        context: &VersionVector,
+        limit: usize,
+    ) {
         if let Some(missing) = first_missing(&delta, context) {
-            self.events += weight(&delta);
-            self.deltas.push_back((missing, delta));
+            self.weight += weight;
+            self.deltas.push_back((missing, weight, delta));
         }
-        while self.events > limit {
+        while self.weight > limit {
             self.remove(0);
         }
     }
@@ -31,7 +37,7 @@ impl Pending {
     /// Takes the oldest delta that depends only on `context` and adds to it. Drops those that add nothing.
     pub(super) fn take_attachable(&mut self, context: &VersionVector) -> Option<Delta> {
         let mut index = 0;
-        while let Some((missing, delta)) = self.deltas.get_mut(index) {
+        while let Some((missing, _, delta)) = self.deltas.get_mut(index) {
             if !context.contains(*missing) {
                 index += 1;
             } else if let Some(next) = first_missing(delta, context) {
@@ -50,8 +56,8 @@ impl Pending {
     }
 
     fn remove(&mut self, index: usize) -> Delta {
-        let (_, delta) = self.deltas.remove(index).expect("a buffered delta");
-        self.events -= weight(&delta);
+        let (_, weight, delta) = self.deltas.remove(index).expect("a buffered delta");
+        self.weight -= weight;
         delta
     }
 }
@@ -59,9 +65,4 @@ impl Pending {
 fn first_missing(delta: &Delta, context: &VersionVector) -> Option<Dot> {
     let (replica, _) = delta.since.beyond(context).next()?;
     Some(Dot::new(replica, delta.since.get(replica)))
-}
-
-/// An empty delta takes memory too.
-fn weight(delta: &Delta) -> usize {
-    delta.live.len() + delta.records.len() + 1
 }

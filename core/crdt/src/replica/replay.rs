@@ -4,60 +4,100 @@
 
 use alloc::collections::BTreeMap;
 
-use super::{Replica, ReplicaError, SyncMessage};
-use crate::{LiveEvent, Micros, PruneTrigger, ReplicaId, VersionVector, keyspace, newest_stamp};
+use super::protocol::Protocol;
+use super::send::Pushed;
+use super::{Message, Replica, ReplicaError, SyncMessage};
+use crate::{
+    Dot, LiveEvent, Micros, PruneTrigger, ReplicaId, VersionVector, keyspace, newest_stamp,
+};
 
 /// The last acknowledgement of each peer that was answered in this round.
 pub(super) type Answered = BTreeMap<ReplicaId, VersionVector>;
+
+#[derive(Debug)]
+struct Version3;
 
 impl Replica {
     /// Makes a new replica behave exactly as in version 0.3.0, including its faults. Only for the simulator.
     #[doc(hidden)]
     pub fn replay_version_0_3(&mut self) {
-        self.replay = Some(Answered::new());
+        self.protocol = &Version3;
+        self.pushed = Pushed::EVERYTHING;
+    }
+}
+
+impl Protocol for Version3 {
+    fn begin_round(&self, replica: &mut Replica, _drawn: &[ReplicaId]) {
+        replica.answered.clear();
     }
 
-    pub(super) fn replay_push(&mut self, before: &VersionVector) {
-        if self.store.retired().is_none()
-            && let Some(delta) = self.store.delta_since(before)
-        {
-            for to in self.draw(self.members()) {
-                self.send_held(to, SyncMessage::Delta(delta.clone()));
-            }
+    fn decode(&self, message: SyncMessage) -> Message {
+        match message {
+            SyncMessage::Digest(digest) => Message::Digest(digest),
+            message => message.into(),
         }
     }
 
-    pub(super) fn replay_answer(&mut self, from: ReplicaId, durable: &VersionVector) {
-        let they_lack = !durable.covers(self.store.context());
-        let we_lack = !self.store.context().covers(durable);
-        let answered = self.replay.get_or_insert_default();
+    fn answer(&self, replica: &mut Replica, from: ReplicaId, durable: &VersionVector) {
+        let they_lack = !durable.covers(replica.store.context());
+        let we_lack = !replica.store.context().covers(durable);
+        let answered = &mut replica.answered;
         if answered.get(&from).is_some_and(|last| last.covers(durable)) || !(they_lack || we_lack) {
             return;
         }
         answered.insert(from, durable.clone());
         if they_lack {
-            let message = match self.store.batch_since(durable, self.config.batch_events) {
+            let message = match replica
+                .store
+                .batch_since(durable, replica.config.batch_events)
+            {
                 Some(delta) => SyncMessage::Delta(delta),
-                None => SyncMessage::Full(self.store.full_state()),
+                None => SyncMessage::Full(replica.store.full_state()),
             };
-            self.send_held(from, message);
+            replica.send_held(from, message);
         }
         if we_lack {
-            self.send_ack(from);
+            replica.send_ack(from);
         }
     }
 
-    pub(super) fn replay_pruning(&mut self, now: Micros) {
-        let options = self.config.prune.clone();
-        if !self.effects.merged.is_empty() && self.store.journal_len() > options.max_tombstones {
-            self.prune(now, &options, PruneTrigger::Automatic);
+    fn may_admit(&self, _replica: &mut Replica, _to: ReplicaId) -> bool {
+        true
+    }
+
+    fn check_clock(
+        &self,
+        replica: &mut Replica,
+        now: Micros,
+        live: &[LiveEvent],
+    ) -> Result<(), ReplicaError> {
+        let limit = now + replica.config.max_clock_skew;
+        match newest_stamp(live, keyspace::is_stamped) {
+            Some((stamp, _)) if stamp.time > limit => Err(ReplicaError::ClockSkew { stamp, limit }),
+            _ => Ok(()),
         }
     }
-}
 
-pub(super) fn check_clock(limit: Micros, live: &[LiveEvent]) -> Result<(), ReplicaError> {
-    match newest_stamp(live, keyspace::is_stamped) {
-        Some((stamp, _)) if stamp.time > limit => Err(ReplicaError::ClockSkew { stamp, limit }),
-        _ => Ok(()),
+    fn after_write(&self, replica: &mut Replica, dot: Dot) {
+        if replica.store.retired().is_none()
+            && let Some(delta) = replica.own_events_after(dot.counter - 1)
+        {
+            for to in replica.draw(replica.members()) {
+                replica.send_held(to, SyncMessage::Delta(delta.clone()));
+            }
+        }
+    }
+
+    fn after_merge(&self, replica: &mut Replica, now: Micros) {
+        let options = replica.config.prune.clone();
+        if !replica.effects.merged.is_empty()
+            && replica.store.journal_len() > options.max_tombstones
+        {
+            replica.prune(now, &options, PruneTrigger::Automatic);
+        }
+    }
+
+    fn latest_tombstone(&self, _replica: &Replica, _now: Micros) -> Micros {
+        Micros(u64::MAX)
     }
 }

@@ -4,8 +4,11 @@
 //! each event crosses a link once, unless the [`Link`](super::link::Link) finds that it was lost.
 
 use super::flow::BULK_EVENTS;
-use super::{Replica, SyncMessage};
+use super::{Replica, Signal, SyncMessage};
 use crate::{Delta, ReplicaId, Store, VersionVector};
+
+/// For a peer with envelopes, a response with more bytes of values is a transfer.
+const BULK_BYTES: usize = 32 << 10;
 
 /// The progress of pushing local events.
 #[derive(Clone, Debug)]
@@ -21,6 +24,14 @@ pub(super) struct Pushed {
 }
 
 impl Pushed {
+    /// Leaves nothing to push, ever.
+    pub(super) const EVERYTHING: Self = Self {
+        counter: u64::MAX,
+        io: 0,
+        round: None,
+        baseline: VersionVector::new(),
+    };
+
     pub(super) fn at_start(store: &Store) -> Self {
         Self {
             counter: store.authored(),
@@ -47,7 +58,7 @@ impl Replica {
     /// Sends the local events since the last push to a few peers.
     pub(super) fn push(&mut self) {
         let (from, counter) = (self.pushed.counter, self.store.authored());
-        if counter <= from || self.replay.is_some() {
+        if counter <= from {
             return;
         }
         self.pushed.counter = counter;
@@ -73,10 +84,10 @@ impl Replica {
             let round = self.flow.round;
             let is_writing = self.pushed.round.is_some_and(|last| last + 1 >= round);
             for (_, link) in &mut self.flow.links {
-                let will_relay = is_writing && round < link.relays_until;
+                let will_relay = is_writing && link.is_relaying(round);
                 if link.is_current()
                     && !will_relay
-                    && !link.is_catching_up()
+                    && link.is_streaming()
                     && link.expected().covers(&delta.since)
                 {
                     link.expect(&delta.upto);
@@ -90,13 +101,10 @@ impl Replica {
         let round = self.flow.round;
         let link = self.flow.link(from);
         link.receive_ack(round, durable);
-        // Both are answered in turn. Without the limit of one a round, a busy link would never fall silent.
-        let responds = link.is_catching_up() || !link.this_round.sent_events;
-        let requests = !link.this_round.requested_events && !self.store.context().covers(durable);
-        link.this_round.requested_events |= requests;
+        let requests = !self.store.context().covers(durable) && link.try_request();
         if durable.covers(self.store.context()) {
             self.finish_transfer(from);
-        } else if responds && !link.has_events_in_flight() {
+        } else if link.may_respond() {
             self.respond(from, durable);
         }
         if requests {
@@ -106,7 +114,7 @@ impl Replica {
 
     /// Returns whether to send the state to a replica that asks for admission. It asks several members in every round.
     pub(super) fn may_send_admission(&mut self, to: ReplicaId) -> bool {
-        if self.state_len() <= BULK_EVENTS || self.replay.is_some() {
+        if self.state_len() <= BULK_EVENTS {
             return true;
         }
         self.flow.heard(to);
@@ -114,6 +122,14 @@ impl Replica {
         let link = self.flow.link(to);
         link.receive_ack(round, &VersionVector::new());
         !link.has_events_in_flight() && self.may_transfer(to, self.state_len())
+    }
+
+    /// The local events after a counter, in a delta that depends on all other events here.
+    pub(super) fn own_events_after(&self, counter: u64) -> Option<Delta> {
+        let author = self.store.author();
+        let lower = |(replica, last)| (replica, if replica == author { counter } else { last });
+        self.store
+            .delta_since(&self.store.context().iter().map(lower).collect())
     }
 
     /// Returns whether a push reaches every peer.
@@ -131,16 +147,13 @@ impl Replica {
         let round = self.flow.round;
         let link = self.flow.link(to);
         let sent = link.expected().get(author);
-        if link.is_catching_up() || sent >= context.get(author) {
+        if !link.is_streaming() || sent >= context.get(author) {
             return None;
         }
-        if is_broadcast && round >= link.relays_until && (link.acked().is_none() || sent >= pushed)
-        {
+        let follows = link.acked().is_none() || sent >= pushed || link.is_enveloped();
+        if is_broadcast && follows && !link.is_relaying(round) {
             // The events of other authors reach the peer directly. It buffers this delta until they have.
-            let others = context.iter().filter(|&(replica, _)| replica != author);
-            let mut since: VersionVector = others.collect();
-            since.raise(author, sent.max(pushed));
-            return self.store.delta_since(&since);
+            return self.own_events_after(sent.max(pushed));
         }
         if link.acked().is_none() {
             link.expect(&self.pushed.baseline);
@@ -157,8 +170,11 @@ impl Replica {
         } else {
             self.state_len()
         };
+        if self.flow.link(to).is_enveloped() {
+            return self.respond_whole(to, since, missing);
+        }
         // The end of a transfer comes from one sender too.
-        let is_bulk = size > BULK_EVENTS || self.flow.link(to).transfer.is_some();
+        let is_bulk = size > BULK_EVENTS || self.flow.link(to).transfer().is_some();
         if is_bulk && !self.may_transfer(to, missing.min(self.state_len())) {
             return;
         }
@@ -166,7 +182,7 @@ impl Replica {
             self.send_batches(to, since, missing);
         } else {
             let link = self.flow.link(to);
-            link.this_round.sent_events = true;
+            link.sent(self.store.context());
             let state = if size > BULK_EVENTS && link.is_current() {
                 self.store.partial_state(since)
             } else {
@@ -180,9 +196,28 @@ impl Replica {
         self.push();
     }
 
+    /// Responds with one delta or with an offer. A batch could end in the middle of a write.
+    fn respond_whole(&mut self, to: ReplicaId, since: &VersionVector, events: u64) {
+        let bytes = || -> usize {
+            self.store
+                .live_beyond(since)
+                .map(|live| live.payload.len())
+                .sum()
+        };
+        let is_small = events <= BULK_EVENTS && bytes() <= BULK_BYTES;
+        if is_small && let Some(delta) = self.store.delta_since(since) {
+            self.send_delta(to, delta);
+        } else {
+            // Until the peer has fetched these events, they will seem lost, which repeats the offer.
+            self.flow.link(to).sent(self.store.context());
+            self.signal(to, Signal::Offer { events });
+        }
+        self.push();
+    }
+
     fn send_batches(&mut self, to: ReplicaId, since: &VersionVector, missing: u64) {
         // The backlog must shrink even if more than a batch is written in each round trip.
-        let growth = match self.flow.link(to).backlog {
+        let growth = match self.flow.link(to).backlog() {
             0 => 0,
             backlog => missing.saturating_sub(backlog),
         };
@@ -193,16 +228,15 @@ impl Replica {
             self.send_delta(to, delta);
         }
         let link = self.flow.link(to);
-        link.backlog = self.store.context().excess_over(link.expected());
-        if link.backlog == 0 {
-            self.finish_transfer(to);
+        match self.store.context().excess_over(link.expected()) {
+            0 => self.finish_transfer(to),
+            unsent => link.sent_batch(unsent),
         }
     }
 
     fn send_delta(&mut self, to: ReplicaId, mut delta: Delta) {
         let link = self.flow.link(to);
-        link.expect(&delta.upto);
-        link.this_round.sent_events = true;
+        link.sent(&delta.upto);
         if let Some(acked) = link.acked().filter(|_| self.store.session_count() > 0) {
             omit_idle_sessions(&mut delta, acked);
         }

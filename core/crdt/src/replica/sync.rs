@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::signal::Signal;
-use super::{Alarm, Change, Digest, Envelope, Replica, ReplicaError, SyncMessage, replay};
+use super::{Change, Digest, Envelope, Message, Replica, ReplicaError, Signal, SyncMessage};
 use crate::Micros;
 use crate::codec;
 use crate::codec::put_varint;
@@ -25,22 +24,31 @@ impl Replica {
         if from == self.id() {
             return Err(self.refuse_own_id(&message));
         }
+        self.handle(now, from, self.protocol.decode(message))
+    }
+
+    pub(super) fn handle(
+        &mut self,
+        now: Micros,
+        from: ReplicaId,
+        message: Message,
+    ) -> Result<(), ReplicaError> {
         let epoch = match &message {
-            SyncMessage::Readmit { since, seen } => {
+            Message::Readmit { since, seen } => {
                 self.answer_readmission(from, *since, seen);
                 return Ok(());
             }
-            SyncMessage::Admission { table, full } => {
+            Message::Admission { table, full } => {
                 check_maker(from, full.sender)?;
                 return self.admitted(from, table, full);
             }
-            SyncMessage::Ack { epoch, .. } => *epoch,
-            SyncMessage::Digest(digest) => digest.epoch,
-            SyncMessage::Delta(delta) => delta.epoch,
-            SyncMessage::Full(full) => full.epoch,
+            Message::Ack { epoch, .. } | Message::Signal(epoch, _) => *epoch,
+            Message::Digest(digest) => digest.epoch,
+            Message::Delta(delta) => delta.epoch,
+            Message::State(state, _) => state.epoch,
         };
         let is_heard = self.is_heard(from, epoch)?;
-        if let Some(signal) = Signal::of(&message).filter(|_| self.replay.is_none()) {
+        if let Message::Signal(_, signal) = message {
             // Signals cross epochs, because they also control the transfer that admits a replica.
             // A member cannot merge a transfer from another epoch, though, and must not wait for one.
             let is_usable = is_heard || !matches!(signal, Signal::Offer { .. });
@@ -55,18 +63,16 @@ impl Replica {
         self.peers.heard();
         self.flow.heard(from);
         match message {
-            SyncMessage::Ack { durable, .. } => {
+            Message::Ack { durable, .. } => {
                 self.acks.record(from, self.store.epoch(), &durable);
-                if self.replay.is_some() {
-                    self.replay_answer(from, &durable);
-                } else {
-                    self.answer(from, &durable);
-                }
+                self.protocol.answer(self, from, &durable);
             }
-            SyncMessage::Digest(digest) => self.compare(from, digest),
-            SyncMessage::Delta(delta) => return self.receive_delta(now, from, delta),
-            SyncMessage::Full(full) => return self.receive_full(now, from, full),
-            SyncMessage::Readmit { .. } | SyncMessage::Admission { .. } => {}
+            Message::Digest(digest) => self.compare(from, digest),
+            Message::Delta(delta) => return self.receive_delta(now, from, delta),
+            Message::State(state, omissions) => {
+                return self.receive_full(now, from, state, omissions);
+            }
+            Message::Signal(..) | Message::Readmit { .. } | Message::Admission { .. } => {}
         }
         Ok(())
     }
@@ -114,7 +120,7 @@ impl Replica {
     ) -> Result<(), ReplicaError> {
         check_maker(from, delta.sender)?;
         Keyspace::check_delta(&delta).map_err(ApplyError::from)?;
-        self.check_clock(now, &delta.live)?;
+        self.protocol.check_clock(self, now, &delta.live)?;
         let events = delta.upto.excess_over(&delta.since);
         match self.store.apply(&delta) {
             Ok(report) => {
@@ -126,8 +132,14 @@ impl Replica {
             }
             // As expected: the acknowledgement asks for the missing part.
             Err(ApplyError::Gap { .. }) => {
-                self.pending
-                    .keep(delta, self.store.context(), self.config.pending_events);
+                // An empty delta takes memory too.
+                let weight = delta.live.len() + delta.records.len() + 1;
+                self.pending.keep(
+                    delta,
+                    weight,
+                    self.store.context(),
+                    self.config.pending_events,
+                );
                 if self.is_ack_due(from, events) {
                     self.send_ack(from);
                 }
@@ -142,11 +154,11 @@ impl Replica {
         now: Micros,
         from: ReplicaId,
         mut full: FullState,
+        omissions: Option<LiveEvent>,
     ) -> Result<(), ReplicaError> {
         check_maker(from, full.sender)?;
-        let omissions = full.take_omissions();
         Keyspace::check_full(&full).map_err(ApplyError::from)?;
-        self.check_clock(now, &full.live)?;
+        self.protocol.check_clock(self, now, &full.live)?;
         let report = match self.store.apply_state(&full, omissions.as_ref()) {
             Err(ApplyError::Gap { .. }) => {
                 self.send_ack(from);
@@ -180,9 +192,7 @@ impl Replica {
                 self.merged_delta(report, delta);
             }
         }
-        if self.replay.is_some() {
-            self.replay_pruning(now);
-        }
+        self.protocol.after_merge(self, now);
     }
 
     fn merged_delta(&mut self, report: MergeReport, delta: Delta) {
@@ -200,13 +210,8 @@ impl Replica {
 
     /// Counts received events. An acknowledgement lists every session, so with many of them, several events share one.
     fn is_ack_due(&mut self, from: ReplicaId, events: u64) -> bool {
-        let count = &mut self.flow.link(from).unacknowledged;
-        *count = count.saturating_add(events);
-        let is_due = count.saturating_add(FEW_SESSIONS) >= self.store.session_count();
-        if is_due {
-            *count = 0;
-        }
-        is_due
+        let enough = self.store.session_count().saturating_sub(FEW_SESSIONS);
+        self.flow.link(from).receive_events(events, enough)
     }
 
     /// Acknowledges the current version, once it is durable.
@@ -238,21 +243,6 @@ impl Replica {
         let message = SyncMessage::Ack { epoch, durable };
         self.effects.send.push(Envelope { to, message });
     }
-
-    /// Raises an alarm for an event from the future. Rejecting it would also block every later event of its author.
-    fn check_clock(&mut self, now: Micros, live: &[LiveEvent]) -> Result<(), ReplicaError> {
-        let limit = now + self.config.max_clock_skew;
-        if self.replay.is_some() {
-            return replay::check_clock(limit, live);
-        }
-        if let Some(event) = live.iter().find(|event| event.at > limit) {
-            self.alarm = Some(Alarm::ClockSkew {
-                author: event.dot.replica,
-                ahead: event.at - now,
-            });
-        }
-        Ok(())
-    }
 }
 
 impl Digest {
@@ -273,7 +263,7 @@ impl Digest {
     }
 }
 
-fn check_maker(from: ReplicaId, made_by: ReplicaId) -> Result<(), ReplicaError> {
+pub(super) fn check_maker(from: ReplicaId, made_by: ReplicaId) -> Result<(), ReplicaError> {
     if from == made_by {
         Ok(())
     } else {

@@ -162,6 +162,10 @@ impl Dots {
         self.pages[page].set_crowded(place, is_crowded);
     }
 
+    pub(super) fn freeze(&mut self) {
+        self.pages.iter_mut().for_each(Page::freeze);
+    }
+
     /// Makes the rows of these replicas in one pass.
     pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
         add_rows(&mut self.rows, replicas);
@@ -232,6 +236,79 @@ impl Dots {
             let (page, place) = split(slot);
             moved[starts[page] + place]
         }
+    }
+
+    /// Replaces a page of which a third is wasted, together with the next if they fit into one.
+    ///
+    /// Calls `will_move` with the old and the new slot of each dot before any moves. Returns the weight of the old
+    /// pages, or `None` at the end of the row.
+    pub(super) fn repack(
+        &mut self,
+        row: usize,
+        position: usize,
+        mut will_move: impl FnMut(&Self, Slot, Slot),
+    ) -> Option<usize> {
+        let numbers = self.rows.get(row)?.pages.get(position..)?;
+        let (target, page) = (*numbers.first()?, &self.pages[numbers[0]]);
+        let used: usize = page
+            .live_places()
+            .map(|place| weight(page.get(place)))
+            .sum();
+        if 3 * used >= 2 * page.weight() {
+            return Some(page.weight());
+        }
+        let joined = numbers
+            .get(1)
+            .and_then(|&next| Page::packed(&[page, &self.pages[next]]));
+        let numbers = numbers[..=usize::from(joined.is_some())].to_vec();
+        let packed = joined.or_else(|| Page::packed(&[page]))?;
+        for (place, old) in self.slots_of(&numbers).enumerate() {
+            will_move(self, old, slot(target, place));
+        }
+        let before: usize = numbers
+            .iter()
+            .map(|&number| self.pages[number].weight())
+            .sum();
+        self.wasted -= before - packed.weight();
+        // The first number is kept, because `compact` relies on the order of the pages.
+        self.pages[target] = packed;
+        if let [_, next] = numbers[..] {
+            self.pages[next] = Page::new(Dot::new(self.rows[row].replica, 0));
+            self.rows[row].pages.remove(position + 1);
+            self.open = None;
+        }
+        // Only `compact` frees an empty page, so that counts as waste.
+        self.wasted += size_of::<Page>()
+            * numbers
+                .iter()
+                .filter(|&&number| self.pages[number].len() == 0)
+                .count();
+        Some(before)
+    }
+
+    /// The slots of all live dots, in order.
+    pub(super) fn slots(&self) -> impl Iterator<Item = Slot> {
+        self.rows.iter().flat_map(|row| self.slots_of(&row.pages))
+    }
+
+    fn slots_of(&self, pages: &[usize]) -> impl Iterator<Item = Slot> {
+        pages.iter().flat_map(|&number| {
+            self.pages[number]
+                .live_places()
+                .map(move |place| slot(number, place))
+        })
+    }
+
+    pub(super) fn rows(&self) -> usize {
+        self.rows.len()
+    }
+
+    pub(super) fn used(&self) -> usize {
+        self.used
+    }
+
+    pub(super) fn wasted(&self) -> usize {
+        self.wasted
     }
 
     /// The pages of a replica from the one that the counter after `since` belongs into, and the first place in that

@@ -242,7 +242,7 @@ impl Store {
     }
 
     /// No other program uses our id.
-    pub(super) fn check_own_events(&mut self, covers: &VersionVector) -> Result<(), ApplyError> {
+    pub(crate) fn check_own_events(&mut self, covers: &VersionVector) -> Result<(), ApplyError> {
         let replica = self.author();
         let (claimed, made) = (covers.get(replica), self.context.get(replica));
         if claimed > made {
@@ -312,7 +312,7 @@ impl Store {
     }
 
     /// Makes an event live that kills nothing.
-    fn insert(&mut self, event: &LiveEvent, report: &mut MergeReport) {
+    pub(super) fn insert(&mut self, event: &LiveEvent, report: &mut MergeReport) {
         report.inserted.push(event.dot);
         if self.live.insert(Live::from(event)) {
             report.added.push(event.path.clone());

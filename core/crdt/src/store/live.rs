@@ -15,6 +15,7 @@ use crate::Live;
 use crate::Micros;
 use crate::codec;
 use crate::live_list::LiveList;
+use crate::path_order::order_of;
 use crate::stepwise::stepwise;
 use crate::{Dot, Kills, Path, PathRef, ReplicaId};
 
@@ -83,6 +84,57 @@ impl LiveSet {
         set.order = Order::of(live, slots.len());
         set.order.rename(|at| slots[at as usize]);
         set
+    }
+
+    /// Orders the dots that were [admitted](Self::admit) to an empty set.
+    pub(super) fn sort(&mut self) {
+        let slots: Vec<Slot> = self.dots.slots().collect();
+        let paths: Vec<&[u8]> = slots.iter().map(|&slot| self.dots.path(slot)).collect();
+        let sorted: Vec<Slot> = order_of(&paths)
+            .into_iter()
+            .map(|place| slots[place])
+            .collect();
+        self.order = Order::default();
+        self.paths = sorted.len();
+        let mut last = None;
+        for some in sorted.chunks(PAGE / 4 * 3) {
+            gather(
+                &mut Vec::new(),
+                some.iter().map(|&slot| self.dots.get(slot)),
+            );
+            self.order.push_leaf(&self.dots, some);
+            for &slot in some {
+                if let Some(twin) = last
+                    .replace(slot)
+                    .filter(|&twin| self.path_of(twin) == self.path_of(slot))
+                {
+                    self.crowd(twin, slot);
+                    self.paths -= 1;
+                }
+            }
+        }
+    }
+
+    pub(super) fn dots(&self) -> &Dots {
+        &self.dots
+    }
+
+    /// See [`Dots::repack`].
+    pub(super) fn repack(&mut self, row: usize, position: usize) -> Option<usize> {
+        let mut moves = Vec::new();
+        let weight = self.dots.repack(row, position, |dots, old, new| {
+            moves.push((self.order.find(dots, old), new));
+        });
+        for (start, slot) in moves {
+            self.order.replace_at(start, slot);
+        }
+        weight
+    }
+
+    /// Lets clones share the memory of everything that is here now.
+    pub(super) fn freeze(&mut self) {
+        self.dots.freeze();
+        self.order.freeze();
     }
 
     pub(super) fn len(&self) -> usize {
@@ -399,7 +451,7 @@ impl LiveSet {
     }
 
     /// Stores a dot and adds it to the sums.
-    fn admit(&mut self, live: Live<'_>) -> Slot {
+    pub(super) fn admit(&mut self, live: Live<'_>) -> Slot {
         let (hash, dated) = hashes(live);
         self.hash = self.hash.wrapping_add(hash);
         self.dated_hash = self.dated_hash.wrapping_add(dated);

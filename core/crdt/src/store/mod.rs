@@ -27,11 +27,14 @@ mod merge;
 mod order;
 mod page;
 mod partial;
+mod pieces;
 mod prune;
 mod reconcile;
+mod repack;
 mod retirement;
 mod run;
 mod session;
+mod shared;
 mod size;
 mod text;
 mod text_checks;
@@ -41,8 +44,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 pub use explain::{Explanation, Removal};
+pub(crate) use pieces::{Cutter, Merger, Piece};
 pub use prune::{Compaction, PruneOptions, PruneReport, PruneTrigger};
 pub(crate) use reconcile::Amounts;
+pub(crate) use repack::Repacker;
 pub use retirement::{EnterError, Entered, ReadmitError};
 pub use size::SizeReport;
 

@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 
 use super::run::{Entry, Key, Keys, Place, Run, Slot};
+use super::shared::Shared;
 use crate::numbers::narrow;
 use crate::path_order::compare;
 use crate::stepwise::stepwise;
@@ -18,7 +19,7 @@ use crate::stepwise::stepwise;
 #[derive(Debug, Default)]
 pub(super) struct Order {
     /// No leaf is empty.
-    leaves: Vec<Run>,
+    leaves: Vec<Shared<Run>>,
     /// The first slot of each leaf.
     firsts: Run,
 }
@@ -53,7 +54,7 @@ impl Order {
         let bulk = narrow::<_, Slot>(most(len as usize / LEAF) / 4 * 3);
         for first in (0..len).step_by(bulk as usize) {
             let end = len.min(first.saturating_add(bulk));
-            order.leaves.push(Run::of(keys, first..end));
+            order.leaves.push(Run::of(keys, first..end).into());
         }
         let firsts = order.leaves.iter().map(|leaf| leaf.entries[0].slot);
         order.firsts = Run::of(keys, firsts);
@@ -97,7 +98,7 @@ impl Order {
     }
 
     /// All slots, some hundred at a time.
-    pub(super) fn leaves(&self) -> &[Run] {
+    pub(super) fn leaves(&self) -> &[Shared<Run>] {
         &self.leaves
     }
 
@@ -167,9 +168,27 @@ impl Order {
         }
     }
 
+    /// Appends slots that are sorted, and that come after all others.
+    pub(super) fn push_leaf(&mut self, keys: &impl Keys, slots: &[Slot]) {
+        self.insert_leaf(
+            keys,
+            self.leaves.len(),
+            Run::of(keys, slots.iter().copied()),
+        );
+    }
+
+    pub(super) fn freeze(&mut self) {
+        self.leaves.iter_mut().for_each(Shared::freeze);
+    }
+
     /// Follows what has moved to other slots.
     pub(super) fn rename(&mut self, moved: impl Fn(Slot) -> Slot) {
-        for run in self.leaves.iter_mut().chain([&mut self.firsts]) {
+        for run in self
+            .leaves
+            .iter_mut()
+            .map(|leaf| &mut **leaf)
+            .chain([&mut self.firsts])
+        {
             for entry in &mut run.entries {
                 entry.slot = moved(entry.slot);
             }
@@ -220,7 +239,7 @@ impl Order {
 
     fn insert_leaf(&mut self, keys: &impl Keys, at: usize, leaf: Run) {
         let first = leaf.entries[0].slot;
-        self.leaves.insert(at, leaf);
+        self.leaves.insert(at, leaf.into());
         let first = Entry {
             head: 0,
             slot: first,
@@ -245,7 +264,7 @@ impl Order {
             self.leaves.remove(leaf);
             self.firsts.entries.remove(leaf);
         } else if next > 0 && this.entries.len() + next <= most(self.leaves.len()) / 2 {
-            self.leaves[leaf] = Run::of(keys, this.slots().chain(rest[0].slots()));
+            self.leaves[leaf] = Run::of(keys, this.slots().chain(rest[0].slots())).into();
             self.leaves.remove(leaf + 1);
             self.firsts.entries.remove(leaf + 1);
             self.first_changed(keys, leaf, removed);

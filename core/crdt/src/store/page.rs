@@ -7,6 +7,7 @@
 use alloc::vec::Vec;
 
 use super::counters::first_above;
+use super::shared::Shared;
 use crate::Micros;
 use crate::{Dot, Live, PathRef, ReplicaId};
 
@@ -18,9 +19,10 @@ pub(super) const PAGE: usize = 256;
 pub(super) struct Page {
     /// The name that all others count from.
     first: Dot,
-    entries: Vec<Entry>,
+    entries: Shared<Vec<Entry>>,
     /// Path and payload of each. A payload ends where the next path begins.
-    bytes: Vec<u8>,
+    /// A removal does not change them, so they stay shared with a snapshot.
+    bytes: Shared<Vec<u8>>,
     /// The length of the last path if that is [`LONG`] or more, else zero.
     long_path: usize,
     /// How many are live.
@@ -54,11 +56,16 @@ impl Page {
     pub(super) fn new(first: Dot) -> Self {
         Self {
             first,
-            entries: Vec::new(),
-            bytes: Vec::new(),
+            entries: Shared::default(),
+            bytes: Shared::default(),
             long_path: 0,
             live: 0,
         }
+    }
+
+    pub(super) fn freeze(&mut self) {
+        self.entries.freeze();
+        self.bytes.freeze();
     }
 
     /// Gives back what was set aside, and begins the next page. Where one was filled, the next one will be.
@@ -101,6 +108,31 @@ impl Page {
         }
         self.live += 1;
         Some(place)
+    }
+
+    /// One page with the live dots of consecutive ones, if they fit.
+    pub(super) fn packed(pages: &[&Self]) -> Option<Self> {
+        let mut packed = Self::new(pages.first()?.first);
+        packed.entries.reserve_exact(
+            Some(pages.iter().map(|page| page.live).sum()).filter(|&live| live <= PAGE)?,
+        );
+        for page in pages {
+            for place in page.live_places() {
+                let new = packed.push(&page.get(place))?;
+                packed.set_crowded(new, page.is_crowded(place));
+            }
+        }
+        packed.bytes.shrink_to_fit();
+        Some(packed)
+    }
+
+    pub(super) fn live_places(&self) -> impl Iterator<Item = usize> {
+        (0..self.len()).filter(|&place| self.is_live(place))
+    }
+
+    /// The bytes of its dots, live or not.
+    pub(super) fn weight(&self) -> usize {
+        size_of_val(&self.entries[..]) + self.bytes.len()
     }
 
     /// Drops the dead at its end whose counters are not below this one.
@@ -189,7 +221,7 @@ impl Page {
     pub(super) fn kill(&mut self, place: usize) -> Option<usize> {
         self.entries[place].shape |= DEAD;
         self.live -= 1;
-        let weight = size_of_val(&self.entries[..]) + self.bytes.len();
+        let weight = self.weight();
         (self.live == 0 && weight >= PAGE * size_of::<Entry>()).then(|| {
             *self = Self::new(self.first);
             weight - size_of::<Self>()

@@ -6,8 +6,8 @@
 //! A session ID needs no admission. It never sends or acknowledges anything, and a membership table treats it as an
 //! author that stays open.
 
-use super::{Standing, Store};
-use crate::{ReplicaId, Rule};
+use super::{Standing, Store, StoreError};
+use crate::{Delta, Dot, ReplicaId, Rule};
 
 impl Store {
     /// Writes under an unused session ID from now on. The ID is not saved with the store.
@@ -44,6 +44,21 @@ impl Store {
     /// The number of events under that ID.
     pub(crate) fn authored(&self) -> u64 {
         self.context.get(self.author())
+    }
+
+    /// Makes an event that changes nothing. Its dot stands for everything that this store has seen.
+    pub(crate) fn record_marker(&mut self) -> Result<Delta, StoreError> {
+        self.check_sound()?;
+        let Dot { replica, counter } = self.next_dot()?;
+        self.context.raise(replica, counter);
+        let mut delta = Delta {
+            sender: self.replica,
+            epoch: self.epoch(),
+            ..Delta::default()
+        };
+        delta.since.raise(replica, counter - 1);
+        delta.upto.raise(replica, counter);
+        Ok(delta)
     }
 
     /// The number of sessions in the version vector.

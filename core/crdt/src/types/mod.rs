@@ -32,7 +32,7 @@ pub(super) mod pn_counter;
 mod element;
 mod known_row;
 pub(super) mod layout;
-mod row;
+pub(crate) mod row;
 
 pub use element::{AsElement, Element};
 pub use ew_flag::EwFlag;

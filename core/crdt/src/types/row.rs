@@ -16,7 +16,7 @@ use crate::{Path, PathRef, ReplicaId, Store};
 const SEGMENT: usize = 16;
 
 /// Where the row of a replica lies in the counter at `counter`.
-pub(super) fn row_path(counter: &Path, replica: ReplicaId) -> Path {
+pub(crate) fn row_path(counter: &Path, replica: ReplicaId) -> Path {
     let mut segment = [0; SEGMENT];
     segment[..8].copy_from_slice(&replica.node.0.to_be_bytes());
     segment[8..].copy_from_slice(&replica.incarnation.to_be_bytes());

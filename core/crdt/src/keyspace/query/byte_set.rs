@@ -1,271 +1,269 @@
-//! A sorted set of byte strings with prefix compression.
-//!
-//! Neighbours in an index share most of their bytes. Within a block, an entry stores the length of the prefix that it
-//! shares with its predecessor, and the rest of its bytes.
+//! A sorted set of byte strings, in compressed blocks. A clone shares the blocks that neither set has changed.
 
+use alloc::borrow::ToOwned as _;
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
+use alloc::collections::BTreeSet;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::ops::Bound::{Excluded, Unbounded};
-use core::ops::Range;
+use core::ops::Bound::{Included, Unbounded};
 
-use crate::codec::{Reader, put_bytes, put_varint};
+use super::block::Block;
+use crate::path_order::common_prefix;
 
-/// A block is split above either limit, and dissolved below a quarter of both.
-const BLOCK_ENTRIES: usize = 64;
-const BLOCK_BYTES: usize = 8_192;
-/// A block's capacity is a multiple of this. With few sizes, the allocator reuses freed blocks whole.
-const GRAIN: usize = 64;
+/// The most blocks of a group. The first change after a clone copies a group.
+const GROUP: usize = if cfg!(test) { 4 } else { 64 };
+/// A longer string stays out of the blocks, where every change to a neighbour would copy it.
+const LONG: usize = 2_048;
 
-#[derive(Clone, Debug, Default)]
+/// Blocks, each with a lower bound of its strings. Never empty.
+type Group = Vec<(LowerBound, Block)>;
+
+#[derive(Clone, Debug)]
 pub(super) struct ByteSet {
-    /// By a lower bound of their strings. That of the first block is empty.
-    blocks: BTreeMap<LowerBound, Block>,
+    /// Each with the bound of its first block. The first bound is the empty string.
+    groups: Vec<(LowerBound, Arc<Group>)>,
+    long: Arc<BTreeSet<Arc<[u8]>>>,
+}
+
+/// Builds a set in linear time, from strings in ascending order.
+#[derive(Default)]
+pub(super) struct Builder {
+    set: ByteSet,
+    /// The strings for the set's last block.
+    open: Block,
+    last: Vec<u8>,
 }
 
 /// A string whose first 32 bytes are inline, so that most comparisons in the tree follow no pointer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, Default)]
 struct LowerBound {
     /// Big-endian, and padded with zeros.
-    head: [u64; 4],
+    head: [u128; 2],
     head_len: usize,
     tail: Box<[u8]>,
 }
 
-#[derive(Clone, Debug, Default)]
-struct Block {
-    bytes: Vec<u8>,
-    len: usize,
-}
-
-#[derive(Clone, Copy)]
-struct Entry<'a> {
-    shared: usize,
-    suffix: &'a [u8],
-    /// The offset of the next entry.
-    end: usize,
+impl Default for ByteSet {
+    fn default() -> Self {
+        let first = Vec::from([Default::default()]);
+        Self {
+            groups: Vec::from([(LowerBound::default(), Arc::new(first))]),
+            long: Arc::default(),
+        }
+    }
 }
 
 impl ByteSet {
-    pub(super) fn insert(&mut self, string: &[u8]) {
-        if self.blocks.is_empty() {
-            self.blocks.insert(LowerBound::default(), Block::default());
+    /// Returns whether the string is new.
+    pub(super) fn insert(&mut self, string: &[u8]) -> bool {
+        if string.len() > LONG {
+            return Arc::make_mut(&mut self.long).insert(string.into());
         }
-        let mut before = self.blocks.range_mut(..=LowerBound::of(string));
-        let (_, block) = before.next_back().expect("the first bound is empty");
-        block.insert(string);
-        if block.len > BLOCK_ENTRIES || (block.len > 1 && block.bytes.len() > BLOCK_BYTES) {
+        let place = self.locate(string);
+        let block = self.block_mut(place);
+        let is_new = block.insert(string);
+        if block.exceeds(4) {
             let (bound, upper) = block.split();
-            self.blocks.insert(bound, upper);
+            self.insert_after(place, &bound, upper);
         }
+        is_new
     }
 
     pub(super) fn remove(&mut self, string: &[u8]) {
-        let mut before = self.blocks.range_mut(..=LowerBound::of(string));
-        let Some((bound, block)) = before.next_back() else {
+        if string.len() > LONG {
+            Arc::make_mut(&mut self.long).remove(string);
             return;
-        };
+        }
+        let place = self.locate(string);
+        let block = self.block_mut(place);
         block.remove(string);
-        if bound.head_len > 0
-            && block.len < BLOCK_ENTRIES / 4
-            && block.bytes.len() < BLOCK_BYTES / 4
-        {
-            let (bound, block) = (bound.clone(), core::mem::take(block));
-            self.blocks.remove(&bound);
-            block.visit_from(&[], &mut |string| {
-                self.insert(string);
-                true
-            });
+        if place != (0, 0) && !block.exceeds(1) {
+            let block = self.take_block(place);
+            block.visit(&mut Vec::new(), None, &mut |string| self.insert(string));
         }
     }
 
-    /// Visits the strings from `low` on, in order, while `visit` returns `true`.
-    pub(super) fn visit_from(&self, low: &[u8], visit: &mut dyn FnMut(&[u8]) -> bool) {
-        let bound = LowerBound::of(low);
-        let first = self.blocks.range(..=&bound).next_back();
-        if first.is_some_and(|(_, block)| block.visit_from(low, visit)) {
-            let mut later = self.blocks.range((Excluded(bound), Unbounded));
-            later.all(|(_, block)| block.visit_from(&[], visit));
+    /// Visits the strings from `low` on, and below `high`, in order, while `visit` returns `true`.
+    pub(super) fn visit(
+        &self,
+        low: &[u8],
+        high: Option<&[u8]>,
+        mut visit: impl FnMut(&[u8]) -> bool,
+    ) {
+        let long = self
+            .long
+            .range::<[u8], _>((Included(low), Unbounded))
+            .map(|it| &**it);
+        let mut long = long.take_while(|&it| high.is_none_or(|high| it < high));
+        let mut next_long = long.next();
+        let mut merged = |string: &[u8]| {
+            while let Some(earlier) = next_long.filter(|&it| it < string) {
+                if !visit(earlier) {
+                    return false;
+                }
+                next_long = long.next();
+            }
+            visit(string)
+        };
+        let mut string = Vec::with_capacity(low.len() + 64);
+        string.extend_from_slice(low);
+        for (block, high) in self.blocks(low, high) {
+            if !block.visit(&mut string, high, &mut merged) {
+                return;
+            }
         }
+        next_long.into_iter().chain(long).all(visit);
+    }
+
+    /// Passes the rest of the first string with this prefix to `read`.
+    pub(super) fn get<T>(&self, prefix: &[u8], read: impl Fn(&[u8]) -> T) -> Option<T> {
+        let mut found = None;
+        self.visit(prefix, None, |first| {
+            found = first.strip_prefix(prefix).map(&read);
+            false
+        });
+        found
+    }
+
+    /// Counts the strings between two bounds, except for long ones. Gives up above `limit`.
+    pub(super) fn count(&self, low: &[u8], high: &[u8], limit: usize) -> Option<usize> {
+        let mut count = 0;
+        for (position, (block, high)) in self.blocks(low, Some(high)).enumerate() {
+            if position > 0 && high.is_none() {
+                count += block.len();
+            } else {
+                block.visit(&mut low.to_vec(), high, &mut |_| {
+                    count += 1;
+                    true
+                });
+            }
+            if count > limit {
+                return None;
+            }
+        }
+        Some(count)
+    }
+
+    /// The blocks that can have strings between two bounds. The last comes with `high`.
+    fn blocks<'a>(
+        &'a self,
+        low: &[u8],
+        high: Option<&'a [u8]>,
+    ) -> impl Iterator<Item = (&'a Block, Option<&'a [u8]>)> {
+        let mut place = self.locate(low);
+        let last = high.map_or((usize::MAX, 0), |high| self.locate(high));
+        core::iter::from_fn(move || {
+            let (group, position) = place;
+            let (_, blocks) = self.groups.get(group).filter(|_| place <= last)?;
+            let high = high.filter(|_| place == last);
+            place = if position + 1 < blocks.len() {
+                (group, position + 1)
+            } else {
+                (group + 1, 0)
+            };
+            Some((&blocks[position].1, high))
+        })
+    }
+
+    /// The group and the block in which a string belongs.
+    fn locate(&self, string: &[u8]) -> (usize, usize) {
+        let wanted = split(string);
+        let group = self
+            .groups
+            .partition_point(|(bound, _)| bound.is_at_most(&wanted))
+            - 1;
+        (
+            group,
+            self.groups[group]
+                .1
+                .partition_point(|(bound, _)| bound.is_at_most(&wanted))
+                - 1,
+        )
+    }
+
+    fn block_mut(&mut self, (group, position): (usize, usize)) -> &mut Block {
+        &mut Arc::make_mut(&mut self.groups[group].1)[position].1
+    }
+
+    fn insert_after(&mut self, (group, position): (usize, usize), bound: &[u8], block: Block) {
+        let blocks = Arc::make_mut(&mut self.groups[group].1);
+        blocks.insert(position + 1, (LowerBound::of(bound), block));
+        if blocks.len() >= GROUP {
+            let upper = blocks.split_off(GROUP / 2);
+            blocks.shrink_to_fit();
+            self.groups
+                .insert(group + 1, (upper[0].0.clone(), Arc::new(upper)));
+        }
+    }
+
+    fn take_block(&mut self, (group, position): (usize, usize)) -> Block {
+        let (bound, blocks) = &mut self.groups[group];
+        let (_, block) = Arc::make_mut(blocks).remove(position);
+        match blocks.first() {
+            Some((first, _)) => bound.clone_from(first),
+            None => drop(self.groups.remove(group)),
+        }
+        block
+    }
+}
+
+impl Builder {
+    pub(super) fn push(&mut self, string: &[u8]) {
+        if string.len() > LONG {
+            self.set.insert(string);
+            return;
+        }
+        let mut shared = common_prefix(&self.last, string);
+        // A full block would be split by the next insertion.
+        if self.open.exceeds(3) {
+            let place = self.close_block();
+            self.set
+                .insert_after(place, &string[..=shared], Block::default());
+            shared = 0;
+        }
+        self.open.push(shared, string);
+        string.clone_into(&mut self.last);
+    }
+
+    pub(super) fn finish(mut self) -> ByteSet {
+        self.close_block();
+        self.set
+    }
+
+    fn close_block(&mut self) -> (usize, usize) {
+        let place = self.set.locate(&self.last);
+        *self.set.block_mut(place) = self.open.drain();
+        place
     }
 }
 
 impl LowerBound {
     fn of(string: &[u8]) -> Self {
-        let mut words = [[0; 8]; 4];
-        let (head, tail) = string.split_at(string.len().min(size_of_val(&words)));
-        words.as_flattened_mut()[..head.len()].copy_from_slice(head);
+        let (head, head_len, tail) = split(string);
         Self {
-            head: words.map(u64::from_be_bytes),
-            head_len: head.len(),
+            head,
+            head_len,
             tail: tail.into(),
         }
     }
-}
 
-impl Block {
     #[inline]
-    fn entry(&self, offset: usize) -> Option<Entry<'_>> {
-        let rest = &self.bytes[offset..];
-        // Both lengths usually take one byte.
-        if let [shared @ ..128, len @ ..128, tail @ ..] = rest {
-            let suffix = &tail[..usize::from(*len)];
-            return Some(Entry {
-                shared: usize::from(*shared),
-                suffix,
-                end: offset + 2 + suffix.len(),
-            });
-        }
-        let mut reader = Reader::new(rest);
-        Some(Entry {
-            shared: usize::try_from(reader.varint().ok()?).ok()?,
-            suffix: reader.bytes().ok()?,
-            end: offset + reader.offset(),
-        })
-    }
-
-    /// Returns the offset of the first entry that is not below `string`, and how many bytes `string` shares with the
-    /// entry before that.
-    fn seek(&self, string: &[u8]) -> (usize, usize) {
-        let (mut offset, mut matched) = (0, 0);
-        while let Some(entry) = self.entry(offset) {
-            // An entry that shares less with its predecessor than `string` does is larger. One that shares more is
-            // smaller.
-            if entry.shared < matched {
-                break;
-            }
-            if entry.shared == matched {
-                let common = common_prefix(entry.suffix, &string[matched..]);
-                if entry.suffix.get(common) >= string.get(matched + common) {
-                    break;
-                }
-                matched += common;
-            }
-            offset = entry.end;
-        }
-        (offset, matched)
-    }
-
-    fn insert(&mut self, string: &[u8]) {
-        let (offset, matched) = self.seek(string);
-        let (mut entries, mut end) = (Vec::with_capacity(2 * string.len()), offset);
-        put_entry(&mut entries, matched, &string[matched..]);
-        if let Some(next) = self.entry(offset) {
-            if next.suffix == &string[next.shared..] {
-                return;
-            }
-            let common = common_prefix(next.suffix, &string[next.shared..]);
-            put_entry(&mut entries, next.shared + common, &next.suffix[common..]);
-            end = next.end;
-        }
-        self.replace(offset..end, &entries);
-        self.len += 1;
-    }
-
-    fn remove(&mut self, string: &[u8]) {
-        let (offset, _) = self.seek(string);
-        let Some(entry) = self
-            .entry(offset)
-            .filter(|entry| entry.suffix == &string[entry.shared..])
-        else {
-            return;
-        };
-        let (mut entries, mut end) = (Vec::with_capacity(2 * string.len()), entry.end);
-        if let Some(next) = self.entry(end) {
-            let shared = entry.shared.min(next.shared);
-            put_entry(
-                &mut entries,
-                shared,
-                &[&string[shared..next.shared], next.suffix].concat(),
-            );
-            end = next.end;
-        }
-        self.replace(offset..end, &entries);
-        self.len -= 1;
-    }
-
-    /// Edits in place. A vector's usual growth would waste up to half of the memory.
-    fn replace(&mut self, range: Range<usize>, entries: &[u8]) {
-        let len = self.bytes.len() - range.len() + entries.len();
-        if len > self.bytes.capacity() || self.bytes.capacity() > len + len / 4 + 4 * GRAIN {
-            self.bytes = joined(&[
-                &self.bytes[..range.start],
-                entries,
-                &self.bytes[range.end..],
-            ]);
-        } else {
-            self.bytes.splice(range, entries.iter().copied());
-        }
-    }
-
-    /// Splits off the upper half, and returns it with the shortest bound that separates it.
-    fn split(&mut self) -> (LowerBound, Self) {
-        let kept = self.len / 2;
-        let (mut string, mut shared, mut start, mut end) = (Vec::new(), 0, 0, 0);
-        for _ in 0..=kept {
-            let entry = self.entry(end).expect("a block counts its entries");
-            entry.decode(&mut string);
-            (shared, start, end) = (entry.shared, end, entry.end);
-        }
-        let mut bytes = Vec::new();
-        put_entry(&mut bytes, 0, &string);
-        let upper = Self {
-            bytes: joined(&[&bytes, &self.bytes[end..]]),
-            len: self.len - kept,
-        };
-        *self = Self {
-            bytes: joined(&[&self.bytes[..start]]),
-            len: kept,
-        };
-        (LowerBound::of(&string[..=shared]), upper)
-    }
-
-    /// Returns whether `visit` wants more.
-    fn visit_from(&self, low: &[u8], visit: &mut dyn FnMut(&[u8]) -> bool) -> bool {
-        let (mut offset, _) = self.seek(low);
-        // What the first entry shares with its predecessor, it also shares with `low`, which lies between them.
-        let mut string = low.to_vec();
-        while let Some(entry) = self.entry(offset) {
-            entry.decode(&mut string);
-            if !visit(&string) {
-                return false;
-            }
-            offset = entry.end;
-        }
-        true
+    fn is_at_most(&self, &(head, head_len, tail): &([u128; 2], usize, &[u8])) -> bool {
+        (self.head[0], self.head[1], self.head_len, &*self.tail)
+            <= (head[0], head[1], head_len, tail)
     }
 }
 
-impl Entry<'_> {
-    /// Turns the predecessor's string into this entry's.
-    fn decode(self, string: &mut Vec<u8>) {
-        string.truncate(self.shared);
-        string.extend_from_slice(self.suffix);
-    }
-}
-
-fn joined(parts: &[&[u8]]) -> Vec<u8> {
-    let len: usize = parts.iter().map(|part| part.len()).sum();
-    let mut bytes = Vec::with_capacity(len.next_multiple_of(GRAIN));
-    for part in parts {
-        bytes.extend_from_slice(part);
-    }
-    bytes
-}
-
-fn put_entry(out: &mut Vec<u8>, shared: usize, suffix: &[u8]) {
-    put_varint(out, shared as u64);
-    put_bytes(out, suffix);
-}
-
-fn common_prefix(a: &[u8], b: &[u8]) -> usize {
-    a.iter().zip(b).take_while(|(a, b)| a == b).count()
+/// The fields of a [`LowerBound`].
+fn split(string: &[u8]) -> ([u128; 2], usize, &[u8]) {
+    let mut words = [[0; 16]; 2];
+    let (head, tail) = string.split_at(string.len().min(size_of_val(&words)));
+    words.as_flattened_mut()[..head.len()].copy_from_slice(head);
+    (words.map(u128::from_be_bytes), head.len(), tail)
 }
 
 #[cfg(test)]
 mod tests {
-    use alloc::collections::BTreeSet;
-
     use super::*;
     use crate::Random;
 
@@ -274,27 +272,37 @@ mod tests {
         let mut random = Random::new(1);
         let (mut set, mut tree) = (ByteSet::default(), BTreeSet::new());
         for step in 0..20_000 {
-            let stretch = [1, 1, 1, 150][random.index(4)];
+            let stretch = [1, 1, 1, 150, 500][random.index(5)];
             let string: Vec<u8> = (0..random.index(7))
                 .flat_map(|_| [[0, 1, 255][random.index(3)]].repeat(stretch))
                 .collect();
             if step < 10_000 && random.chance(700) {
-                set.insert(&string);
-                tree.insert(string.clone());
+                assert_eq!(set.insert(&string), tree.insert(string.clone()));
             } else {
                 set.remove(&string);
                 tree.remove(&string);
             }
+            if step % 3_000 == 0 {
+                let mut builder = Builder::default();
+                for string in &tree {
+                    builder.push(string);
+                }
+                set = builder.finish();
+            }
+            let high = [&string[..string.len() / 2], &[1]].concat();
+            let between = || tree.range(string.clone()..).take_while(|&it| *it < high);
+            let short = between().filter(|it| it.len() <= LONG).count();
+            assert_eq!(
+                set.count(&string, &high, 200),
+                (short <= 200).then_some(short)
+            );
             let mut found = Vec::new();
-            set.visit_from(&string, &mut |string| {
+            set.visit(&string, Some(&high), |string| {
                 found.push(string.to_vec());
                 found.len() < 20
             });
-            assert!(
-                found.iter().eq(tree.range(string..).take(20)),
-                "step {step}"
-            );
+            assert!(found.iter().eq(between().take(20)), "step {step}");
         }
-        assert!(set.blocks.len() <= 1 + tree.len() / 2);
+        assert!(set.blocks(&[], None).count() <= 1 + tree.len() / 2);
     }
 }

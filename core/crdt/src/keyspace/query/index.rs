@@ -3,16 +3,17 @@
 //! It lists every live write to a tag, including those that lose a conflict. A search resolves conflicts in the store,
 //! so the index does not depend on merge modes.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::expression::Query;
-use super::postings::Postings;
+use super::keys::{Keys, KeysBuilder};
+use super::names::Names;
+use super::postings::{Postings, PostingsBuilder};
 use super::search::Search;
-use crate::keyspace::paths::is_reserved;
-use crate::keyspace::place::Place;
-use crate::keyspace::tags::{Fact, TagName};
-use crate::{Event, Live, MergeReport, PathRef, Store};
+use crate::keyspace::place::{name_at, object_at, tag_at};
+use crate::keyspace::tags::TagName;
+use crate::{Dot, Event, MergeReport, Path, Store};
 
 /// An inverted index that finds the keys of a replicated key-value store by their metadata tags.
 ///
@@ -42,26 +43,31 @@ use crate::{Event, Live, MergeReport, PathRef, Store};
 /// assert_eq!(index.find(&store, &affordable), [&b"tea"[..], b"water"]);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub struct TagIndex {
+    keys: Keys,
     postings: Postings,
-    /// The number of objects with a tag of each name. Never zero.
-    names: BTreeMap<TagName, usize>,
+    names: Names,
 }
 
 impl TagIndex {
     /// Builds an inverted index of all metadata tags in a store, for finding keys by their tags. O(n log n).
     pub fn build(store: &Store) -> Self {
-        let mut index = Self::default();
+        let mut keys = KeysBuilder::default();
+        let mut postings = PostingsBuilder::new(store);
         let mut previous = None;
-        for live in store.iter() {
-            if let Some(name) = index.insert(live)
-                && previous.replace(live.path) != Some(live.path)
-            {
-                index.count(name);
+        store.each(&mut |events| {
+            for live in events {
+                let is_sibling = previous.replace(live.path) == Some(live.path);
+                postings.add(live.dot, keys.add(live.path), is_sibling);
             }
+        });
+        let (postings, names) = postings.finish(store);
+        Self {
+            keys: keys.finish(),
+            postings,
+            names,
         }
-        index
     }
 
     /// Updates this index of keys by metadata tag after a local edit to the store. `store` must already contain the
@@ -71,20 +77,30 @@ impl TagIndex {
             *self = Self::build(store);
             return;
         }
+        // An overwrite changes neither the objects nor the counts of names.
+        if let ([replaced], Some(live)) = (&event.kills[..], store.get(event.dot))
+            && tag_at(live.path).is_some()
+            && let Some((object, _)) = self.postings.remove(*replaced)
+        {
+            return self
+                .postings
+                .insert(live, object, has_siblings(store, event.dot));
+        }
         // Any other event concerns one object, and removes all writes to each tag that it touches.
         let removed = event
             .kills
             .iter()
             .filter_map(|&dot| self.postings.remove(dot));
-        for name in removed.collect::<BTreeSet<_>>() {
-            self.discount(&name);
+        for (_, name) in removed.collect::<BTreeSet<_>>() {
+            self.names.discount(&name);
         }
-        let name = store.get(event.dot).and_then(|live| self.insert(live));
-        let has_siblings = store
-            .locate(event.dot)
-            .is_some_and(|(_, has_siblings)| has_siblings);
-        if let Some(name) = name.filter(|_| !has_siblings) {
-            self.count(name);
+        if self.insert(store, event.dot)
+            && let Some(name) = name_at(event.path.as_ref())
+        {
+            self.names.count(name, 1);
+        }
+        if event.payload.is_none() {
+            self.forget_if_empty(store, &event.path);
         }
     }
 
@@ -94,22 +110,21 @@ impl TagIndex {
         for &dot in &report.killed {
             self.postings.remove(dot);
         }
-        for live in report.inserted.iter().filter_map(|&dot| store.get(dot)) {
-            self.insert(live);
+        for &dot in &report.inserted {
+            self.insert(store, dot);
         }
         for name in report
             .added
             .iter()
             .filter_map(|path| name_at(path.as_ref()))
         {
-            self.count(name);
+            self.names.count(name, 1);
         }
-        for name in report
-            .removed
-            .iter()
-            .filter_map(|path| name_at(path.as_ref()))
-        {
-            self.discount(&name);
+        for path in &report.removed {
+            if let Some(name) = name_at(path.as_ref()) {
+                self.names.discount(&name);
+            }
+            self.forget_if_empty(store, path);
         }
     }
 
@@ -117,40 +132,60 @@ impl TagIndex {
     ///
     /// A conjunction takes O(log n) for each object that meets its narrowest condition, and a disjunction the sum of
     /// its parts. A range between two lists visits all lists of that tag name. Only a query that matches objects
-    /// without tags, such as [`Query::Not`], scans the keys of the store.
+    /// without tags, such as [`Query::Not`], scans all keys.
     pub fn find(&self, store: &Store, query: &Query) -> Vec<Vec<u8>> {
-        let postings = &self.postings;
-        Search { store, postings }.find(query)
+        self.search(store).page(query, None, usize::MAX)
     }
 
     /// Returns every tag name in use, with the number of objects that have that tag.
     pub fn names(&self) -> impl Iterator<Item = (&TagName, usize)> {
-        self.names.iter().map(|(name, &count)| (name, count))
+        self.names.iter()
     }
 
-    /// Adds an event if it is a write to a tag, and returns the tag's name.
-    fn insert(&mut self, live: Live<'_>) -> Option<TagName> {
-        let name = name_at(live.path)?;
-        self.postings
-            .insert(live.dot, &name, Fact::of(live).map(|fact| fact.value));
-        Some(name)
+    pub(crate) fn search<'a>(&'a self, store: &'a Store) -> Search<'a> {
+        Search {
+            store,
+            keys: &self.keys,
+            postings: &self.postings,
+        }
     }
 
-    fn count(&mut self, name: TagName) {
-        *self.names.entry(name).or_default() += 1;
+    /// Adds an event, and returns whether it is the only live one at its path.
+    fn insert(&mut self, store: &Store, dot: Dot) -> bool {
+        let Some(live) = store.get(dot) else {
+            return false;
+        };
+        let has_siblings = has_siblings(store, dot);
+        if let Some(object) = object_at(live.path) {
+            self.postings
+                .insert(live, self.keys.insert(object), has_siblings);
+        }
+        !has_siblings
     }
 
-    fn discount(&mut self, name: &TagName) {
-        match self.names.get_mut(name) {
-            Some(count @ 2..) => *count -= 1,
-            _ => drop(self.names.remove(name)),
+    fn forget_if_empty(&mut self, store: &Store, removed: &Path) {
+        if let Some(object) = object_at(removed.as_ref())
+            && store.live_in(object).next().is_none()
+        {
+            self.keys.remove(object);
         }
     }
 }
 
-fn name_at(path: PathRef<'_>) -> Option<TagName> {
-    match Place::of(path) {
-        Place::Tag(key, name) if !is_reserved(&key) => Some(name),
-        _ => None,
+impl PartialEq for TagIndex {
+    /// Ignores the numbers of objects and authors, which depend on the order of their arrival.
+    fn eq(&self, other: &Self) -> bool {
+        let keys = |index: &Self| index.keys.page(None, usize::MAX, |_| true);
+        self.names().eq(other.names())
+            && keys(self) == keys(other)
+            && self.postings.contents(&self.keys) == other.postings.contents(&other.keys)
     }
+}
+
+impl Eq for TagIndex {}
+
+fn has_siblings(store: &Store, dot: Dot) -> bool {
+    store
+        .locate(dot)
+        .is_some_and(|(_, has_siblings)| has_siblings)
 }

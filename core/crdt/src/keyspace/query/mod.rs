@@ -3,12 +3,17 @@
 //! - [`expression`]: what can be asked.
 //! - [`scan`]: the answer by looking at every object: the meaning of a query.
 //! - [`index`]: the same answer from sorted lists that follow the store.
-//! - [`postings`] and [`byte_set`]: how the index stores those lists.
-//! - [`search`]: which of them a query reads.
+//! - [`postings`], [`keys`] and [`names`]: those lists, stored in a [`byte_set`] of [`block`]s.
+//! - [`search`] and [`facets`]: which [`interval`]s of them a query reads.
 
+mod block;
 mod byte_set;
 mod expression;
+mod facets;
 mod index;
+mod interval;
+mod keys;
+mod names;
 mod postings;
 mod scan;
 mod search;

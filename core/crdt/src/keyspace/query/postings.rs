@@ -1,258 +1,304 @@
-//! The postings of the tag index: for each tag name and term, the dots of the writes that have it.
+//! The postings of the tag index: for each tag name and term, the objects with a write that has it.
 //!
-//! A posting has no key, because the store finds that by the dot. A second set leads from a dot back to its postings,
-//! because the store has forgotten a write by the time the index hears of its removal.
+//! A second set leads from a dot back to its postings, because the store has forgotten a write by the time the index
+//! hears of its removal. Names and terms are path segments.
 //!
 //! ```text
-//! by term: name and term as path segments, dot          by dot: dot, name, value
+//! by term: name, term, object          by dot: dot, object, name, terms
 //! ```
+//!
+//! Of several writes to one tag, all but at most one are *siblings*. A sibling's first term is [`CONFLICT`], and its
+//! postings go on with its dot and the object once more, so that no two writes share a posting.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
-use core::ops::Bound;
 
-use super::byte_set::ByteSet;
-use super::expression::ValueRange;
-use crate::codec::{self, Reader, put_bytes};
-use crate::keyspace::tags::{TagName, TagValue, put_integer, split_integer};
-use crate::{Dot, Path, PathRef, ReplicaId};
-
-/// A longer term is cut to this length, and followed by its hash.
-const TERM_BYTES: usize = 256;
+use super::byte_set::{Builder, ByteSet};
+use super::interval::{CONFLICT, Interval, term_of};
+use super::keys::{Keys, Object, last_object};
+use super::names::Names;
+use crate::keyspace::place::tag_at;
+use crate::keyspace::tags::{LIST, TagName, put_integer, split_integer, version_and_value};
+use crate::numbers::{narrow, sort};
+use crate::path::push_segment;
+use crate::path_order::order_of;
+use crate::{Dot, Live, PathRef, ReplicaId, Store};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Postings {
     by_term: ByteSet,
     by_dot: ByteSet,
-    /// An encoded dot has its author's position in this list.
-    authors: Vec<ReplicaId>,
-    positions: BTreeMap<ReplicaId, usize>,
+    /// The numbers that stand for the authors in encoded dots.
+    authors: BTreeMap<ReplicaId, usize>,
 }
 
-/// The postings from `low` up to, but not including, `high`.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Interval {
-    low: Vec<u8>,
-    high: Vec<u8>,
-    /// Whether every write in the interval meets the condition that it was made for.
-    pub(super) is_exact: bool,
+/// Builds the postings of a whole store by sorting, which is several times as fast as inserting each.
+pub(super) struct PostingsBuilder {
+    authors: BTreeMap<ReplicaId, usize>,
+    /// For each live event, from the highest bits: its author, its counter, its object and whether it is a sibling.
+    events: Vec<u128>,
+}
+
+/// The postings of one name, without that name, in any order.
+#[derive(Default)]
+struct Unsorted {
+    bytes: Vec<u8>,
+    lengths: Vec<u16>,
+    objects: usize,
+}
+
+/// The parts of an entry of `by_dot`.
+#[derive(Clone, Copy)]
+struct Write<'a> {
+    /// The dot and the object.
+    head: &'a [u8],
+    name: PathRef<'a>,
+    terms: PathRef<'a>,
 }
 
 impl Postings {
-    /// Adds a write. One without a readable value matches no query.
-    pub(super) fn insert(&mut self, dot: Dot, name: &TagName, value: Option<TagValue>) {
-        let author = *self.positions.entry(dot.replica).or_insert_with(|| {
-            self.authors.push(dot.replica);
-            self.authors.len() - 1
-        });
-        let dot = encode_dot(author, dot.counter);
-        let mut entry = dot.clone();
-        put_bytes(&mut entry, name.as_str().as_bytes());
-        if let Some(value) = value {
-            entry.extend(value.to_bytes());
-            for posting in postings(name, value, &dot) {
-                self.by_term.insert(&posting);
-            }
+    /// Adds an event, if it is a write to a tag.
+    pub(super) fn insert(&mut self, live: Live<'_>, object: Object, is_sibling: bool) {
+        let next = self.authors.len();
+        let author = *self.authors.entry(live.dot.replica).or_insert(next);
+        let mut entry = Vec::with_capacity(128);
+        let Some(write) = Write::encode(&mut entry, live, author, object, is_sibling) else {
+            return;
+        };
+        // If several merges are noted afterwards, a write that the store has dropped can still have this posting.
+        if let Some(added) = write
+            .postings()
+            .position(|posting| !self.by_term.insert(&posting) && !is_sibling)
+        {
+            write
+                .postings()
+                .take(added)
+                .for_each(|posting| self.by_term.remove(&posting));
+            return self.insert(live, object, true);
         }
         self.by_dot.insert(&entry);
     }
 
-    /// Removes a write, and returns its tag name. Returns `None` if the dot is not a tag's.
-    pub(super) fn remove(&mut self, dot: Dot) -> Option<TagName> {
-        let dot = encode_dot(*self.positions.get(&dot.replica)?, dot.counter);
-        let mut entry = Vec::new();
-        self.by_dot.visit_from(&dot, &mut |first| {
-            entry = first.to_vec();
-            false
-        });
-        let rest = entry.strip_prefix(&dot[..])?;
+    /// Removes a write, and returns its object and tag name. Returns `None` if the dot is not a tag's.
+    pub(super) fn remove(&mut self, dot: Dot) -> Option<(Object, TagName)> {
+        let mut prefix = Vec::new();
+        put_dot(&mut prefix, *self.authors.get(&dot.replica)?, dot.counter);
+        let entry = self.by_dot.get(&prefix, |rest| [&prefix, rest].concat())?;
         self.by_dot.remove(&entry);
-        let mut reader = Reader::new(rest);
-        let name = TagName::from_bytes(reader.bytes().ok()?)?;
-        if let Some(value) = TagValue::from_bytes(&rest[reader.offset()..]) {
-            for posting in postings(&name, value, &dot) {
-                self.by_term.remove(&posting);
-            }
-        }
-        Some(name)
+        let write = Write::decode(&entry)?;
+        write
+            .postings()
+            .for_each(|posting| self.by_term.remove(&posting));
+        Some((
+            last_object(write.head),
+            TagName::from_bytes(&write.name.only()?)?,
+        ))
     }
 
     /// Returns the number of postings in the interval, or gives up if there are more than `limit`.
     pub(super) fn count(&self, interval: &Interval, limit: usize) -> Option<usize> {
-        let mut count = 0;
-        self.by_term.visit_from(&interval.low, &mut |posting| {
-            let is_inside = *posting < *interval.high;
-            count += usize::from(is_inside);
-            is_inside && count <= limit
-        });
-        (count <= limit).then_some(count)
+        self.by_term.count(&interval.low, &interval.high, limit)
     }
 
-    /// Returns the writes in the interval, each once.
-    pub(super) fn dots(&self, interval: &Interval) -> Vec<Dot> {
-        let mut dots = Vec::new();
-        self.by_term.visit_from(&interval.low, &mut |posting| {
-            let is_inside = *posting < *interval.high;
-            if is_inside {
-                dots.push(self.split_posting(posting).0);
-            }
-            is_inside
-        });
-        dots.sort_unstable();
-        dots.dedup();
-        dots
-    }
-
-    fn split_posting<'a>(&self, posting: &'a [u8]) -> (Dot, &'a [u8]) {
-        let dot = PathRef::trusted(posting)
-            .below(2)
-            .expect("a name and a term")
-            .as_bytes();
-        (self.split_dot(dot).0, &posting[..posting.len() - dot.len()])
-    }
-
-    fn split_dot<'a>(&self, bytes: &'a [u8]) -> (Dot, &'a [u8]) {
-        let decode = || {
-            let (author, rest) = split_integer(bytes)?;
-            let (counter, rest) = split_integer(rest)?;
-            let replica = self.authors[usize::try_from(author).ok()?];
-            Some((Dot::new(replica, counter.try_into().ok()?), rest))
-        };
-        decode().expect("an encoded dot")
-    }
-
-    /// Both sets, in a form that does not depend on the order in which authors appeared.
-    fn contents(&self) -> BTreeSet<(Dot, Vec<u8>)> {
-        let mut contents = BTreeSet::new();
-        let mut add = |(dot, rest): (Dot, &[u8])| {
-            contents.insert((dot, rest.to_vec()));
+    /// Returns the object of each posting in the interval.
+    pub(super) fn objects(&self, interval: &Interval) -> Vec<Object> {
+        let mut objects = Vec::new();
+        self.visit(interval, |posting| {
+            objects.push(last_object(posting));
             true
-        };
+        });
+        objects
+    }
+
+    /// Returns whether an interval of one term lists an object.
+    pub(super) fn contains(&self, term: &Interval, object: Object) -> bool {
         self.by_term
-            .visit_from(&[], &mut |posting| add(self.split_posting(posting)));
-        self.by_dot
-            .visit_from(&[], &mut |entry| add(self.split_dot(entry)));
-        contents
-    }
-}
-
-impl PartialEq for Postings {
-    fn eq(&self, other: &Self) -> bool {
-        self.contents() == other.contents()
-    }
-}
-
-impl Eq for Postings {}
-
-impl Interval {
-    /// All writes to tags of a name.
-    pub(super) fn of_name(name: &TagName) -> Self {
-        Self {
-            low: before(name, &[]),
-            high: before(name, &[u8::MAX]),
-            is_exact: true,
-        }
+            .get(&[&term.low[..], &object.to_be_bytes()].concat(), |_| ())
+            .is_some()
     }
 
-    /// The writes with a scalar value or item. For a list, the writes of all lists.
-    pub(super) fn of_value(name: &TagName, value: &TagValue) -> Self {
-        let term = term(value);
-        let is_exact = term.len() <= TERM_BYTES && matches!(value, TagValue::One(_));
-        Self {
-            low: before(name, &term),
-            high: after(name, &term),
-            is_exact,
-        }
+    pub(super) fn visit(&self, interval: &Interval, visit: impl FnMut(&[u8]) -> bool) {
+        self.by_term
+            .visit(&interval.low, Some(&interval.high), visit);
     }
 
-    /// The writes that may have a value or an item in a range.
-    pub(super) fn of_range(name: &TagName, range: &ValueRange) -> Self {
-        let Some((low, high)) = range.bounds() else {
-            return Self::default();
-        };
-        let ((Bound::Included(sample) | Bound::Excluded(sample), _)
-        | (_, Bound::Included(sample) | Bound::Excluded(sample))) = (low, high)
-        else {
-            return Self::of_name(name);
-        };
-        if !range.is_of_its_type(sample) {
-            return Self::default();
-        }
-        if low == high || matches!(sample, TagValue::List(_)) {
-            return Self::of_value(name, sample);
-        }
-        // Terms that were cut sort by their hashes, so a bound includes all with the same beginning.
-        let mut is_exact = true;
-        let mut widen = |bound: Bound<&TagValue>, fill| match bound.map(term) {
-            Bound::Included(mut term) | Bound::Excluded(mut term) if term.len() > TERM_BYTES => {
-                is_exact = false;
-                term[TERM_BYTES..].fill(fill);
-                Bound::Included(term)
+    /// Both sets, in a form that does not depend on the order in which the writes arrived.
+    pub(super) fn contents(&self, keys: &Keys) -> impl Eq + use<> {
+        let authors: BTreeMap<_, _> = self
+            .authors
+            .iter()
+            .map(|(&id, &number)| (number as i128, id))
+            .collect();
+        let (mut postings, mut dots) = (BTreeSet::new(), BTreeSet::new());
+        self.by_term.visit(&[], None, |posting| {
+            let (prefix, term) = split_posting(posting);
+            if term != CONFLICT {
+                postings.insert((prefix.to_vec(), keys.key(last_object(posting))));
             }
-            short => short,
-        };
-        let low = match widen(low, 0) {
-            Bound::Included(term) => before(name, &term),
-            Bound::Excluded(term) => after(name, &term),
-            Bound::Unbounded => before(name, &[sample.rank()]),
-        };
-        let high = match widen(high, u8::MAX) {
-            Bound::Included(term) => after(name, &term),
-            Bound::Excluded(term) => before(name, &term),
-            Bound::Unbounded => before(name, &[sample.rank() + 1]),
-        };
+            true
+        });
+        self.by_dot.visit(&[], None, |entry| {
+            dots.extend(split_dot(entry).map(|(author, counter, _)| (authors[&author], counter)));
+            true
+        });
+        (postings, dots)
+    }
+}
+
+impl PostingsBuilder {
+    pub(super) fn new(store: &Store) -> Self {
         Self {
-            low,
-            high,
-            is_exact,
+            authors: store.live_replicas().zip(0..).collect(),
+            events: Vec::with_capacity(store.live_len()),
+        }
+    }
+
+    /// Call this once for every live event of the store.
+    pub(super) fn add(&mut self, dot: Dot, object: Object, is_sibling: bool) {
+        let dot = (self.authors[&dot.replica] as u128) << 64 | u128::from(dot.counter);
+        self.events
+            .push(dot << 32 | u128::from(object) << 1 | u128::from(is_sibling));
+    }
+
+    pub(super) fn finish(mut self, store: &Store) -> (Postings, Names) {
+        sort(&mut self.events);
+        let (mut by_dot, mut entry) = (Builder::default(), Vec::new());
+        let mut by_name = BTreeMap::<PathRef<'_>, Unsorted>::new();
+        for (live, event) in store.iter_by_dot().zip(self.events) {
+            let (author, object) = (narrow(event >> 96), narrow(event >> 1 & 0x7fff_ffff));
+            let is_sibling = event & 1 == 1;
+            if let Some(write) = Write::encode(&mut entry, live, author, object, is_sibling) {
+                // The name in `entry` does not live long enough.
+                let path = live.path.as_bytes();
+                let name = PathRef::trusted(&path[path.len() - write.name.as_bytes().len()..]);
+                by_name.entry(name).or_default().add(write, is_sibling);
+                by_dot.push(&entry);
+            }
+        }
+        let (mut by_term, mut names) = (Builder::default(), Names::default());
+        for (name, unsorted) in by_name {
+            unsorted.sort_into(&mut by_term, name.as_bytes());
+            let name = name.only().and_then(|name| TagName::from_bytes(&name));
+            names.count(name.expect("the name of a tag"), unsorted.objects);
+        }
+        (
+            Postings {
+                by_term: by_term.finish(),
+                by_dot: by_dot.finish(),
+                authors: self.authors,
+            },
+            names,
+        )
+    }
+}
+
+impl Unsorted {
+    fn add(&mut self, write: Write<'_>, is_sibling: bool) {
+        self.objects += usize::from(!is_sibling);
+        for [_, parts @ ..] in write.posting_parts() {
+            let start = self.bytes.len();
+            for part in parts {
+                self.bytes.extend_from_slice(part);
+            }
+            self.lengths.push(narrow(self.bytes.len() - start));
+        }
+    }
+
+    fn sort_into(&self, by_term: &mut Builder, name: &[u8]) {
+        let mut rest = &self.bytes[..];
+        let tails: Vec<&[u8]> = self
+            .lengths
+            .iter()
+            .filter_map(|&length| rest.split_off(..usize::from(length)))
+            .collect();
+        let mut posting = name.to_vec();
+        for position in order_of(&tails) {
+            posting.truncate(name.len());
+            posting.extend_from_slice(tails[position]);
+            by_term.push(&posting);
         }
     }
 }
 
-fn postings(name: &TagName, value: TagValue, dot: &[u8]) -> impl Iterator<Item = Vec<u8>> {
-    let whole = term(&value);
-    let items = match value {
-        TagValue::List(items) => items,
-        TagValue::One(_) => Vec::new(),
-    };
-    items
-        .into_iter()
-        .map(|item| term(&TagValue::One(item)))
-        .chain([whole])
-        .map(move |term| [Path::of([name.as_str().as_bytes(), &term]).as_bytes(), dot].concat())
-}
-
-/// All lists have one term, because the list that a tag shows can be the union of several writes.
-fn term(value: &TagValue) -> Vec<u8> {
-    if matches!(value, TagValue::List(_)) {
-        return Vec::from([value.rank()]);
+impl<'a> Write<'a> {
+    /// Replaces the contents of `entry`. A write without a readable value has no terms, and matches no query.
+    fn encode(
+        entry: &'a mut Vec<u8>,
+        live: Live<'_>,
+        author: usize,
+        object: Object,
+        is_sibling: bool,
+    ) -> Option<Self> {
+        let name = tag_at(live.path)?;
+        entry.clear();
+        put_dot(entry, author, live.dot.counter);
+        entry.extend(object.to_be_bytes());
+        entry.extend_from_slice(name.as_bytes());
+        if is_sibling {
+            push_segment(entry, CONFLICT);
+        }
+        if let Some((_, value)) = version_and_value(live.payload) {
+            push_segment(entry, &term_of(value));
+            if let [LIST, items @ ..] = value {
+                let items: Vec<_> = PathRef::trusted(items).segments().collect();
+                for term in items
+                    .iter()
+                    .map(|item| term_of(item))
+                    .collect::<BTreeSet<_>>()
+                {
+                    push_segment(entry, &term);
+                }
+            }
+        }
+        Self::decode(entry)
     }
-    let mut term = value.to_bytes();
-    if term.len() > TERM_BYTES {
-        let hash = codec::hash(&term);
-        term.truncate(TERM_BYTES);
-        term.extend(hash.to_le_bytes());
+
+    fn decode(entry: &'a [u8]) -> Option<Self> {
+        let (_, _, after_dot) = split_dot(entry)?;
+        let (head, rest) = entry.split_at(entry.len() - after_dot.len() + size_of::<Object>());
+        let (name, terms) = PathRef::trusted(rest).split_first()?;
+        Some(Self { head, name, terms })
     }
-    term
+
+    fn postings(self) -> impl Iterator<Item = Vec<u8>> {
+        self.posting_parts().map(|parts| parts.concat())
+    }
+
+    fn posting_parts(mut self) -> impl Iterator<Item = [&'a [u8]; 4]> {
+        let object = &self.head[self.head.len() - size_of::<Object>()..];
+        let suffix = if self.terms.as_bytes().starts_with(CONFLICT) {
+            self.head
+        } else {
+            &[]
+        };
+        core::iter::from_fn(move || {
+            let (term, later) = self.terms.split_first()?;
+            self.terms = later;
+            Some([self.name.as_bytes(), term.as_bytes(), object, suffix])
+        })
+    }
 }
 
-/// A string just before the postings of a term.
-fn before(name: &TagName, term: &[u8]) -> Vec<u8> {
-    Path::of([name.as_str().as_bytes(), term])
-        .as_bytes()
-        .to_vec()
+/// Returns the prefix that a posting shares with all others of its term, and that term.
+pub(super) fn split_posting(posting: &[u8]) -> (&[u8], Vec<u8>) {
+    let mut rest = PathRef::trusted(posting);
+    let term = rest
+        .take_segment()
+        .and(rest.take_segment())
+        .expect("a name and a term");
+    (
+        &posting[..posting.len() - rest.as_bytes().len()],
+        term.into_owned(),
+    )
 }
 
-/// A string just after them. No encoded dot starts with the highest byte.
-fn after(name: &TagName, term: &[u8]) -> Vec<u8> {
-    let mut bytes = before(name, term);
-    bytes.push(u8::MAX);
-    bytes
+fn put_dot(out: &mut Vec<u8>, author: usize, counter: u64) {
+    put_integer(out, author as i128);
+    put_integer(out, counter.into());
 }
 
-fn encode_dot(author: usize, counter: u64) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    put_integer(&mut bytes, author as i128);
-    put_integer(&mut bytes, counter.into());
-    bytes
+fn split_dot(entry: &[u8]) -> Option<(i128, i128, &[u8])> {
+    let (author, rest) = split_integer(entry)?;
+    let (counter, rest) = split_integer(rest)?;
+    Some((author, counter, rest))
 }

@@ -4,14 +4,18 @@ use alloc::vec::Vec;
 use core::ops::Bound;
 
 use super::expression::Query;
-use super::postings::{Interval, Postings};
+use super::interval::Interval;
+use super::keys::{Keys, Object, ObjectSet};
+use super::postings::Postings;
 use super::scan::matches;
 use crate::Store;
-use crate::keyspace::objects::keys_under;
-use crate::keyspace::tags::TagValue;
+use crate::keyspace::paths::tag_path;
+use crate::keyspace::tags::{LIST, TagName, TagValue, version_and_value};
 
-/// Looking up a tag in the store costs about as much as reading this many postings.
-const LOOKUP_COST: usize = 4;
+/// Seeking to one entry of the index costs about as much as reading this many in a row.
+const SEEK_COST: usize = 32;
+/// The same for looking up a tag in the store.
+pub(super) const LOOKUP_COST: usize = 96;
 
 /// A query, or its negation.
 #[derive(Clone, Copy)]
@@ -28,82 +32,212 @@ enum Shape<'q> {
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Search<'a> {
+pub(crate) struct Search<'a> {
     pub(super) store: &'a Store,
+    pub(super) keys: &'a Keys,
     pub(super) postings: &'a Postings,
 }
 
+/// The objects that match a query.
+pub(super) struct Selection {
+    /// Sorted, as all lists of objects here.
+    pub(super) objects: Vec<Object>,
+    /// Whether all other objects match instead.
+    pub(super) is_inverted: bool,
+}
+
 impl Search<'_> {
-    /// Returns the keys that match, in order.
-    pub(super) fn find(self, query: &Query) -> Vec<Vec<u8>> {
-        let condition = Condition {
-            query,
-            is_negated: false,
-        };
-        if condition.needs_a_tag() {
-            return self.select(condition);
+    /// Returns the first `limit` matching keys after `after`.
+    pub(crate) fn page(self, query: &Query, after: Option<&[u8]>, limit: usize) -> Vec<Vec<u8>> {
+        let condition = Condition::of(query);
+        let (mut page, mut after) = (Vec::new(), after.map(Vec::from));
+        // If many objects match, testing the next few is cheaper than finding all. Otherwise reading every page would
+        // take quadratic time. The tests stop before they cost more than the search that they replace.
+        let mut batch = limit;
+        while page.len() < limit
+            && self.is_broader(condition.listed(), batch.saturating_mul(SEEK_COST))
+        {
+            let mut objects = Vec::new();
+            let keys = self.keys.page(after.as_deref(), batch, |object| {
+                objects.push(object);
+                true
+            });
+            let Some(last) = keys.last() else { return page };
+            after = Some(last.clone());
+            let matching = self.filter(sorted(objects.clone()), condition);
+            let found = keys
+                .into_iter()
+                .zip(objects)
+                .filter(|(_, object)| matching.binary_search(object).is_ok());
+            page.extend(found.map(|(key, _)| key).take(limit - page.len()));
+            batch = batch.saturating_mul(2);
         }
-        let excluded = self.select(condition.negated());
-        keys_under(self.store, &[])
-            .filter(|key| excluded.binary_search(key).is_err())
-            .collect()
+        if page.len() < limit {
+            page.extend(self.keys_of(&self.selection(query), after.as_deref(), limit - page.len()));
+        }
+        page
     }
 
-    /// Returns the sorted keys that meet a condition which [needs a tag](Condition::needs_a_tag).
-    fn select(self, condition: Condition<'_>) -> Vec<Vec<u8>> {
-        let mut keys: Vec<Vec<u8>> = match condition.shape() {
-            Shape::Tag(Condition { query, .. }) => self.select_by_tag(query),
-            Shape::Any(parts) => parts
-                .into_iter()
-                .flat_map(|part| self.select(part))
-                .collect(),
-            Shape::All(mut parts) => {
-                let first = narrowest(&parts, |&part, limit| self.count(part, limit));
-                let mut keys = self.select(parts.swap_remove(first));
-                for part in parts {
-                    self.retain(&mut keys, part);
-                }
-                return keys;
-            }
-        };
-        keys.sort_unstable();
-        keys.dedup();
+    /// Returns the number of matching objects.
+    pub(crate) fn total(self, query: &Query) -> usize {
+        let Selection {
+            objects,
+            is_inverted,
+        } = self.selection(query);
+        if is_inverted {
+            self.keys.len() - objects.len()
+        } else {
+            objects.len()
+        }
+    }
+
+    pub(super) fn selection(self, query: &Query) -> Selection {
+        let condition = Condition::of(query);
+        Selection {
+            objects: self.select(condition.listed()),
+            is_inverted: !condition.needs_a_tag(),
+        }
+    }
+
+    /// The objects among `objects` that have a posting in the interval.
+    pub(super) fn listed_in(self, objects: &[Object], interval: &Interval) -> Vec<Object> {
+        if interval.is_one_term()
+            && self
+                .postings
+                .count(interval, objects.len() * SEEK_COST)
+                .is_none()
+        {
+            let is_listed = |object: &Object| self.postings.contains(interval, *object);
+            return objects.iter().copied().filter(is_listed).collect();
+        }
+        keep(sorted(self.postings.objects(interval)), objects, true)
+    }
+
+    fn keys_of(self, selection: &Selection, after: Option<&[u8]>, limit: usize) -> Vec<Vec<u8>> {
+        let Selection {
+            objects,
+            is_inverted,
+        } = selection;
+        // A walk over all keys can stop at the limit.
+        let walk = (self.keys.len() / objects.len().max(1))
+            .saturating_mul(limit)
+            .min(self.keys.len());
+        if *is_inverted || objects.len() * SEEK_COST > walk {
+            let set = ObjectSet::of(objects);
+            return self
+                .keys
+                .page(after, limit, |object| set.contains(object) != *is_inverted);
+        }
+        let keys = objects.iter().map(|&object| self.keys.key(object));
+        let mut keys = sorted(keys.filter(|key| Some(&key[..]) > after).collect());
+        keys.truncate(limit);
         keys
     }
 
-    fn select_by_tag(self, query: &Query) -> Vec<Vec<u8>> {
-        let intervals = intervals(query);
-        let interval =
-            &intervals[narrowest(&intervals, |it, limit| self.postings.count(it, limit))];
-        let key_of = |dot| {
-            let (path, has_siblings) = self.store.locate(dot)?;
-            let key = path.segments().next()?;
-            // The merge mode decides which of several concurrent writes count.
-            let is_certain = interval.is_exact && !has_siblings;
-            (is_certain || matches(self.store, &key, query)).then(|| key.into_owned())
-        };
-        self.postings
-            .dots(interval)
-            .into_iter()
-            .filter_map(key_of)
-            .collect()
+    /// Returns the objects that meet a condition which [needs a tag](Condition::needs_a_tag).
+    fn select(self, condition: Condition<'_>) -> Vec<Object> {
+        match condition.shape() {
+            Shape::Tag(Condition { query, .. }) => {
+                let interval = self.narrowest_interval(query);
+                self.verify(
+                    sorted(self.postings.objects(&interval)),
+                    query,
+                    interval.is_exact,
+                )
+            }
+            Shape::Any(parts) => sorted(
+                parts
+                    .into_iter()
+                    .flat_map(|part| self.select(part))
+                    .collect(),
+            ),
+            Shape::All(mut parts) => {
+                let first = narrowest(&parts, |&part, limit| self.count(part, limit));
+                let objects = self.select(parts.swap_remove(first));
+                parts
+                    .into_iter()
+                    .fold(objects, |objects, part| self.filter(objects, part))
+            }
+        }
     }
 
-    /// Keeps the keys that meet a condition: by its postings if they are few, and otherwise by looking up each key.
-    fn retain(self, keys: &mut Vec<Vec<u8>>, condition: Condition<'_>) {
-        let wanted = condition.needs_a_tag();
-        let listed = if wanted {
-            condition
-        } else {
-            condition.negated()
-        };
-        let limit = keys.len().saturating_mul(LOOKUP_COST * condition.tags());
-        if self.count(listed, limit).is_some() {
-            let others = self.select(listed);
-            keys.retain(|key| others.binary_search(key).is_ok() == wanted);
-        } else {
-            keys.retain(|key| matches(self.store, key, condition.query) != condition.is_negated);
+    /// Keeps the objects that meet a condition: by its postings if they are few, and otherwise by looking up each.
+    fn filter(self, objects: Vec<Object>, condition: Condition<'_>) -> Vec<Object> {
+        match condition.shape() {
+            _ if objects.is_empty() => objects,
+            Shape::Tag(Condition { query, is_negated }) => {
+                let interval = self.narrowest_interval(query);
+                let limit = objects.len() * LOOKUP_COST;
+                let matching =
+                    if interval.is_one_term() || self.postings.count(&interval, limit).is_some() {
+                        self.verify(
+                            self.listed_in(&objects, &interval),
+                            query,
+                            interval.is_exact,
+                        )
+                    } else {
+                        self.verify(objects.clone(), query, false)
+                    };
+                if is_negated {
+                    keep(objects, &matching, false)
+                } else {
+                    matching
+                }
+            }
+            Shape::All(parts) => parts
+                .into_iter()
+                .fold(objects, |objects, part| self.filter(objects, part)),
+            // A pass over the objects for each of many narrow parts would cost more than their postings.
+            Shape::Any(parts) if self.count(condition, objects.len() * parts.len()).is_some() => {
+                keep(objects, &self.select(condition), true)
+            }
+            Shape::Any(_) => {
+                let failing = self.filter(objects.clone(), condition.negated());
+                keep(objects, &failing, false)
+            }
         }
+    }
+
+    /// Drops the candidates for a condition on one tag that do not meet it according to the store.
+    fn verify(self, candidates: Vec<Object>, query: &Query, is_exact: bool) -> Vec<Object> {
+        // The merge mode decides which of several concurrent writes count.
+        let mut failing = if is_exact {
+            self.listed_in(&candidates, &Interval::of_conflicts(name_of(query)))
+        } else {
+            candidates.clone()
+        };
+        failing.retain(|&object| !self.look_up(object, query));
+        keep(candidates, &failing, false)
+    }
+
+    /// Tests a condition on one tag. Most tags have one write with a scalar, which needs no resolving.
+    fn look_up(self, object: Object, query: &Query) -> bool {
+        let key = self.keys.key(object);
+        let path = tag_path(&key, name_of(query));
+        let mut writes = self
+            .store
+            .live_at(&path)
+            .filter_map(|live| version_and_value(live.payload));
+        match (query, writes.next(), writes.next()) {
+            (_, None, _) => false,
+            (Query::Exists(_), ..) => true,
+            (Query::Within(_, range), Some((_, value @ [..LIST, ..])), None) => {
+                TagValue::from_bytes(value).is_some_and(|value| range.contains(&value))
+            }
+            _ => matches(self.store, &key, query),
+        }
+    }
+
+    fn narrowest_interval(self, query: &Query) -> Interval {
+        let mut intervals = intervals(query);
+        intervals.swap_remove(narrowest(&intervals, |it, limit| {
+            self.postings.count(it, limit)
+        }))
+    }
+
+    fn is_broader(self, condition: Condition<'_>, postings: usize) -> bool {
+        // Counting would otherwise read all postings of the broadest part.
+        postings / SEEK_COST < self.keys.len() && self.count(condition, postings).is_none()
     }
 
     /// Returns how many postings `select` would start from, or `None` if it would take more than `limit`, or a scan.
@@ -126,6 +260,22 @@ impl Search<'_> {
 }
 
 impl<'q> Condition<'q> {
+    fn of(query: &'q Query) -> Self {
+        Self {
+            query,
+            is_negated: false,
+        }
+    }
+
+    /// The condition or its negation, whichever needs a tag.
+    fn listed(self) -> Self {
+        if self.needs_a_tag() {
+            self
+        } else {
+            self.negated()
+        }
+    }
+
     fn negated(self) -> Self {
         Self {
             is_negated: !self.is_negated,
@@ -155,22 +305,37 @@ impl<'q> Condition<'q> {
             Shape::Any(parts) => parts.into_iter().all(Self::needs_a_tag),
         }
     }
+}
 
-    /// The number of conditions on single tags.
-    fn tags(self) -> usize {
-        match self.shape() {
-            Shape::Tag(_) => 1,
-            Shape::All(parts) | Shape::Any(parts) => parts.into_iter().map(Self::tags).sum(),
+fn sorted<T: Ord>(mut items: Vec<T>) -> Vec<T> {
+    items.sort_unstable();
+    items.dedup();
+    items
+}
+
+/// Keeps the objects that are among `others`, or those that are not.
+fn keep(mut objects: Vec<Object>, others: &[Object], is_among: bool) -> Vec<Object> {
+    let mut next = 0;
+    objects.retain(|object| {
+        while others.get(next).is_some_and(|other| other < object) {
+            next += 1;
         }
+        (others.get(next) == Some(object)) == is_among
+    });
+    objects
+}
+
+fn name_of(query: &Query) -> &TagName {
+    match query {
+        Query::Exists(name) | Query::Within(name, _) => name,
+        _ => unreachable!("not a condition on one tag"),
     }
 }
 
 /// Intervals of which each has a write to every object that meets a condition on one tag.
 fn intervals(query: &Query) -> Vec<Interval> {
-    let (name, range) = match query {
-        Query::Exists(name) => return Vec::from([Interval::of_name(name)]),
-        Query::Within(name, range) => (name, range),
-        _ => unreachable!("not a condition on one tag"),
+    let Query::Within(name, range) = query else {
+        return Vec::from([Interval::of_name(name_of(query))]);
     };
     let mut intervals = Vec::from([Interval::of_range(name, range)]);
     if let Some((low @ Bound::Included(TagValue::List(items)), high)) = range.bounds()

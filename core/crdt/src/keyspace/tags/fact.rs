@@ -43,7 +43,7 @@ impl Fact {
         let (stamp, said) = Stamp::split(live.payload)?;
         let said = Said::parse(said)?;
         Some(Self {
-            value: said.value,
+            value: TagValue::from_bytes(said.value)?,
             source: said.source.into(),
             version: said.version,
             // An age beyond the start of time is nothing to refuse a state for.
@@ -60,6 +60,12 @@ pub(in crate::keyspace) fn is_fact(payload: &[u8]) -> bool {
     Stamp::split(payload).is_some_and(|(_, said)| Said::parse(said).is_some())
 }
 
+/// The version and the encoded value in the payload of a tag's event.
+pub(in crate::keyspace) fn version_and_value(payload: &[u8]) -> Option<(u64, &[u8])> {
+    let said = Said::parse(Stamp::split(payload)?.1)?;
+    Some((said.version, said.value))
+}
+
 /// What is written behind the stamp to replace some facts; `None` if there is no version above
 /// theirs.
 pub(super) fn succeed(
@@ -73,7 +79,7 @@ pub(super) fn succeed(
         version = fact.version.max(version);
         created = fact.created.min(created);
     }
-    let mut bytes = Vec::new();
+    let mut bytes = Vec::with_capacity(source.len() + 32);
     put_varint(&mut bytes, version.checked_add(1)?);
     put_varint(&mut bytes, (now - created).0);
     put_bytes(&mut bytes, source.as_bytes());
@@ -87,7 +93,7 @@ struct Said<'a> {
     /// How long before it the first of its line was said.
     age: u64,
     source: &'a str,
-    value: TagValue,
+    value: &'a [u8],
 }
 
 impl<'a> Said<'a> {
@@ -96,7 +102,7 @@ impl<'a> Said<'a> {
         let version = reader.varint().ok().filter(|&version| version > 0)?;
         let age = reader.varint().ok()?;
         let source = core::str::from_utf8(reader.bytes().ok()?).ok()?;
-        let value = TagValue::from_bytes(&bytes[reader.offset()..])?;
+        let value = Some(reader.ahead()).filter(|value| TagValue::is_valid(value))?;
         Some(Self {
             version,
             age,

@@ -40,10 +40,11 @@ pub use scalar::Scalar;
 pub use schema::{Schema, TagScope, clear_merge_mode, set_merge_mode};
 pub use value::TagValue;
 
-pub(super) use fact::is_fact;
+pub(super) use fact::{is_fact, version_and_value};
 pub(super) use ordered::{put_integer, split_integer};
 pub(super) use resolve::resolve;
 pub(super) use schema::{is_mode, is_mode_path};
+pub(super) use value::LIST;
 
 /// Says something of an object, in place of all facts seen under the name.
 pub(super) fn write(

@@ -39,6 +39,10 @@ impl TagName {
     /// Fails if the colon is missing, either part is empty, or the name is longer than [`LEN_MAX`](Self::LEN_MAX)
     /// bytes.
     pub fn new(name: &str) -> Result<Self, TagNameError> {
+        Self::check(name).map(|()| Self(Arc::from(name)))
+    }
+
+    pub(in crate::keyspace) fn check(name: &str) -> Result<(), TagNameError> {
         let (namespace, rest) = name.split_once(':').ok_or(TagNameError::NoNamespace)?;
         if namespace.is_empty() {
             return Err(TagNameError::NoNamespace);
@@ -49,7 +53,7 @@ impl TagName {
         if name.len() > Self::LEN_MAX {
             return Err(TagNameError::TooLong { len: name.len() });
         }
-        Ok(Self(Arc::from(name)))
+        Ok(())
     }
 
     /// Returns the full name, including the namespace.

@@ -74,6 +74,14 @@ impl Scalar {
         }
     }
 
+    pub(super) fn is_valid(bytes: &[u8]) -> bool {
+        match bytes {
+            [TEXT, text @ ..] => core::str::from_utf8(text).is_ok(),
+            [BYTES, ..] => true,
+            _ => Self::from_bytes(bytes).is_some(),
+        }
+    }
+
     /// A number for its type, in the order of the types.
     pub(super) fn rank(&self) -> u8 {
         match self {

@@ -117,7 +117,7 @@ pub(in crate::keyspace) fn is_mode_path(path: PathRef<'_>) -> bool {
 }
 
 impl TagScope {
-    fn name(&self) -> Option<&TagName> {
+    pub(in crate::keyspace) fn name(&self) -> Option<&TagName> {
         match self {
             Self::Default => None,
             Self::Name(name) => Some(name),

@@ -4,7 +4,8 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::scalar::Scalar;
-use crate::Path;
+use crate::path::check_segments;
+use crate::{Path, PathRef};
 
 /// The value of a tag: a scalar or a list of scalars.
 ///
@@ -18,7 +19,7 @@ pub enum TagValue {
 }
 
 /// Comes after the types of scalars.
-const LIST: u8 = 6;
+pub(in crate::keyspace) const LIST: u8 = 6;
 
 impl TagValue {
     /// Creates a list value from the given items.
@@ -42,6 +43,19 @@ impl TagValue {
                 items.collect::<Option<_>>().map(Self::List)
             }
             _ => Scalar::from_bytes(bytes).map(Self::One),
+        }
+    }
+
+    /// Returns whether [`from_bytes`](Self::from_bytes) would succeed, without copying the value.
+    pub(super) fn is_valid(bytes: &[u8]) -> bool {
+        match bytes {
+            [LIST, items @ ..] => {
+                check_segments(items).is_ok()
+                    && PathRef::trusted(items)
+                        .segments()
+                        .all(|item| Scalar::is_valid(&item))
+            }
+            _ => Scalar::is_valid(bytes),
         }
     }
 
@@ -132,6 +146,7 @@ mod tests {
     fn bytes_that_no_value_has_are_refused() {
         for bytes in [&[][..], &[0], &[7], &[1, 2], &[1], &[3, 0x7f], &[4, 0xff]] {
             assert_eq!(TagValue::from_bytes(bytes), None, "{bytes:?}");
+            assert!(!TagValue::is_valid(bytes));
         }
         for bytes in [
             &[3, 0x81, 5, 5][..],
@@ -140,6 +155,7 @@ mod tests {
             &[6, 6, 0, 1],
         ] {
             assert_eq!(TagValue::from_bytes(bytes), None, "{bytes:?}");
+            assert!(!TagValue::is_valid(bytes));
         }
     }
 

@@ -53,7 +53,7 @@ impl Change {
     }
 }
 
-pub(super) fn put_change(out: &mut impl Sink, change: &Change) {
+pub(in crate::replica) fn put_change(out: &mut impl Sink, change: &Change) {
     match change {
         Change::Event(event) => {
             out.put(&[EVENT]);
@@ -85,7 +85,7 @@ pub(super) fn put_change(out: &mut impl Sink, change: &Change) {
     }
 }
 
-pub(super) fn read_change(reader: &mut Reader<'_>) -> Result<Change, EncodingError> {
+pub(in crate::replica) fn read_change(reader: &mut Reader<'_>) -> Result<Change, EncodingError> {
     let offset = reader.offset();
     Ok(match reader.byte()? {
         EVENT => Change::Event(read_event(reader)?),

@@ -14,8 +14,9 @@ mod record;
 
 use alloc::vec::Vec;
 
-use self::change::{put_change, read_change};
-use self::record::{First, first, is_anywhere_in, record};
+pub(super) use self::change::{put_change, read_change};
+use self::record::{First, first, is_anywhere_in};
+pub(super) use self::record::{checksum, ends_with_record, record};
 use super::{Change, Persist, Replica, ReplicaError};
 use crate::codec::{DecodeError, Reader, Sink as _, put_bytes, put_varint};
 use crate::{EncodingError, Store};
@@ -104,7 +105,9 @@ pub enum ChangeLogError {
     /// The log has no initial state: the file is empty, or a crash interrupted its first write.
     ///
     /// Nothing can have been reported as durable, so you can start a new log.
-    #[error("the change log has no initial state: it is empty, or its first write was torn")]
+    #[error(
+        "the change log has no initial state: it is empty or truncated, or its first write was torn"
+    )]
     Unbegun,
     /// A record is corrupt and is not a torn final write, the format is newer, or the file is not a change log.
     #[error("the record at byte {offset} of the change log cannot be read: {why}")]
@@ -143,12 +146,18 @@ impl ChangeLog {
     pub fn record<'a>(persists: impl IntoIterator<Item = &'a Persist>) -> Vec<u8> {
         let persists = persists.into_iter();
         let changes: Vec<_> = persists.flat_map(|persist| &persist.changes).collect();
-        let mut content = Vec::new();
-        content.put(&[CHANGES]);
-        put_varint(&mut content, changes.len() as u64);
-        for change in changes {
-            put_change(&mut content, change);
+        let mut encoded = Vec::new();
+        for change in &changes {
+            put_change(&mut encoded, change);
         }
+        Self::record_of(changes.len(), &encoded)
+    }
+
+    /// The record for a number of encoded changes.
+    pub(super) fn record_of(count: usize, changes: &[u8]) -> Vec<u8> {
+        let mut content = Vec::from([CHANGES]);
+        put_varint(&mut content, count as u64);
+        content.put(changes);
         record(&content)
     }
 
@@ -163,34 +172,46 @@ impl ChangeLog {
     /// earlier records.
     pub fn read(bytes: &[u8]) -> Result<Self, ChangeLogError> {
         let mut store = None;
-        let mut whole = 0;
-        while whole < bytes.len() {
-            let rest = &bytes[whole..];
-            let offset = whole;
-            let damaged = |why| ChangeLogError::Damaged { offset, why };
-            match first(rest) {
-                First::Whole(reader, length) => {
-                    store = Some(read_record(reader, store, offset)?);
-                    whole += length;
-                }
-                First::CutOff => break,
-                First::Damaged { why, next } => {
-                    let is_newer = matches!(why, DecodeError::UnknownVersion { .. });
-                    let is_torn = whole > 0 && !is_newer && !is_anywhere_in(&rest[next..]);
-                    if !is_torn {
-                        return Err(damaged(why.into()));
-                    }
-                    break;
-                }
-            }
-        }
+        let whole = read_records(bytes, |reader, offset| {
+            store = Some(read_record(reader, store.take(), offset)?);
+            Ok(())
+        })?;
         let store = store.ok_or(ChangeLogError::Unbegun)?;
         Ok(Self { store, whole })
     }
 }
 
+/// Passes the content and the offset of each complete record to `read`, and returns the length of those records.
+pub(super) fn read_records<'a>(
+    bytes: &'a [u8],
+    mut read: impl FnMut(Reader<'a>, usize) -> Result<(), ChangeLogError>,
+) -> Result<usize, ChangeLogError> {
+    let mut whole = 0;
+    while whole < bytes.len() {
+        let rest = &bytes[whole..];
+        let offset = whole;
+        let damaged = |why| ChangeLogError::Damaged { offset, why };
+        match first(rest) {
+            First::Whole(reader, length) => {
+                read(reader, offset)?;
+                whole += length;
+            }
+            First::CutOff => break,
+            First::Damaged { why, next } => {
+                let is_newer = matches!(why, DecodeError::UnknownVersion { .. });
+                let is_torn = whole > 0 && !is_newer && !is_anywhere_in(&rest[next..]);
+                if !is_torn {
+                    return Err(damaged(why.into()));
+                }
+                break;
+            }
+        }
+    }
+    Ok(whole)
+}
+
 /// The state after a record, of which there is none before the first.
-fn read_record(
+pub(super) fn read_record(
     reader: Reader<'_>,
     before: Option<Store>,
     offset: usize,

@@ -28,7 +28,7 @@ pub(super) enum First<'a> {
 }
 
 /// Puts a content into a record.
-pub(super) fn record(content: &[u8]) -> Vec<u8> {
+pub(in crate::replica) fn record(content: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(HEAD.len() + 10 + content.len() + 2 * CHECK);
     bytes.put(&HEAD);
     put_varint(&mut bytes, content.len() as u64);
@@ -49,7 +49,7 @@ pub(super) fn first(bytes: &[u8]) -> First<'_> {
         return First::CutOff;
     };
     let covered = end - CHECK;
-    if record[covered..] != check(&record[..covered]) {
+    if record[covered..] != checksum(&record[..covered]) {
         let why = DecodeError::Checksum;
         return First::Damaged { why, next: end };
     }
@@ -73,6 +73,14 @@ pub(super) fn is_anywhere_in(bytes: &[u8]) -> bool {
     false
 }
 
+pub(in crate::replica) fn ends_with_record(bytes: &[u8]) -> bool {
+    let mut tails = (0..bytes.len()).map(|start| &bytes[start..]);
+    tails.any(|tail| {
+        tail.starts_with(&HEAD)
+            && matches!(first(tail), First::Whole(_, length) if length == tail.len())
+    })
+}
+
 /// Where the content begins, and where the record ends.
 fn read_head(bytes: &[u8]) -> Result<(usize, usize), DecodeError> {
     let mut reader = Reader::new(bytes);
@@ -90,7 +98,7 @@ fn read_head(bytes: &[u8]) -> Result<(usize, usize), DecodeError> {
     let offset = reader.offset();
     let length = reader.varint()?;
     let covered = reader.offset();
-    if reader.take(CHECK)? != check(&bytes[..covered]) {
+    if reader.take(CHECK)? != checksum(&bytes[..covered]) {
         return Err(DecodeError::Checksum);
     }
     let start = reader.offset();
@@ -100,11 +108,11 @@ fn read_head(bytes: &[u8]) -> Result<(usize, usize), DecodeError> {
 }
 
 fn put_check(bytes: &mut Vec<u8>) {
-    let check = check(bytes);
+    let check = checksum(bytes);
     bytes.put(&check);
 }
 
-fn check(bytes: &[u8]) -> [u8; CHECK] {
+pub(in crate::replica) fn checksum(bytes: &[u8]) -> [u8; CHECK] {
     let [a, b, c, d, ..] = codec::hash(bytes).to_le_bytes();
     [a, b, c, d]
 }

@@ -1,10 +1,13 @@
 //! Queries, by a walk and by the index.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Included, Unbounded};
 
 use quorate::crdt::keyspace::{MergeMode, Operation, Query, TagIndex, TagScope, TagValue};
-use quorate::crdt::{Event, Path, Payload, Replicated, Write};
-use quorate::{Micros, Random};
+use quorate::crdt::{
+    ChangeLog, Event, Mutation, Path, Payload, ReplicaConfig, Replicated, TagStore, Write,
+};
+use quorate::{Micros, NodeId, Random};
 
 use super::replica::{Objects, name, tag};
 use super::test;
@@ -324,5 +327,156 @@ fn the_index_agrees_with_a_scan_on_random_queries() {
             .map(|_| objects.find(&any_query(random, 3)).len())
             .sum();
         assert!(found > 0);
+    }
+}
+
+/// A store with conflicts, deleted objects, and enough tags of `t:a` for every plan of a query.
+fn random_store(random: &mut Random, objects: usize, mode: MergeMode) -> TagStore {
+    let mut write = |apply: &mut dyn FnMut(String, Operation)| {
+        for _ in 0..objects {
+            let key = format!(
+                "{}{}",
+                random.index(objects),
+                ["", "\0"][random.index(9) / 8]
+            );
+            apply(
+                key,
+                match random.index(20) {
+                    0 => Operation::Delete,
+                    1 => Operation::Write { value: Vec::new() },
+                    2 => tag("t:ab", any_value(random)),
+                    _ => tag("t:a", any_value(random)),
+                },
+            );
+        }
+    };
+    let [mut first, mut second] = [1, 2].map(Objects::new);
+    write(&mut |key, operation| drop(first.act(1, &key, &operation).unwrap()));
+    write(&mut |key, operation| drop(second.act(1, &key, &operation).unwrap()));
+    first.merge(&second).unwrap();
+    first.set_mode(2, &TagScope::Default, Some(mode));
+    let log = ChangeLog::start(&first.store);
+    let mut store =
+        TagStore::open(ReplicaConfig::default(), NodeId(1), &log, Micros(3), [0; 8]).unwrap();
+    write(&mut |key, operation| {
+        store
+            .write(
+                Micros(3),
+                Mutation::Apply {
+                    key: key.into(),
+                    operation,
+                },
+            )
+            .unwrap();
+    });
+    store
+}
+
+/// Reads pages until one is short.
+fn all_pages<T>(limit: usize, page: impl Fn(Option<&T>) -> Vec<T>) -> Vec<T> {
+    let mut items = Vec::new();
+    loop {
+        let next = page(items.last());
+        assert!(next.len() <= limit);
+        let is_last = next.len() < limit;
+        items.extend(next);
+        if is_last {
+            return items;
+        }
+    }
+}
+
+#[test]
+fn pages_counts_and_values_agree_with_a_scan() {
+    for seed in 0..quorate_testing::scaled(60_usize) {
+        let random = &mut Random::new(seed as u64);
+        let snapshot =
+            random_store(random, [700, 60][seed % 2], MergeMode::ALL[seed % 3]).snapshot();
+        for _ in 0..80 {
+            let (query, limit) = (any_query(random, 2), [2, 7, 300][random.index(3)]);
+            let keys: Vec<_> = snapshot.keyspace().find(&query).collect();
+            assert_eq!(snapshot.count(&query), keys.len());
+            assert_eq!(
+                all_pages(limit, |last| snapshot.find_page(
+                    &query,
+                    last.map(Vec::as_slice),
+                    limit
+                )),
+                keys
+            );
+            assert!(snapshot.find_page(&query, None, 0).is_empty());
+
+            let mut counts = BTreeMap::new();
+            for tag in keys
+                .iter()
+                .filter_map(|key| snapshot.keyspace().tag(key, &name("t:a")))
+            {
+                let scalars = tag.values.into_iter().flat_map(|value| match value {
+                    TagValue::One(scalar) => vec![scalar],
+                    TagValue::List(items) => items,
+                });
+                for scalar in scalars.collect::<BTreeSet<_>>() {
+                    *counts.entry(TagValue::One(scalar)).or_insert(0) += 1;
+                }
+            }
+            let mut values = all_pages(limit, |last| {
+                snapshot.values(&name("t:a"), &query, last.map(|(value, _)| value), limit)
+            });
+            assert!(
+                values
+                    .iter()
+                    .filter(|(value, _)| value.to_bytes().len() < 256)
+                    .is_sorted()
+            );
+            values.sort();
+            assert_eq!(values, counts.into_iter().collect::<Vec<_>>());
+        }
+    }
+}
+
+#[test]
+fn an_index_that_hears_of_several_merges_at_once_keeps_a_value_that_two_writes_had() {
+    let [mut left, mut right] = [1, 2].map(Objects::new);
+    left.act(1, "vase", &tag("shop:colour", "red")).unwrap();
+    right
+        .act(
+            1,
+            "vase",
+            &tag("shop:colour", TagValue::list(["blue", "red"])),
+        )
+        .unwrap();
+    let mut both = Objects::new(3);
+    both.merge(&left).unwrap();
+    left.act(2, "vase", &Operation::Delete).unwrap();
+    for report in
+        [right, left].map(|other| both.store.apply_full(&other.store.full_state()).unwrap())
+    {
+        both.index.note_merge(&both.store, &report);
+    }
+    assert_eq!(both.find(&colour("red")), ["vase"]);
+    both.act(3, "vase", &Operation::Delete).unwrap();
+    assert_eq!(both.index, TagIndex::default());
+}
+
+#[test]
+fn many_tag_names_are_counted_in_order() {
+    let (mut objects, mut random) = (Objects::new(1), Random::new(1));
+    let mut tags = BTreeSet::new();
+    for _ in 0..2_000 {
+        let (label, key) = (
+            format!("label:{}", random.index(900)),
+            ["a", "b"][random.index(2)],
+        );
+        objects.act(1, key, &tag(&label, true)).unwrap();
+        tags.insert((name(&label), key));
+    }
+    for key in ["a", "b", "none"] {
+        let listed = objects
+            .index
+            .names()
+            .flat_map(|(name, count)| vec![name; count]);
+        assert!(listed.eq(tags.iter().map(|(name, _)| name)));
+        objects.act(2, key, &Operation::Delete).unwrap();
+        tags.retain(|(_, other)| *other != key);
     }
 }

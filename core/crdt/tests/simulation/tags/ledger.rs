@@ -9,9 +9,9 @@ use quorate::Random;
 use quorate::crdt::keyspace::{
     KeyKind, MergeMode, Operation, Query, Registry, TagScope, TagValue, Value,
 };
-use quorate::crdt::{Dot, Kind, Mutation, TagStore, VersionVector};
+use quorate::crdt::{Dot, Kind, Mutation, ReplicaId, TagStore, VersionVector};
 
-use super::{key, name, tag, untag};
+use super::{apply, key, name, untag};
 
 /// The keys that hold a value, and not only tags.
 const KEYS: [(&str, KeyKind); 7] = [
@@ -48,6 +48,7 @@ pub(super) struct Call {
 pub(super) struct Ledger {
     pub(super) calls: Vec<Call>,
     by_slot: BTreeMap<Slot, Vec<usize>>,
+    drawn: usize,
 }
 
 pub(super) fn registry() -> Registry {
@@ -57,18 +58,26 @@ pub(super) fn registry() -> Registry {
 
 impl Ledger {
     /// Draws a mutation. Most of them tag one of `objects` objects.
-    pub(super) fn draw(&self, random: &mut Random, objects: usize) -> (Mutation, Intent) {
-        let (object, number) = (random.index(objects), self.calls.len());
-        let delete = Mutation::Apply {
-            key: key(object),
-            operation: Operation::Delete,
+    pub(super) fn draw(&mut self, random: &mut Random, objects: usize) -> (Mutation, Intent) {
+        self.drawn += 1;
+        let (object, number) = (random.index(objects), self.drawn);
+        let delete = apply(key(object), Operation::Delete);
+        let source = format!(
+            "<call {number}>{}",
+            " ".repeat([0, 0, 0, 250][random.index(4)])
+        );
+        let tag = Operation::Tag {
+            name: name(),
+            value: number.to_string().into(),
+            source,
         };
         let (mutation, writes) = match random.below(24) {
             0..6 => return draw_value(random, number.try_into().unwrap()),
-            6 => return draw_mode(random),
+            // A change of mode hides what else a node fails to report as changed.
+            6 if random.chance(200) => return draw_mode(random),
             7 => (delete, None),
             8..11 => (untag(object), None),
-            _ => (tag(object, number), number.try_into().ok()),
+            _ => (apply(key(object), tag), number.try_into().ok()),
         };
         let slot = vec![b"tags".into(), key(object)];
         (
@@ -81,13 +90,25 @@ impl Ledger {
         )
     }
 
-    /// Enters a call that was made at the version `before`. Without a dot, it must have had nothing to do.
-    pub(super) fn enter(&mut self, intent: Intent, before: &VersionVector, dot: Option<Dot>) {
-        let live = self.live(&intent.slot, before).map(|(_, call)| call);
+    /// Enters a call that `author` made at `version`, and advances that. Returns whether it has changed a value.
+    pub(super) fn enter(
+        &mut self,
+        intent: Intent,
+        version: &mut VersionVector,
+        author: Option<ReplicaId>,
+    ) -> bool {
+        let live = self.live(&intent.slot, version).map(|(_, call)| call);
         let replaced: Vec<usize> = live.filter(|_| intent.replaces).collect();
-        let Some(dot) = dot else {
-            return assert!(intent.writes.is_none() && replaced.is_empty());
-        };
+        if intent.writes.is_none() && replaced.is_empty() {
+            return false;
+        }
+        let author = author.expect("the call has made no event");
+        let dot = Dot::new(author, version.get(author) + 1);
+        version.raise(author, dot.counter);
+        let is_same = !replaced.is_empty()
+            && replaced
+                .iter()
+                .all(|&call| self.calls[call].wrote == intent.writes);
         for call in replaced {
             self.calls[call].replaced_by.push(dot);
         }
@@ -101,6 +122,20 @@ impl Ledger {
             wrote: intent.writes,
             replaced_by: Vec::new(),
         });
+        !is_same
+    }
+
+    /// The values of the tags that a version has seen replaced.
+    pub(super) fn replaced(&self, version: &VersionVector) -> BTreeSet<usize> {
+        let tags = self.by_slot.iter().filter(|(slot, _)| slot[0] == b"tags");
+        let calls = tags
+            .flat_map(|(_, calls)| calls)
+            .map(|&call| &self.calls[call]);
+        let replaced =
+            calls.filter(|call| call.replaced_by.iter().any(|&dot| version.contains(dot)));
+        replaced
+            .filter_map(|call| call.wrote?.try_into().ok())
+            .collect()
     }
 
     /// A node shows exactly what follows from the calls that it has seen.
@@ -122,6 +157,23 @@ impl Ledger {
             shown,
             texts(&["tags"]).into_iter().map(Into::into).collect()
         );
+        let (after, rest) = tagged.split_at(tagged.len() / 2);
+        let page = store.find_page(&Query::exists(name()), after.last().map(Vec::as_slice), 3);
+        assert!(page.iter().eq(rest.iter().take(3)));
+        assert_eq!(
+            store.names().map(|(_, count)| count).sum::<usize>(),
+            tagged.len()
+        );
+        let resolved = tagged
+            .iter()
+            .flat_map(|key| keyspace.tag(key, &name()).unwrap().values);
+        let counts: BTreeMap<_, _> = resolved.map(|value| (value, 1)).collect();
+        assert!(counts.into_iter().take(20).eq(store.values(
+            &name(),
+            &Query::All(Vec::new()),
+            None,
+            20
+        )));
         // The merge mode decides which of several values match.
         for value in shown.into_iter().rev().take(3) {
             let query = Query::equals(name(), value);
@@ -193,6 +245,16 @@ impl Ledger {
     }
 }
 
+/// The values of the tags that are in a file.
+pub(super) fn calls_in(file: &[u8]) -> impl Iterator<Item = usize> + use<> {
+    let text = String::from_utf8_lossy(file);
+    let numbers = text
+        .split("<call ")
+        .skip(1)
+        .filter_map(|rest| rest.split_once('>')?.0.parse().ok());
+    numbers.collect::<Vec<_>>().into_iter()
+}
+
 /// Timestamps choose between concurrent writes to a register.
 fn is_one_of<T: Ord>(shown: Option<T>, live: &BTreeSet<T>) -> bool {
     shown.map_or(live.is_empty(), |shown| live.contains(&shown))
@@ -220,13 +282,13 @@ fn draw_value(random: &mut Random, number: i64) -> (Mutation, Intent) {
         }
         (KeyKind::Set, _) => {
             intent.slot.push(element.clone());
-            intent.writes = Some(number);
+            intent.writes = Some(0);
             Operation::Add { element }
         }
         (KeyKind::Map, _) => {
             let field = Vec::from(["a", "b"][random.index(2)]);
             intent.slot.extend([field.clone(), element.clone()]);
-            intent.writes = Some(number);
+            intent.writes = Some(0);
             let operation = Box::new(Operation::Add { element });
             Operation::Field {
                 key: field,
@@ -236,7 +298,7 @@ fn draw_value(random: &mut Random, number: i64) -> (Mutation, Intent) {
         }
         (KeyKind::Flag, 2..5) => Operation::Disable,
         (KeyKind::Flag, _) => {
-            intent.writes = Some(number);
+            intent.writes = Some(0);
             Operation::Enable
         }
         _ => {

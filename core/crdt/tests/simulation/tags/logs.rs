@@ -2,9 +2,11 @@
 
 use std::io::Write as _;
 
+use quorate::crdt::keyspace::Operation;
 use quorate::crdt::{Alarm, ReplicaConfig, TagStore, TagStoreError};
 
-use super::{START, id, tag};
+use super::cluster::Cluster;
+use super::{START, apply, id, tag, untag};
 
 #[test]
 fn the_log_stays_near_the_size_of_the_state_and_is_rarely_rewritten() {
@@ -54,4 +56,169 @@ fn a_torn_record_is_reported() {
         store.take_alarm(),
         Some(Alarm::TornLog { bytes: 2, .. })
     ));
+}
+
+#[test]
+fn a_named_log_is_rewritten_in_pieces_and_shrinks_with_its_store() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 16 << 10);
+    let copy = cluster.load(3_000);
+    cluster.restart(0);
+    for write in 0..12_000 {
+        cluster.write(0, tag(write % 3_000, write));
+        cluster.tick();
+        assert!(cluster.nodes[0].disk.log.len() <= 4 * copy + (64 << 10));
+    }
+    let disk = &cluster.nodes[0].disk;
+    assert!(
+        disk.largest_write <= 5 << 10 && disk.written <= 12_000 * 200,
+        "{}",
+        disk.written
+    );
+    (0..3_000).for_each(|object| _ = cluster.write(0, untag(object)));
+    cluster.run(10);
+    assert!(cluster.nodes[0].disk.log.len() < copy * 2 / 3);
+}
+
+#[test]
+fn erasures_end_although_more_than_a_piece_is_written_in_each_commit() {
+    let mut cluster = Cluster::with(0, 2, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(1_000);
+    // The tombstone, which has the key, waits for this node.
+    cluster.nodes[1].is_down = true;
+    cluster.write(
+        0,
+        apply(
+            "someone",
+            Operation::Write {
+                value: "someone".into(),
+            },
+        ),
+    );
+    cluster.write(0, apply("someone", Operation::Delete));
+    let ticks = cluster.until(|it| {
+        it.nodes[0].store.erase();
+        (0..50).for_each(|object| _ = it.write(0, tag(object, 0)));
+        !String::from_utf8_lossy(&it.nodes[0].disk.log).contains("someone")
+    });
+    assert!((2..40).contains(&ticks), "{ticks}");
+}
+
+#[test]
+fn a_node_starts_on_a_full_disk_and_recovers_with_room_for_one_record() {
+    let mut cluster = Cluster::new(0, 2);
+    cluster.load(1_000);
+    cluster.nodes[0].disk.log.extend(b"QR");
+    cluster.restart(0);
+    cluster.nodes[0].disk.capacity = cluster.nodes[0].disk.log.len();
+    cluster.run(1);
+    assert!(!cluster.nodes[0].store.status().is_read_only);
+    let token = cluster.write(0, untag(1)).token;
+    cluster.write(1, untag(2));
+    cluster.run(20);
+    let node = &mut cluster.nodes[0];
+    assert_eq!(
+        node.store.write(cluster.now, untag(3)),
+        Err(TagStoreError::ReadOnly)
+    );
+    assert_eq!(
+        (
+            node.store.copies(token),
+            node.store.keyspace().keys().count()
+        ),
+        (Ok(1), 999)
+    );
+    assert_eq!(node.store.status().behind, 1);
+    assert!(matches!(node.alarms[..], [Alarm::TornLog { .. }]));
+    assert!(
+        node.store.replica().next_deadline() > cluster.now,
+        "the host would spin"
+    );
+    assert!(node.disk.written < 2 * node.disk.log.len());
+    // It can still fill a replacement.
+    cluster.wipe(1);
+    assert_eq!(cluster.converge(), 0);
+    cluster.write(1, untag(2));
+    cluster.nodes[0].disk.capacity += 300;
+    assert_eq!(cluster.converge(), 0);
+}
+
+#[test]
+fn a_rewrite_that_does_not_fit_frees_its_space_and_stops_no_write() {
+    for free in (8_000..16_000).step_by(701) {
+        let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+        cluster.load(1_000);
+        cluster.restart(0);
+        let node = &mut cluster.nodes[0];
+        // A crash has left a draft that fills the disk.
+        (node.disk.capacity, node.disk.draft) = (node.disk.log.len() + free, vec![0; free]);
+        for object in 0..80 {
+            if object == 1 {
+                cluster.nodes[0].store.erase();
+            }
+            cluster.write(0, untag(object));
+            cluster.tick();
+        }
+        let node = &mut cluster.nodes[0];
+        assert!(
+            matches!(&node.alarms[..], [Alarm::RewriteFailed { reason, .. }] if reason == "no space left")
+        );
+        assert!(node.disk.draft.is_empty() && node.store.status().is_erasing);
+        node.disk.capacity = usize::MAX;
+        cluster.run(62);
+        assert!(!cluster.nodes[0].store.status().is_erasing);
+    }
+}
+
+#[test]
+fn a_named_log_that_is_cut_within_its_snapshot_or_joined_to_another_is_refused() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(40);
+    let log = TagStore::fork(&cluster.nodes[0].disk.log, "other").unwrap();
+    let own = &cluster.nodes[0].disk.log;
+    let joined = [&log[..], own].concat();
+    for log in (1..own.len())
+        .map(|length| &own[..length])
+        .chain([&joined[..]])
+    {
+        let result = TagStore::open_named(cluster.config.clone(), id(0).node, log, START, [0; 8]);
+        assert!(
+            matches!(result, Err(TagStoreError::Log(_))),
+            "{} bytes",
+            log.len()
+        );
+    }
+}
+
+#[test]
+fn a_log_that_is_deleted_under_its_node_is_written_again() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(100);
+    cluster.nodes[0].disk.log.clear();
+    cluster.write(0, untag(1));
+    cluster.run(1);
+    cluster.restart(0);
+    assert_eq!(cluster.nodes[0].store.keyspace().keys().count(), 99);
+}
+
+#[test]
+fn a_truncated_backup_is_not_forked_and_commits_after_a_torn_record_are_not_dropped() {
+    let mut cluster = Cluster::new(0, 1);
+    let start = cluster.nodes[0].disk.log.len();
+    (0..100).for_each(|object| _ = cluster.write(0, tag(object, 0)));
+    cluster.tick();
+    let end = cluster.nodes[0].disk.log.len();
+    cluster.write(0, untag(1));
+    cluster.tick();
+    let log = &cluster.nodes[0].disk.log;
+    let forked = TagStore::fork(&log[..end - 1], "other");
+    assert!(matches!(forked, Err(TagStoreError::TornBackup { whole, .. }) if whole == start));
+    let overwritten = [&log[..end / 2], &log[end..]].concat();
+    let opened = TagStore::open_named(
+        cluster.config.clone(),
+        id(0).node,
+        &overwritten,
+        START,
+        [0; 8],
+    );
+    assert!(matches!(opened, Err(TagStoreError::Log(_))));
 }

@@ -1,14 +1,21 @@
 //! Replicas on a simulated network: what syncing costs, and what survives faults.
 
+mod clients;
+mod cluster;
 mod costs;
+mod disk;
 mod ledger;
 mod logs;
+mod mistakes;
 mod network;
+mod operator;
 mod replicas;
+mod transfers;
+mod wire;
 mod world;
 
 use quorate::crdt::keyspace::{Operation, TagName};
-use quorate::crdt::{Mutation, ReplicaId};
+use quorate::crdt::{Mutation, ReplicaId, TagStore, VersionVector};
 use quorate::{Micros, NodeId};
 use quorate_testing::{assert_all_drawn, operations_of, sweep};
 
@@ -27,7 +34,12 @@ fn every_public_operation_is_drawn_and_a_fault_strikes_at_every_kind_of_message(
         "quorate::crdt::TagStore",
         "quorate::crdt::keyspace::Operation",
     ]);
-    expected.extend(world::MESSAGES.map(String::from));
+    expected.extend(
+        [wire::UNNAMED, wire::NAMED]
+            .concat()
+            .into_iter()
+            .map(String::from),
+    );
     assert_all_drawn(expected, 400, world::run);
 }
 
@@ -49,15 +61,20 @@ fn tag(object: usize, value: usize) -> Mutation {
         value: value.to_string().into(),
         source: "test".into(),
     };
+    apply(key(object), operation)
+}
+
+fn untag(object: usize) -> Mutation {
+    apply(key(object), Operation::Untag { name: name() })
+}
+
+fn apply(key: impl Into<Vec<u8>>, operation: Operation) -> Mutation {
     Mutation::Apply {
-        key: key(object),
+        key: key.into(),
         operation,
     }
 }
 
-fn untag(object: usize) -> Mutation {
-    Mutation::Apply {
-        key: key(object),
-        operation: Operation::Untag { name: name() },
-    }
+fn version(store: &TagStore) -> &VersionVector {
+    store.replica().store().context()
 }

@@ -1,27 +1,44 @@
-//! Tag stores under crashes, failed writes, restores from backups, wrong clocks, and links that fail in one direction.
+//! Tag stores under crashes, full and failing disks, restores from backups, wrong clocks, and links that fail in one
+//! direction. `clients` adds the writes and the checks, and `operator` the mistakes.
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{Alarm, Dot, Mutation, ReplicaConfig, SyncMessage, TagStore, VersionVector};
+use quorate::crdt::{
+    Alarm, ChangeLog, ClusterConfig, ReplicaConfig, TagStore, TagStoreError, VersionVector,
+};
 use quorate::{Micros, Random};
-use quorate_testing::{note, note_variant, op};
+use quorate_testing::{note, op};
 
+use super::clients::{Clients, Reader};
+use super::disk::Disk;
 use super::ledger::{Ledger, registry};
 use super::network::Network;
-use super::{START, YEAR, id};
-
-/// The kinds of message, which are the steps of a transfer. The last five are in the order of their numbers.
-pub(super) const MESSAGES: [&str; 9] = [
-    "delta", "state", "digest", "ack", "ping", "pong", "offer", "accept", "done",
-];
+use super::operator::Intruder;
+use super::wire::{NAMED, UNNAMED, kinds_of};
+use super::{START, YEAR, id, version};
 
 /// Runs one seed, and panics at a violation.
 pub(super) fn run(seed: u64) {
     let mut world = World::new(seed);
-    (0..world.objects / 2).for_each(|_| world.write(0));
-    (0..200).for_each(|_| world.step());
+    world.until("a new cluster is not ready", |it| {
+        it.nodes[0].store.status().is_ready
+    });
+    (0..world.objects / 3).for_each(|_| world.write(0));
+    (0..240).for_each(|_| world.step());
     world.converge_around_cuts();
     world.finish();
+    if world.naming == Naming::Named {
+        world.check_alarms();
+        world.roll_back();
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Naming {
+    Unnamed,
+    /// A node may take the name at any restart, and loses it with an old log.
+    Adopting,
+    Named,
 }
 
 /// A fault that waits for a message of one kind.
@@ -32,36 +49,54 @@ struct Trap {
     only_cuts: bool,
 }
 
-struct Node {
-    store: TagStore,
-    file: Vec<u8>,
+pub(super) struct Node {
+    pub(super) store: TagStore,
+    pub(super) disk: Disk,
+    pub(super) is_named: bool,
     /// The version of the last commit, or of the file at the last start.
-    on_disk: VersionVector,
-    uncommitted: Vec<usize>,
+    pub(super) on_disk: VersionVector,
+    pub(super) uncommitted: Vec<usize>,
+    pub(super) reader: Reader,
     /// Its clock at the start of the run.
-    clock: Micros,
-    is_cut_off: bool,
+    pub(super) clock: Micros,
+    pub(super) is_cut_off: bool,
+    /// A node that it does not count as a member.
+    pub(super) excluded: Option<usize>,
+    pub(super) alarms: Vec<Alarm>,
+    /// How often it commits through a closure.
+    closure_permille: u32,
 }
 
-struct World {
-    config: ReplicaConfig,
-    nodes: Vec<Node>,
-    backups: Vec<Vec<u8>>,
-    ledger: Ledger,
-    network: Network,
+pub(super) struct World {
+    pub(super) config: ClusterConfig,
+    pub(super) naming: Naming,
+    pub(super) nodes: Vec<Node>,
+    pub(super) backups: Vec<Vec<u8>>,
+    pub(super) ledger: Ledger,
+    pub(super) clients: Clients,
+    pub(super) intruder: Option<Intruder>,
+    /// The nodes whose ID a second process has used.
+    pub(super) cloned: BTreeSet<usize>,
+    pub(super) network: Network,
     /// The links that lose every message, by sender and receiver.
-    cuts: BTreeSet<(usize, usize)>,
+    pub(super) cuts: BTreeSet<(usize, usize)>,
     trap: Option<Trap>,
-    random: Random,
-    elapsed: Micros,
-    objects: usize,
+    pub(super) random: Random,
+    pub(super) elapsed: Micros,
+    pub(super) objects: usize,
 }
 
 impl World {
     fn new(seed: u64) -> Self {
         let mut random = Random::new(seed);
         let count = 2 + random.index(3);
-        let mut config = ReplicaConfig {
+        let naming = [Naming::Unnamed, Naming::Adopting, Naming::Named][random.index(4).min(2)];
+        let mut config = ClusterConfig::new("production", (0..count).map(|it| id(it).node));
+        config.adopts_unnamed = naming == Naming::Adopting;
+        config.peer_timeout = Micros::from_secs(3);
+        config.max_message_bytes = [4 << 10, 16 << 10, 1 << 20][random.index(3)];
+        config.max_value_bytes = 300;
+        config.replica = ReplicaConfig {
             registry: registry(),
             contacts: (0..count).map(id).collect(),
             batch_events: [7, 100, 4_096][random.index(3)],
@@ -69,23 +104,33 @@ impl World {
             seed,
             ..ReplicaConfig::default()
         };
-        config.prune.max_tombstones = [0, 16, 10_000][random.index(3)];
+        config.replica.prune.max_tombstones = [0, 16, 10_000][random.index(3)];
         let mut network = Network::new(seed);
         network.jitter = Micros::from_millis([0, 50, 1_000][random.index(3)]);
         network.loss_permille = [0, 20, 200][random.index(3)];
+        let is_named = naming == Naming::Named;
         let node = |node| Node {
-            store: TagStore::open(config.clone(), id(node).node, &[], START, [0; 8]).unwrap(),
-            file: Vec::new(),
+            store: open(&config, is_named, node, &[], START, &mut random).unwrap(),
+            disk: Disk::new(Vec::new(), random.next_u64()),
+            is_named,
             on_disk: VersionVector::new(),
             uncommitted: Vec::new(),
+            reader: Reader::default(),
             clock: START,
             is_cut_off: false,
+            excluded: None,
+            alarms: Vec::new(),
+            closure_permille: [0, 0, 20, 1_000][random.index(4)],
         };
         Self {
             nodes: (0..count).map(node).collect(),
             config,
+            naming,
             backups: vec![Vec::new()],
             ledger: Ledger::default(),
+            clients: Clients::default(),
+            intruder: None,
+            cloned: BTreeSet::new(),
             network,
             cuts: BTreeSet::new(),
             trap: None,
@@ -98,156 +143,206 @@ impl World {
 
     fn step(&mut self) {
         let at = self.random.index(self.nodes.len());
-        match self.random.below(45) {
+        match self.random.below(54) {
             0 => self.restart(at),
-            1 => self.backups.push(self.nodes[at].file.clone()),
+            1 => self.backups.push(self.nodes[at].disk.log.clone()),
             2 => {
                 let backup = self.backups[self.random.index(self.backups.len())].clone();
                 self.restore(at, backup);
             }
             3 => self.nodes[at].clock = [START - YEAR, START, START + YEAR][self.random.index(3)],
             4..=6 => self.nodes[at].is_cut_off = self.random.chance(300),
-            7 | 8 => {
-                self.commit(at, false);
-                if self.random.chance(500) {
-                    self.restart(at);
-                }
-            }
+            7 | 8 => self.fail_commit(at),
             9..=11 => (0..20).for_each(|_| self.advance()),
-            12..=25 => (0..=self.random.below(5)).for_each(|_| self.write(at)),
+            12..=25 => (0..=self.random.below(4)).for_each(|_| self.write(at)),
             26 => _ = self.cuts.insert((at, self.random.index(self.nodes.len()))),
             27 | 28 => self.cuts.retain(|_| self.random.chance(300)),
             29 | 30 => self.set_trap(false),
+            31..=35 => self.operate(at),
+            36 => self.read(at),
+            // Writes meet the transfers and the rewrites that are in progress.
+            37 => (0..20).for_each(|turn| {
+                self.write(turn % self.nodes.len());
+                self.advance();
+            }),
             _ => self.advance(),
         }
     }
 
+    fn fail_commit(&mut self, at: usize) {
+        self.nodes[at].disk.failure_permille = [400, 1_000][self.random.index(2)];
+        self.commit(at);
+        self.nodes[at].disk.failure_permille = 0;
+        if self.random.chance(400) {
+            self.restart(at);
+        }
+    }
+
     fn set_trap(&mut self, only_cuts: bool) {
-        let kind = MESSAGES[self.random.index(MESSAGES.len())];
+        let kinds = if self.nodes.iter().all(|node| node.is_named) {
+            &NAMED[..]
+        } else {
+            &UNNAMED
+        };
+        let kind = kinds[self.random.index(kinds.len())];
         self.trap = Some(Trap { kind, only_cuts });
     }
 
     fn spring(&mut self, trap: Trap, from: usize, to: usize) {
         note(|| trap.kind.into());
         let (node, other) = [(from, to), (to, from)][self.random.index(2)];
-        match self.random.below(4) {
+        match self.random.below(7) {
             0 if !trap.only_cuts => self.restart(node),
             1 if !trap.only_cuts => self.restore(node, Vec::new()),
+            2 if !trap.only_cuts => self.fail_commit(node),
+            3 if !trap.only_cuts => self.erase(node),
+            4 if !trap.only_cuts => [Some(other), None]
+                .into_iter()
+                .for_each(|it| self.exclude(node, it)),
             _ => _ = self.cuts.insert((node, other)),
         }
     }
 
-    fn restore(&mut self, at: usize, file: Vec<u8>) {
-        self.nodes[at].file = file;
-        self.nodes[at].on_disk = VersionVector::new();
+    pub(super) fn restore(&mut self, at: usize, log: Vec<u8>) {
+        let node = &mut self.nodes[at];
+        node.disk = Disk::new(log, self.random.next_u64());
+        node.on_disk = VersionVector::new();
+        node.reader.erased.clear();
         self.restart(at);
     }
 
-    fn write(&mut self, at: usize) {
+    fn commit(&mut self, at: usize) {
         let node = &mut self.nodes[at];
-        let (mutation, intent) = self.ledger.draw(&mut self.random, self.objects);
-        note_variant(&mutation);
-        if let Mutation::Apply { operation, .. } = &mutation {
-            note_variant(operation);
-        }
-        let before = version(&node.store).clone();
-        op!(node.store, write(node.clock + self.elapsed, mutation)).unwrap();
-        let mut last = version(&node.store)
-            .iter()
-            .map(|(author, counter)| Dot::new(author, counter));
-        let dot = last.find(|&dot| !before.contains(dot));
-        node.uncommitted
-            .extend(dot.map(|_| self.ledger.calls.len()));
-        self.ledger.enter(intent, &before, dot);
-    }
-
-    /// A write that fails leaves a part of an append, and all or nothing of a replacement.
-    fn commit(&mut self, at: usize, succeeds: bool) {
-        let node = &mut self.nodes[at];
-        let result = op!(
-            node.store,
-            commit(node.clock + self.elapsed, |write| {
-                if succeeds || self.random.chance(300) {
-                    if write.replaces {
-                        node.file.clear();
-                    }
-                    node.file.extend(write.bytes);
-                } else if !write.replaces {
-                    node.file
-                        .extend(&write.bytes[..self.random.index(write.bytes.len())]);
-                }
-                succeeds.then_some(()).ok_or(())
-            })
-        );
-        let Ok(messages) = result else { return };
-        node.on_disk.clone_from(version(&node.store));
-        for call in node.uncommitted.drain(..) {
-            self.ledger.calls[call].must_survive = true;
-        }
+        let now = node.clock + self.elapsed;
+        let (is_stored, messages) = if self.random.chance(node.closure_permille) {
+            let result = op!(node.store, commit(now, |write| node.disk.write(write)));
+            (result.is_ok(), result.unwrap_or_default())
+        } else {
+            let (result, messages) = op!(node.store, commit_to(now, &mut node.disk));
+            (result.is_ok(), messages)
+        };
+        node.reader.is_read_only = !is_stored && node.is_named;
         for (to, bytes) in messages.into_iter().filter(|_| !node.is_cut_off) {
+            assert!(self.naming != Naming::Named || bytes.len() <= self.config.max_message_bytes);
             self.network.send(self.elapsed, at, to, &bytes);
         }
-        let alarm = op!(node.store, take_alarm());
+        while let Some(alarm) = op!(node.store, take_alarm()) {
+            match alarm {
+                Alarm::ClockSkew { .. } | Alarm::TornLog { .. } | Alarm::RewriteFailed { .. } => {}
+                Alarm::SilentPeer { .. } if node.is_named => node.alarms.push(alarm),
+                Alarm::DuplicateNode { node: clone, .. }
+                    if self.cloned.iter().any(|&it| id(it).node == clone) =>
+                {
+                    node.alarms.push(alarm);
+                }
+                _ => panic!("{alarm}"),
+            }
+        }
         assert!(
-            matches!(
-                alarm,
-                None | Some(Alarm::ClockSkew { .. } | Alarm::TornLog { .. })
-            ),
-            "{alarm:?}"
+            node.store.replica().store().journal_len() <= self.config.replica.prune.max_tombstones
         );
-        assert!(node.store.replica().store().journal_len() <= self.config.prune.max_tombstones);
+        if is_stored {
+            node.on_disk.clone_from(version(&node.store));
+            for call in node.uncommitted.drain(..) {
+                self.ledger.calls[call].must_survive = true;
+            }
+            self.check_commit(at);
+        }
     }
 
-    fn restart(&mut self, at: usize) {
-        let (node, random) = (&mut self.nodes[at], self.random.next_u64().to_le_bytes());
-        node.store = TagStore::open(
-            self.config.clone(),
-            id(at).node,
-            &node.file,
-            node.clock + self.elapsed,
-            random,
-        )
-        .unwrap();
+    pub(super) fn restart(&mut self, at: usize) {
+        let node = &mut self.nodes[at];
+        node.disk.crash();
+        if self.naming == Naming::Adopting {
+            node.is_named = self.random.chance(500);
+        }
+        let mut start = |is_named| {
+            open(
+                &self.config,
+                is_named,
+                at,
+                &node.disk.log,
+                node.clock + self.elapsed,
+                &mut self.random,
+            )
+        };
+        let mut store = start(node.is_named);
+        if self.naming == Naming::Adopting && matches!(store, Err(TagStoreError::ForeignLog { .. }))
+        {
+            (store, node.is_named) = (start(true), true);
+        }
+        node.store = store.unwrap();
+        if self.naming == Naming::Unnamed && !node.disk.log.is_empty() {
+            let log = ChangeLog::read(&node.disk.log).expect("version 0.4.0 cannot read the log");
+            assert_eq!(log.store.context(), version(&node.store));
+        }
         assert!(
             version(&node.store).covers(&node.on_disk),
             "a crash lost a commit"
         );
         node.on_disk.clone_from(version(&node.store));
         node.uncommitted.clear();
+        node.excluded = None;
         for call in &mut self.ledger.calls {
             call.must_survive &= self
                 .nodes
                 .iter()
                 .any(|node| node.on_disk.contains(call.dot));
         }
-        self.ledger.check(&self.nodes[at].store);
+        self.check_start(at);
     }
 
-    fn advance(&mut self) {
+    pub(super) fn advance(&mut self) {
         self.elapsed = self.elapsed + Micros::from_millis(60);
-        (0..self.nodes.len()).for_each(|at| self.commit(at, true));
+        (0..self.nodes.len()).for_each(|at| self.commit(at));
+        self.intrude();
         while let Some((from, to, bytes)) = self.network.next(self.elapsed) {
             let node = &mut self.nodes[to];
             if node.is_cut_off || self.cuts.contains(&(from, to)) {
                 continue;
             }
-            op!(
+            let is_stranger = node.is_named && node.excluded == Some(from);
+            match op!(
                 node.store,
                 receive(node.clock + self.elapsed, id(from).node, &bytes)
-            )
-            .unwrap();
-            if let Some(trap) = self.trap.take_if(|trap| trap.kind == kind_of(&bytes)) {
+            ) {
+                Ok(()) => assert!(!is_stranger),
+                Err(TagStoreError::NotMember { .. }) if is_stranger => {}
+                Err(TagStoreError::ForeignPeer { .. })
+                    if self.naming == Naming::Adopting && !node.is_named => {}
+                Err(error) => panic!("{error}"),
+            }
+            self.check_version(to);
+            if let Some(trap) = self
+                .trap
+                .take_if(|trap| kinds_of(&bytes).contains(&trap.kind))
+            {
                 self.spring(trap, from, to);
             }
         }
     }
 
+    pub(super) fn until(&mut self, failure: &str, mut is_done: impl FnMut(&mut Self) -> bool) {
+        let succeeds = (0..3_000).any(|_| {
+            self.advance();
+            is_done(self)
+        });
+        let statuses: Vec<_> = self.nodes.iter().map(|node| node.store.status()).collect();
+        assert!(
+            succeeds,
+            "{failure}, while {:?} are cut: {statuses:?}",
+            self.cuts
+        );
+    }
+
     /// Nodes that are connected through links that work both ways converge, whatever the other links do.
     fn converge_around_cuts(&mut self) {
         self.network.loss_permille = 0;
-        self.nodes
-            .iter_mut()
-            .for_each(|node| node.is_cut_off = false);
+        for at in 0..self.nodes.len() {
+            self.nodes[at].is_cut_off = false;
+            self.nodes[at].disk.capacity = usize::MAX;
+            self.exclude(at, None);
+        }
         self.cuts.retain(|_| self.random.chance(500));
         // A new node needs a transfer, which the trap can interrupt.
         if self.random.chance(700) {
@@ -256,23 +351,17 @@ impl World {
             self.restore(at, Vec::new());
         }
         self.set_trap(true);
-        let has_converged = (0..3_000).any(|_| {
-            while !self.is_connected() {
-                let cut = *self
+        self.until("the nodes differ", |world| {
+            while !world.is_connected() {
+                let cut = *world
                     .cuts
                     .iter()
-                    .nth(self.random.index(self.cuts.len()))
+                    .nth(world.random.index(world.cuts.len()))
                     .unwrap();
-                self.cuts.remove(&cut);
+                world.cuts.remove(&cut);
             }
-            self.advance();
-            self.have_one_version()
+            world.have_one_version()
         });
-        assert!(
-            has_converged,
-            "the nodes differ while {:?} are cut",
-            self.cuts
-        );
     }
 
     fn is_connected(&self) -> bool {
@@ -293,15 +382,12 @@ impl World {
 
     /// The network heals, and the clocks stay wrong.
     fn finish(&mut self) {
-        (self.cuts, self.trap) = (BTreeSet::new(), None);
-        let has_settled = (0..10_000).any(|_| {
-            self.advance();
-            let is_pruned = |node: &Node| node.store.replica().store().journal_len() == 0;
-            self.have_one_version() && self.nodes.iter().all(is_pruned)
-        });
-        assert!(
-            has_settled,
-            "the nodes differ, or keep tombstones that all have confirmed"
+        (self.cuts, self.trap, self.intruder) = (BTreeSet::new(), None, None);
+        self.until(
+            "the nodes differ, keep tombstones, or do not know that they agree",
+            |world| {
+                world.have_one_version() && world.nodes.iter().all(|node| world.has_settled(node))
+            },
         );
         for call in self.ledger.calls.iter().filter(|call| call.must_survive) {
             assert!(
@@ -310,26 +396,43 @@ impl World {
                 call.dot
             );
         }
-        self.nodes
-            .iter()
-            .for_each(|node| self.ledger.check(&node.store));
+        for at in 0..self.nodes.len() {
+            self.read(at);
+            self.check_copies(at);
+        }
+    }
+
+    fn has_settled(&self, node: &Node) -> bool {
+        let status = node.store.status();
+        let is_named = |peer| node.is_named && self.nodes[usize::try_from(peer).unwrap()].is_named;
+        node.store.replica().store().journal_len() == 0
+            && (
+                status.is_ready,
+                status.is_erasing,
+                status.behind,
+                status.transfer,
+            ) == (true, false, 0, None)
+            && status.peers.len() + 1 == self.nodes.len()
+            && status
+                .peers
+                .iter()
+                .all(|peer| peer.lag == Some(0) && peer.is_named == is_named(peer.node.0))
+            && node.store.replica().next_deadline() > node.clock + self.elapsed
     }
 }
 
-fn version(store: &TagStore) -> &VersionVector {
-    store.replica().store().context()
-}
-
-fn kind_of(bytes: &[u8]) -> &'static str {
-    MESSAGES[match SyncMessage::decode(bytes).unwrap() {
-        SyncMessage::Delta(_) => 0,
-        SyncMessage::Full(_) => 1,
-        SyncMessage::Digest(digest) => {
-            match digest.context.to_le_bytes().strip_prefix(b"QRsignl") {
-                Some(&[number]) => 4 + usize::from(number - b'0'),
-                _ => 2,
-            }
-        }
-        _ => 3,
-    }]
+pub(super) fn open(
+    config: &ClusterConfig,
+    is_named: bool,
+    node: usize,
+    log: &[u8],
+    now: Micros,
+    random: &mut Random,
+) -> Result<TagStore, TagStoreError> {
+    let (node, random) = (id(node).node, random.next_u64().to_le_bytes());
+    if is_named {
+        TagStore::open_named(config.clone(), node, log, now, random)
+    } else {
+        TagStore::open(config.replica.clone(), node, log, now, random)
+    }
 }

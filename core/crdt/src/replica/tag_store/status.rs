@@ -1,0 +1,120 @@
+//! What a node tells its operator: its readiness, its peers and its alarms.
+
+use alloc::vec::Vec;
+use core::mem;
+
+use super::TagStore;
+use super::fill::Fill;
+use super::peer::Peer;
+use crate::{Alarm, Micros, NodeId};
+
+/// The result of [`TagStore::status`]. An *event* is one mutation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TagStatus {
+    /// Whether the node has received the cluster's data. Until then it refuses writes, and its reads are incomplete.
+    ///
+    /// A node with an empty log becomes ready when it has caught up with every member that answers. Unless all do, one
+    /// of them must be ready and have data. The node then stays ready, also after a restart and while it is cut off.
+    /// Use `behind` and `peers` to judge how current it is.
+    pub is_ready: bool,
+    /// Whether the last commit has failed. Until one succeeds, a named node takes no writes from clients or peers.
+    pub is_read_only: bool,
+    /// Whether the log may still have values that [`TagStore::erase`] is to remove.
+    pub is_erasing: bool,
+    /// The number of events that this node lacks, of those that its peers have reported.
+    pub behind: u64,
+    /// While a snapshot is being received: its sender, and about what percentage of it is merged.
+    pub transfer: Option<(NodeId, u8)>,
+    /// The other members, in order.
+    pub peers: Vec<PeerStatus>,
+}
+
+/// What a [`TagStore`] knows about another member.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PeerStatus {
+    /// The member.
+    pub node: NodeId,
+    /// The number of this node's events that the member has not confirmed, or `None` before its first report.
+    pub lag: Option<u64>,
+    /// The time since the member last answered, or since this node started.
+    pub silence: Micros,
+    /// Whether the member is known to have the cluster's name.
+    pub is_named: bool,
+}
+
+impl TagStore {
+    /// Returns whether this node is ready, and how far it and its peers are behind.
+    pub fn status(&self) -> TagStatus {
+        let own = self.store().context();
+        let mut reported = own.clone();
+        self.members()
+            .filter_map(|(_, peer)| peer.version())
+            .for_each(|version| reported.join(version));
+        let status = |(node, peer): (NodeId, &Peer)| PeerStatus {
+            node,
+            lag: peer.version().map(|version| own.excess_over(version)),
+            silence: peer.silence(self.uptime),
+            is_named: peer.session().is_some(),
+        };
+        TagStatus {
+            is_ready: self.log.is_filled(),
+            is_read_only: self.log.is_failing(),
+            is_erasing: self.log.is_erasing(),
+            behind: reported.excess_over(own),
+            transfer: self.fill.as_ref().map(Fill::progress),
+            peers: self.members().map(status).collect(),
+        }
+    }
+
+    /// Returns a problem that needs an operator. After each commit, call it until it returns `None`.
+    ///
+    /// A store without a name keeps only its latest alarm.
+    pub fn take_alarm(&mut self) -> Option<Alarm> {
+        self.alarms.pop_front()
+    }
+
+    /// Queues an alarm in place of an earlier one about the same problem, which bounds the queue.
+    pub(super) fn raise(&mut self, alarm: Alarm) {
+        let problem = |alarm: &Alarm| match *alarm {
+            Alarm::SilentPeer { node, .. } | Alarm::DuplicateNode { node } => {
+                (mem::discriminant(alarm), Some(node))
+            }
+            _ => (mem::discriminant(alarm), None),
+        };
+        self.alarms
+            .retain(|earlier| self.config.is_named() && problem(earlier) != problem(&alarm));
+        self.alarms.push_back(alarm);
+    }
+
+    /// The other members. A store without a name also answers nodes that are none.
+    pub(super) fn members(&self) -> impl Iterator<Item = (NodeId, &Peer)> {
+        self.peers
+            .iter()
+            .filter(|(node, _)| self.config.members.contains(node))
+            .map(|(&node, peer)| (node, peer))
+    }
+
+    pub(super) fn update_readiness(&mut self) {
+        if self.log.is_filled() {
+            return;
+        }
+        let (mut has_source, mut has_all) = (false, true);
+        for peer in self.peers.values() {
+            match peer.goal() {
+                Some(goal) if self.store().context().covers(&goal.version) => {
+                    has_source |= goal.is_ready;
+                }
+                // The ready peer that it has caught up with may come from an old backup.
+                Some(_) if peer.silence(self.uptime) < self.config.peer_timeout => return,
+                None if peer.silence(self.uptime) < self.config.patience() => return,
+                _ => has_all = false,
+            }
+        }
+        // Two empty nodes must not take each other for the cluster while a third, which has the data, is down.
+        if has_source || has_all {
+            self.log.set_filled();
+        }
+    }
+}

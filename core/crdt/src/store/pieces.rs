@@ -1,0 +1,365 @@
+//! A snapshot of a store, cut into pieces of a bounded size, and merged one piece at a time.
+//!
+//! Unlike the batches of `cut`, pieces need no tombstones and can end anywhere. In return, a store is inconsistent
+//! between the first piece and the last, so merge them into a copy that nobody reads.
+//!
+//! A *budget* limits the work of a call. It counts bytes of paths and payloads, and [`EVENT`] for each event.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use super::{Store, journal};
+use crate::text::Span;
+use crate::{ApplyError, Delta, Dot, Live, MergeReport, Path, PathRef, ReplicaId, VersionVector};
+
+/// The budget for handling an event, apart from its bytes.
+const EVENT: usize = 32;
+
+/// The pieces come in the order of these variants, and tombstones before live events.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Piece {
+    Begin {
+        /// The version that the receiver must have.
+        since: VersionVector,
+        /// The snapshot's version.
+        upto: VersionVector,
+        /// The snapshot's pruning horizon.
+        floor: VersionVector,
+        /// At least the number of live events that follow.
+        events: u64,
+    },
+    /// Dots within `upto` that are not live. They replace pruned tombstones that the receiver has not seen.
+    Gaps(Vec<Span>),
+    /// Tombstones or live events after `since`. The delta's vectors only bound their dots.
+    Events(Delta),
+    End,
+}
+
+/// Cuts a snapshot into pieces.
+#[derive(Debug)]
+pub(crate) struct Cutter {
+    snapshot: Store,
+    since: VersionVector,
+    stages: &'static [Stage],
+    /// The authors that the first stage has not finished, each with the last counter that it has handled.
+    authors: VecDeque<(ReplicaId, u64)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stage {
+    Begin,
+    Gaps,
+    Tombstones,
+    Live,
+    End,
+}
+
+/// Merges the pieces that follow [`Piece::Begin`].
+#[derive(Debug)]
+pub(crate) struct Merger {
+    upto: VersionVector,
+    floor: VersionVector,
+    last_tombstone: Option<Dot>,
+    last_live: Option<Dot>,
+    /// Dots that are still to be removed. One gap can hold millions of live events here.
+    removals: VecDeque<Span>,
+    /// Whether the events are sorted by path only at the end.
+    sorts_last: bool,
+}
+
+impl Store {
+    /// Returns a copy that shares the memory of the events until either store changes them. O(n / 100).
+    pub(crate) fn snapshot(&mut self) -> Self {
+        self.live.freeze();
+        self.clone()
+    }
+}
+
+impl Live<'_> {
+    fn cost(self) -> usize {
+        EVENT + self.path.as_bytes().len() + self.payload.len()
+    }
+}
+
+impl Delta {
+    /// The budget for merging the delta.
+    pub(crate) fn cost(&self) -> usize {
+        let live = self.live.iter().map(|event| Live::from(event).cost());
+        let tombstones = self.records.iter().map(journal::bytes);
+        EVENT * (1 + self.upto.len()) + live.chain(tombstones).sum::<usize>()
+    }
+}
+
+impl Cutter {
+    /// Cuts what a replica lacks that has at least the version `since`.
+    pub(crate) fn since(snapshot: Store, since: &VersionVector) -> Self {
+        let mut cutter = Self::for_empty_store(snapshot);
+        cutter.since = since.meet(&cutter.snapshot.context);
+        if !cutter.snapshot.reaches(since) {
+            cutter.stages = &[
+                Stage::Begin,
+                Stage::Gaps,
+                Stage::Tombstones,
+                Stage::Live,
+                Stage::End,
+            ];
+        }
+        cutter
+    }
+
+    /// Cuts the whole snapshot, for a store that certainly has nothing to remove.
+    pub(crate) fn for_empty_store(snapshot: Store) -> Self {
+        Self {
+            snapshot,
+            since: VersionVector::new(),
+            stages: &[Stage::Begin, Stage::Tombstones, Stage::Live, Stage::End],
+            authors: VecDeque::new(),
+        }
+    }
+
+    pub(crate) fn is_done(&self) -> bool {
+        self.stages.is_empty()
+    }
+
+    /// Returns the next piece, unless the budget is used up. A piece exceeds it by at most one event.
+    pub(crate) fn next(&mut self, budget: &mut usize) -> Option<Piece> {
+        let (stage, later) = self.stages.split_first().filter(|_| *budget > 0)?;
+        let piece = match stage {
+            Stage::Begin => Piece::Begin {
+                since: self.since.clone(),
+                upto: self.snapshot.context.clone(),
+                floor: self.snapshot.floor.clone(),
+                events: self
+                    .snapshot
+                    .context
+                    .excess_over(&self.since)
+                    .min(self.snapshot.live_len() as u64),
+            },
+            Stage::Gaps => Piece::Gaps(self.gaps(budget)),
+            Stage::Tombstones | Stage::Live => Piece::Events(self.events(*stage, budget)),
+            Stage::End => Piece::End,
+        };
+        if self.authors.is_empty() {
+            self.stages = later;
+            let context = &self.snapshot.context;
+            match later.first() {
+                // Not only up to `since`: the receiver may have merged more by the time the pieces arrive.
+                Some(Stage::Gaps) => self.authors.extend(context.beyond(&VersionVector::new())),
+                Some(Stage::Tombstones | Stage::Live) => {
+                    self.authors.extend(context.beyond(&self.since));
+                }
+                _ => {}
+            }
+        }
+        Some(piece)
+    }
+
+    fn gaps(&mut self, budget: &mut usize) -> Vec<Span> {
+        let mut gaps = Vec::new();
+        while let Some(&mut (replica, ref mut done)) = self.authors.front_mut() {
+            let gap = |after: u64, last| {
+                (after < last).then(|| Span {
+                    replica,
+                    first: after + 1,
+                    last,
+                })
+            };
+            for dot in self.snapshot.live.names_above(replica, *done) {
+                let before = gap(*done, dot.counter - 1);
+                *budget = budget.saturating_sub(before.map_or(1, |_| EVENT));
+                gaps.extend(before);
+                *done = dot.counter;
+                if *budget == 0 {
+                    return gaps;
+                }
+            }
+            gaps.extend(gap(*done, self.snapshot.context.get(replica)));
+            self.authors.pop_front();
+        }
+        gaps
+    }
+
+    fn events(&mut self, stage: Stage, budget: &mut usize) -> Delta {
+        let mut delta = Delta::default();
+        while let Some(&mut (replica, ref mut done)) = self.authors.front_mut() {
+            let from = *done;
+            let mut fits = |dot: Dot, cost| {
+                let has_room = *budget > 0;
+                if has_room {
+                    *budget = budget.saturating_sub(cost);
+                    *done = dot.counter;
+                }
+                has_room
+            };
+            if stage == Stage::Live {
+                let events = self.snapshot.live.above(replica, from);
+                delta.live.extend(
+                    events
+                        .take_while(|it| fits(it.dot, it.cost()))
+                        .map(Into::into),
+                );
+            } else {
+                let tombstones = self.snapshot.journal.above(replica, from);
+                delta.records.extend(
+                    tombstones
+                        .take_while(|it| fits(it.dot, journal::bytes(it)))
+                        .cloned(),
+                );
+            }
+            if *done > from {
+                delta.since.raise(replica, from);
+                delta.upto.raise(replica, *done);
+            }
+            if *budget == 0 {
+                break;
+            }
+            self.authors.pop_front();
+        }
+        delta
+    }
+}
+
+impl Merger {
+    /// Starts with the fields of [`Piece::Begin`]. Nothing else may change `store` until the merge is finished.
+    pub(crate) fn begin(
+        store: &Store,
+        since: VersionVector,
+        upto: VersionVector,
+        floor: &VersionVector,
+    ) -> Result<Self, ApplyError> {
+        // The pieces omit these events, so the store would count them as seen and never get them.
+        if !store.context.covers(&since) {
+            let have = store.context.clone();
+            return Err(ApplyError::Gap { since, have });
+        }
+        // The horizon must rise only where tombstones that this store has not seen are missing from the pieces.
+        let unseen = floor
+            .beyond(&store.context)
+            .map(|(author, _)| (author, floor.get(author)));
+        Ok(Self {
+            floor: unseen.collect(),
+            upto,
+            last_tombstone: None,
+            last_live: None,
+            removals: VecDeque::new(),
+            sorts_last: false,
+        })
+    }
+
+    /// Merges all remaining pieces in one step. Into an empty store, that is several times as fast.
+    pub(crate) fn merge_all<E: From<ApplyError>>(
+        mut self,
+        store: &mut Store,
+        pieces: impl Iterator<Item = Result<Piece, E>>,
+    ) -> Result<(), E> {
+        self.sorts_last = store.live_len() == 0;
+        let mut unlimited = usize::MAX;
+        for piece in pieces {
+            match piece? {
+                Piece::Gaps(gaps) => self.add_gaps(gaps)?,
+                Piece::Events(events) => {
+                    self.add_events(store, &events, &mut MergeReport::default())?;
+                }
+                Piece::Begin { .. } | Piece::End => {}
+            }
+        }
+        if self.sorts_last {
+            store.live.sort();
+        }
+        self.remove(store, &mut unlimited, &mut |_| {});
+        Ok(self.finish(store)?)
+    }
+
+    pub(crate) fn add_gaps(&mut self, gaps: Vec<Span>) -> Result<(), ApplyError> {
+        // The sender cannot know that an event was removed unless it has seen the event.
+        gaps.iter().try_for_each(|gap| self.check_seen(gap.end()))?;
+        self.removals.extend(gaps);
+        Ok(())
+    }
+
+    /// Adds the events of a decoded piece, whose dots are therefore in order.
+    pub(crate) fn add_events(
+        &mut self,
+        store: &mut Store,
+        piece: &Delta,
+        report: &mut MergeReport,
+    ) -> Result<(), ApplyError> {
+        store.refuse_text(&piece.live)?;
+        if !self.upto.covers(&piece.upto) {
+            return Err(ApplyError::CrossedBounds);
+        }
+        let tombstones = store.unseen(&piece.records, |record| record.dot);
+        for tombstone in &tombstones {
+            advance(&mut self.last_tombstone, tombstone.dot)?;
+            self.add_gaps(tombstone.kills.iter().copied().map(Span::of).collect())?;
+        }
+        store.remember(&tombstones);
+        // An event that the store has seen may have been removed here, and must not come back.
+        for event in store.unseen(&piece.live, |event| event.dot) {
+            advance(&mut self.last_live, event.dot)?;
+            if self.sorts_last {
+                store.live.admit(event.into());
+            } else {
+                store.insert(event, report);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether [`remove`](Self::remove) has work to do before the next piece.
+    pub(crate) fn has_removals(&self) -> bool {
+        !self.removals.is_empty()
+    }
+
+    /// Removes events that the pieces so far have named, and passes their paths to `removed`.
+    pub(crate) fn remove(
+        &mut self,
+        store: &mut Store,
+        budget: &mut usize,
+        removed: &mut dyn FnMut(PathRef<'_>),
+    ) -> MergeReport {
+        let mut report = MergeReport::default();
+        while let Some(span) = self.removals.front_mut().filter(|_| *budget > 0) {
+            *budget = budget.saturating_sub(EVENT);
+            let next = store.live.above(span.replica, span.first - 1).next();
+            let Some(live) = next.filter(|live| live.dot.counter <= span.last) else {
+                self.removals.pop_front();
+                continue;
+            };
+            *budget = budget.saturating_sub(live.cost());
+            span.first = live.dot.counter;
+            removed(live.path);
+            store.kill_all(&[span.start()], &Path::root(), &mut report);
+        }
+        report
+    }
+
+    /// Makes the store consistent again, after [`Piece::End`].
+    pub(crate) fn finish(&self, store: &mut Store) -> Result<(), ApplyError> {
+        // Such an event would stay live for good, because its tombstone counts as seen from now on.
+        let revived = (self.upto.beyond(&store.context))
+            .flat_map(|(author, seen)| store.journal.above(author, seen))
+            .flat_map(|tombstone| tombstone.kills.iter().copied())
+            .find(|&dot| store.get(dot).is_some());
+        if let Some(dot) = revived {
+            return Err(ApplyError::KilledLive { dot });
+        }
+        store.context.join(&self.upto);
+        store.raise_floor(&self.floor);
+        Ok(())
+    }
+
+    fn check_seen(&self, dot: Dot) -> Result<(), ApplyError> {
+        self.upto
+            .contains(dot)
+            .then_some(())
+            .ok_or(ApplyError::OutsideContext { dot })
+    }
+}
+
+/// The store keeps each author's events in order, and could not find one that came late.
+fn advance(last: &mut Option<Dot>, dot: Dot) -> Result<(), ApplyError> {
+    (last.replace(dot) < Some(dot))
+        .then_some(())
+        .ok_or(ApplyError::OutOfOrder { dot })
+}

@@ -1,0 +1,78 @@
+//! Freeing the memory of removed events a page at a time, for a store that must not pause.
+//!
+//! Any store moves all of its events at once when half of its memory is wasted. Moving them one by one costs more in
+//! all, but keeps a store from reaching that point.
+
+use super::Store;
+
+/// The bytes of pages to visit for each byte that was removed. A round ends before the waste has grown by much.
+const PACE: usize = 8;
+
+/// The position of a walk that goes round all pages.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Repacker {
+    row: usize,
+    page: usize,
+    /// The store's wasted bytes that the walk has made up for.
+    paid: usize,
+}
+
+impl Repacker {
+    /// Does work in proportion to the removals since the last call, but at most for `limit` bytes of them.
+    pub(crate) fn run(&mut self, store: &mut Store, limit: usize) {
+        let live = &mut store.live;
+        let mut budget = live.dots().wasted().saturating_sub(self.paid).min(limit) * PACE;
+        while budget > 0 && live.dots().wasted() > live.dots().used() / 3 {
+            let visited = live.repack(self.row, self.page);
+            self.page += 1;
+            if visited.is_none() {
+                (self.row, self.page) = ((self.row + 1) % live.dots().rows().max(1), 0);
+            }
+            budget = budget.saturating_sub(visited.unwrap_or(0) + size_of::<super::page::Page>());
+        }
+        self.paid = live.dots().wasted();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec;
+
+    use super::*;
+    use crate::{Micros, NodeId, Path, Random, ReplicaId, Write};
+
+    #[test]
+    fn the_waste_stays_low_and_the_contents_stay_the_same() {
+        let (mut random, mut repacker) = (Random::new(1), Repacker::default());
+        let mut stores = [(); 2].map(|()| Store::new(ReplicaId::first(NodeId(1))));
+        for step in 0..60_000 {
+            let path = Path::of([random.below(6_000).to_le_bytes()]);
+            let payload = vec![7; [10, 10, 900][random.index(3)]].into();
+            let write = match random.index(10) {
+                0 => Write::Append(payload),
+                _ if step > 50_000 => Write::Remove,
+                _ => Write::Put(payload),
+            };
+            for store in &mut stores {
+                if step % 7_000 == 0 {
+                    store.begin_session(step);
+                }
+                store.record(Micros(step), &path, write.clone()).unwrap();
+            }
+            if step % 10 == 0 {
+                repacker.run(&mut stores[0], usize::MAX);
+            }
+            let dots = stores[0].live.dots();
+            assert!(
+                step < 1_000 || dots.wasted() < dots.used() * 3 / 4,
+                "step {step}"
+            );
+        }
+        assert!(stores[0] == stores[1] && stores[0].iter_by_dot().eq(stores[1].iter_by_dot()));
+        assert!(
+            stores[0]
+                .iter()
+                .all(|live| stores[0].locate(live.dot) == stores[1].locate(live.dot))
+        );
+    }
+}

@@ -1,0 +1,92 @@
+//! Copy-on-write for the pages of a store, which makes a snapshot cheap.
+//!
+//! An `Arc` alone would cost every write of every store an atomic operation. Here a value is shared only after it was
+//! frozen. WebAssembly has no thread to give a snapshot to, so it leaves this code out, and a snapshot copies.
+
+use core::ops::{Deref, DerefMut};
+
+#[derive(Debug)]
+pub(super) enum Shared<T> {
+    Owned(T),
+    #[cfg(not(target_family = "wasm"))]
+    Frozen(alloc::sync::Arc<T>),
+}
+
+impl<T: Clone + Default> Shared<T> {
+    /// Makes clones share the value, until one of them changes it.
+    pub(super) fn freeze(&mut self) {
+        match self {
+            #[cfg(not(target_family = "wasm"))]
+            Self::Owned(value) => *self = Self::Frozen(core::mem::take(value).into()),
+            #[cfg(not(target_family = "wasm"))]
+            Self::Frozen(_) => {}
+            #[cfg(target_family = "wasm")]
+            Self::Owned(_) => {}
+        }
+    }
+
+    #[cfg(not(target_family = "wasm"))]
+    #[cold]
+    #[inline(never)]
+    fn thaw(&mut self) -> &mut T {
+        if let Self::Frozen(value) = self {
+            *self = Self::Owned(core::mem::take(alloc::sync::Arc::make_mut(value)));
+        }
+        self
+    }
+}
+
+impl<T> Deref for Shared<T> {
+    type Target = T;
+
+    #[inline]
+    fn deref(&self) -> &T {
+        match self {
+            Self::Owned(value) => value,
+            #[cfg(not(target_family = "wasm"))]
+            Self::Frozen(value) => value,
+        }
+    }
+}
+
+impl<T: Clone + Default> DerefMut for Shared<T> {
+    #[inline]
+    fn deref_mut(&mut self) -> &mut T {
+        match self {
+            Self::Owned(value) => value,
+            #[cfg(not(target_family = "wasm"))]
+            Self::Frozen(_) => self.thaw(),
+        }
+    }
+}
+
+impl<T: Clone + Default> Clone for Shared<T> {
+    fn clone(&self) -> Self {
+        match self {
+            Self::Owned(value) => Self::Owned(value.clone()),
+            #[cfg(not(target_family = "wasm"))]
+            Self::Frozen(value) => Self::Frozen(alloc::sync::Arc::clone(value)),
+        }
+    }
+
+    /// Keeps the memory that it has.
+    fn clone_from(&mut self, other: &Self) {
+        match other {
+            Self::Owned(value) => (**self).clone_from(value),
+            #[cfg(not(target_family = "wasm"))]
+            Self::Frozen(_) => *self = other.clone(),
+        }
+    }
+}
+
+impl<T: Default> Default for Shared<T> {
+    fn default() -> Self {
+        Self::Owned(T::default())
+    }
+}
+
+impl<T> From<T> for Shared<T> {
+    fn from(value: T) -> Self {
+        Self::Owned(value)
+    }
+}
