@@ -16,8 +16,8 @@ type Contents = BTreeMap<Vec<u8>, (Value, Option<Tag>)>;
 pub(super) struct Clients {
     /// By the last event of each write: the version of its node after it.
     writes: BTreeMap<Dot, VersionVector>,
-    /// Each with the version of its node when that returned it.
-    pub(super) tokens: Vec<(WriteToken, VersionVector)>,
+    /// Each with the last event and the version of its node when that returned it.
+    pub(super) tokens: Vec<(WriteToken, Dot, VersionVector)>,
     snapshot: Option<(TagSnapshot, Contents)>,
 }
 
@@ -26,6 +26,7 @@ pub(super) struct Clients {
 pub(super) struct Reader {
     /// Follows the node by its changed keys alone.
     mirror: Contents,
+    last_written: Option<Dot>,
     checked: VersionVector,
     /// Everything that any of its disks has held.
     ever_stored: VersionVector,
@@ -80,12 +81,15 @@ impl World {
         self.clients
             .writes
             .extend(last.map(|dot| (dot, after.clone())));
+        node.reader.last_written = last.or(node.reader.last_written);
         if let Some(receipt) = receipt {
             assert_eq!(receipt.changed, changed);
             assert_eq!(node.store.has(receipt.token), Ok(true));
-            self.clients
-                .tokens
-                .push((receipt.token.to_string().parse().unwrap(), after));
+            self.clients.tokens.push((
+                receipt.token.to_string().parse().unwrap(),
+                node.reader.last_written.unwrap(),
+                after,
+            ));
         }
     }
 
@@ -194,13 +198,16 @@ impl World {
             self.check_erased(at);
         }
         let recent = self.clients.tokens.iter().rev().nth(self.random.index(30));
-        if let Some((token, needed)) = recent.filter(|_| self.naming == Naming::Named) {
+        if let Some((token, dot, needed)) = recent {
             let store = &self.nodes[at].store;
-            assert_eq!(store.has(*token), Ok(version(store).covers(needed)));
+            assert!(
+                self.naming != Naming::Named
+                    || store.has(*token) == Ok(version(store).covers(needed))
+            );
             let holders = self
                 .nodes
                 .iter()
-                .filter(|node| node.reader.ever_stored.covers(needed));
+                .filter(|node| node.reader.ever_stored.contains(*dot));
             assert!(store.copies(*token).unwrap() <= holders.count());
         }
     }
@@ -225,7 +232,7 @@ impl World {
     /// Once the nodes agree, a write has a copy on all of them or on none.
     pub(super) fn check_copies(&self, at: usize) {
         let store = &self.nodes[at].store;
-        for (token, _) in &self.clients.tokens {
+        for (token, ..) in &self.clients.tokens {
             let copies = usize::from(store.has(*token).unwrap()) * self.nodes.len();
             assert_eq!(store.copies(*token), Ok::<_, TagStoreError>(copies));
         }

@@ -196,7 +196,7 @@ impl World {
         while self.network.next(quorate::Micros(u64::MAX)).is_some() {}
         self.restore(0, log);
         (1..self.nodes.len()).for_each(|at| self.restore(at, Vec::new()));
-        for (token, _) in self.clients.tokens.drain(..) {
+        for (token, ..) in self.clients.tokens.drain(..) {
             assert_eq!(
                 self.nodes[0].store.has(token),
                 Err(TagStoreError::ForeignToken)

@@ -250,3 +250,41 @@ fn a_snapshot_that_its_sender_starts_again_is_not_mixed_with_the_first() {
     assert!(cluster.nodes[1].store.status().transfer < Some((id(0).node, 1)));
     cluster.converge();
 }
+
+#[test]
+fn a_token_stands_for_what_a_transfer_has_brought() {
+    let mut cluster = Cluster::new(0, 3);
+    cluster.write(1, untag(0));
+    cluster.converge();
+    (cluster.nodes[1].is_down, cluster.nodes[2].is_down) = (true, true);
+    cluster.load(500);
+    cluster.nodes[1].is_down = false;
+    cluster.converge();
+    let receipt = cluster.write(1, untag(999));
+    assert_eq!(
+        (receipt.changed, cluster.nodes[2].store.has(receipt.token)),
+        (0, Ok(false))
+    );
+}
+
+#[test]
+fn a_log_that_is_replaced_with_the_first_piece_of_a_transfer_stays_readable() {
+    let mut cluster = Cluster::with(0, 2, |it| it.max_message_bytes = 16 << 10);
+    let torn = [&cluster.nodes[1].disk.log[..], b"QR"].concat();
+    cluster.load(500);
+    cluster.nodes[1] = cluster.open(1, torn);
+    cluster.until(|it| it.nodes[1].transfer_bytes > 0);
+    let node = &mut cluster.nodes[1];
+    for (_, message) in cluster.links.remove(&(0, 1)).unwrap() {
+        node.store
+            .receive(cluster.now, id(0).node, &message)
+            .unwrap();
+    }
+    // A closure cannot truncate the torn record.
+    node.store
+        .commit(cluster.now, |write| node.disk.write(write))
+        .unwrap();
+    cluster.converge();
+    cluster.restart(1);
+    assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), 500);
+}
