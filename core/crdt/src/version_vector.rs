@@ -230,6 +230,7 @@ impl VersionVector {
 const FEW: usize = 8;
 
 /// The first place at or after `from` whose replica is not below this one; those before `from` are.
+#[inline]
 fn first_from(sorted: &[(ReplicaId, u64)], from: usize, replica: ReplicaId) -> usize {
     let is_at = |at: usize| sorted.get(at).is_some_and(|entry| entry.0 == replica);
     if is_at(from) {

@@ -24,6 +24,7 @@ pub(super) fn put_follow_up(out: &mut Vec<u8>, name: u64, live: &Live<'_>, clock
 }
 
 /// Reads up to the event, and returns the number of its replica. `None`, and nothing is read, of another message.
+#[inline]
 pub(super) fn read_follow_up(reader: &mut Reader<'_>) -> Result<Option<u64>, DecodeError> {
     if !reader.ahead().starts_with(&ONE_REPLICA) {
         return Ok(None);

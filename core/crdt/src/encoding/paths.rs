@@ -159,6 +159,7 @@ impl PathBytes {
 }
 
 /// Writes a path as [`PathColumns`] does if there is no other.
+#[inline]
 pub(super) fn put_only_path(out: &mut Vec<u8>, path: &[u8]) {
     let inner = strip(path);
     let length = inner.len() + usize::from(!path.is_empty());

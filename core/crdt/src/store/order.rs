@@ -75,7 +75,7 @@ impl Order {
     /// Whether the path of the first slot there can begin with this one, as far as its head tells: most of the time
     /// that need not be looked at.
     pub(super) fn may_be_under(&self, start: Start, path: &[u8]) -> bool {
-        let Some(run) = self.leaves.get(start.leaf) else {
+        let Some(run) = self.leaves.get(start.leaf).map(|run| &**run) else {
             return false;
         };
         let is_other = |head: u32| {
@@ -133,7 +133,7 @@ impl Order {
     pub(super) fn insert_at(&mut self, keys: &impl Keys, start: Start, slot: Slot) {
         let Start { leaf, place } = start;
         let most = most(self.leaves.len());
-        match self.leaves.get_mut(leaf) {
+        match self.leaves.get_mut(leaf).map(|run| &mut **run) {
             None => self.insert_leaf(keys, leaf, Run::of(keys, [slot])),
             Some(run) if run.entries.len() >= most => {
                 self.insert_into_full(keys, start, slot);

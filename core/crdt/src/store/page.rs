@@ -85,9 +85,10 @@ impl Page {
     #[inline]
     pub(super) fn push(&mut self, live: &Live<'_>) -> Option<usize> {
         let above = u32::try_from(live.dot.counter.checked_sub(self.first.counter)?).ok()?;
-        let start = u16::try_from(self.bytes.len()).ok()?;
-        let place = self.len();
-        let follows = self.entries.last().is_none_or(|last| last.above < above);
+        let (entries, bytes) = (&mut *self.entries, &mut *self.bytes);
+        let start = u16::try_from(bytes.len()).ok()?;
+        let place = entries.len();
+        let follows = entries.last().is_none_or(|last| last.above < above);
         if !follows || place == PAGE || self.long_path > 0 {
             return None;
         }
@@ -96,15 +97,15 @@ impl Page {
         if shape == LONG {
             self.long_path = path.len();
         }
-        self.entries.push(Entry {
+        entries.push(Entry {
             at: live.at,
             above,
             start,
             shape,
         });
-        self.bytes.extend_from_slice(path);
+        bytes.extend_from_slice(path);
         if !live.payload.is_empty() {
-            self.bytes.extend_from_slice(live.payload);
+            bytes.extend_from_slice(live.payload);
         }
         self.live += 1;
         Some(place)
@@ -167,8 +168,9 @@ impl Page {
     /// The first place whose counter lies above a bound.
     #[inline]
     pub(super) fn first_above(&self, bound: u64) -> usize {
+        let entries = &self.entries[..];
         bound.checked_sub(self.first.counter).map_or(0, |bound| {
-            first_above(self.len(), |place| self.entries[place].above.into(), bound)
+            first_above(entries.len(), |place| entries[place].above.into(), bound)
         })
     }
 
@@ -185,25 +187,34 @@ impl Page {
 
     #[inline]
     pub(super) fn path(&self, place: usize) -> &[u8] {
-        let Entry { start, shape, .. } = self.entries[place];
-        let len = match shape & LONG {
+        let entry = self.entries[place];
+        &self.bytes[entry.start.into()..][..self.path_len(entry)]
+    }
+
+    #[inline]
+    fn path_len(&self, entry: Entry) -> usize {
+        match entry.shape & LONG {
             LONG => self.long_path,
             len => len.into(),
-        };
-        &self.bytes[start.into()..][..len]
+        }
     }
 
     #[inline]
     pub(super) fn get(&self, place: usize) -> Live<'_> {
-        let path = self.path(place);
-        let start = usize::from(self.entries[place].start) + path.len();
-        let next = self.entries.get(place + 1);
-        let end = next.map_or(self.bytes.len(), |next| next.start.into());
+        let (entries, bytes) = (&self.entries[..], &self.bytes[..]);
+        let entry = entries[place];
+        let end = entries
+            .get(place + 1)
+            .map_or(bytes.len(), |next| next.start.into());
+        let (path, payload) = bytes[entry.start.into()..end].split_at(self.path_len(entry));
         Live {
-            dot: self.name(place),
-            at: self.time(place),
+            dot: Dot::new(
+                self.first.replica,
+                self.first.counter + u64::from(entry.above),
+            ),
+            at: entry.at,
             path: PathRef::trusted(path),
-            payload: &self.bytes[start..end],
+            payload,
         }
     }
 

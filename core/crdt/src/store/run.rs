@@ -102,6 +102,7 @@ impl Run {
     ///
     /// A binary search would wait for one line of memory after the other. The first entries of the lines are read
     /// all at once.
+    #[inline]
     fn first_from(&self, head: u32) -> usize {
         // Counting needs vector instructions to be the faster way.
         if cfg!(target_family = "wasm") {
@@ -167,6 +168,7 @@ impl Run {
         first + beyond.expect("every live slot is in its leaf")
     }
 
+    #[inline]
     pub(super) fn insert(&mut self, keys: &impl Keys, place: Place, slot: Slot) {
         let Place { at, head } = place;
         if self.entries.len() == self.entries.capacity() {
