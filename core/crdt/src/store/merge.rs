@@ -60,6 +60,10 @@ impl Store {
             for record in self.put_all(other.live_beyond(&seen), &records, &mut report) {
                 self.kill_all(&record.kills, &record.path, &mut report);
             }
+            if records.is_empty() {
+                self.context.join(&other.context);
+                return Ok(report);
+            }
         } else {
             self.join_whole(other, &mut report);
         }

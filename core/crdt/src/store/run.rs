@@ -130,7 +130,17 @@ impl Run {
         let Some(last) = begun.checked_sub(1) else {
             return 0;
         };
-        last * LINE + lines[last].iter().filter(|entry| is_before(entry)).count()
+        // The same in two steps within the line, whose first entry is known to lie before.
+        let quarters = lines[last].as_chunks::<4>().0;
+        let quarter = quarters[1..]
+            .iter()
+            .filter(|quarter| is_before(&quarter[0]))
+            .count();
+        let within = quarters[quarter][1..]
+            .iter()
+            .filter(|entry| is_before(entry))
+            .count();
+        last * LINE + 4 * quarter + within + 1
     }
 
     /// Behind everything that lies before what is looked for.

@@ -1,4 +1,4 @@
-//! What this process and one other have told each other: their versions, and the state of a transfer.
+//! The connection to one process: the reported versions, and the state of a transfer.
 //!
 //! A version vector grows with every restart, so a report has only the counters that changed lately, and their total.
 //! The version of one process never falls. The receiver can therefore join all reports, and has the exact version

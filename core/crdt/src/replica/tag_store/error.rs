@@ -1,4 +1,4 @@
-//! What a tag store refuses.
+//! The errors of a tag store.
 
 use alloc::string::String;
 

@@ -1,4 +1,4 @@
-//! Who is behind a node ID: whether it has the cluster's name, which process it is, and whether it answers.
+//! The state of one peer: whether it has the cluster's name, which process it is, and whether it answers.
 //!
 //! Each process has a random session ID, and sends heartbeats with it. The one that echoes our latest heartbeat is the
 //! one that receives our messages, so only it gets a [`Connection`]. A late message from before a restart, or one from

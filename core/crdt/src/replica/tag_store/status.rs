@@ -1,4 +1,4 @@
-//! What a node tells its operator: its readiness, its peers and its alarms.
+//! A node's readiness, the lag of its peers, and its alarms.
 
 use alloc::vec::Vec;
 use core::mem;

@@ -1,4 +1,4 @@
-//! What an operator does to the simulated stores, rightly and wrongly, and the alarms that must follow.
+//! An operator's actions and mistakes, and the alarms that must follow.
 
 use quorate::crdt::{Alarm, TagStore, TagStoreError, VersionVector};
 use quorate_testing::op;

@@ -1,4 +1,4 @@
-//! What a named cluster sends, and how long it takes, to fill a node or to keep it current.
+//! The bytes and the time that a named cluster needs to fill a node, or to keep it current.
 
 use quorate::Micros;
 use quorate::crdt::keyspace::Operation;
