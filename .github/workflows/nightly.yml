@@ -59,7 +59,7 @@ jobs:
           - rust: "1.88"
             arguments: -p quorate -p quorate-host -p quorate-simtest --features quorate/serde,quorate/hmac
           - rust: "1.89"
-            arguments: -p quorate-cli -p quorate-client -p quorate-node --features quorate-client/tls,quorate-node/tls
+            arguments: -p quorate-cli -p quorate-client -p quorate-node -p quorate-tags --features quorate-client/tls,quorate-node/tls
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup

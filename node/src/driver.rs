@@ -15,8 +15,9 @@ use tokio::time::{self, Instant};
 
 use crate::config::micros;
 use crate::machine::{Machine, Query, Work};
-use crate::net::{Connection, Network};
+use crate::net::Network;
 use crate::storage::Storage;
+use crate::transport::Connection;
 
 /// The number of events at which links and threads wait for the driver.
 const MAX_EVENTS: usize = 256;

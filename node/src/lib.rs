@@ -43,6 +43,8 @@
 //! `docs/guides/operating-raft.md` covers membership changes, upgrades and backups. For a state in a database,
 //! implement [`StateStore`], as `examples/database` does.
 //!
+//! With the feature `tags`, the module `tags` runs a replicated tag store on the same transport, without Raft.
+//!
 //! # Tasks and threads
 //!
 //! All decisions are made by [`quorate_host`], which has no I/O. This crate moves its bytes.
@@ -73,8 +75,11 @@ mod net;
 mod node;
 mod start;
 mod storage;
+#[cfg(feature = "tags")]
+pub mod tags;
 #[cfg(feature = "tls")]
 mod tls;
+mod transport;
 
 pub use config::Config;
 pub use error::{Error, StartError};

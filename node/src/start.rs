@@ -43,7 +43,13 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
     let options = options::<M>(&config)?;
     // A wrong certificate must be refused before a restore writes to the directory.
     #[cfg(feature = "tls")]
-    let tls = Tls::new(&config, matches!(mode, Mode::Open))?.map(Arc::new);
+    let tls = Tls::new(
+        config.tls.as_ref(),
+        &config.listen,
+        config.own_address(),
+        matches!(mode, Mode::Open),
+    )?
+    .map(Arc::new);
     let (id, max_requests) = (options.raft.id, options.max_requests);
     let election_timeout = Duration::from_micros(options.raft.election_timeout.0);
     let settings = config.clone();

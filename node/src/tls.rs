@@ -20,7 +20,6 @@ use tokio_rustls::rustls::{
 };
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
-use crate::config::Config;
 use crate::error::StartError;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -51,18 +50,24 @@ pub(crate) struct Tls {
 }
 
 impl Tls {
-    pub(crate) fn new(config: &Config, is_restart: bool) -> Result<Option<Self>, StartError> {
-        let Some(pem) = &config.tls else {
+    /// `advertised` is the address at which the peers dial this node, if that is configured.
+    pub(crate) fn new(
+        pem: Option<&Pem>,
+        listen: &str,
+        advertised: Option<&String>,
+        is_restart: bool,
+    ) -> Result<Option<Self>, StartError> {
+        let Some(pem) = pem else {
             return Ok(None);
         };
-        let address = config.own_address().unwrap_or(&config.listen);
+        let address = advertised.map_or(listen, String::as_str);
         let is_wildcard = address
             .parse()
             .is_ok_and(|it: SocketAddr| it.ip().is_unspecified());
         let tls = Self {
             current: watch::Sender::new(Credentials::new(pem).map_err(invalid)?),
             host: host_of(address).ok().filter(|_| !is_wildcard),
-            is_host_configured: config.own_address().is_some(),
+            is_host_configured: advertised.is_some(),
             is_in_doubt: AtomicBool::new(false),
         };
         if let Some(doubt) = tls.check(&tls.current.borrow())? {
@@ -116,7 +121,9 @@ impl Tls {
                     Some(seconds) => format!("expires in {} hours", seconds / 3600),
                     None => "has expired".into(),
                 };
-                tracing::warn!("this node's certificate {expiry}: renew it, and call `set_tls`");
+                tracing::warn!(
+                    "this node's certificate {expiry}: renew it, and restart or call `set_tls`"
+                );
             }
             let _ = tokio::time::timeout(DAY, current.changed()).await;
         }

@@ -11,10 +11,10 @@ use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, BufReader, BufWriter};
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::time;
 
-use super::connect::Connection;
 use super::transfer::{self, Offer, Receiver};
-use super::wire::{BUFFER_BYTES, Key, Packet, invalid, kind};
-use super::{Context, SILENT_TIMEOUTS};
+use super::{Context, kind};
+use crate::transport::wire::{BUFFER_BYTES, Key, Packet, invalid};
+use crate::transport::{Connection, SILENT_INTERVALS};
 
 /// The length of the send queue at which the host starts to drop messages. This is what bounds the queue.
 const CONGESTED_BYTES: usize = 32 << 20;
@@ -189,7 +189,7 @@ impl Task {
     /// Fails when the peer is silent. It counts intervals instead of time, so a pause of this process counts once.
     async fn keep_alive(&self) -> io::Result<Infallible> {
         let mut silent = 0;
-        while silent < SILENT_TIMEOUTS {
+        while silent < SILENT_INTERVALS {
             time::sleep(self.context.election_timeout).await;
             self.outbox.push(kind::KEEPALIVE, Vec::new());
             let has_heard = self.has_heard.swap(false, Ordering::Relaxed);

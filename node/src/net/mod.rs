@@ -1,13 +1,7 @@
-//! The transport: authenticated TCP connections between nodes.
-//!
-//! [`connect`] dials and accepts, [`handshake`] authenticates, and [`wire`] signs each packet. A [`link`] then carries
-//! the host's frames, and [`transfer`] streams snapshots between them.
+//! Raft's use of the transport. A [`link`] carries the host's frames, and [`transfer`] streams snapshots between them.
 
-mod connect;
-mod handshake;
 mod link;
 mod transfer;
-mod wire;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,18 +14,28 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time;
-use tracing::Instrument;
 
-pub(crate) use self::connect::Connection;
 use self::link::Link;
-use crate::config::{Config, Secret};
+use crate::config::Config;
 use crate::directory::Directory;
-use crate::driver::Events;
+use crate::driver::{Event, Events};
 #[cfg(feature = "tls")]
 use crate::tls::Tls;
+use crate::transport::{Connection, Endpoint, Settings, connect, spawn};
 
-/// A connection that is silent for this many election timeouts is dead.
-const SILENT_TIMEOUTS: u32 = 8;
+const PROTOCOL: [u8; 8] = *b"quorate\x01";
+
+/// The packet types of a link. All others are the host's [frames](quorate_host::Frame).
+mod kind {
+    /// Starts a snapshot: its size in 8 big-endian bytes, and the Raft message that announces it.
+    pub(super) const SNAPSHOT: u8 = 1;
+    /// The next bytes of the snapshot.
+    pub(super) const PIECE: u8 = 2;
+    /// The receiver has written one more piece.
+    pub(super) const PIECE_WRITTEN: u8 = 254;
+    /// The sender is alive.
+    pub(super) const KEEPALIVE: u8 = 255;
+}
 
 /// The driver's side of the transport. Dropping it ends all of its tasks.
 #[derive(Debug)]
@@ -53,9 +57,7 @@ pub(crate) struct Network {
 /// What the tasks of the transport share.
 #[derive(Debug)]
 struct Context {
-    secrets: Vec<Secret>,
-    #[cfg(feature = "tls")]
-    tls: Option<Arc<Tls>>,
+    settings: Settings,
     election_timeout: Duration,
     directory: Arc<Directory>,
     events: Events,
@@ -74,9 +76,13 @@ impl Network {
         events: Events,
     ) -> Self {
         let context = Context {
-            secrets: config.secrets,
-            #[cfg(feature = "tls")]
-            tls,
+            settings: Settings {
+                protocol: PROTOCOL,
+                secrets: config.secrets,
+                #[cfg(feature = "tls")]
+                tls,
+                interval: election_timeout,
+            },
             election_timeout,
             directory,
             events,
@@ -102,7 +108,7 @@ impl Network {
         let accept = connect::accept(listener, Arc::clone(&self.context));
         spawn(&mut self.connectors, accept);
         #[cfg(feature = "tls")]
-        if let Some(tls) = &self.context.tls {
+        if let Some(tls) = &self.context.settings.tls {
             spawn(&mut self.connectors, Arc::clone(tls).watch_expiry());
         }
         self.update_dialers();
@@ -199,8 +205,24 @@ impl Network {
     }
 }
 
-/// Spawns a task in the node's span, and forgets the tasks that have ended.
-fn spawn(tasks: &mut JoinSet<()>, task: impl Future<Output = ()> + Send + 'static) -> AbortHandle {
-    while tasks.try_join_next().is_some() {}
-    tasks.spawn(task.in_current_span())
+impl Endpoint for Context {
+    fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    fn identity(&self) -> Identity {
+        *self.identity.borrow()
+    }
+
+    async fn needs(&self, peer: NodeId) {
+        let _ = self
+            .connected
+            .subscribe()
+            .wait_for(|peers| !peers.contains(&peer))
+            .await;
+    }
+
+    async fn adopt(&self, connection: Box<Connection>) {
+        self.events.send(Event::Authenticated(connection)).await;
+    }
 }

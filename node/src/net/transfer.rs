@@ -15,9 +15,10 @@ use tokio::io::AsyncReadExt;
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 
+use super::kind;
 use super::link::Task;
-use super::wire::{Packet, invalid, kind};
 use crate::storage::{PacedFile, blocking};
+use crate::transport::wire::{Packet, invalid};
 
 const PIECE_BYTES: u64 = 64 << 10;
 /// The most pieces that are sent but not yet written by the receiver.

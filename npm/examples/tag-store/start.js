@@ -1,4 +1,5 @@
-// Runs the example of docs/guides/tag-store.md. Without DATABASE_URL, it starts a temporary PostgreSQL server.
+// Runs the example of docs/guides/tags-on-postgresql.md.
+// Without DATABASE_URL, it starts a temporary PostgreSQL server.
 
 import { Postgres } from "../../consumers/documents/postgres.js";
 

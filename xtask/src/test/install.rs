@@ -28,7 +28,7 @@ const PACKAGE: &str = r#"private=$(git grep -l '^publish = false' | xargs grep -
 const PUBLISH: &str = "npm publish --dry-run --loglevel=warn ./target/npm/*.tgz";
 
 /// For each heading of the manual: how to create a project, and how to use what was installed in it.
-const PRODUCTS: [(&str, &str, &str); 4] = [
+const PRODUCTS: [(&str, &str, &str); 5] = [
     (
         "## The npm package",
         "echo '{}' >package.json",
@@ -45,6 +45,7 @@ const PRODUCTS: [(&str, &str, &str); 4] = [
         "cargo init --quiet --name project",
         "echo 'fn main() { let _ = quorate_node::NodeId(1); }' >src/main.rs && cargo check --quiet",
     ),
+    ("## The tag server", "true", "bin/quorate-tags --version"),
     (
         "## The command line",
         "true",

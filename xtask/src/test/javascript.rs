@@ -20,6 +20,7 @@ const ENGINES: &str = "npm/consumers/engines";
 pub(super) const MANUAL: &str = "npm/consumers/manual";
 pub(super) const PLATFORMS: &str = "npm/consumers/platforms";
 pub(super) const RUST_CLIENT: &str = "npm/consumers/rust-client";
+pub(super) const TAGS: &str = "npm/consumers/tags";
 
 /// The consumers of the quick tier, with the test files that need only the main module.
 const QUICK: [(&str, &str); 2] = [
@@ -42,7 +43,7 @@ fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
         .filter_map(|entry| Some(entry.ok()?.path()))
         .filter(|path| path.join("package.json").is_file())
         .filter(|path| {
-            ![BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_CLIENT]
+            ![BUNDLERS, ENGINES, MANUAL, PLATFORMS, RUST_CLIENT, TAGS]
                 .iter()
                 .any(|own| path.ends_with(own))
         })

@@ -246,6 +246,7 @@ impl Context<'_> {
             Suite::Platforms => {
                 javascript::run_consumers(self, &[self.workspace.path(javascript::PLATFORMS)])
             }
+            Suite::TagServer => javascript::run_with_native_build(self, javascript::TAGS),
             Suite::RustClient => javascript::run_with_native_build(self, javascript::RUST_CLIENT),
             Suite::Engines => javascript::other_engines(self),
             Suite::NodeUpgrade => node_upgrade::run(self),

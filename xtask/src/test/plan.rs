@@ -51,6 +51,7 @@ impl Plan {
                 Suite::Exports,
                 Suite::Consumers,
                 Suite::RustClient,
+                Suite::TagServer,
                 Suite::Compat,
                 Suite::Manual,
                 Suite::E2e,

@@ -41,6 +41,8 @@ pub(crate) enum Suite {
     Compat,
     /// `quorate-client` against the server and the directories of the npm package
     RustClient,
+    /// Processes of `quorate-tags`, with its JavaScript client
+    TagServer,
     /// The code samples in the Markdown files
     Manual,
     /// Build of the page
@@ -94,6 +96,7 @@ impl Suite {
             Self::Bundlers => "bundlers",
             Self::Platforms => "platforms",
             Self::RustClient => "rust-client",
+            Self::TagServer => "tag-server",
             Self::Install => "install",
             Self::NodeUpgrade => "node-upgrade",
             Self::Compat => "compat",
@@ -140,6 +143,7 @@ impl Suite {
             | Self::Bundlers
             | Self::Platforms
             | Self::RustClient
+            | Self::TagServer
             | Self::Install
             | Self::Compat
             | Self::Manual => Lane::Package,
@@ -175,7 +179,9 @@ impl Suite {
             Self::Instructions => &[Tool::Valgrind],
             Self::Package => pack::tools(profile),
             Self::Page => page::tools(profile),
-            Self::Consumers | Self::Engines | Self::Exports | Self::Install => &[Tool::Node],
+            Self::Consumers | Self::Engines | Self::Exports | Self::Install | Self::TagServer => {
+                &[Tool::Node]
+            }
             Self::Compat => &[Tool::Node, Tool::Python],
             Self::Manual => &[Tool::Node, Tool::Browser, Tool::Postgres],
             Self::Bundlers | Self::Platforms | Self::RustClient | Self::E2e => {
@@ -192,6 +198,7 @@ impl Suite {
             | Self::Bundlers
             | Self::Platforms
             | Self::RustClient
+            | Self::TagServer
             | Self::Install
             | Self::Compat
             | Self::Manual => &[Self::Package],

@@ -7,7 +7,7 @@ use super::tree::{SourceFile, Tree};
 
 /// For each directory, its folders from the lowest layer to the highest. A folder may import only those before it, so
 /// there is no cycle. A single file is listed where a cycle could pass through it.
-const LAYERS: [(&str, &str); 13] = [
+const LAYERS: [(&str, &str); 14] = [
     ("cli/src", "decide inspect prometheus scale fuzz mutants"),
     ("client/src", "shared.rs disk net document.rs"),
     ("core/autoscale/src", "guard policy controller"),
@@ -26,7 +26,7 @@ const LAYERS: [(&str, &str); 13] = [
     ("web/engine/src", "protocol builder run"),
     (
         "npm/src",
-        "autoscale manifests advise legacy doc editors disk sync react server raft",
+        "tags autoscale manifests advise legacy doc editors disk sync react server raft",
     ),
     ("scaling/advisor/src", "comparison sweep study report"),
     (
@@ -34,6 +34,7 @@ const LAYERS: [(&str, &str); 13] = [
         "values.rs scenario sets disk machine clients network observer change.rs environment.rs node world watch.rs wire history lab fuzz shrink gallery",
     ),
     ("sim/testkit/src", "consensus cluster"),
+    ("tags/src", "json http commands"),
     ("web/src", "canvas runbar stage timeline panel builder"),
     ("xtask/src", "tools tidy api bench test"),
 ];

@@ -7,13 +7,12 @@ use super::tree::{SourceFile, Tree};
 /// The file that has to spell them out.
 const THIS: &str = "xtask/src/tidy/leftovers.rs";
 
-const ALLOWED: [(&str, &str); 4] = [
+const ALLOWED: [(&str, &str); 3] = [
     // A retry waits as long as the server asks.
     ("cli/src/prometheus/mod.rs", "thread::sleep"),
     // The check for a state machine that reads the clock has to let real time pass.
     ("sim/simtest/src/group/mod.rs", "thread::sleep"),
-    // These poll other processes.
-    ("core/examples/tag_store/main.rs", "thread::sleep"),
+    // It polls another process.
     ("xtask/src/site.rs", "thread::sleep"),
 ];
 

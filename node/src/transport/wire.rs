@@ -11,32 +11,20 @@ use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-pub(super) const TAG_BYTES: usize = 16;
+pub(crate) const TAG_BYTES: usize = 16;
 /// A large packet is hashed in parts of this size, so that other tasks can run in between.
-pub(super) const BUFFER_BYTES: usize = 128 << 10;
+pub(crate) const BUFFER_BYTES: usize = 128 << 10;
 /// Twice the largest command.
 const MAX_CONTENTS_BYTES: usize = 32 << 20;
 
-/// The packet types of the transport. All others are the host's [frames](quorate_host::Frame).
-pub(super) mod kind {
-    /// Starts a snapshot: its size in 8 big-endian bytes, and the Raft message that announces it.
-    pub(in crate::net) const SNAPSHOT: u8 = 1;
-    /// The next bytes of the snapshot.
-    pub(in crate::net) const PIECE: u8 = 2;
-    /// The receiver has written one more piece.
-    pub(in crate::net) const PIECE_WRITTEN: u8 = 254;
-    /// The sender is alive.
-    pub(in crate::net) const KEEPALIVE: u8 = 255;
-}
-
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Packet {
-    pub(super) kind: u8,
-    pub(super) contents: Vec<u8>,
+pub(crate) struct Packet {
+    pub(crate) kind: u8,
+    pub(crate) contents: Vec<u8>,
 }
 
 impl Packet {
-    pub(super) async fn write(
+    pub(crate) async fn write(
         &self,
         output: &mut (impl AsyncWrite + Unpin),
         key: &mut Key,
@@ -53,7 +41,7 @@ impl Packet {
     }
 
     /// Reads a packet, and sets `has_heard` whenever a part of it arrives.
-    pub(super) async fn read(
+    pub(crate) async fn read(
         input: &mut (impl AsyncBufRead + Unpin),
         key: &mut Key,
         has_heard: &AtomicBool,
@@ -88,46 +76,46 @@ impl Packet {
 
 /// The key of one direction of a connection, with the number of tags that it has made.
 #[derive(Debug)]
-pub(super) struct Key {
+pub(crate) struct Key {
     mac: Hmac<Sha256>,
     count: u64,
 }
 
 impl Key {
-    pub(super) fn new(bytes: &[u8]) -> Self {
+    pub(crate) fn new(bytes: &[u8]) -> Self {
         let mac = keyed(bytes);
         Self { mac, count: 0 }
     }
 
     /// Starts the tag of the next packet.
-    pub(super) fn next(&mut self) -> Tag {
+    pub(crate) fn next(&mut self) -> Tag {
         self.count += 1;
         Tag(self.mac.clone().chain_update(self.count.to_be_bytes()))
     }
 }
 
-pub(super) struct Tag(Hmac<Sha256>);
+pub(crate) struct Tag(Hmac<Sha256>);
 
 impl Tag {
-    pub(super) fn finish(self) -> [u8; TAG_BYTES] {
+    pub(crate) fn finish(self) -> [u8; TAG_BYTES] {
         let hash = self.0.finalize().into_bytes();
         std::array::from_fn(|at| hash[at])
     }
 
     /// Compares in constant time.
-    pub(super) fn verify(self, received: &[u8; TAG_BYTES]) -> io::Result<()> {
+    pub(crate) fn verify(self, received: &[u8; TAG_BYTES]) -> io::Result<()> {
         self.0
             .verify_truncated_left(received)
             .map_err(|_| invalid("authentication failed; check that all nodes use the same secret"))
     }
 }
 
-pub(super) fn keyed(key: &[u8]) -> Hmac<Sha256> {
+pub(crate) fn keyed(key: &[u8]) -> Hmac<Sha256> {
     Hmac::new_from_slice(key).expect("HMAC accepts keys of any length")
 }
 
 /// Returns the error for a peer that breaks the protocol.
-pub(super) fn invalid(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> io::Error {
+pub(crate) fn invalid(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, error)
 }
 

@@ -1,4 +1,4 @@
-//! Accepts connections and dials peers, and passes the authenticated connections to the driver.
+//! Accepts connections and dials peers, and passes the authenticated connections to their node.
 
 use std::collections::VecDeque;
 use std::fmt::Debug;
@@ -15,36 +15,35 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{self, Instant};
 
 use super::handshake::{Keys, Side, handshake};
-use super::{Context, SILENT_TIMEOUTS, spawn};
-use crate::driver::Event;
+use super::{Endpoint, SILENT_INTERVALS, spawn};
 
 /// The most connections that wait for authentication. The oldest makes room, so that idle ones cannot block a peer.
 const MAX_HANDSHAKES: usize = 64;
 
 /// A socket, with or without TLS.
-pub(super) trait Stream: AsyncRead + AsyncWrite + Debug + Send + Unpin {}
+pub(crate) trait Stream: AsyncRead + AsyncWrite + Debug + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Debug + Send + Unpin> Stream for T {}
 
 /// A connection to a peer that knows the secret.
 #[derive(Debug)]
 pub(crate) struct Connection {
-    pub(super) peer: Identity,
+    pub(crate) peer: Identity,
     pub(crate) local_ip: IpAddr,
-    pub(super) stream: Box<dyn Stream>,
-    pub(super) keys: Keys,
+    pub(crate) stream: Box<dyn Stream>,
+    pub(crate) keys: Keys,
     /// Dropping it tells the dialer that the connection has ended.
-    pub(super) dialer: Option<oneshot::Sender<()>>,
+    pub(crate) dialer: Option<oneshot::Sender<()>>,
 }
 
-pub(super) async fn accept(listener: TcpListener, context: Arc<Context>) {
+pub(crate) async fn accept(listener: TcpListener, endpoint: Arc<impl Endpoint>) {
     let (mut tasks, mut handshakes) = (JoinSet::new(), VecDeque::<AbortHandle>::new());
     loop {
         let (stream, address) = match listener.accept().await {
             Ok(accepted) => accepted,
             Err(error) => {
                 tracing::warn!("cannot accept a connection: {error}");
-                time::sleep(context.election_timeout).await;
+                time::sleep(endpoint.settings().interval).await;
                 continue;
             }
         };
@@ -54,10 +53,10 @@ pub(super) async fn accept(listener: TcpListener, context: Arc<Context>) {
         {
             oldest.abort();
         }
-        let context = Arc::clone(&context);
+        let endpoint = Arc::clone(&endpoint);
         handshakes.push_back(spawn(&mut tasks, async move {
-            match authenticate(stream, None, &context).await {
-                Ok(connection) => context.events.send(Event::Authenticated(connection)).await,
+            match authenticate(stream, None, &*endpoint).await {
+                Ok(connection) => endpoint.adopt(connection).await,
                 Err(error) if error.kind() == io::ErrorKind::InvalidData => {
                     tracing::warn!("refused a connection from {address}: {error}");
                 }
@@ -69,17 +68,19 @@ pub(super) async fn accept(listener: TcpListener, context: Arc<Context>) {
 }
 
 /// Dials a peer whenever the node has no link to it. The pause doubles until a connection lasts.
-pub(super) async fn dial(peer: NodeId, address: String, context: Arc<Context>) {
-    let (shortest, longest) = (context.election_timeout / 10, context.election_timeout * 4);
+pub(crate) async fn dial(peer: NodeId, address: String, endpoint: Arc<impl Endpoint>) {
+    let (shortest, longest) = (
+        endpoint.settings().interval / 10,
+        endpoint.settings().interval * 4,
+    );
     let (mut pause, mut last_failure) = (shortest, None);
-    let mut connected = context.connected.subscribe();
     loop {
-        let _ = connected.wait_for(|peers| !peers.contains(&peer)).await;
-        match dial_once(peer, &address, &context).await {
+        endpoint.needs(peer).await;
+        match dial_once(peer, &address, &*endpoint).await {
             Ok(mut connection) => {
                 let (start, (sender, ended)) = (Instant::now(), oneshot::channel());
                 connection.dialer = Some(sender);
-                context.events.send(Event::Authenticated(connection)).await;
+                endpoint.adopt(connection).await;
                 let _ = ended.await;
                 last_failure = None;
                 if start.elapsed() > pause {
@@ -97,8 +98,12 @@ pub(super) async fn dial(peer: NodeId, address: String, context: Arc<Context>) {
     }
 }
 
-async fn dial_once(peer: NodeId, address: &str, context: &Context) -> io::Result<Box<Connection>> {
-    let connection = authenticate(open(address, context).await?, Some(address), context).await?;
+async fn dial_once(
+    peer: NodeId,
+    address: &str,
+    endpoint: &impl Endpoint,
+) -> io::Result<Box<Connection>> {
+    let connection = authenticate(open(address, endpoint).await?, Some(address), endpoint).await?;
     match connection.peer.id {
         found if found == peer => Ok(connection),
         NodeId(found) => Err(io::Error::other(format!(
@@ -108,11 +113,11 @@ async fn dial_once(peer: NodeId, address: &str, context: &Context) -> io::Result
 }
 
 /// Tries each address of a name with its own timeout, so that a silent one does not hide the others.
-async fn open(address: &str, context: &Context) -> io::Result<TcpStream> {
+async fn open(address: &str, endpoint: &impl Endpoint) -> io::Result<TcpStream> {
     let mut failure = io::Error::other("the name has no address");
     for address in lookup_host(address).await? {
         match time::timeout(
-            context.election_timeout * SILENT_TIMEOUTS,
+            endpoint.settings().interval * SILENT_INTERVALS,
             TcpStream::connect(address),
         )
         .await
@@ -129,21 +134,21 @@ async fn open(address: &str, context: &Context) -> io::Result<TcpStream> {
 async fn authenticate(
     socket: TcpStream,
     dialed: Option<&str>,
-    context: &Context,
+    endpoint: &impl Endpoint,
 ) -> io::Result<Box<Connection>> {
     let attempt = async {
         socket.set_nodelay(true)?;
         let local_ip = socket.local_addr()?.ip().to_canonical();
         #[cfg(feature = "tls")]
-        let mut stream: Box<dyn Stream> = match &context.tls {
+        let mut stream: Box<dyn Stream> = match &endpoint.settings().tls {
             Some(tls) => Box::new(tls.wrap(socket, dialed).await?),
             None => Box::new(socket),
         };
         #[cfg(not(feature = "tls"))]
         let mut stream = Box::new(socket);
-        let own = *context.identity.borrow();
+        let own = endpoint.identity();
         let side = dialed.map_or(Side::Listener, |_| Side::Dialer);
-        let (peer, keys) = handshake(&mut stream, side, own, &context.secrets).await?;
+        let (peer, keys) = handshake(&mut stream, side, own, endpoint.settings()).await?;
         Ok(Box::new(Connection {
             peer,
             local_ip,
@@ -152,5 +157,5 @@ async fn authenticate(
             dialer: None,
         }))
     };
-    time::timeout(context.election_timeout * SILENT_TIMEOUTS, attempt).await?
+    time::timeout(endpoint.settings().interval * SILENT_INTERVALS, attempt).await?
 }

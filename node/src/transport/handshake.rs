@@ -6,7 +6,7 @@
 //!
 //! | bytes of a hello | contents, big-endian |
 //! |---|---|
-//! | 8 | `quorate`, and the protocol version |
+//! | 8 | the protocol and its version |
 //! | 8, 8 | the IDs of the node and its disk |
 //! | 8, 8 | 1 and the ID of its group, or two zeros |
 //! | 16 | the nonce |
@@ -19,38 +19,39 @@ use quorate_host::Identity;
 use quorate_raft::roster::DiskId;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
+use super::Settings;
 use super::wire::{Key, TAG_BYTES, invalid, keyed};
 use crate::config::Secret;
-
-const PROTOCOL: [u8; 8] = *b"quorate\x01";
 
 type Hello = [[u8; 8]; 7];
 
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Side {
+pub(crate) enum Side {
     Dialer,
     Listener,
 }
 
 #[derive(Debug)]
-pub(super) struct Keys {
-    pub(super) sending: Key,
-    pub(super) receiving: Key,
+pub(crate) struct Keys {
+    pub(crate) sending: Key,
+    pub(crate) receiving: Key,
 }
 
 /// Returns the identity of a peer that knows the secret, and the keys of this connection.
 ///
 /// A dialer uses the first secret. A listener accepts any, and answers with the same.
-pub(super) async fn handshake(
+pub(crate) async fn handshake(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     side: Side,
     own: Identity,
-    secrets: &[Secret],
+    Settings {
+        protocol, secrets, ..
+    }: &Settings,
 ) -> io::Result<(Identity, Keys)> {
-    let (ours, mut theirs) = (hello(own)?, Hello::default());
+    let (ours, mut theirs) = (hello(*protocol, own)?, Hello::default());
     send(stream, ours.as_flattened()).await?;
     stream.read_exact(&mut theirs[0]).await?;
-    if theirs[0] != PROTOCOL {
+    if theirs[0] != *protocol {
         return Err(invalid(
             "the other side is not a node, or only one side uses TLS",
         ));
@@ -90,10 +91,10 @@ async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io::Resul
     stream.flush().await
 }
 
-fn hello(own: Identity) -> io::Result<Hello> {
+fn hello(protocol: [u8; 8], own: Identity) -> io::Result<Hello> {
     let (has_group, group) = own.group.map_or((0, 0), |group| (1, group));
     let mut hello = [0, own.id.0, own.disk.0, has_group, group, 0, 0].map(u64::to_be_bytes);
-    hello[0] = PROTOCOL;
+    hello[0] = protocol;
     getrandom::fill(hello[5..].as_flattened_mut())?;
     Ok(hello)
 }
@@ -123,6 +124,8 @@ mod tests {
 
     use super::*;
 
+    const PROTOCOL: [u8; 8] = *b"protocol";
+
     fn node(id: u64, group: Option<u64>) -> Identity {
         Identity {
             id: NodeId(id),
@@ -139,7 +142,14 @@ mod tests {
         own: Identity,
         secret: &str,
     ) -> io::Result<Identity> {
-        let result = handshake(&mut stream, side, own, &[Secret(secret.into())]).await;
+        let settings = Settings {
+            protocol: PROTOCOL,
+            secrets: vec![Secret(secret.into())],
+            #[cfg(feature = "tls")]
+            tls: None,
+            interval: std::time::Duration::ZERO,
+        };
+        let result = handshake(&mut stream, side, own, &settings).await;
         result.map(|(peer, _)| peer)
     }
 
@@ -167,7 +177,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_proof_is_valid_for_one_connection() {
-        let (secret, ours) = (Secret("a".into()), hello(node(1, None)).unwrap());
+        let (secret, ours) = (Secret("a".into()), hello(PROTOCOL, node(1, None)).unwrap());
         let mut recorded = None;
         for is_replay in [false, true] {
             let (mut near, far) = duplex(1024);

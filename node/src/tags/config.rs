@@ -1,0 +1,88 @@
+//! The settings of a tag node.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use quorate_base::NodeId;
+use quorate_crdt::ClusterConfig;
+
+use crate::config::Secret;
+
+/// The `host:port` of each member.
+pub(super) type Members = BTreeMap<NodeId, String>;
+
+/// The settings of a [`TagNode`](super::TagNode), which has an example.
+#[derive(Clone, Debug)]
+#[must_use]
+#[non_exhaustive]
+pub struct TagConfig {
+    pub(super) id: NodeId,
+    pub(super) directory: PathBuf,
+    pub(super) secret: Secret,
+    pub(super) listen: Option<String>,
+    pub(super) members: Members,
+    #[cfg(feature = "tls")]
+    pub(super) tls: Option<crate::tls::Pem>,
+    pub(super) store: ClusterConfig,
+}
+
+impl TagConfig {
+    /// Returns the settings of a node without peers. All nodes share the secret, of at least 16 random bytes.
+    pub fn new(
+        cluster: impl Into<String>,
+        id: NodeId,
+        directory: impl Into<PathBuf>,
+        secret: impl Into<Vec<u8>>,
+    ) -> Self {
+        Self {
+            id,
+            directory: directory.into(),
+            secret: Secret(secret.into()),
+            listen: None,
+            members: Members::new(),
+            #[cfg(feature = "tls")]
+            tls: None,
+            store: ClusterConfig::new(cluster, [id]),
+        }
+    }
+
+    /// Sets the cluster's nodes, including this one, each with the `host:port` at which the others reach it.
+    pub fn members(
+        mut self,
+        members: impl IntoIterator<Item = (NodeId, impl Into<String>)>,
+    ) -> Self {
+        self.members = members
+            .into_iter()
+            .map(|(id, address)| (id, address.into()))
+            .collect();
+        self
+    }
+
+    /// Sets where to listen for peers. The default is this node's address as a member, or a free port on loopback.
+    pub fn listen(mut self, address: impl Into<String>) -> Self {
+        self.listen = Some(address.into());
+        self
+    }
+
+    /// Encrypts the traffic between nodes, like [`Config::tls`](crate::Config::tls). All three are PEM.
+    #[cfg(feature = "tls")]
+    pub fn tls(
+        mut self,
+        chain: impl Into<Vec<u8>>,
+        key: impl Into<Vec<u8>>,
+        authorities: impl Into<Vec<u8>>,
+    ) -> Self {
+        self.tls = Some(crate::tls::Pem {
+            chain: chain.into(),
+            key: key.into(),
+            authorities: authorities.into(),
+        });
+        self
+    }
+
+    /// Changes the store's limits, key types or pruning. [`members`](Self::members) replaces its list of members.
+    pub fn store(mut self, change: impl FnOnce(&mut ClusterConfig)) -> Self {
+        change(&mut self.store);
+        self
+    }
+}

@@ -1,0 +1,45 @@
+//! Why a tag node does not start, or fails a request.
+
+use std::{fmt, io};
+
+use quorate_crdt::TagStoreError;
+
+use crate::StartError;
+
+/// An error from a [`TagNode`](super::TagNode).
+///
+/// A write that fails has no effect, except with [`TagStoreError::NotStored`] and [`Stopped`](Self::Stopped).
+#[derive(thiserror::Error)]
+#[non_exhaustive]
+pub enum TagError {
+    /// The directory, the address, the secret or the certificate cannot be used.
+    #[error(transparent)]
+    Start(#[from] StartError),
+    /// The store has refused the log or the request, or could not store a write.
+    #[error(transparent)]
+    Store(#[from] TagStoreError),
+    /// A file in the node's directory cannot be used.
+    #[error("cannot use the node's directory: {0}")]
+    File(#[from] io::Error),
+    /// A list of members lacks this node, or has an invalid address.
+    #[error("the members are invalid: {0}")]
+    Members(String),
+    /// A backup was not restored.
+    #[error("nothing was restored: {0}")]
+    Restore(&'static str),
+    /// Most members no longer count this node as one, so its data is stale and its writes would stay here.
+    #[error(
+        "the other nodes do not count this one as a member; use another node, or add this one on each"
+    )]
+    Removed,
+    /// The node has stopped.
+    #[error("the node has stopped; use another node")]
+    Stopped,
+}
+
+/// Shows the message, because this is what the operator sees when `main` returns the error.
+impl fmt::Debug for TagError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}

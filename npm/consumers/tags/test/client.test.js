@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { TagClient } from "quorate/tags";
+
+import { TOKEN } from "../processes.js";
+import { cluster } from "../support.js";
+
+const urls = (nodes) => nodes.map((node) => node.url);
+const LABEL = { addLabels: ["x"] };
+
+test("values return without rounding, and none is lost silently", async (t) => {
+  const [node] = await cluster(t, 1, { TOKEN });
+  const client = new TagClient(node.url, { accessToken: TOKEN });
+  const plain = [0.1 + 0.2, 1e-17, 2 ** 53 - 1, 1e18, '"12345678901234567890\\'];
+  await client.update("..", { tags: { "t:v": [...plain, 2n ** 63n - 1n, new Date(1), Buffer.of(0, 255)] } });
+  const typed = [{ decimal: "9223372036854775807" }, { time: "1970-01-01T00:00:00.001Z" }, { bytes: "AP8=" }];
+  for (const value of [NaN, new Date(NaN), 1e30]) {
+    await assert.rejects(client.update("..", { tags: new Map([["t:v", value]]) }), { code: "invalid" });
+  }
+  assert.deepEqual((await client.get("..")).tags, { "t:v": [...plain, ...typed] });
+  await assert.rejects(client.query({ where: { tag: "t:v", eq: undefined } }), { code: "invalid" });
+  await assert.rejects(new TagClient(node.url).changes().next(), { code: "unauthorized" });
+  await assert.rejects(client.get("a", { signal: AbortSignal.abort() }), { name: "AbortError" });
+
+  await client.batch(Array.from({ length: 1_001 }, (_, n) => ({ key: `${n}`, ...LABEL })));
+  const keys = new Set();
+  for await (const { key } of client.find({ label: "x" })) keys.add(key);
+  assert.deepEqual([keys.size, (await client.facets()).values], [1_001, [{ value: "x", count: 1_001 }]]);
+});
+
+test("on another node, the client reads its own writes or times out", async (t) => {
+  const nodes = await cluster(t, 2);
+  const client = new TagClient(urls(nodes), { timeoutMs: 60_000 });
+  await nodes[1].stop();
+  await Promise.all(Array.from({ length: 40 }, (_, n) => client.update(`${n}`, LABEL)));
+  assert.equal(client.token.split("-")[3], (40).toString(16));
+  await nodes[0].stop();
+  await assert.rejects(client.get("0", { timeoutMs: 300 }), { code: "unavailable", message: /ECONNREFUSED/ });
+  await nodes[1].start();
+  await assert.rejects(client.get("0", { timeoutMs: 1_000 }), { code: "behind", message: /timed out/ });
+  const other = Object.assign(new TagClient(nodes[1].url, { timeoutMs: 60_000 }), { token: client.token });
+  const deletion = other.delete("39");
+  await nodes[0].start();
+  assert.deepEqual(await deletion, { changed: 1, token: other.token });
+});
+
+test("a write without an answer is repeated only on request", async (t) => {
+  const nodes = await cluster(t, 2);
+  nodes[0].child.kill("SIGSTOP");
+  const [careful, eager] = [false, true].map((repeatWrites) => new TagClient(urls(nodes), { repeatWrites }));
+  await assert.rejects(careful.update("a", LABEL, { timeoutMs: 100 }), { code: "unknown_outcome" });
+  assert.equal((await careful.update("a", LABEL)).changed, 1);
+  assert.equal((await eager.update("b", LABEL, { timeoutMs: 6_000 })).changed, 1);
+});
+
+test("changes go on from another node, after a reset", async (t) => {
+  const nodes = await cluster(t, 2);
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  const [writer, changes] = [new TagClient(nodes[1].url), new TagClient(urls(nodes)).changes(stop)];
+  for (const key of ["a\n\nb", "\u2028"]) {
+    assert.deepEqual((await changes.next()).value, { type: "reset" });
+    await writer.update(key, LABEL);
+    assert.deepEqual((await changes.next()).value, { type: "change", keys: [key] });
+    await nodes[0].stop();
+  }
+  const last = changes.next();
+  stop.abort();
+  assert.ok((await last).done);
+});
+
+test("writes with two copies, and changes with a contact, leave a node that is cut off", async (t) => {
+  const nodes = await cluster(t, 3);
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  const changes = new TagClient(urls(nodes), { contact: 2 }).changes(stop);
+  await changes.next();
+  await Promise.all(nodes.slice(1).map((node) => node.stop()));
+  for (const node of nodes.slice(1)) {
+    node.options.SECRET = "the first node lacks this";
+    await node.start();
+  }
+  assert.deepEqual((await changes.next()).value, { type: "reset" });
+  await new TagClient(urls(nodes), { copies: 2 }).update("a", LABEL);
+  assert.deepEqual((await changes.next()).value.keys, ["a"]);
+  assert.equal(await new TagClient(nodes[0].url).get("a"), null);
+});
+
+test("a rolling restart fails no write", async (t) => {
+  const nodes = await cluster(t, 2);
+  let [count, isOver] = [0, false];
+  const writers = Array.from({ length: 6 }, async () => {
+    const client = new TagClient(urls(nodes), { timeoutMs: 60_000 });
+    while (!isOver) await client.update(`${count++}`, LABEL);
+  });
+  const outcomes = Promise.allSettled(writers);
+  for (const node of nodes) {
+    assert.equal(await node.stop("SIGTERM"), 0);
+    await node.start();
+  }
+  isOver = true;
+  assert.deepEqual((await outcomes).filter((outcome) => outcome.reason), []);
+});

@@ -1,0 +1,58 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { cluster, ok, refused, scratch } from "../support.js";
+
+const line = (key, tags, labels = []) => `${JSON.stringify({ key, tags, labels })}\n`;
+
+test("an import checks every line first, and a repeated one brings nothing back", async (t) => {
+  const [node] = await cluster(t, 1);
+  // This object exceeds one write, and in JSON one request.
+  const large = Object.fromEntries([..."abcdefghij"].map((name) => [`t:${name}`, "\x01".repeat(65_536)]));
+  const input = line("a", { "t:n": 1 }, ["x"]) + line("b", large);
+  const failed = await node.run(["import", "-"], `${input}\n{"key":\n${line("c", { n: 1 })}`);
+  assert.match(failed.errors, /nothing was imported.*line 4: invalid JSON.*line 5: .*namespace:name/s);
+  assert.deepEqual([failed.code, (await node.run(["export"])).output], [1, ""]);
+
+  assert.match((await node.run(["import", "-"], `\ufeff${input.replaceAll("\n", "\r\n")}`)).output, /changed: 12\./);
+  assert.ok((await node.run(["export"])).output === input);
+  await ok(node, "DELETE /objects/a");
+  assert.match((await node.run(["import", "-"], input)).output, /changed: 0\.\nSkipped/);
+  assert.match((await node.run(["status"])).output, /is ready.\nObjects: 1\./);
+  assert.match((await node.run(["import", "-", "--again"], input)).output, /changed: 2\./);
+});
+
+test("legacy sets are merged before they become labels", async (t) => {
+  const [node] = await cluster(t, 1);
+  const file = join(scratch(), "batch.json");
+  const set = (removeSet) => JSON.stringify({ addSet: { draft: ["a:1"], public: ["a:2"] }, removeSet });
+  writeFileSync(file, JSON.stringify(["a", "b"].map((key) => ({ key, value: btoa(set({})) }))));
+  assert.match((await node.run(["import-legacy", "-"], set({}))).errors, /needs --key/);
+  await node.run(["import-legacy", "--key", "a", "-", file], set({ draft: ["a:1"] }));
+  assert.equal(await ok(node, "GET /export"), line("a", {}, ["public"]) + line("b", {}, ["draft", "public"]));
+});
+
+test("a restore overwrites nothing, and a fork goes back in time", async (t) => {
+  const [node] = await cluster(t, 1);
+  const backup = join(scratch(), "backup");
+  await ok(node, "PATCH /objects/a", { addLabels: ["x"] });
+  await node.run(["backup", backup]);
+  const { token } = await ok(node, "DELETE /objects/a");
+  assert.match((await node.run(["restore", backup])).errors, /in use/);
+  await node.stop();
+  assert.match((await node.run(["backup", backup])).errors, /exists/);
+  assert.match((await node.run(["backup", backup, "--overwrite"])).errors, /no answer/);
+  assert.match((await node.run(["restore", backup])).errors, /has a log/);
+  node.options.DIR = scratch();
+  for (const end of [0, -1]) {
+    assert.match((await node.run(["restore", "-"], readFileSync(backup).subarray(0, end))).errors, /incomplete/);
+  }
+  node.options.CLUSTER = "second";
+  assert.match((await node.run(["restore", backup])).errors, /belongs to the cluster "local".*--fork/);
+  await node.run(["restore", backup, "--fork"]);
+  await node.start();
+  assert.equal(await ok(node, "GET /export"), line("a", {}, ["x"]));
+  await refused(/foreign_token/, node, `GET /objects/a?after=${token}`);
+});

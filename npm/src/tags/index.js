@@ -1,0 +1,168 @@
+// `quorate/tags`: a client for the program `quorate-tags`. It needs only `fetch`.
+
+import { Nodes } from "./nodes.js";
+
+export { TagError } from "./error.js";
+
+/**
+ * @typedef {string | number | boolean | { decimal: string } | { time: string } | { bytes: string }} Scalar
+ * @typedef {Scalar | Scalar[]} Value
+ * @typedef {Scalar | bigint | Date | Uint8Array} ScalarInput
+ * @typedef {ScalarInput | readonly ScalarInput[]} ValueInput
+ * @typedef {{ key: string, tags: Record<string, Value>, labels: string[] }} TaggedObject
+ * @typedef {{ changed: number, token: string }} Receipt
+ * @typedef {{ gt?: ScalarInput, gte?: ScalarInput, lt?: ScalarInput, lte?: ScalarInput }} Bounds
+ * @typedef {({ tag: string, eq?: ValueInput } & Bounds) | { label: string }
+ *   | { all: Condition[] } | { any: Condition[] } | { not: Condition }} Condition
+ * @typedef {{ where?: Condition, cursor?: string | null, limit?: number, count?: boolean, objects?: boolean }} Query
+ * @typedef {{ keys: string[], cursor: string | null, count?: number, objects?: TaggedObject[] }} Page
+ * @typedef {{ tag?: string, where?: Condition, cursor?: Scalar | null, limit?: number }} FacetQuery
+ * @typedef {{ values: { value: Scalar, count: number }[], cursor: Scalar | null }} Facets
+ */
+
+/**
+ * @typedef {object} Change
+ * @property {boolean} [delete] Deletes the object, before the other fields apply.
+ * @property {Record<string, ValueInput | null>} [tags] The tags to set. `null` removes one.
+ * @property {readonly string[]} [addLabels]
+ * @property {readonly string[]} [removeLabels]
+ */
+
+/**
+ * @typedef {object} ClientOptions
+ * @property {string} [accessToken] The server's `--token` or `--read-token`.
+ * @property {number} [timeoutMs] The time for a call, on all nodes together. The default is 10,000.
+ * @property {number} [copies] The number of nodes that must store a write. The default is 1.
+ * @property {number} [contact] Use only nodes that reach this many members, including themselves.
+ * @property {boolean} [repeatWrites] Whether to send a write again if its answer was lost. The first attempt can then
+ *   still arrive later, and bring back a tag that you have removed since. The default is to throw `unknown_outcome`.
+ * @property {typeof globalThis.fetch} [fetch]
+ */
+
+/** @typedef {{ timeoutMs?: number, copies?: number, signal?: AbortSignal }} CallOptions */
+
+/** Uses one node until it fails, and then the next. Every call sees the client's earlier writes, or throws. */
+export class TagClient {
+  #nodes;
+
+  /**
+   * @param {string | readonly string[]} urls The addresses of the nodes, in the order in which to try them.
+   * @param {ClientOptions} [options]
+   */
+  constructor(urls, options = {}) {
+    this.#nodes = new Nodes([urls].flat(), options);
+  }
+
+  /**
+   * Stands for this client's writes. Give it to another client to make that one wait for them. Set it to `undefined`
+   * to stop waiting for a write whose only node is lost.
+   * @returns {string | undefined}
+   */
+  get token() {
+    return this.#nodes.tokens.join() || undefined;
+  }
+
+  set token(token) {
+    this.#nodes.tokens = token ? token.split(",") : [];
+  }
+
+  /**
+   * Reads an object, or `null` if the key has no tags or labels.
+   * @param {string} key
+   * @param {CallOptions} [options]
+   * @returns {Promise<TaggedObject | null>}
+   */
+  async get(key, options) {
+    return (await this.getMany([key], options))[0] ?? null;
+  }
+
+  /**
+   * Reads up to 1,000 objects at one moment.
+   * @param {readonly string[]} keys
+   * @param {CallOptions} [options]
+   * @returns {Promise<(TaggedObject | null)[]>}
+   */
+  async getMany(keys, options) {
+    return (await this.#nodes.post("/read", { keys }, options)).objects;
+  }
+
+  /**
+   * Sets and removes tags and labels of an object.
+   * @param {string} key
+   * @param {Change} change
+   * @param {CallOptions} [options]
+   * @returns {Promise<Receipt>}
+   */
+  update(key, change, options) {
+    return this.batch([{ ...change, key }], options);
+  }
+
+  /**
+   * Removes all tags and labels of an object.
+   * @param {string} key
+   * @param {CallOptions} [options]
+   * @returns {Promise<Receipt>}
+   */
+  delete(key, options) {
+    return this.update(key, { delete: true }, options);
+  }
+
+  /**
+   * Applies changes in order. They become visible together on every node.
+   * @param {readonly (Change & { key: string })[]} changes
+   * @param {CallOptions} [options]
+   * @returns {Promise<Receipt>}
+   */
+  batch(changes, options) {
+    return this.#nodes.post("/batch", { changes }, options);
+  }
+
+  /**
+   * Returns one page of matching keys.
+   * @param {Query} [query]
+   * @param {CallOptions} [options]
+   * @returns {Promise<Page>}
+   */
+  query(query = {}, options = {}) {
+    return this.#nodes.post("/query", query, options);
+  }
+
+  /**
+   * Yields all matching objects in the order of their keys, and fetches the pages as needed.
+   * @param {Condition} [where]
+   * @param {CallOptions} [options] They apply to each page.
+   * @returns {AsyncGenerator<TaggedObject>}
+   */
+  async *find(where, options) {
+    /** @type {Page | undefined} */
+    let page;
+    while (page?.cursor !== null) {
+      page = await this.query({ where, cursor: page?.cursor, limit: 1_000, objects: true }, options);
+      yield* page.objects ?? [];
+    }
+  }
+
+  /**
+   * Returns one page of a tag's values, or of the labels, with the number of matching objects for each.
+   * @param {FacetQuery} [query]
+   * @param {CallOptions} [options]
+   * @returns {Promise<Facets>}
+   */
+  facets(query = {}, options = {}) {
+    return this.#nodes.post("/facets", query, options);
+  }
+
+  /**
+   * Yields the keys that change, and reconnects until you abort. After a `reset`, which also comes first, read
+   * everything again.
+   * @param {{ signal?: AbortSignal }} [options]
+   * @returns {AsyncGenerator<{ type: "reset" } | { type: "change", keys: string[] }>}
+   */
+  async *changes({ signal } = {}) {
+    for await (const event of this.#nodes.follow("/changes", signal)) {
+      const [, type, data = ""] = event.match(/^event: (\w+)\ndata: (.*)/s) ?? [];
+      if (type === "reset") yield { type };
+      if (type === "change") yield { type, keys: JSON.parse(data).keys };
+    }
+  }
+}

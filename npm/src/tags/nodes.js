@@ -1,0 +1,183 @@
+// Choosing a node for each request, and carrying the tokens of earlier writes to it.
+
+import { TagError } from "./error.js";
+import { decode, encode } from "./json.js";
+
+/** @import { CallOptions, ClientOptions } from "./index.js" */
+
+/** The node has done nothing, and another may do better. */
+const REFUSALS = ["not_ready", "read_only", "busy", "behind", "cut_off"];
+/** With these errors of Node, the request has not left this machine. */
+const UNSENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CERT|UNABLE_TO_VERIFY/;
+/** The time for an answer beyond the server's own limit, and the pause after all nodes have failed. */
+const GRACE_MS = 1_000;
+const PAUSE_MS = 200;
+/** The server sends a comment every five seconds. */
+const SILENCE_MS = 15_000;
+
+export class Nodes {
+  /** @type {string[]} No token here is known to cover another. */
+  tokens = [];
+  #current = 0;
+  #urls;
+  #options;
+
+  /**
+   * @param {string[]} urls
+   * @param {ClientOptions} options
+   */
+  constructor(urls, options) {
+    if (urls.length === 0 || !urls.every((url) => /^https?:\/\/./.test(url))) {
+      throw new TagError("invalid", "pass the nodes' addresses, each starting with http:// or https://");
+    }
+    this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
+    this.#options = options;
+  }
+
+  /**
+   * Posts a body to one node after the other, until one gives a final answer or the time is up.
+   * @param {string} path
+   * @param {unknown} body
+   * @param {CallOptions} [options]
+   * @returns {Promise<any>}
+   */
+  async post(path, body, options) {
+    const { timeoutMs = this.#options.timeoutMs ?? 10_000, copies = this.#options.copies, signal } = options ?? {};
+    const [text, isWrite, deadline] = [encode(body), path === "/batch", performance.now() + timeoutMs];
+    /** @type {Map<string, TagError>} */
+    const failures = new Map();
+    for (let attempt = 1; ; attempt++) {
+      signal?.throwIfAborted();
+      const url = this.#url;
+      // Each node gets a share of the time, so that a silent one does not use all of it.
+      const waitMs = Math.ceil(Math.max(0, Math.min(timeoutMs / this.#urls.length, deadline - performance.now(), 3e5)));
+      const limit = AbortSignal.timeout(waitMs + GRACE_MS);
+      const query = `timeout=${waitMs / 1_000}${isWrite && copies !== undefined ? `&copies=${copies}` : ""}`;
+      const outcome = await this.#attempt(`${url}${path}?${query}`, text, either(limit, signal));
+      if (!(outcome instanceof TagError)) return outcome;
+      signal?.throwIfAborted();
+      const isUnknown = outcome.code === "unknown_outcome";
+      const mayRepeat = isUnknown ? !isWrite || this.#options.repeatWrites : isRefusal(outcome);
+      if (mayRepeat || isUnknown || outcome.code === "too_few_copies") this.#leave(url);
+      if (!mayRepeat) throw outcome;
+      if (!isWrite || failures.get(url)?.code !== "unknown_outcome") failures.set(url, outcome);
+      if (performance.now() >= deadline) throw timedOut(failures, isWrite, timeoutMs);
+      if (attempt % this.#urls.length === 0) await pause();
+    }
+  }
+
+  /**
+   * Yields the server-sent events of one node after the other, until the signal is aborted.
+   * @param {string} path
+   * @param {AbortSignal | undefined} signal
+   * @returns {AsyncGenerator<string>}
+   */
+  async *follow(path, signal) {
+    while (!signal?.aborted) {
+      const [url, silence] = [this.#url, new AbortController()];
+      /** @type {<T>(promise: Promise<T>) => Promise<T>} */
+      const inTime = (promise) => {
+        const timer = setTimeout(() => silence.abort(), SILENCE_MS);
+        return promise.finally(() => clearTimeout(timer));
+      };
+      try {
+        const init = { signal: either(silence.signal, signal) };
+        const response = await inTime(this.#fetch(`${url}${path}?timeout=2`, init));
+        if (!response.ok || !response.body) throw errorOf(await inTime(response.json()));
+        const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+        // Reads go to the current node, which may not have a change yet that another has reported.
+        for (let rest = ""; url === this.#url; ) {
+          const { value, done } = await inTime(reader.read());
+          if (done) break;
+          const events = (rest + value).split("\n\n");
+          rest = events.pop() ?? "";
+          yield* events;
+        }
+      } catch (error) {
+        if (error instanceof TagError && !isRefusal(error) && error.code !== "unknown_outcome") throw error;
+      } finally {
+        silence.abort();
+      }
+      if (signal?.aborted) return;
+      this.#leave(url);
+      await pause();
+    }
+  }
+
+  get #url() {
+    return /** @type {string} */ (this.#urls[this.#current % this.#urls.length]);
+  }
+
+  /** @param {string} url Several requests can fail on it at once. */
+  #leave(url) {
+    if (url === this.#url) this.#current++;
+  }
+
+  /**
+   * @param {string} url
+   * @param {RequestInit} init
+   */
+  #fetch(url, init) {
+    const { accessToken, contact, fetch = globalThis.fetch } = this.#options;
+    const headers = new Headers({ "content-type": "application/json" });
+    if (accessToken) headers.set("authorization", `Bearer ${accessToken}`);
+    const after = this.tokens.length > 0 ? `&after=${encodeURIComponent(this.tokens.join())}` : "";
+    return fetch(url + after + (contact ? `&contact=${contact}` : ""), { ...init, headers });
+  }
+
+  /**
+   * @param {string} url
+   * @param {string} body
+   * @param {AbortSignal} signal
+   * @returns {Promise<object | TagError>}
+   */
+  async #attempt(url, body, signal) {
+    const awaited = this.tokens;
+    try {
+      const response = await this.#fetch(url, { method: "POST", body, signal });
+      const answer = decode(await response.text());
+      // Waiting for a write with too few copies would tie the client to the one node that has it.
+      if (response.ok && answer.token) this.#remember(answer.token, awaited);
+      return response.ok ? answer : errorOf(answer);
+    } catch (error) {
+      const { message, cause } = /** @type {Error & { cause?: { code?: string } }} */ (error);
+      const code = UNSENT.test(cause?.code ?? "") ? "unavailable" : "unknown_outcome";
+      const advice = code === "unknown_outcome" && url.includes("/batch?") ? "; the write may have happened" : "";
+      return new TagError(code, `the node did not answer (${cause?.code ?? message})${advice}`, { cause: error });
+    }
+  }
+
+  /**
+   * A token covers those that its write has waited for, and the earlier ones of its process.
+   * @param {string} token Its first three parts name the process, and the fourth counts.
+   * @param {string[]} awaited
+   */
+  #remember(token, awaited) {
+    const process = `${token.split("-", 3).join("-")}-`;
+    const count = (/** @type {string} */ it) => parseInt(it.slice(process.length), 16);
+    const kept = this.tokens.filter((it) => !awaited.includes(it));
+    const latest = kept.find((it) => it.startsWith(process) && count(it) > count(token)) ?? token;
+    this.tokens = [...kept.filter((it) => !it.startsWith(process)), latest];
+  }
+}
+
+/** @type {(error: TagError) => boolean} */
+const isRefusal = ({ code }) => code === "unavailable" || REFUSALS.includes(code);
+
+/** @type {(answer: { code?: string, message?: string, token?: string }) => TagError} A proxy's answer has no code. */
+const errorOf = ({ code = "unknown_outcome", message = "the answer is not a tag server's", token }) =>
+  Object.assign(new TagError(code, message), { token });
+
+/** @type {(own: AbortSignal, users?: AbortSignal) => AbortSignal} */
+const either = (own, users) => (users ? AbortSignal.any([own, users]) : own);
+
+/** @type {() => Promise<void>} */
+const pause = () => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+
+/** @type {(failures: Map<string, TagError>, isWrite: boolean, timeoutMs: number) => TagError} */
+function timedOut(failures, isWrite, timeoutMs) {
+  const codes = [...failures.values()].map((error) => error.code);
+  const code = [...(isWrite ? ["unknown_outcome"] : []), "behind"].find((it) => codes.includes(it)) ?? "unavailable";
+  const reasons = [...failures].map(([url, error]) => `\n  ${url}: ${error.message}`);
+  return new TagError(code, `the request timed out after ${timeoutMs} ms:${reasons.join("")}`);
+}

@@ -1,0 +1,124 @@
+//! Saving a node's data to a file, and restoring it.
+
+use std::io::{self, IsTerminal};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use quorate_node::tags::{TagError, TagNode, TagStore, TagStoreError};
+use tempfile::NamedTempFile;
+
+use super::remote::Target;
+use super::serve::{DEFAULT_CLUSTER, DEFAULT_FOLDER};
+use super::{Result, progress, read};
+
+#[derive(Args)]
+pub(crate) struct Download {
+    /// The file to write, or - for standard output
+    #[arg(default_value = "-")]
+    file: PathBuf,
+    /// Replace the file if it exists
+    #[arg(long)]
+    overwrite: bool,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Args)]
+pub(crate) struct Restore {
+    /// The backup
+    file: PathBuf,
+    /// The node's folder, which must have no log
+    #[arg(long, env = "QUORATE_TAGS_DIR", default_value = DEFAULT_FOLDER)]
+    dir: PathBuf,
+    /// The name of the cluster that the node will belong to
+    #[arg(long, env = "QUORATE_TAGS_CLUSTER", default_value = DEFAULT_CLUSTER)]
+    cluster: String,
+    /// Found a new cluster, to go back in time or for staging. --cluster must be a name that you have never used
+    #[arg(long)]
+    fork: bool,
+}
+
+impl Download {
+    pub(crate) fn run(&self, path: &str) -> Result {
+        let is_printed = self.file == Path::new("-");
+        if is_printed && path == "/backup" && io::stdout().is_terminal() {
+            return Err("a backup is binary; pass the name of a file".into());
+        }
+        if !is_printed && !self.overwrite && self.file.exists() {
+            return Err(format!(
+                "{} exists; choose another name, or pass --overwrite",
+                self.file.display()
+            )
+            .into());
+        }
+        let mut body = self.target.connect()?.download(path)?.into_reader();
+        if is_printed {
+            return match io::copy(&mut body, &mut io::stdout().lock()) {
+                Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+                    Err(format!("the output is incomplete: {error}").into())
+                }
+                _ => Ok(()),
+            };
+        }
+        let saved = save(
+            progress("{spinner} Saving {bytes}", 0).wrap_read(body),
+            &self.file,
+        );
+        let bytes =
+            saved.map_err(|error| format!("{} was not written: {error}", self.file.display()))?;
+        eprintln!("Saved {bytes} bytes in {}.", self.file.display());
+        Ok(())
+    }
+}
+
+/// A download that fails must not replace an earlier one.
+fn save(mut body: impl io::Read, path: &Path) -> io::Result<u64> {
+    if path.metadata().is_ok_and(|it| !it.is_file()) {
+        return Err(io::Error::other("it is not a regular file"));
+    }
+    // Through a link, so that the link stays.
+    let path = path.canonicalize().or_else(|_| std::path::absolute(path))?;
+    let mut file = NamedTempFile::new_in(path.with_file_name(""))?;
+    let bytes = io::copy(&mut body, &mut file)?;
+    file.as_file().sync_all()?;
+    file.persist(path)?;
+    Ok(bytes)
+}
+
+impl Restore {
+    pub(crate) fn run(&self) -> Result {
+        let checking = progress("{spinner} Checking the backup", 0);
+        let mut log = read(&self.file)?;
+        let explain = |error| match error {
+            TagError::Store(TagStoreError::Log(why)) => {
+                format!("{} is not a complete backup: {why}", self.file.display())
+            }
+            error => explain(error),
+        };
+        if self.fork {
+            log = TagStore::fork(&log, &self.cluster).map_err(|error| explain(error.into()))?;
+        }
+        TagNode::restore(&self.dir, &self.cluster, &log).map_err(explain)?;
+        drop(checking);
+        eprintln!(
+            "Restored. Start the node with --dir {} --cluster {}.",
+            self.dir.display(),
+            self.cluster
+        );
+        Ok(())
+    }
+}
+
+/// Gives the library's advice in terms of this program's options.
+pub(super) fn explain(error: TagError) -> String {
+    match error {
+        TagError::Store(TagStoreError::ForeignLog { name, .. }) => format!(
+            "the data belongs to the cluster {name:?}; correct --cluster or --dir, \
+             or use `restore --fork` to found a new cluster from it"
+        ),
+        TagError::Store(TagStoreError::UnnamedLog) => {
+            "the log is from version 0.4.0; use `restore --fork` to name it".into()
+        }
+        error => error.to_string(),
+    }
+}

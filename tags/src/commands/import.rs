@@ -1,0 +1,190 @@
+//! Importing objects. The whole input is checked first, so a bad line changes nothing.
+//!
+//! Each batch has an ID that follows from the whole input, and the cluster remembers those. An import that is repeated
+//! therefore continues where it stopped, and brings back nothing that was changed or removed since.
+
+use std::fmt::Write;
+use std::io::{self, IsTerminal};
+use std::mem;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD_NO_PAD;
+use clap::Args;
+use sha2::{Digest, Sha256};
+
+use super::remote::Target;
+use super::{Result, progress, read};
+use crate::json::{self, Change, Key, Object};
+
+/// A batch ends at about this size. Changing it changes the IDs, so that earlier imports would be applied again.
+const BATCH_BYTES: usize = 128 << 10;
+/// What the store adds to the size of a write for each tag, and for each item of a list.
+const OVERHEAD: usize = 32;
+const ERRORS_SHOWN: usize = 20;
+
+#[derive(Args)]
+pub(crate) struct Import {
+    /// The file, or - for standard input. Each line has a `key`, and `tags` or `labels`
+    file: PathBuf,
+    #[command(flatten)]
+    upload: Upload,
+}
+
+#[derive(Args)]
+pub(super) struct Upload {
+    /// Write the objects even if the same input was imported before
+    #[arg(long)]
+    again: bool,
+    /// Wait until this many nodes have stored each batch
+    #[arg(long, default_value_t = 1)]
+    copies: usize,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Default)]
+pub(super) struct Batches {
+    /// The changes of each, as JSON.
+    full: Vec<String>,
+    open: Vec<Change>,
+    bytes: usize,
+    objects: usize,
+}
+
+impl Import {
+    pub(crate) fn run(&self) -> Result {
+        let input = read(&self.file)?;
+        if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] = input[..] {
+            return Err("the file is UTF-16; save it as UTF-8".into());
+        }
+        let checking = progress("Checking {wide_bar} {percent}%", input.len() as u64);
+        let (mut batches, mut report, mut errors) = (Batches::default(), String::new(), 0);
+        for (number, line) in (1_u64..).zip(without_mark(&input).split(|&byte| byte == b'\n')) {
+            checking.inc(line.len() as u64 + 1);
+            match json::parse(line) {
+                Ok(object) => batches.add(object),
+                Err(_) if line.trim_ascii().is_empty() => {}
+                Err(error) => {
+                    errors += 1;
+                    if errors <= ERRORS_SHOWN {
+                        write!(
+                            report,
+                            "\n  line {number}: {}",
+                            error.replace(" at line 1 column", " at column")
+                        )?;
+                    }
+                }
+            }
+        }
+        drop((checking, input));
+        if errors > 0 {
+            return Err(format!("nothing was imported. Invalid lines: {errors}{report}").into());
+        }
+        self.upload.send(batches)
+    }
+}
+
+impl Batches {
+    pub(super) fn add(&mut self, Object { key, tags, labels }: Object) {
+        self.objects += 1;
+        // Between two objects if possible, so that each appears at once.
+        if self.bytes > BATCH_BYTES {
+            self.close();
+        }
+        for (name, value) in tags {
+            let (bytes, items) = value.size();
+            self.change(&key, name.0.as_str().len() + bytes + items * OVERHEAD)
+                .tags
+                .insert(name, Some(value));
+        }
+        for label in labels {
+            self.change(&key, label.0.as_str().len())
+                .add_labels
+                .insert(label);
+        }
+    }
+
+    fn change(&mut self, key: &Key, bytes: usize) -> &mut Change {
+        let bytes = bytes + key.0.len() + OVERHEAD;
+        if self.bytes + bytes > 2 * BATCH_BYTES {
+            self.close();
+        }
+        self.bytes += bytes;
+        if self
+            .open
+            .last()
+            .and_then(|last| last.key.as_ref())
+            .is_none_or(|last| last.0 != key.0)
+        {
+            self.open.push(Change {
+                key: Some(key.clone()),
+                ..Change::default()
+            });
+        }
+        self.open.last_mut().expect("a change")
+    }
+
+    fn close(&mut self) {
+        if mem::take(&mut self.bytes) > 0 {
+            self.full.push(json::write(&mem::take(&mut self.open)));
+        }
+    }
+}
+
+impl Upload {
+    pub(super) fn send(&self, mut batches: Batches) -> Result {
+        batches.close();
+        let (remote, total) = (self.target.connect()?, batches.full.len());
+        let hash = batches
+            .full
+            .iter()
+            .fold(Sha256::new(), Sha256::chain_update)
+            .finalize();
+        let input = STANDARD_NO_PAD.encode(&hash[..15]);
+        let (bar, mut shown) = (
+            progress("Importing {wide_bar} {percent}%, {eta} left", total as u64),
+            Instant::now(),
+        );
+        let (mut changed, mut repeated, mut after) = (0, 0, String::new());
+        for (number, changes) in batches.full.iter().enumerate() {
+            let id = json::write(&(!self.again).then(|| format!("{input}-{number}")));
+            let reply = remote.json(
+                &format!("/batch?timeout=20&copies={}{after}", self.copies),
+                &format!(r#"{{"id":{id},"changes":{changes}}}"#),
+            );
+            let reply = reply.map_err(|error| {
+                format!(
+                    "{error}\nThe import stopped at {}%. Repeat the command to continue.",
+                    100 * number / total
+                )
+            })?;
+            // Behind a load balancer, a later line must still replace an earlier one.
+            after = format!("&after={}", reply["token"].as_str().unwrap_or_default());
+            changed += reply["changed"].as_u64().unwrap_or_default();
+            repeated += usize::from(reply["repeated"] == true);
+            bar.inc(1);
+            if !io::stderr().is_terminal() && shown.elapsed() > Duration::from_secs(5) {
+                shown = Instant::now();
+                eprintln!("Importing: {}%", 100 * number / total);
+            }
+        }
+        drop(bar);
+        println!(
+            "Objects read: {}. Tags and labels changed: {changed}.",
+            batches.objects
+        );
+        if repeated > 0 {
+            println!(
+                "Skipped {repeated} of {total} batches, which were imported before. To write them anyway, pass --again."
+            );
+        }
+        Ok(())
+    }
+}
+
+/// Drops the byte order mark that Windows programs write.
+pub(super) fn without_mark(text: &[u8]) -> &[u8] {
+    text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text)
+}

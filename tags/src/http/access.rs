@@ -1,0 +1,108 @@
+//! Access control, with a token for everything and one for reads.
+
+use std::net::IpAddr;
+use std::sync::atomic::Ordering;
+
+use axum::extract::Request;
+use axum::http::uri::Authority;
+use axum::http::{Method, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use sha2::{Digest, Sha256};
+
+use super::{Error, State};
+
+/// Tokens are kept as hashes, so the time of a comparison reveals nothing about them.
+pub(crate) struct Access {
+    full: Option<[u8; 32]>,
+    reading: Option<[u8; 32]>,
+    /// Whether the operator has set both a secret and a token.
+    pub(super) is_protected: bool,
+}
+
+impl Access {
+    pub(crate) fn new(full: Option<&str>, reading: Option<&str>, has_secret: bool) -> Self {
+        Self {
+            full: full.map(hash),
+            reading: reading.map(hash),
+            is_protected: has_secret && full.is_some(),
+        }
+    }
+
+    fn check(&self, request: &Request) -> Result<(), Error> {
+        let field = |name| {
+            request
+                .headers()
+                .get(name)
+                .map(|value| value.to_str().unwrap_or_default())
+        };
+        let forbidden = |message| Err(Error::new(StatusCode::FORBIDDEN, "forbidden", message));
+        let (path, is_get) = (
+            request.uri().path(),
+            matches!(*request.method(), Method::GET | Method::HEAD),
+        );
+        if self.full.is_none() {
+            // Any web page can send requests to loopback, and can read them through a name that it points there.
+            let is_local =
+                field(header::ORIGIN).is_none() && field(header::HOST).is_none_or(is_loopback);
+            return if is_local {
+                Ok(())
+            } else {
+                forbidden(
+                    "web pages and other host names need a token; start the server with --token",
+                )
+            };
+        }
+        let credentials = field(header::AUTHORIZATION).and_then(|value| value.split_once(' '));
+        let token = credentials
+            .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
+            .map(|(_, token)| hash(token.trim()));
+        if token == self.full || is_get && matches!(path, "/ready" | "/openapi.json") {
+            Ok(())
+        } else if token.is_none() || token != self.reading {
+            Err(Error::new(
+                StatusCode::UNAUTHORIZED,
+                "unauthorized",
+                "the access token is missing or wrong; send `Authorization: Bearer TOKEN`",
+            ))
+        } else if is_get && path != "/backup" || matches!(path, "/read" | "/query" | "/facets") {
+            // A backup is more than a read, because it can have deleted values.
+            Ok(())
+        } else {
+            forbidden("this token allows only reads")
+        }
+    }
+}
+
+pub(super) async fn guard(server: State, request: Request, next: Next) -> Response {
+    let method = request.method().clone();
+    let response = match server.access.check(&request) {
+        Ok(()) if server.stop.is_cancelled() => {
+            let error = Error::new(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "not_ready",
+                "this node is stopping; use another",
+            );
+            ([(header::CONNECTION, "close")], error).into_response()
+        }
+        Ok(()) => next.run(request).await,
+        Err(error) => error.into_response(),
+    };
+    let status = response.status().as_u16();
+    // The path stays out of the log, because erasure could not remove its key from there.
+    tracing::debug!(%method, status, "answered a request");
+    server.responses[usize::from(status / 100)].fetch_add(1, Ordering::Relaxed);
+    response
+}
+
+/// Returns whether a host, with or without a port, is this machine.
+pub(crate) fn is_loopback(address: &str) -> bool {
+    address.parse::<Authority>().is_ok_and(|address| {
+        let ip = address.host().trim_matches(['[', ']']).parse::<IpAddr>();
+        address.host().eq_ignore_ascii_case("localhost") || ip.is_ok_and(|ip| ip.is_loopback())
+    })
+}
+
+fn hash(token: &str) -> [u8; 32] {
+    Sha256::digest(token).into()
+}

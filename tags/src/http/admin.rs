@@ -1,0 +1,214 @@
+//! The routes for operators: readiness, status, metrics, members and erasure.
+
+use std::collections::BTreeMap;
+use std::fmt::{Display, Write};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use quorate_crdt::keyspace::Query;
+use quorate_crdt::{PeerStatus, TagStatus};
+use quorate_node::NodeId;
+use quorate_node::tags::{TagError, TagStore, TagStoreError};
+use serde_json::json;
+
+use super::request::{Body, Wait};
+use super::{BATCH_IDS, Error, Reply, Server, State, is_loopback, respond, typed};
+
+struct Figures {
+    status: TagStatus,
+    objects: usize,
+    tombstones: usize,
+    bytes: usize,
+}
+
+async fn figures(server: &Server) -> Result<Figures, Error> {
+    let measure = |store: &TagStore| Figures {
+        status: store.status(),
+        objects: store.count(&Query::All(Vec::new()))
+            - usize::from(store.keyspace().contains(BATCH_IDS)),
+        tombstones: store.replica().store().journal_len(),
+        bytes: store.replica().store().size().total(),
+    };
+    let mut figures = server.node.inspect(measure).await?;
+    figures.status.is_ready = server.node.check_ready().await.is_ok();
+    Ok(figures)
+}
+
+/// A node with a full disk still answers reads, but they grow stale, so a load balancer should avoid it.
+pub(super) async fn ready(server: State) -> Reply {
+    if server
+        .node
+        .read(|store| store.status().is_read_only)
+        .await?
+    {
+        return Err(TagError::Store(TagStoreError::ReadOnly).into());
+    }
+    Ok(respond(&json!({ "ready": true })))
+}
+
+pub(super) async fn status(server: State) -> Reply {
+    let Figures {
+        status,
+        objects,
+        tombstones,
+        ..
+    } = figures(&server).await?;
+    let members = server.node.members();
+    let connected = server.node.connected();
+    let peer = |peer: &PeerStatus| {
+        json!({
+            "node": peer.node.0,
+            "address": members.get(&peer.node),
+            "connected": connected.contains(&peer.node),
+            "lag": peer.lag,
+            "silence": silence(peer),
+        })
+    };
+    Ok(respond(&json!({
+        "cluster": server.cluster,
+        "node": server.id,
+        "ready": status.is_ready,
+        "readOnly": status.is_read_only,
+        "erasing": status.is_erasing,
+        "objects": objects,
+        "tombstones": tombstones,
+        "behind": status.behind,
+        "transfer": status.transfer.map(|(from, percent)| json!({ "from": from.0, "percent": percent })),
+        "peers": status.peers.iter().map(peer).collect::<Vec<_>>(),
+    })))
+}
+
+pub(super) async fn metrics(server: State) -> Reply {
+    let Figures {
+        status,
+        objects,
+        tombstones,
+        bytes,
+    } = figures(&server).await?;
+    let mut text = String::new();
+    for (name, help, value) in [
+        (
+            "ready",
+            "Whether the node serves requests",
+            status.is_ready.into(),
+        ),
+        (
+            "read_only",
+            "Whether it cannot write its log",
+            status.is_read_only.into(),
+        ),
+        ("objects", "Objects with a tag or a label", objects as u64),
+        (
+            "tombstones",
+            "Tombstones that are not yet pruned",
+            tombstones as u64,
+        ),
+        (
+            "data_bytes",
+            "The size of the data, without the index",
+            bytes as u64,
+        ),
+        (
+            "behind_changes",
+            "Changes that peers have and this node lacks",
+            status.behind,
+        ),
+    ] {
+        family(&mut text, name, help, [(String::new(), value)]);
+    }
+    let label = |peer: &PeerStatus| format!("{{peer=\"{}\"}}", peer.node.0);
+    let lags = status
+        .peers
+        .iter()
+        .filter_map(|peer| Some((label(peer), peer.lag?)));
+    family(
+        &mut text,
+        "peer_lag_changes",
+        "Changes that a peer has not confirmed",
+        lags,
+    );
+    let silences = status.peers.iter().map(|peer| (label(peer), silence(peer)));
+    family(
+        &mut text,
+        "peer_silence_seconds",
+        "The time since a peer last answered",
+        silences,
+    );
+    let responses = [2, 4, 5].map(|class| {
+        (
+            format!("{{status=\"{class}xx\"}}"),
+            server.responses[class].load(Ordering::Relaxed),
+        )
+    });
+    family(&mut text, "responses_total", "HTTP responses", responses);
+    Ok(typed("text/plain; version=0.0.4", text))
+}
+
+fn family(
+    text: &mut String,
+    name: &str,
+    help: &str,
+    samples: impl IntoIterator<Item = (String, impl Display)>,
+) {
+    let kind = if name.ends_with("_total") {
+        "counter"
+    } else {
+        "gauge"
+    };
+    let _ = writeln!(
+        text,
+        "# HELP quorate_tags_{name} {help}.\n# TYPE quorate_tags_{name} {kind}"
+    );
+    for (labels, value) in samples {
+        let _ = writeln!(text, "quorate_tags_{name}{labels} {value}");
+    }
+}
+
+fn silence(peer: &PeerStatus) -> f64 {
+    Duration::from_micros(peer.silence.0).as_secs_f64()
+}
+
+pub(super) async fn members(server: State) -> Reply {
+    let members = server
+        .node
+        .members()
+        .into_iter()
+        .map(|(id, address)| (id.0, address));
+    Ok(respond(&members.collect::<BTreeMap<_, _>>()))
+}
+
+pub(super) async fn set_members(server: State, Body(list): Body<BTreeMap<u64, String>>) -> Reply {
+    if !server.access.is_protected
+        && let Some(address) = list.values().find(|address| !is_loopback(address))
+    {
+        return Err(Error::invalid(format!(
+            "{address:?} is not a host:port on loopback; for others, restart with --secret and --token"
+        )));
+    }
+    server
+        .node
+        .set_members(
+            list.into_iter()
+                .map(|(id, address)| (NodeId(id), address))
+                .collect(),
+        )
+        .await?;
+    members(server).await
+}
+
+pub(super) async fn erase(server: State, wait: Wait) -> Reply {
+    wait.before_read(&server).await?;
+    // In a task, so that it starts even if the time is up.
+    let erasure = tokio::spawn(async move { server.node.erase().await });
+    let late = |_| {
+        Error::late(
+            "still_erasing",
+            "the erasure goes on; repeat this request with a longer `timeout`",
+        )
+    };
+    tokio::time::timeout_at(wait.deadline, erasure)
+        .await
+        .map_err(late)?
+        .map_err(|_| TagError::Stopped)??;
+    Ok(respond(&json!({ "erased": true })))
+}

@@ -1,0 +1,125 @@
+//! The HTTP API of one node. `openapi.json` describes it.
+
+mod access;
+mod admin;
+mod connections;
+mod error;
+mod objects;
+mod queries;
+mod request;
+mod streams;
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use axum::Router;
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use quorate_node::tags::TagNode;
+use tokio::sync::Semaphore;
+use tokio_util::sync::CancellationToken;
+
+pub(crate) use access::{Access, is_loopback};
+pub(crate) use connections::serve;
+use error::Error;
+pub(crate) use objects::BATCH_IDS;
+
+use crate::limits;
+
+type State = axum::extract::State<Arc<Server>>;
+type Reply = Result<Response, Error>;
+
+pub(crate) struct Server {
+    node: TagNode,
+    cluster: String,
+    id: u64,
+    access: Access,
+    /// One permit for each query that may run. Without a limit, queries would take the processor from writes.
+    queries: Arc<Semaphore>,
+    /// The same for exports, each of which keeps a snapshot in memory.
+    exports: Arc<Semaphore>,
+    /// The number of responses, by the first digit of their status.
+    responses: [AtomicU64; 6],
+    stop: CancellationToken,
+}
+
+impl Server {
+    pub(crate) fn new(
+        node: TagNode,
+        cluster: String,
+        id: u64,
+        access: Access,
+        stop: CancellationToken,
+    ) -> Self {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        Self {
+            node,
+            cluster,
+            id,
+            access,
+            queries: Arc::new(Semaphore::new(cores.max(2))),
+            exports: Arc::new(Semaphore::new(limits::EXPORTS)),
+            responses: Default::default(),
+            stop,
+        }
+    }
+
+    fn has_contact(&self, members: usize) -> bool {
+        members <= 1 || self.node.connected().len() + 1 >= members
+    }
+
+    fn routes(self) -> Router {
+        let server = Arc::new(self);
+        Router::new()
+            .route(
+                "/objects/{*key}",
+                get(objects::get)
+                    .patch(objects::patch)
+                    .delete(objects::delete),
+            )
+            .route("/read", post(objects::read))
+            .route("/batch", post(objects::batch))
+            .route("/query", post(queries::query))
+            .route("/facets", post(queries::facets))
+            .route("/changes", get(streams::changes))
+            .route("/export", get(streams::export))
+            .route("/backup", get(streams::backup))
+            .route("/ready", get(admin::ready))
+            .route("/status", get(admin::status))
+            .route("/metrics", get(admin::metrics))
+            .route("/members", get(admin::members).put(admin::set_members))
+            .route("/erase", post(admin::erase))
+            .route(
+                "/openapi.json",
+                get(async || typed("application/json", include_str!("../../openapi.json"))),
+            )
+            .fallback(async || {
+                Error::new(
+                    StatusCode::NOT_FOUND,
+                    "no_route",
+                    "there is no such path; see /openapi.json",
+                )
+            })
+            .method_not_allowed_fallback(async || {
+                Error::new(
+                    StatusCode::METHOD_NOT_ALLOWED,
+                    "no_route",
+                    "this path has no such method; see /openapi.json",
+                )
+            })
+            .layer(axum::middleware::from_fn_with_state(
+                Arc::clone(&server),
+                access::guard,
+            ))
+            .with_state(server)
+    }
+}
+
+fn typed(content_type: &'static str, body: impl IntoResponse) -> Response {
+    ([(header::CONTENT_TYPE, content_type)], body).into_response()
+}
+
+fn respond(body: &impl serde::Serialize) -> Response {
+    typed("application/json", crate::json::write(body) + "\n")
+}

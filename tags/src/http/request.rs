@@ -1,0 +1,191 @@
+//! The parts of a request: its key, its body, and what it waits for.
+
+use std::time::Duration;
+
+use axum::extract::{FromRequest, FromRequestParts, Path, Query, Request};
+use axum::http::StatusCode;
+use axum::http::request::Parts;
+use futures_util::StreamExt;
+use quorate_node::tags::{TagError, WriteToken};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+
+use super::{Error, Server};
+use crate::json::{self, Key};
+use crate::limits::{BODY_BYTES, LONGEST_WAIT, STALL, TOKENS};
+
+const DEFAULT_SECONDS: f64 = 5.0;
+const RECHECK: Duration = Duration::from_millis(50);
+
+/// JSON, whatever its content type says, so that `curl -d` works.
+pub(super) struct Body<T>(pub(super) T);
+
+/// The parameters `after`, `copies`, `contact` and `timeout`.
+pub(super) struct Wait {
+    after: Vec<WriteToken>,
+    pub(super) copies: usize,
+    /// The number of members, including this node, that must be connected.
+    pub(super) contact: usize,
+    pub(super) deadline: Instant,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Parameters {
+    after: Option<String>,
+    copies: Option<usize>,
+    contact: Option<usize>,
+    timeout: Option<f64>,
+}
+
+impl Wait {
+    /// Waits until this node has the writes of `after`. For a read, `copies` applies to those.
+    pub(super) async fn before_read(&self, server: &Server) -> Result<(), Error> {
+        self.until(server, self.copies).await
+    }
+
+    pub(super) async fn before_write(&self, server: &Server) -> Result<(), Error> {
+        self.until(server, 0).await
+    }
+
+    async fn until(&self, server: &Server, copies: usize) -> Result<(), Error> {
+        if self.contact > 1 && self.contact > server.node.members().len() {
+            return Err(Error::invalid(format!(
+                "`copies` or `contact` exceeds the number of members, {}",
+                server.node.members().len()
+            )));
+        }
+        while !server.has_contact(self.contact) {
+            server.node.check_ready().await?;
+            if timeout_at(self.deadline, sleep(RECHECK)).await.is_err() {
+                let others = self.contact - 1;
+                let message = format!(
+                    "this node reaches fewer peers than {others}, so nothing was done; use another"
+                );
+                return Err(Error::late("cut_off", message));
+            }
+        }
+        for &token in &self.after {
+            if let Ok(result) = timeout_at(self.deadline, server.node.wait_for(token, copies)).await
+            {
+                result?;
+                continue;
+            }
+            // A short timeout can pass before the store has looked at all.
+            let has_it = server.node.read(move |store| {
+                store.has(token) == Ok(true) && store.copies(token).is_ok_and(|it| it >= copies)
+            });
+            if !has_it.await? {
+                let place = if copies > 1 {
+                    "enough nodes"
+                } else {
+                    "this node"
+                };
+                return Err(Error::late(
+                    "behind",
+                    format!(
+                        "the write in `after` has not reached {place} in time, so nothing was done; \
+                     try again, or drop the token if that write's node is lost"
+                    ),
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<S: Sync> FromRequestParts<S> for Wait {
+    type Rejection = Error;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Error> {
+        let Query(Parameters {
+            after,
+            copies,
+            contact,
+            timeout,
+        }) = Query::try_from_uri(&parts.uri).map_err(|error| Error::invalid(error.body_text()))?;
+        let tokens = after
+            .iter()
+            .flat_map(|list| list.split(','))
+            .map(str::parse);
+        let after: Vec<_> = tokens.collect::<Result<_, _>>().map_err(TagError::Store)?;
+        if after.len() > TOKENS || copies == Some(0) {
+            return Err(Error::invalid(format!(
+                "`after` takes up to {TOKENS} tokens, and `copies` starts at 1"
+            )));
+        }
+        let limit = Duration::try_from_secs_f64(timeout.unwrap_or(DEFAULT_SECONDS))
+            .ok()
+            .filter(|limit| *limit <= LONGEST_WAIT);
+        let limit = limit.ok_or_else(|| {
+            Error::invalid(format!(
+                "`timeout` is in seconds, from 0 to {}",
+                LONGEST_WAIT.as_secs()
+            ))
+        })?;
+        Ok(Self {
+            after,
+            copies: copies.unwrap_or(0),
+            // A write that cannot get its copies is better refused than left on a node that is cut off.
+            contact: contact.max(copies).unwrap_or(0),
+            deadline: Instant::now() + limit,
+        })
+    }
+}
+
+/// The key in the path.
+pub(super) struct PathKey(pub(super) Key);
+
+impl<S: Send + Sync> FromRequestParts<S> for PathKey {
+    type Rejection = Error;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Error> {
+        let path = Path::<String>::from_request_parts(parts, state).await;
+        let Path(key) =
+            path.map_err(|_| Error::invalid("the key must be percent-encoded UTF-8"))?;
+        key.try_into().map(Self).map_err(Error::invalid)
+    }
+}
+
+impl<T: DeserializeOwned, S: Sync> FromRequest<S> for Body<T> {
+    type Rejection = Error;
+
+    async fn from_request(request: Request, _: &S) -> Result<Self, Error> {
+        let late = |_| {
+            Error::new(
+                StatusCode::REQUEST_TIMEOUT,
+                "invalid",
+                format!(
+                    "the body has not arrived within {} seconds",
+                    STALL.as_secs()
+                ),
+            )
+        };
+        let bytes = timeout(STALL, read(request.into_body()))
+            .await
+            .map_err(late)??;
+        json::parse(&bytes).map(Self).map_err(Error::invalid)
+    }
+}
+
+async fn read(body: axum::body::Body) -> Result<Vec<u8>, Error> {
+    let mut is_too_large = axum::body::HttpBody::size_hint(&body).lower() > BODY_BYTES as u64;
+    let (mut chunks, mut bytes) = (body.into_data_stream(), Vec::new());
+    while !is_too_large {
+        let Some(chunk) = chunks.next().await else {
+            return Ok(bytes);
+        };
+        bytes.extend_from_slice(
+            &chunk.map_err(|error| Error::invalid(format!("the body is incomplete: {error}")))?,
+        );
+        is_too_large = bytes.len() > BODY_BYTES;
+    }
+    // Closing a connection with unread input resets it, and the client would never see the answer.
+    tokio::spawn(timeout(STALL, async move {
+        while let Some(Ok(_)) = chunks.next().await {}
+    }));
+    Err(Error::too_large(format!(
+        "a request may have {BODY_BYTES} bytes; split it"
+    )))
+}

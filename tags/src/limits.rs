@@ -1,0 +1,21 @@
+//! The limits for clients. The store itself limits the size of a write.
+
+use std::time::Duration;
+
+pub(crate) const KEY_BYTES: usize = 1_024;
+/// The store's default.
+pub(crate) const VALUE_BYTES: usize = 64 << 10;
+pub(crate) const LIST_ITEMS: usize = 4_096;
+pub(crate) const BODY_BYTES: usize = 2 << 20;
+pub(crate) const QUERY_DEPTH: usize = 16;
+pub(crate) const QUERY_CONDITIONS: usize = 256;
+pub(crate) const PAGE: usize = 100_000;
+/// The most keys of one read, and the most values in a page of facets.
+pub(crate) const SMALL_PAGE: usize = 1_000;
+/// A page ends early when it reaches this size.
+pub(crate) const PAGE_BYTES: usize = 8 << 20;
+pub(crate) const TOKENS: usize = 16;
+pub(crate) const EXPORTS: usize = 4;
+pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(300);
+/// The time for sending a request's head or its body, and for which a client may stop reading.
+pub(crate) const STALL: Duration = Duration::from_secs(30);
