@@ -29,6 +29,12 @@ export { TagError } from "./error.js";
  */
 
 /**
+ * A program may have neither the types of Node nor those of the DOM.
+ * @typedef {typeof globalThis extends { AbortSignal: { prototype: infer T } } ? T : unknown} Signal
+ * @typedef {typeof globalThis extends { fetch: infer T } ? T : unknown} Fetch
+ */
+
+/**
  * @typedef {object} ClientOptions
  * @property {string} [accessToken] The server's `--token` or `--read-token`.
  * @property {number} [timeoutMs] The time for a call, on all nodes together. The default is 10,000.
@@ -36,10 +42,10 @@ export { TagError } from "./error.js";
  * @property {number} [contact] Use only nodes that reach this many members, including themselves.
  * @property {boolean} [repeatWrites] Whether to send a write again if its answer was lost. The first attempt can then
  *   still arrive later, and bring back a tag that you have removed since. The default is to throw `unknown_outcome`.
- * @property {typeof globalThis.fetch} [fetch]
+ * @property {Fetch | undefined} [fetch]
  */
 
-/** @typedef {{ timeoutMs?: number, copies?: number, signal?: AbortSignal }} CallOptions */
+/** @typedef {{ timeoutMs?: number, copies?: number, signal?: Signal }} CallOptions */
 
 /** Uses one node until it fails, and then the next. Every call sees the client's earlier writes, or throws. */
 export class TagClient {
@@ -155,7 +161,7 @@ export class TagClient {
   /**
    * Yields the keys that change, and reconnects until you abort. After a `reset`, which also comes first, read
    * everything again.
-   * @param {{ signal?: AbortSignal }} [options]
+   * @param {{ signal?: Signal }} [options]
    * @returns {AsyncGenerator<{ type: "reset" } | { type: "change", keys: string[] }>}
    */
   async *changes({ signal } = {}) {

@@ -39,6 +39,7 @@ const PAGES = {
   "./advise": ["autoscaling"],
   "./legacy": ["legacy"],
   "./simulation": ["simulation"],
+  "./tags": ["../tag-server"],
 };
 
 /** Members that every class or function has, and those that wasm-bindgen generates. */
