@@ -133,7 +133,7 @@ impl Workload {
     }
 }
 
-/// The same tags as in `bench/tags`.
+/// An object has a key of 14 bytes and four tags.
 fn numbered(number: usize) -> Mutation {
     let (object, name) = (number / NAMES.len(), number % NAMES.len());
     let value = if name == 0 {
