@@ -207,12 +207,14 @@ impl Replica {
         let is_small = events <= BULK_EVENTS && bytes() <= BULK_BYTES;
         if is_small && let Some(delta) = self.store.delta_since(since) {
             self.send_delta(to, delta);
+            self.push();
         } else {
+            // A push skips what counts as sent. That gap would cost a peer that is catching up another transfer.
+            self.push();
             // Until the peer has fetched these events, they will seem lost, which repeats the offer.
             self.flow.link(to).sent(self.store.context());
             self.signal(to, Signal::Offer { events });
         }
-        self.push();
     }
 
     fn send_batches(&mut self, to: ReplicaId, since: &VersionVector, missing: u64) {

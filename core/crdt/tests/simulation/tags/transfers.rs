@@ -95,13 +95,13 @@ fn removals_that_a_node_has_missed_take_few_bytes_and_many_steps() {
 
 #[test]
 fn a_node_catches_up_with_busy_writers_and_then_needs_no_more_transfers() {
-    for seed in 0..scaled(20) {
+    for (seed, latency) in (0..scaled(20)).zip([300, 100, 0].into_iter().cycle()) {
         let mut cluster = Cluster::with(seed, 3, |it| it.replica.prune.max_tombstones = 100);
-        cluster.latency = Micros::from_millis(cluster.pick(&[0, 100, 300]));
-        for tick in 0..600 {
+        cluster.latency = Micros::from_millis(latency);
+        for tick in 0..400 {
             match tick {
                 100 => cluster.wipe(1),
-                450 => cluster.nodes[1].transfer_bytes = 0,
+                250 => cluster.nodes[1].transfer_bytes = 0,
                 _ => {}
             }
             for write in 0..24 {
