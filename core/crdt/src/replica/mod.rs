@@ -263,7 +263,7 @@ impl Replica {
             pending: Pending::default(),
             peers,
             flow: Flow::default(),
-            protocol: &protocol::Current,
+            protocol: &protocol::Current::PLAIN,
             answered: replay::Answered::new(),
             proposals: Proposals::default(),
             noted: Vec::new(),

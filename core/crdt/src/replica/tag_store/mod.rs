@@ -222,7 +222,10 @@ impl TagStore {
         Ok(Self {
             index: TagIndex::build(&store),
             settled: [store.context().clone(), store.context().clone()],
-            replica: Replica::restart(config.replica.clone(), store, now, random),
+            replica: Replica {
+                protocol: &super::protocol::Current::WITH_ENVELOPES,
+                ..Replica::restart(config.replica.clone(), store, now, random)
+            },
             config,
             repacker: Repacker::default(),
             log,
