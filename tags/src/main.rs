@@ -11,6 +11,10 @@ use clap::{Parser, Subcommand};
 
 use commands::{backup, import, legacy, serve, status};
 
+/// Loading and queries make many small allocations, which other threads often free.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// A replicated tag store with an HTTP API. Without a command, it serves one node.
 #[derive(Parser)]
 #[command(version, args_conflicts_with_subcommands = true)]

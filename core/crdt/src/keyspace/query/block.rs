@@ -14,6 +14,8 @@ const BLOCK_ENTRIES: usize = 64;
 const BLOCK_BYTES: usize = 8_192;
 /// A block's capacity is a multiple of this. With few sizes, the allocator reuses freed blocks whole.
 const GRAIN: usize = 64;
+/// A copy of this fixed length needs no call and no branch, and covers most suffixes.
+const STRIDE: usize = 32;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Block {
@@ -209,7 +211,8 @@ impl Block {
         let (mut string, mut shared, mut start, mut end) = (Vec::new(), 0, 0, 0);
         for _ in 0..=kept {
             let entry = self.entry(end).expect("a block counts its entries");
-            entry.decode(&mut string);
+            string.truncate(entry.shared);
+            string.extend_from_slice(entry.suffix);
             (shared, start, end) = (entry.shared, end, entry.end);
         }
         let mut bytes = Vec::new();
@@ -227,7 +230,7 @@ impl Block {
     }
 
     /// Visits the strings from `string` on, and below `high`. Uses `string` as its buffer, and returns whether `visit`
-    /// wants more.
+    /// wants more. In that case `string` is empty, for the next block.
     pub(super) fn visit(
         &self,
         string: &mut Vec<u8>,
@@ -240,26 +243,22 @@ impl Block {
         while offset < end
             && let Some(entry) = self.entry(offset)
         {
-            entry.decode(string);
-            if !visit(string) {
+            let len = entry.shared + entry.suffix.len();
+            if string.len() < len + STRIDE {
+                string.resize(len + STRIDE, 0);
+            }
+            let source = self.bytes[entry.end - entry.suffix.len()..].first_chunk::<STRIDE>();
+            match (source, string[entry.shared..].first_chunk_mut()) {
+                (Some(source), Some(target)) if entry.suffix.len() <= STRIDE => *target = *source,
+                _ => string[entry.shared..len].copy_from_slice(entry.suffix),
+            }
+            if !visit(&string[..len]) {
                 return false;
             }
             offset = entry.end;
         }
+        string.clear();
         true
-    }
-}
-
-impl Entry<'_> {
-    /// Turns the predecessor's string into this entry's.
-    #[inline]
-    fn decode(self, string: &mut Vec<u8>) {
-        string.truncate(self.shared);
-        // Most postings differ from their predecessors in one byte.
-        match self.suffix {
-            [byte] => string.push(*byte),
-            suffix => string.extend_from_slice(suffix),
-        }
     }
 }
 

@@ -22,6 +22,8 @@ pub(super) struct Keys {
     /// The numbers of deleted objects. They are reused, so that an [`ObjectSet`] stays small.
     free: ByteSet,
     len: Object,
+    /// The entry of `by_key` that was inserted last, or nothing. An object's tags usually arrive together.
+    recent: Vec<u8>,
 }
 
 /// Numbers the objects of a store in the order of their keys.
@@ -43,17 +45,20 @@ impl Keys {
 
     /// Returns the number of the object at a path, which is new if it had none.
     pub(super) fn insert(&mut self, path: PathRef<'_>) -> Object {
-        self.by_key
-            .get(path.as_bytes(), last_object)
-            .unwrap_or_else(|| {
-                let object = self.free.get(&[], last_object).unwrap_or(self.len);
-                let (by_key, by_number) = entries(path, object);
-                self.free.remove(&object.to_be_bytes());
-                self.by_key.insert(&by_key);
-                self.by_number.insert(&by_number);
-                self.len += 1;
-                object
-            })
+        if self.recent.starts_with(path.as_bytes()) {
+            return last_object(&self.recent);
+        }
+        let known = self.by_key.get(path.as_bytes(), last_object);
+        known.unwrap_or_else(|| {
+            let object = self.free.get(&[], last_object).unwrap_or(self.len);
+            let (by_key, by_number) = entries(path, object);
+            self.free.remove(&object.to_be_bytes());
+            self.by_key.insert(&by_key);
+            self.by_number.insert(&by_number);
+            self.recent = by_key;
+            self.len += 1;
+            object
+        })
     }
 
     pub(super) fn remove(&mut self, path: PathRef<'_>) {
@@ -62,6 +67,7 @@ impl Keys {
             self.free.insert(&object.to_be_bytes());
             self.by_key.remove(&by_key);
             self.by_number.remove(&by_number);
+            self.recent.clear();
             self.len -= 1;
         }
     }
@@ -114,8 +120,8 @@ impl<'a> KeysBuilder<'a> {
         Keys {
             by_key: self.by_key.finish(),
             by_number: self.by_number.finish(),
-            free: ByteSet::default(),
             len: self.len,
+            ..Keys::default()
         }
     }
 }
@@ -129,6 +135,7 @@ impl ObjectSet {
         Self(words)
     }
 
+    #[inline]
     pub(super) fn contains(&self, object: Object) -> bool {
         self.0
             .get(object as usize / 64)

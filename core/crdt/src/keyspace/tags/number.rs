@@ -91,16 +91,15 @@ impl Number {
         if digits.len() > usize::from(Self::SCALE_MAX) / 2 || digits.last() == Some(&0) {
             return None;
         }
-        let mut units = whole * ONE;
-        let mut weight = ONE;
+        let (mut coefficient, mut scale) = (whole, 0);
         for &pair in digits {
-            weight /= 100;
-            units += i128::from(pair) * weight;
             if pair > 99 {
                 return None;
             }
+            coefficient = coefficient * 100 + i128::from(pair);
+            scale += 2;
         }
-        Self::reduced(units, u32::from(Self::SCALE_MAX))
+        Self::reduced(coefficient, scale)
     }
 }
 
