@@ -1,4 +1,4 @@
-//! The files of a release: the npm tarball, the command line, the site, and their checksums.
+//! The files of a release: the npm tarball, the programs, the site, and their checksums.
 
 use std::fs;
 use std::path::Path;
@@ -46,14 +46,15 @@ pub(crate) fn build(workspace: &Workspace, options: &Options) -> Result<(), Erro
     check_notices(&tarball)?;
     copy_into(&tarball, &files)?;
 
-    let build = ["build", "--release", "--locked", "--package=quorate-cli"];
-    let mut cargo = cargo::command(workspace);
-    cargo::hide_home(&mut cargo, &host()?);
-    process::run(cargo.args(build))?;
-    let program = staged.join(format!("quorate-cli-{VERSION}-{}", host()?));
-    empty_directory(&program)?;
-    copy_into(&workspace.target().join("release/quorate"), &program)?;
-    archive(workspace, &program, &notices, &files)?;
+    for (package, program) in [("quorate-cli", "quorate"), ("quorate-tags", "quorate-tags")] {
+        let mut cargo = cargo::command(workspace);
+        cargo::hide_home(&mut cargo, &host()?);
+        process::run(cargo.args(["build", "--release", "--locked", "--package", package]))?;
+        let folder = staged.join(format!("{package}-{VERSION}-{}", host()?));
+        empty_directory(&folder)?;
+        copy_into(&workspace.target().join("release").join(program), &folder)?;
+        archive(workspace, &folder, &notices, &files)?;
+    }
 
     let checksums = write_checksums(&files)?;
     print!("\n{}:\n{checksums}", files.display());
@@ -80,7 +81,7 @@ fn check_notices(archive: &Path) -> Result<(), Error> {
     )))
 }
 
-/// The target that the command line is compiled for.
+/// The target that the programs are compiled for.
 fn host() -> Result<String, Error> {
     let host = process::capture(process::command("rustc").args(["--print", "host-tuple"]))?;
     Ok(host.trim().to_owned())
