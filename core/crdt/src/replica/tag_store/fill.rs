@@ -92,7 +92,8 @@ impl TagStore {
     /// Returns whether a peer has events that will not come from their author. Only the author can tell whether its
     /// pushes are lost or slow, so accepting another offer for them could fetch a second copy.
     fn needs_events_from(&self, source: NodeId) -> bool {
-        let patience = self.config.patience();
+        // One message may take this long on a slow link, so a shorter silence does not show that the author is gone.
+        let patience = self.config.peer_timeout;
         let version = self.peers[&source].version();
         let mut missing = version
             .into_iter()

@@ -13,7 +13,7 @@ const OBJECTS: usize = 4_000;
 
 #[test]
 fn a_slow_node_receives_one_copy_at_the_speed_of_its_link() {
-    for seed in 0..scaled(100) {
+    for seed in 0..scaled(120) {
         let mut cluster = Cluster::new(seed, if seed % 3 == 0 { 5 } else { 3 });
         let copy = cluster.load(OBJECTS);
         cluster.latency = Micros::from_millis(cluster.pick(&[0, 40, 700]));
