@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorate::autoscale::Strategy;
-use quorate::crdt::{PathRef, Replica, Store, VersionVector};
+use quorate::crdt::{PathRef, Replica, ReplicaConfig, Store, VersionVector};
 use quorate::raft::{Entry, Raft};
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadCurve;
@@ -350,6 +350,24 @@ fn sets_view(world: &World, leader: Option<NodeId>) -> SetsView {
         epoch: witness.table().epoch().0,
         stability_threshold: prune.stability_threshold,
         max_tombstones: prune.max_tombstones as usize,
+    }
+}
+
+impl World {
+    /// Returns the replicated set on a node's disk, and its view.
+    #[doc(hidden)]
+    pub fn stored_set(&self, node: NodeId) -> (&Store, ReplicaView) {
+        let node = self.node(node);
+        let config = ReplicaConfig {
+            registry: crate::values::registry(),
+            ..ReplicaConfig::default()
+        };
+        let store = node.replica_disk.durable();
+        let replica = Replica::new(config, store.clone(), self.now());
+        (
+            store,
+            replica_view(self.now(), node, &replica, &VersionVector::new()),
+        )
     }
 }
 

@@ -161,7 +161,7 @@ impl Lab {
             return install(&mut self.world);
         }
         self.world = self.checkpoints.latest(|_| false, self.script());
-        while self.events() < events && self.step_once() {}
+        while self.events() < events && self.step_once(Micros::MAX) {}
         self.world.pass_time(now);
     }
 
@@ -223,7 +223,7 @@ impl Lab {
             if self.world.events() >= budget_end {
                 return Progress::Paused;
             }
-            self.step_once();
+            self.step_once(until);
             if self.world.is_violated() && !was_violated {
                 return Progress::Violated;
             }
@@ -240,7 +240,7 @@ impl Lab {
     pub fn step_forward(&mut self) -> Progress {
         self.seek = None;
         let was_violated = self.world.is_violated();
-        if !self.step_once() {
+        if !self.step_once(Micros::MAX) {
             return Progress::Finished;
         }
         if self.world.is_violated() && !was_violated {
@@ -294,11 +294,11 @@ impl Lab {
         };
         let budget_end = self.world.events().saturating_add(max_events);
         while self.world.events() < budget_end {
-            let there = match seek.target {
-                Target::Event(event) => self.world.events() >= event,
-                Target::Time(at) => self.world.next_time().is_none_or(|next| next > at),
+            let has_stepped = match seek.target {
+                Target::Event(event) => self.world.events() < event && self.step_once(Micros::MAX),
+                Target::Time(at) => self.step_once(at),
             };
-            if there || !self.step_once() {
+            if !has_stepped {
                 if let Target::Time(at) = seek.target {
                     self.world.pass_time(at);
                 }
@@ -373,7 +373,7 @@ impl Lab {
         });
     }
 
-    fn step_once(&mut self) -> bool {
+    fn step_once(&mut self, until: Micros) -> bool {
         // What the history has is not told again: the way back to a known moment is shorter.
         let is_known = self.world.events() < self.history.last_event();
         self.world.set_recording(if is_known {
@@ -381,7 +381,7 @@ impl Lab {
         } else {
             Recording::On
         });
-        if !self.world.step() {
+        if !self.world.step_until(until) {
             return false;
         }
         self.record();
@@ -411,6 +411,19 @@ impl Lab {
 mod tests {
     use super::*;
     use crate::presets;
+
+    #[test]
+    fn advancing_and_seeking_end_exactly_at_their_time() {
+        let mut lab = Lab::new(presets::find("five-nodes").unwrap().scenario, None).unwrap();
+        let mut seeker = lab.fork();
+        for at in (0..3_000).map(Micros::from_millis) {
+            lab.advance(at, u64::MAX);
+            seeker.seek(at);
+            seeker.continue_seek(u64::MAX);
+            assert_eq!((lab.now(), seeker.now()), (at, at));
+            assert_eq!(lab.digest(), seeker.digest());
+        }
+    }
 
     #[test]
     fn every_step_back_counts_also_those_on_the_way() {

@@ -56,6 +56,8 @@ pub struct Item {
     pub dots: Vec<Dot>,
     /// Whether the item is a tombstone.
     pub is_tombstone: bool,
+    /// For a tombstone, the first of the adds that it removes.
+    pub removed: Option<Dot>,
 }
 
 /// The effect of a merge on one element of the replicated set, with the add-wins rule that decided it.

@@ -270,6 +270,7 @@ impl Operand {
             element: element_of(path),
             dots,
             is_tombstone: adds.is_empty(),
+            removed: removal.filter(|_| adds.is_empty()).map(|it| it.kills[0]),
         });
     }
 

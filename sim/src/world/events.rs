@@ -48,7 +48,15 @@ impl World {
     /// Advances the simulation by processing its next event. Returns `false` if there is none before the end of the
     /// scenario.
     pub fn step(&mut self) -> bool {
-        while let Some(at) = self.next_time() {
+        self.step_until(Micros::MAX)
+    }
+
+    /// Processes the next event, unless it is later than `until`. [`next_time`](Self::next_time) cannot tell that,
+    /// because it may be the time of a cancelled timer.
+    #[doc(hidden)]
+    #[inline]
+    pub fn step_until(&mut self, until: Micros) -> bool {
+        while let Some(at) = self.next_time().filter(|&at| at <= until) {
             self.env.now = at;
             let event = if self.next_action_at().is_some_and(|due| due <= at) {
                 Event::Action
