@@ -75,7 +75,7 @@ async function fiftyNodes() {
   await expect(page.getByRole("group", { name: "Nodes" }).getByRole("button")).toHaveCount(50, { timeout: 60_000 });
   const panels = [
     ["Merges", "Replicas"], ["Tombstones", "Pruning"], ["Scaling", "Load and"], ["Scaling", "Invariants"],
-    ["Scaling", "Events"], ["Scaling", "All chapters"], ["Scaling", "Injected bugs"], ["Elections", "Logs"],
+    ["Scaling", "Events"], ["Scaling", "All chapters"], ["Scaling", "Injected bugs"], ["Elections", "Replication"],
   ];
   for (const [subject, panel] of panels) {
     await lab.explain(subject);

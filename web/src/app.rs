@@ -12,7 +12,7 @@ use crate::live::LiveRegion;
 use crate::masthead::masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
-use crate::panel::{Completed, EmbeddedLogs, Side, Story};
+use crate::panel::{Completed, EmbeddedCards, Side, Story};
 use crate::protocol::RunSource;
 use crate::share::{Caption, Writing};
 use crate::stage::Stage;
@@ -59,16 +59,23 @@ pub fn App() -> impl IntoView {
     };
     view! {
         <SkipLink />
-        <div class="app" class:embed=is_embedded class:plain=move || !state.is_advanced.get()>
+        <div
+            class="app"
+            class:embed=is_embedded
+            class:plain=move || !state.is_advanced.get()
+            class:guided=move || state.is_guided()
+            data-parts=move || state.story.get().map(|it| it.parts)
+            data-focus=move || state.story.get().map(|it| it.focus)
+        >
             {top}
             <div class="notices">
                 {Step::Masthead.makes(|| view! { <Caption /><NoticeBar /> })}
             </div>
             <main class="page lab" id=MAIN_ID tabindex="-1">
                 {Step::Lead.makes(Lead)}
-                {Step::Stage.makes(Stage)}
                 {Step::Side.makes(Story)}
-                {if is_embedded { Step::Side.makes(EmbeddedLogs) } else { Step::Side.makes(Side) }}
+                {Step::Stage.makes(Stage)}
+                {if is_embedded { Step::Side.makes(EmbeddedCards) } else { Step::Side.makes(Side) }}
                 {Step::Timeline.makes(|| view! { <Tip /> })}
             </main>
             {Step::Timeline.makes(Timeline)}

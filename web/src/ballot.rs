@@ -23,7 +23,7 @@ pub fn BallotCard() -> impl IntoView {
         .into_any(),
     }
     };
-    view! { <section class="ballot" aria-label="Ballot">{content}</section> }
+    view! { <section class="ballot" aria-label="Ballot" data-part="ballot">{content}</section> }
 }
 
 /// The ballot that is shown.
@@ -70,7 +70,7 @@ fn sheet(state: LabState, ballot: BallotView) -> AnyView {
             <span class="sub">"Terms of its last entries"</span>
         </header>
         <ul>{above}</ul>
-        <p class=if ballot.is_won { "majority" } else { "majority missed" }>{ballot.majority}</p>
+        <p class="majority" class:missed=!ballot.is_won data-part="majority">{ballot.majority}</p>
         <ul>{below}</ul>
         <p class="sub">{ballot.note}</p>
         <footer>{related}<span>{steps}</span></footer>
@@ -95,10 +95,10 @@ fn row(row: VoteRow) -> impl IntoView {
         "tail"
     };
     view! {
-        <li class=class>
+        <li class=class title=row.reason.clone()>
             <b>{row.node.to_string()}</b>
             <span class="answer"><Icon name=icon />{row.answer.label()}</span>
-            <span>{row.reason}</span>
+            <span>{row.reason.clone()}</span>
             <span class=log>{row.log.into_iter().map(cell).collect_view()}</span>
         </li>
     }

@@ -40,8 +40,6 @@ const fn gloss(subject: Subject) -> &'static str {
         Subject::Elections => {
             "Raft is an algorithm by which servers elect a leader, and agree on one order of writes."
         }
-        Subject::Scaling => {
-            "An autoscaler adds and removes nodes to follow the load. Here, four of them get the same load."
-        }
+        Subject::Scaling => "An autoscaler adds and removes nodes to follow the load.",
     }
 }

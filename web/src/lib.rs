@@ -37,6 +37,7 @@ pub mod connection;
 pub mod deferred;
 pub mod download;
 pub mod embed;
+mod equation;
 pub mod export;
 pub mod files;
 pub mod first_pause;

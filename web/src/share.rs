@@ -44,7 +44,7 @@ fn copy_link(state: LabState) {
             format!("{caption}\n{}", url::link()),
         ),
     };
-    let detail = "It opens this exact moment, with your actions and your selection.";
+    let detail = "It opens this exact moment.";
     copy(state, text, title, detail);
 }
 

@@ -107,9 +107,9 @@ pub struct Shared {
 }
 
 /// What the engine tells beside the picture.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Notes {
-    /// The merge that is shown, while merges are the subject.
+    /// The merge that is shown, while sets are the subject.
     pub merge: Option<MergeView>,
     /// The ballot that is shown, while elections are the subject.
     pub ballot: Option<BallotView>,
@@ -121,7 +121,7 @@ pub struct Notes {
     pub excuse: Option<String>,
     /// In a run from the gallery of bugs: what a user sees with and without the bug.
     pub comparison: Option<Comparison>,
-    /// What the classic OR-Set holds on each running node, while tombstones are the subject.
+    /// What the classic OR-Set holds on each node, while tombstones are the subject.
     pub classic: Vec<(NodeId, Vec<String>)>,
     /// The details of the tombstones, while they are the subject.
     pub tombstones: Option<Arc<crate::protocol::tombstones::Report>>,
@@ -213,6 +213,11 @@ impl LabState {
             .read()
             .as_ref()
             .is_some_and(|it| it.phase != Phase::Aside)
+    }
+
+    /// Whether a story points at this part of the page.
+    pub fn is_about(self, part: &str) -> bool {
+        self.story.read().iter().any(|it| it.is_about(part))
     }
 
     /// Whether an explanation could give away the answer to the story's question.
@@ -466,7 +471,10 @@ impl LabState {
             self.tab.set(None);
         }
         if let Some(moment) = &arrived {
-            self.guess.set(moment.guess);
+            // The link of a removed chapter opens another, whose question is still to come.
+            let story = self.story.read_untracked();
+            let is_asked = story.iter().all(|it| it.done >= it.asked_after);
+            self.guess.set(moment.guess.filter(|_| is_asked));
         }
         let moment = arrived.unwrap_or_default();
         if stands_in {

@@ -43,7 +43,7 @@ export class Lab {
 
   async open(fragment = "", options = {}) {
     await this.goto(fragment, options);
-    await expect(this.nodes.first()).toBeVisible();
+    await expect(this.nodes.or(this.page.locator(".plot")).first()).toBeVisible();
     // The card, and then the timeline, follow the stage.
     await expect(this.page.locator(".timeline .track canvas").first()).toBeAttached();
   }

@@ -19,7 +19,7 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(reason).toBeInViewport({ ratio: 1 });
   await expect(decision.getByText("What would change it")).toBeInViewport({ ratio: 1 });
   await expect(decision).toContainText("Proposed");
-  await expect(lab.headline).toHaveText(/^The fleet grows from 5 to 8 nodes\. Mean CPU was 100% at 1:30/);
+  await expect(lab.headline).toHaveText(/^Threshold's fleet grows from 5 to 8 nodes\. Mean CPU was 100% at 1:30/);
   await lab.tab("Scaling");
   await expect(page.getByRole("listitem").filter({ hasText: "Proposals" })).toContainText("80%");
   expect((await new AxeBuilder({ page }).include(".side").include(".timeline").analyze()).violations).toEqual([]);
@@ -49,9 +49,11 @@ test("the load slider overloads the fleet, and all policies are scored on that l
   await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown delays the next change by 20 s.");
   await expect(lab.node("n1")).toHaveAccessibleName(/CPU: 100%; own queue: [\d,]{3,}/);
 
-  const policies = page.getByRole("table", { name: "Policies under the same load" });
+  const policies = page.getByRole("group", { name: "Policies under the same load" });
   const overloads = policies.locator(".overloaded b");
   await expect(overloads).toHaveText(["66 s", "66 s", "66 s", "61 s"]);
+  await expect(page.locator(".waits p")).toHaveText(["Next check", "Boot", "Cooldown"]);
+  await expect(page.getByRole("button", { name: "+3 at 0:45" })).toHaveAttribute("aria-pressed", "true");
   await policies.getByRole("button", { name: "Quorate" }).click();
   await expect(lab.nodes).toHaveCount(14);
   await lab.ensureRunning();
@@ -66,7 +68,7 @@ test("a decision that was not carried out says so in the headline, the card, the
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
   const decision = decisionOf(page);
   await expect(decision).toContainText(/Not carried out.*previous order was still in progress/);
-  await expect(lab.headline).toContainText("The fleet did not shrink from 11 to 10 nodes.");
+  await expect(lab.headline).toContainText("Threshold's fleet did not shrink from 11 to 10 nodes.");
   await lab.tab("Scaling");
   await expect(lab.panel).toContainText("11→10 at 4:30.000 was not carried out");
   await decision.getByRole("button", { name: "Previous decision" }).click();

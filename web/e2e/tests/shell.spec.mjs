@@ -50,7 +50,7 @@ test("each subject opens paused at its story, by a click, by Back and on a fresh
 
 test("the lists of chapters and of injected bugs have addresses", async ({ lab, page }) => {
   await lab.goto("#lessons");
-  await expect(lab.panel.getByRole("button", { name: /^Pruned too early/ })).toBeInViewport();
+  await expect(lab.panel.getByRole("button", { name: /^Waiting for a node/ })).toBeInViewport();
   await page.goto("about:blank");
   await lab.open("#bugs");
   await expect(lab.disclosure("Bugs")).toHaveAttribute("aria-expanded", "true");

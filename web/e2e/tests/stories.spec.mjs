@@ -1,4 +1,5 @@
 // Stories, as a first visitor meets them. The engine's own tests check each chapter's text against its run.
+import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { Lab } from "./lab.mjs";
@@ -44,7 +45,7 @@ test("a story steps aside for a crash, and Advanced is remembered", async ({ pag
   await expect(lab.node("n1")).toHaveAccessibleName(/Crashed/);
   await lab.follow("Back to the story");
   await expect(lab.headline).toContainText("A is committed");
-  await page.getByRole("button", { name: "Larger cluster" }).click();
+  await page.getByLabel("Cluster size").selectOption("9");
   await expect(lab.nodes).toHaveCount(9);
   await expect(lab.disclosure("Events")).toHaveCount(0);
   await lab.disclosure("Advanced").click();
@@ -56,17 +57,75 @@ test("a story steps aside for a crash, and Advanced is remembered", async ({ pag
   await expect(page.getByText(/cooldown/i).filter({ visible: true })).toHaveText(["After a cooldown"]);
 });
 
-test("on a phone, each picture is above the next action, and no element is hidden", async ({ page }) => {
-  let lab;
-  for (const [subject, picture] of [["tombstones", ".classic"], ["elections", ".loggrid"], ["scaling", ".policies"]]) {
-    lab = await open(page, `#${subject}`, 390, 750);
-    await expect(lab.story.locator(".primary")).toBeInViewport({ ratio: 1 });
-    await expect(async () => {
-      const { y, height } = await page.locator(picture).boundingBox();
-      expect(y + height, subject).toBeLessThanOrEqual((await lab.story.boundingBox()).y);
-    }).toPass({ timeout: 20_000 });
+/** The parts that the story points at and that are hidden or not highlighted, and its notation that nothing shows. */
+function missingParts() {
+  const isInView = (element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    const tops = [y + 2, y + height - 2].map((at) => document.elementFromPoint(x + width / 2, at));
+    return height > 0 && tops.every((it) => element.contains(it));
+  };
+  const isMarked = (element) => getComputedStyle(element).outlineStyle === "solid";
+  const parts = document.querySelector(".app").dataset.focus.split(" ");
+  const all = (part) => [...document.querySelectorAll(`[data-part~="${part}"]`)];
+  const shown = [...document.querySelectorAll(".stage, .side")].map((it) => it.innerText).join();
+  const notation = document.querySelector(".narration").innerText.match(/n\d[·:][\d–]+|\d:\d\d|Has seen|\(.\)/g);
+  return [
+    ...parts.filter((part) => all(part).length === 0 || !all(part).every(isInView)),
+    ...(parts.flatMap(all).some(isMarked) ? [] : ["a highlight"]),
+    ...(notation ?? []).filter((it) => !shown.includes(it)),
+  ];
+}
+
+for (const subject of ["merges", "tombstones", "elections", "scaling"]) {
+  test(`every step of ${subject} shows what it talks about, on a laptop and on a phone`, async ({ page }) => {
+    const lab = await open(page, `#${subject}`);
+    const [chapters, next] = [lab.story.getByLabel("Chapter"), lab.story.locator(".actions button").first()];
+    for (const label of await chapters.getByRole("option").allTextContents()) {
+      await chapters.selectOption({ label });
+      await expect(page).toHaveTitle(`${label} · Quorate`);
+      await next.focus();
+      await lab.faster(6);
+      for (let step = 1; ; step += 1) {
+        await expect(next).not.toHaveText("Running…");
+        for (const [width, height] of [[390, 750], [1366, 650]]) {
+          await page.setViewportSize({ width, height });
+          await expect.poll(() => page.evaluate(missingParts), `${label}, step ${step}, ${width}`).toEqual([]);
+          await expect(next).toBeInViewport({ ratio: 1 });
+        }
+        const action = await next.textContent();
+        if (action.startsWith("Next")) break;
+        await next.click();
+        await expect(next).not.toHaveText(action);
+      }
+    }
+    expect(lab.complaints).toEqual([]);
+  });
+}
+
+test("a link of 0.4.0 opens its story's ending, or the story that replaces its chapter", CI, async ({ page }) => {
+  const lab = await open(page, "#merges");
+  const links = JSON.parse(await readFile(new URL("chapter-links.json", import.meta.url)));
+  for (const [headline, link] of Object.entries(links).reverse()) {
+    await lab.goto(link);
+    await expect(lab.headline).toContainText(headline);
   }
-  await lab.open("#merges");
+});
+
+test("a crashed replica shows its disk, and another size asks before it discards that", async ({ page }) => {
+  const lab = await open(page, "#tombstones");
+  await page.getByRole("button", { name: "Crash" }).click();
+  await expect(lab.card("n1")).toContainText(/Crashed.*milk.*Has seenn1·1–2/);
+  await expect(lab.card("n1").getByRole("switch")).not.toBeChecked();
+  await page.getByLabel("Cluster size").selectOption("50");
+  await page.getByRole("alert").getByRole("button", { name: "Start with 50 nodes" }).click();
+  await expect(lab.headline).toContainText("n50 is cut off");
+  await lab.node("n50").click();
+  await expect(lab.card("n50")).toContainText(/Offline.*milk/);
+  await expect(page.getByRole("list", { name: "Classic set of n50" })).toBeInViewport({ ratio: 1 });
+});
+
+test("on a phone, no element is hidden", async ({ page }) => {
+  const lab = await open(page, "#merges", 390, 750);
   for (const element of ["rice", "tea", "yogurt"]) await lab.add("n1", element);
   await expect(lab.card("n1").getByRole("list").getByText("yogurt")).toBeInViewport({ ratio: 1 });
 });

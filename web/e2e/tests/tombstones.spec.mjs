@@ -49,7 +49,8 @@ test("pruning anyway brings milk back in the classic set only, also from the lin
   await page.locator(".stage").getByRole("button", { name: "Prune anyway" }).click();
   await page.getByRole("switch", { name: "n3 is online" }).click();
   await expect(lab.card("n3").getByRole("list")).toHaveText(/^eggs[^m]*$/);
-  await lab.pause();
+  await lab.follow("Compare the classic set");
+  await expect(lab.headline).toContainText("it has come back");
   await page.reload();
   const back = resurrected(page);
   await expect(back).toHaveCount(3);

@@ -144,6 +144,14 @@ pub fn count(number: usize, one: &str, many: &str) -> String {
     format!("{} {word}", thousands(number as u64))
 }
 
+/// An entry of a version vector, in the notation of the edits that it covers: `n1·1–3`.
+pub fn seen(author: &dyn std::fmt::Display, edits: u64) -> String {
+    match edits {
+        1 => format!("{author}·1"),
+        _ => format!("{author}·1–{edits}"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

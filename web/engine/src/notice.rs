@@ -39,6 +39,8 @@ pub enum Offer {
     ShowInvariants,
     /// Reads the file again, with an answer to what it left open: its number, and the answer in words.
     Answer((usize, String)),
+    /// Discards the run, and opens a cluster of this many nodes.
+    Nodes(u32),
 }
 
 wire_struct!(Notice {
@@ -58,6 +60,7 @@ wire_enum!(Offer {
     0 ChooseFile,
     1 ShowInvariants,
     2 Answer(answer),
+    3 Nodes(count),
 });
 
 impl Notice {

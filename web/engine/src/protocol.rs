@@ -100,8 +100,8 @@ pub enum RunSource {
     Subject(Subject),
     /// The same after a visit to another page. If the engine no longer has the run, the link restores it.
     Resume((Subject, Link)),
-    /// A busy cluster with more nodes than the stories have.
-    Larger,
+    /// A new cluster of this many nodes, for the current subject.
+    Nodes(u32),
     /// As the present one up to now, under the default policy of this kind.
     Policy(String),
     /// As the present one, with nodes of another size or number.
@@ -248,6 +248,8 @@ pub struct Run {
     pub chapters: Vec<stories::Listing>,
     /// Whether its subject returns to it after a visit to another.
     pub is_kept: bool,
+    /// Whether it has actions that its chapter or preset does not script.
+    pub is_edited: bool,
     /// Its seed.
     pub seed: u64,
     /// When it ends.
@@ -294,7 +296,7 @@ pub struct OtherFuture {
 pub struct Picture {
     /// The cluster.
     pub snapshot: Arc<Snapshot>,
-    /// The merge that is shown, while merges are the subject.
+    /// The merge that is shown, while sets are the subject.
     pub merge: Option<merges::MergeView>,
     /// The ballot that is shown, while elections are the subject.
     pub ballot: Option<ballots::BallotView>,
@@ -310,7 +312,7 @@ pub struct Picture {
     pub excuse: Option<String>,
     /// In a run from the gallery of bugs: what a user sees with and without the bug.
     pub comparison: Option<bugs::Comparison>,
-    /// The elements of the classic OR-Set on each running node, while tombstones are the subject.
+    /// The elements of the classic OR-Set on each node, while tombstones are the subject.
     pub classic: Vec<(NodeId, Vec<String>)>,
     /// The details of the tombstones, while tombstones are the subject.
     pub tombstones: Option<Arc<tombstones::Report>>,
@@ -359,7 +361,7 @@ wire_enum!(RunSource {
     7 Fleet(fleet),
     8 Subject(subject),
     9 Resume(last),
-    11 Larger,
+    11 Nodes(count),
     10 Policy(kind),
     60 Bug(name),
     45 Tombstones(experiment),
@@ -420,6 +422,7 @@ wire_struct!(Run {
     broken,
     chapters,
     is_kept,
+    is_edited,
     seed,
     end,
     patience,

@@ -20,7 +20,6 @@ use leptos::prelude::*;
 use quorate_sim::observer::Invariant;
 
 use crate::ballot::BallotCard;
-use crate::protocol::stories::Phase;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::tab::Tab;
@@ -65,16 +64,6 @@ pub fn Side() -> impl IntoView {
         }
         run
     });
-    // A story explains the sets by itself. It shows ballots and decisions too, unless they would answer its question.
-    let has_card = Memo::new(move |_| match subject.get() {
-        Subject::Merges | Subject::Tombstones => !state.is_guided(),
-        Subject::Elections => !state.keeps_secret(),
-        Subject::Scaling => state
-            .story
-            .read()
-            .as_ref()
-            .is_none_or(|it| !it.keeps_secret() || it.done == 0 && it.phase == Phase::Waiting),
-    });
     // Links of earlier releases open the subject's panel beside the question.
     let keeps_secret = Memo::new(move |_| state.keeps_secret());
     Effect::new(move |_| {
@@ -97,8 +86,7 @@ pub fn Side() -> impl IntoView {
     };
     view! {
         <section class="side" aria-label="Explanation" node_ref=side>
-            {move || (subject.get() == Subject::Elections).then(|| view! { <div class="card"><LogCard /></div> })}
-            {move || has_card.get().then(|| view! { <div class="card">{card(subject.get())}</div> })}
+            {cards(state)}
             <div class="fold">
                 <button type="button" aria-expanded=move || is_advanced.get().to_string() on:click=toggle>
                     "Advanced "<span class="sub">"faults, speed, events, scenarios"</span>
@@ -109,13 +97,25 @@ pub fn Side() -> impl IntoView {
     }
 }
 
-/// All that an embed has of the side column: the logs, which the stories of Elections speak of.
+/// All that an embed has of the side column: the cards that its story needs.
 #[component]
-pub fn EmbeddedLogs() -> impl IntoView {
+pub fn EmbeddedCards() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let is_shown =
-        move || state.subject.get() == Subject::Elections && state.story.read().is_some();
-    view! { <Show when=is_shown><div class="side card"><LogCard /></div></Show> }
+    view! { <Show when=move || state.is_guided()><div class="side">{cards(state)}</div></Show> }
+}
+
+/// The logs and the subject's card. A story shows one at a time, so that it is in view.
+fn cards(state: LabState) -> AnyView {
+    let has_card = Memo::new(move |_| !state.is_guided() || state.is_about("ballot"));
+    let has_logs = Memo::new(move |_| match state.subject.get() {
+        Subject::Elections => !state.is_about("ballot"),
+        _ => state.is_about("logs"),
+    });
+    view! {
+        {move || has_logs.get().then(|| view! { <div class="card"><LogCard /></div> })}
+        {move || has_card.get().then(|| view! { <div class="card">{card(state.subject.get())}</div> })}
+    }
+    .into_any()
 }
 
 fn card(subject: Subject) -> AnyView {

@@ -7,15 +7,15 @@ use crate::canvas::{Align, Point, Rect};
 pub(super) enum Density {
     /// Role, numbers and a remark, above or below the node. This leaves the width of a high stage to the ring.
     Stacked,
-    /// Role, numbers, log tail and a remark, beside the node.
+    /// Role, numbers and a remark, beside the node.
     Full,
-    /// Role, numbers and a shorter log tail.
+    /// Role and numbers.
     Brief,
     /// Two short lines under the node; beside the one at the top.
     Narrow,
-    /// Two numbers.
+    /// The same lines, outside the ring.
     Terse,
-    /// One number.
+    /// The term.
     Bare,
     /// Nothing.
     Silent,
@@ -72,8 +72,7 @@ impl Density {
     /// Width and height of what is written, as wide as the longest words that are usual.
     pub(super) const fn size(self) -> (f64, f64) {
         match self {
-            Self::Stacked => (150.0, 47.0),
-            Self::Full => (150.0, 64.0),
+            Self::Stacked | Self::Full => (150.0, 47.0),
             Self::Brief => (128.0, 32.0),
             Self::Narrow => (86.0, 27.0),
             Self::Terse => (54.0, 26.0),

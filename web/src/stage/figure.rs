@@ -31,8 +31,6 @@ pub(super) struct Figure {
     pub(super) title: &'static str,
     /// Its numbers, one line or two.
     pub(super) numbers: [String; 2],
-    /// The end of its log.
-    pub(super) tail: Vec<CellView>,
     /// What is remarkable about it.
     pub(super) remark: Option<Remark>,
 }
@@ -86,7 +84,6 @@ impl<'a> Cluster<'a> {
     /// What is said of `node` where there is room for `density`.
     pub(super) fn figure(&self, node: &NodeView, density: Density) -> Figure {
         let has_remark = matches!(density, Density::Stacked | Density::Full);
-        let has_tail = matches!(density, Density::Full | Density::Brief);
         Figure {
             node: node.id,
             name: node.id.to_string(),
@@ -96,12 +93,6 @@ impl<'a> Cluster<'a> {
             timed: is_timed(node),
             title: title(self.snapshot, node),
             numbers: self.numbers(node, density),
-            tail: node
-                .raft
-                .iter()
-                .filter(|_| has_tail)
-                .flat_map(|r| r.tail.clone())
-                .collect(),
             remark: if has_remark { self.remark(node) } else { None },
         }
     }
@@ -116,23 +107,12 @@ impl<'a> Cluster<'a> {
             (Density::Stacked | Density::Full | Density::Brief | Density::Terse, None) => {
                 one(NO_VOTE.to_owned())
             }
-            (Density::Narrow, Some(raft)) => {
-                let title = if title == "Pre-candidate" {
-                    "Pre-vote"
-                } else {
-                    title
-                };
-                [
-                    format!("{title} · T{}", raft.term),
-                    format!("commit {}", raft.commit_index),
-                ]
-            }
-            (Density::Narrow, None) => [title.to_owned(), NO_VOTE.to_owned()],
-            (Density::Terse, Some(raft)) => [
-                format!("T{}", raft.term),
-                format!("c {}", raft.commit_index),
+            (Density::Narrow | Density::Terse, Some(raft)) => [
+                title.replace("Pre-candidate", "Pre-vote"),
+                format!("term {}", raft.term),
             ],
-            (Density::Bare, Some(raft)) => one(format!("T{}", raft.term)),
+            (Density::Narrow, None) => [title.to_owned(), NO_VOTE.to_owned()],
+            (Density::Bare, Some(raft)) => one(format!("term {}", raft.term)),
             (Density::Bare, None) | (Density::Silent, _) => one(String::new()),
         }
     }

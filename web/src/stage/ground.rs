@@ -1,26 +1,30 @@
 //! Draws the still part of the stage: partition, links, nodes, words.
 
-use quorate_sim::{CellView, Safety};
-
 use super::figure::{Figure, Remark, Tone};
 use super::ring::{Density, Place, Ring};
 use super::scene::{Link, Look, Scene};
 use super::side::{Border, Division};
-use crate::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real};
-
-/// The distance between two cells of a log.
-const CELL_STEP: f64 = 11.0;
+use crate::canvas::{Align, Dash, Font, GlyphKind, Mark, Pen, Point, Stroke};
 
 /// Draws `scene`. `on_links` draws what lies over the links and under the nodes and their labels.
 pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, on_links: &dyn Fn(&mut Pen<'_>)) {
+    let clear_labels = |pen: &mut Pen<'_>| {
+        for place in &scene.ring.places {
+            pen.fill_rect(scene.ring.label_box(place), pen.palette().page);
+        }
+    };
+    if let Division::Border(border) = &scene.division {
+        let edge = Stroke::solid(pen.palette().bad, 1.5).dashed(Dash::Border);
+        let (from, to) = border.ends();
+        pen.line(edge, border.origin, from);
+        pen.line(edge, border.origin, to);
+        clear_labels(pen);
+    }
     draw_links(pen, scene);
     on_links(pen);
     // These words lie within the ring: links pass behind them.
     if scene.ring.density == Density::Narrow {
-        for place in &scene.ring.places {
-            let words = Density::Narrow.label_box(place.label, place.align);
-            pen.fill_rect(words, pen.palette().page);
-        }
+        clear_labels(pen);
     }
     draw_division(pen, scene);
     if scene.division == Division::None {
@@ -50,13 +54,7 @@ fn draw_division(pen: &mut Pen<'_>, scene: &Scene) {
     let edge = Stroke::solid(bad, 1.5).dashed(Dash::Border);
     match &scene.division {
         Division::None => {}
-        Division::Border(border) => {
-            hatched(pen, &border.hatched());
-            let (from, to) = border.ends();
-            // The dashes start at the origin, so that they stay where they are when it is dragged.
-            pen.line(edge, border.origin, from);
-            pen.line(edge, border.origin, to);
-        }
+        Division::Border(border) => hatched(pen, &border.hatched()),
         Division::Hulls(hulls) => {
             for hull in hulls {
                 hatched(pen, hull);
@@ -232,11 +230,7 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
     let [first, second] = &figure.numbers;
     match density {
         Density::Silent => {}
-        Density::Brief => {
-            draw_title_and_tail(pen, figure, place);
-            pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
-        }
-        Density::Stacked | Density::Full => {
+        Density::Stacked | Density::Full | Density::Brief => {
             pen.haloed(Font::Role, align, palette.text, at, figure.title);
             pen.haloed(Font::Meta, align, palette.second, below(16.0), first);
         }
@@ -245,74 +239,12 @@ fn draw_words(pen: &mut Pen<'_>, figure: &Figure, place: &Place, density: Densit
             pen.haloed(Font::Small, align, palette.caption, below(13.0), second);
         }
     }
-    if !matches!(density, Density::Stacked | Density::Full) {
-        return;
-    }
-    let next = if figure.tail.is_empty() { 32.0 } else { 46.0 };
-    draw_tail(pen, &figure.tail, below(24.0), align);
     if let Some(Remark { text, tone }) = &figure.remark {
         let color = if *tone == Tone::Bad {
             palette.bad
         } else {
             palette.caption
         };
-        pen.haloed(Font::Small, align, color, below(next), text);
-    }
-}
-
-/// Draws the role, and on the same line as much of the log's end as fits.
-fn draw_title_and_tail(pen: &mut Pen<'_>, figure: &Figure, place: &Place) {
-    let area = Density::Brief.label_box(place.label, place.align);
-    let title = 7.0 * real(figure.title.len() as u64) + 6.0;
-    let cells = column((area.width - title) / CELL_STEP).min(figure.tail.len());
-    let width = title + CELL_STEP * real(cells as u64);
-    let left = match place.align {
-        Align::Start => area.x,
-        Align::Middle => place.label.x - width / 2.0,
-        Align::End => area.right() - width,
-    };
-    let (at, color) = (Point::new(left, place.label.y), pen.palette().text);
-    pen.haloed(Font::Role, Align::Start, color, at, figure.title);
-    let tail = &figure.tail[figure.tail.len() - cells..];
-    draw_tail(
-        pen,
-        tail,
-        Point::new(left + title, at.y - 9.0),
-        Align::Start,
-    );
-}
-
-/// The end of a log: one small cell per entry, as solid as the entry is safe.
-fn draw_tail(pen: &mut Pen<'_>, tail: &[CellView], at: Point, align: Align) {
-    const SIDE: f64 = 8.0;
-    let palette = pen.palette();
-    let width = CELL_STEP * real(tail.len() as u64) - (CELL_STEP - SIDE);
-    let left = if align == Align::End {
-        at.x - width
-    } else {
-        at.x
-    };
-    for (i, cell) in tail.iter().enumerate() {
-        let ink = palette.term(cell.term);
-        let square = Rect::new(
-            left + CELL_STEP * real(i as u64) + 0.5,
-            at.y + 0.5,
-            SIDE,
-            SIDE,
-        );
-        let (fill, dash) = match cell.safety {
-            Safety::Committed => (Some(ink.fill), Dash::Solid),
-            Safety::Durable => (Some(ink.wash), Dash::Solid),
-            Safety::Volatile => (None, Dash::Short),
-        };
-        if let Some(fill) = fill {
-            pen.fill_rect(square, fill);
-        }
-        let line = if cell.conflicting {
-            palette.bad
-        } else {
-            ink.line
-        };
-        pen.stroke_rect(square, Stroke::solid(line, 1.25).dashed(dash));
+        pen.haloed(Font::Small, align, color, below(32.0), text);
     }
 }

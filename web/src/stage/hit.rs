@@ -97,6 +97,7 @@ fn NodeHit(
     view! {
         <button
             class="node-hit"
+            data-part=node.to_string()
             type="button"
             style=style
             tabindex=move || if tab_stop.get() == Some(node) { "0" } else { "-1" }

@@ -122,7 +122,9 @@ fn summary(state: LabState, subject: Subject) -> AnyView {
 
 /// The faults of single links, which these pictures do not draw. A partition shows on the nodes.
 fn link_faults(snapshot: &Snapshot) -> Option<String> {
-    let is_partitioned = snapshot.sides.len() > 1;
+    // A node without a vote is on no side.
+    let is_partitioned =
+        snapshot.sides.len() > 1 || snapshot.links.len() >= snapshot.nodes.len().max(10) - 1;
     let faulty = snapshot
         .links
         .iter()

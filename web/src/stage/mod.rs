@@ -31,6 +31,7 @@ mod replicas;
 mod ring;
 mod scene;
 mod side;
+mod size;
 mod strip;
 mod tools;
 mod trip;
@@ -97,7 +98,7 @@ pub fn Stage() -> impl IntoView {
                 <Icon name=IconName::Table />
                 "Table"
             </button>
-            <button class="btn small" type="button" on:click=move |_| state.open(RunSource::Larger)>"Larger cluster"</button>
+            {size::menu(state)}
             <button class="btn small" type="button" on:click=start_over>"Start over"</button>
             <ShareButton />
         </div>

@@ -58,7 +58,7 @@ pub(super) struct Scene {
 }
 
 /// With more nodes than this, only links between voters are drawn, those of the selected node to
-/// voters, and those with which something is wrong.
+/// voters, and those with a fault of their own.
 pub(super) const FULL_MESH: usize = 10;
 
 impl Scene {
@@ -117,7 +117,7 @@ fn links(faults: &Faults<'_>, ring: &Ring, voters: usize, selection: Selection) 
                 .contains(&selection);
             // Voters come first, so the link has one at each end, or one at its first end.
             let is_shown = j < voters || (i < voters && hub);
-            if look != Look::Whole || !is_crowd || is_shown {
+            if matches!(look, Look::Cut | Look::Lossy) || !is_crowd || is_shown {
                 links.push(Link {
                     a: first.at,
                     b: second.at,

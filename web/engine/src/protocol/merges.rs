@@ -31,7 +31,7 @@ pub struct OperandView {
 pub struct ItemView {
     /// The element.
     pub element: String,
-    /// Its dots.
+    /// The adds that keep it in the set, or the one that the tombstone removes.
     pub dots: String,
     /// Whether it is a tombstone.
     pub is_tombstone: bool,

@@ -1,7 +1,11 @@
 //! The visitor's gestures on the stage, and the details that each subject's stage shows beyond the snapshot.
 
+use quorate::crdt::Dot;
 use quorate::{Micros, NodeId};
-use quorate_sim::{Action, wire_enum, wire_struct};
+use quorate_sim::{Action, ReplicaView, wire_enum, wire_struct};
+
+/// The most tombstones and version vector entries that a replica's card lists.
+pub const MOST_CHIPS: usize = 3;
 
 /// The policies that run side by side: the kind of each strategy, its name, and what it does.
 pub const POLICIES: [(&str, &str, &str); 4] = [
@@ -21,6 +25,16 @@ pub const POLICIES: [(&str, &str, &str); 4] = [
         "Averages the load. Here it sees only CPU.",
     ),
     ("quorate", "Quorate", "Forecasts demand, and adds headroom."),
+];
+
+/// The reasons why a fleet's capacity does not follow the load at once: a key, and its label.
+pub const WAITS: [(&str, &str); 6] = [
+    ("check", "Next check"),
+    ("boot", "Boot"),
+    ("cooldown", "Cooldown"),
+    ("drain", "Drain"),
+    ("limit", "At its maximum"),
+    ("unordered", "No order placed"),
 ];
 
 /// The name of the strategy of this kind.
@@ -54,10 +68,12 @@ pub enum Gesture {
 }
 
 /// The details of the current subject's stage. Those of the other subjects are empty.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct StageNotes {
     /// One for each node, under Merges and Tombstones.
     pub replicas: Vec<ReplicaNote>,
+    /// What each group of equal replicas holds. The one that has seen the most edits comes first.
+    pub groups: Vec<String>,
     /// Which replicas agree.
     pub agreement: String,
     /// Whether all of them do.
@@ -71,14 +87,20 @@ pub struct StageNotes {
 }
 
 /// What the card of a replica says beside its contents.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct ReplicaNote {
     /// Its node.
     pub node: NodeId,
     /// Whether it is cut off from the main part of the network.
     pub is_offline: bool,
-    /// Whether its set differs from that of most replicas.
-    pub differs: bool,
+    /// Its position in [`StageNotes::groups`], unless it is down.
+    pub group: Option<usize>,
+    /// What is on its disk, if it has crashed.
+    pub stored: Option<ReplicaView>,
+    /// Its first tombstones: the element and the add that each removes, and whether every node has confirmed it.
+    pub tombstones: Vec<((String, Dot), bool)>,
+    /// The number of all its tombstones.
+    pub tombstone_count: usize,
     /// What its latest edit or merge did to each element, and why.
     pub outcomes: Vec<(String, String)>,
 }
@@ -90,11 +112,13 @@ pub struct FleetNote {
     pub policy: &'static str,
     /// The first evaluation after the cooldown, while the policy waits for it.
     pub cooldown_until: Option<Micros>,
-    /// The time at the right edge of the charts.
+    /// The time at the right edge of the chart.
     pub span: Micros,
     /// The load in thousandths of a request per second, from each sample at which it changed.
     pub load: Vec<(Micros, u64)>,
-    /// How each policy is doing under that load.
+    /// What the fleet waits for, from each sample at which that changed: the key of one of [`WAITS`], or nothing.
+    pub waits: Vec<(Micros, &'static str)>,
+    /// How each policy is doing under that load. The selected one comes first.
     pub scores: Vec<Score>,
 }
 
@@ -118,7 +142,7 @@ pub struct Score {
 pub struct LogNote {
     /// The explanation.
     pub text: String,
-    /// The index of the visitor's latest write, while some log has it.
+    /// The index of the visitor's latest write, while some log has it. Under Scaling, that of the latest order.
     pub write: Option<u64>,
     /// The index and the term of each of the visitor's writes, oldest first.
     pub written: Vec<(u64, u64)>,
@@ -134,6 +158,7 @@ wire_enum!(Gesture {
 });
 wire_struct!(StageNotes {
     replicas,
+    groups,
     agreement,
     is_converged,
     fleet,
@@ -143,7 +168,10 @@ wire_struct!(StageNotes {
 wire_struct!(ReplicaNote {
     node,
     is_offline,
-    differs,
+    group,
+    stored,
+    tombstones,
+    tombstone_count,
     outcomes
 });
 wire_struct!(FleetNote {
@@ -151,6 +179,7 @@ wire_struct!(FleetNote {
     cooldown_until,
     span,
     load,
+    waits,
     scores
 });
 wire_struct!(Score {

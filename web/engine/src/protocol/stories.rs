@@ -31,6 +31,10 @@ pub struct StoryView {
     pub phase: Phase,
     /// The narration, with a paragraph on each line. `*` surrounds a new term.
     pub text: &'static str,
+    /// The parts of the page that the current pause, or else the coming one, talks about. See [`Self::is_about`].
+    pub focus: &'static str,
+    /// The parts that any pause of the chapter talks about.
+    pub parts: String,
     /// The number of steps before the prediction.
     pub asked_after: usize,
     /// The number of steps after which the run shows the answer.
@@ -58,6 +62,11 @@ pub enum Phase {
 }
 
 impl StoryView {
+    /// Whether the story points at the elements that have this word in their attribute `data-part`.
+    pub fn is_about(&self, part: &str) -> bool {
+        self.phase != Phase::Aside && self.focus.split(' ').any(|it| it == part)
+    }
+
     /// Whether the page must leave out the explanations that would give away the answer.
     pub fn keeps_secret(&self) -> bool {
         match self.phase {
@@ -80,6 +89,8 @@ wire_struct!(StoryView {
     end,
     phase,
     text,
+    focus,
+    parts,
     asked_after,
     answered_after,
     question,

@@ -4,9 +4,12 @@ use std::collections::BTreeMap;
 
 use quorate::NodeId;
 use quorate::crdt::Dot;
-use quorate_sim::{Lab, ProcessState, Snapshot};
+use quorate_sim::{Lab, ProcessState, ReplicaView, Snapshot};
 
 use crate::{format, tombstone};
+
+/// The most groups of [`holdings`] with a colour of their own, and the most elements that each names.
+const MOST: usize = 3;
 
 /// The running replicas, grouped by the set that they hold, largest group first.
 #[derive(Debug)]
@@ -50,14 +53,6 @@ impl Agreement {
         }
     }
 
-    /// Whether a node runs, and holds another set than the largest group.
-    pub(super) fn differs(&self, node: NodeId) -> bool {
-        self.groups
-            .iter()
-            .skip(1)
-            .any(|group| group.contains(&node))
-    }
-
     /// One sentence, without its full stop.
     pub(super) fn describe(&self, lab: &Lab) -> String {
         let count: usize = self.groups.iter().map(Vec::len).sum();
@@ -88,4 +83,36 @@ impl Agreement {
             }
         }
     }
+}
+
+/// The running replicas, grouped by their elements and tombstones, and a description of each group.
+///
+/// The group that has seen the most comes first, so an edit keeps its colour while it spreads.
+pub(super) fn holdings(snapshot: &Snapshot) -> Vec<(Vec<NodeId>, String)> {
+    let mut rest: Vec<_> = snapshot.sets.replicas.iter().collect();
+    let seen = |it: &&ReplicaView| it.context.iter().map(|(_, edits)| edits).sum::<u64>();
+    let progress = |it: &&ReplicaView| (seen(it), std::cmp::Reverse(it.tombstones.len()));
+    let mut groups = Vec::new();
+    while let Some(first) = rest.iter().copied().max_by_key(progress) {
+        let is_last = groups.len() == MOST;
+        let is_equal = |other: &mut &ReplicaView| {
+            let [ours, theirs] = [first, other].map(|it| it.elements.iter().map(|it| &it.dots));
+            is_last || first.tombstones.len() == other.tombstones.len() && ours.eq(theirs)
+        };
+        let nodes: Vec<_> = rest.extract_if(.., is_equal).map(|it| it.node).collect();
+        let names: Vec<_> = first.elements.iter().map(|it| &*it.name).collect();
+        let elements = match names.len() {
+            1..=MOST => names.join(", "),
+            count => format!("{count} elements"),
+        };
+        let contents = match &first.tombstones[..] {
+            _ if is_last => "something else".into(),
+            [] => elements,
+            [only] => format!("{elements} and the tombstone of {}", only.name),
+            all => format!("{elements} and {} tombstones", all.len()),
+        };
+        let holders = format::count(nodes.len(), "holds", "hold");
+        groups.push((nodes, format!("{holders} {contents}")));
+    }
+    groups
 }

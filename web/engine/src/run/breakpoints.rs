@@ -38,6 +38,10 @@ impl Breakpoints {
         if progress == Progress::Violated && self.skips_violations {
             return self.advance(lab, until, events);
         }
+        // The next call would take the time for passed, so the events of that instant cannot wait for it.
+        if progress == Progress::Paused && time == Some(lab.now()) {
+            return Some(lab.advance(until, u64::MAX)).filter(|it| *it != Progress::Reached);
+        }
         (time.is_none() || progress != Progress::Reached).then_some(progress)
     }
 

@@ -128,19 +128,20 @@ impl Classic {
         3 * sizes.sum::<usize>()
     }
 
-    /// The elements of each running node, and those among them that were resurrected.
+    /// The elements of each node, and those among them that were resurrected on a running one.
     pub(super) fn elements(&self, cluster: Cluster<'_>) -> (Elements, Elements) {
         let contents: Vec<_> = self.sides.iter().map(Side::contents).collect();
         let (mut all, mut resurrected) = (Vec::new(), Vec::new());
-        for (node, replica) in cluster.replicas() {
+        for node in cluster.0.scenario().node_ids() {
             let mut sides = self.sides.iter().zip(&contents);
             let Some((_, elements)) = sides.find(|(side, _)| side.nodes.contains(&node)) else {
                 continue;
             };
             let name = |(name, _): &(&str, Vec<Dot>)| (*name).to_owned();
             all.push((node, elements.iter().map(name).collect()));
-            let back = elements.iter();
-            let back = back.filter(|(_, adds)| has_removed(replica.store(), adds));
+            let ours = cluster.replicas().find(|it| it.0 == node);
+            let is_back = |adds| ours.is_some_and(|(_, it)| has_removed(it.store(), adds));
+            let back = elements.iter().filter(|(_, adds)| is_back(adds));
             let back: Vec<String> = back.map(name).collect();
             if !back.is_empty() {
                 resurrected.push((node, back));

@@ -1,6 +1,5 @@
 //! The autoscaler's decisions and their outcomes, as text.
 
-use quorate::autoscale::kpa::KpaRecord;
 use quorate::autoscale::quorate::QuorateRule;
 use quorate::autoscale::threshold::{Proposal, ThresholdRule, Verdict};
 use quorate::autoscale::{Action, Decision, StrategyRecord};
@@ -33,12 +32,16 @@ pub(super) fn describe(
             |it: &&DecisionView| it.at > view.at && it.decision.current == it.decision.target;
         DecisionWords {
             mark: mark(view),
-            reason: view.decision.to_string(),
+            reason: reason(&view.decision),
             cause: cause(view, lab.end()),
             status,
             outcome,
             steps: steps(view),
-            what_would_change_it: view.decision.what_would_change_it(),
+            what_would_change_it: view
+                .decision
+                .what_would_change_it()
+                .replace("max_nodes set to", "a maximum of")
+                .replace("min_nodes set to", "a minimum of"),
             later_evaluation: evaluations.last().filter(is_later).map(|it| it.at),
         }
     });
@@ -48,22 +51,10 @@ pub(super) fn describe(
 /// `Mean CPU was 91% at 1:30, above the 80% limit.` The stage shows each node's value now, so this says what it is.
 pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
     let at = format::tick(view.at, Micros::from_secs(1), end);
+    if let Some(demand) = demand(&view.decision) {
+        return format!("At {at}, {demand}.");
+    }
     let reading = match &view.decision.chain.strategy {
-        StrategyRecord::Quorate(record) if record.rule != QuorateRule::NoData => {
-            return format!(
-                "At {at}, the expected demand, with all reserves, needed {}.",
-                nodes(record.need)
-            );
-        }
-        StrategyRecord::Kpa(KpaRecord {
-            reading: Some(reading),
-            ..
-        }) => {
-            let (average, recent) = (nodes(reading.tick.stable_needed), reading.tick.panic_needed);
-            return format!(
-                "At {at}, the average load needed {average}, and the recent load {recent}."
-            );
-        }
         StrategyRecord::Hpa(record) if record.metrics.len() == 1 => Some(record.evidence()),
         _ => decisive(&view.decision).map(ToString::to_string),
     };
@@ -75,7 +66,34 @@ pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
         Some((quantity, (level, limit))) => {
             format!("Mean {quantity} was {level} at {at}, {limit}.")
         }
-        None => format!("Reported at {at}: {}", view.decision),
+        None => format!("Reported at {at}: {}", reason(&view.decision)),
+    }
+}
+
+/// The kernel's sentence, without the units and names that only its settings explain.
+fn reason(decision: &Decision) -> String {
+    let mut text = decision.to_string();
+    if let Some(demand) = demand(decision) {
+        let evidence = decision.chain.strategy.evidence();
+        text.replace_range(..evidence.len(), &format::sentence(&demand));
+    }
+    text.replace("The strategy proposed", "The policy wanted")
+        .replace("max_nodes", "its maximum")
+        .replace("min_nodes", "its minimum")
+}
+
+/// The load in nodes, for the policies that measure it in a unit of their own.
+fn demand(decision: &Decision) -> Option<String> {
+    match &decision.chain.strategy {
+        StrategyRecord::Quorate(record) if record.rule != QuorateRule::NoData => Some(format!(
+            "the expected demand, with all reserves, needed {}",
+            nodes(record.need)
+        )),
+        StrategyRecord::Kpa(record) => record.reading.as_ref().map(|it| {
+            let (average, recent) = (nodes(it.tick.stable_needed), it.tick.panic_needed);
+            format!("the average load needed {average}, and the recent load {recent}")
+        }),
+        _ => None,
     }
 }
 

@@ -5,7 +5,7 @@ use quorate_sim::intervention::load_at;
 use quorate_sim::load::LoadCurve;
 use quorate_sim::{Mutant, presets};
 
-use super::{Engine, load};
+use super::{Engine, load, stories};
 use crate::protocol::{Run, TracePlay};
 
 /// Points of the curve of a load.
@@ -22,7 +22,9 @@ impl Engine {
         self.shown_trace = self.trace.clone().filter(|_| spec.is_some());
         self.run = Run {
             number: self.run.number + 1,
-            name: scenario.name.clone(),
+            name: stories::chapter_of(scenario)
+                .map_or(&*scenario.name, |it| it.title)
+                .into(),
             slug: preset.as_ref().map_or("", |preset| preset.slug),
             about: preset.as_ref().map_or("", |preset| preset.about),
             presets: std::mem::take(&mut self.run.presets),

@@ -1,13 +1,8 @@
 //! Where a run opens, so that what it is named for happens within seconds.
 
 use quorate::Micros;
-use quorate_sim::{Mutant, Scenario};
 
-use super::driver::Mode;
-use super::{Engine, load};
-use crate::protocol::Fleet;
 use crate::speed::Speed;
-use crate::subject::Subject;
 use crate::tab::Tab;
 
 /// The speed, the panel and the moment at which a run opens.
@@ -40,30 +35,6 @@ impl Opening {
             speed: Speed::at(stop),
             tab,
             at: Micros::from_millis(at_ms),
-        }
-    }
-}
-
-impl Engine {
-    /// Opens a running cluster of nine voters with background traffic. Under Scaling, it grows to as many as 50.
-    pub(super) fn enter_larger_cluster(&mut self) {
-        let (most, speed_stop) = match self.subject {
-            Subject::Merges | Subject::Tombstones => (9, 4),
-            Subject::Elections => (9, 2),
-            Subject::Scaling => (50, 6),
-        };
-        let scenario = Scenario::quiet("A larger cluster", 9);
-        let fleet = Fleet {
-            most,
-            ..load::fleet(&scenario)
-        };
-        let mut scenario = load::sized(&scenario, fleet).expect("these limits are valid");
-        if self.subject == Subject::Scaling {
-            scenario = load::flash_crowd(&scenario);
-        }
-        if self.open(scenario, Mutant::NONE) {
-            self.driver.set_speed(Speed::at(speed_stop));
-            self.driver.set_mode(Mode::Running);
         }
     }
 }

@@ -25,10 +25,12 @@ mod opening;
 mod parking;
 mod policies;
 mod replicas;
+mod sizes;
 mod slow_motion;
 mod status;
 mod stories;
 mod tombstones;
+mod waits;
 pub mod worker;
 
 #[cfg(test)]
@@ -302,7 +304,9 @@ impl Engine {
         };
         Picture {
             story: self.tell_story(&mut snapshot.status),
-            merge: (self.subject == Subject::Merges)
+            merge: self
+                .subject
+                .shows_sets()
                 .then(|| merges::details(lab))
                 .flatten(),
             ballot: (self.subject == Subject::Elections)
@@ -328,7 +332,10 @@ impl Engine {
                 notes = replicas::notes(self.driver.lab(), snapshot);
             }
             Subject::Elections => notes.log = status::logs::note(self.driver.lab(), snapshot),
-            Subject::Scaling => notes.fleet = self.fleet_note(evaluations),
+            Subject::Scaling => {
+                notes.fleet = self.fleet_note(evaluations);
+                notes.log.write = evaluations.iter().rev().find_map(|it| it.index);
+            }
         }
         notes.is_slowed = self.driver.is_slowed();
         notes
@@ -449,6 +456,7 @@ impl Engine {
         self.run.curve = self.curve();
         self.run.chapters = stories::listings();
         self.run.is_kept = self.is_worth_keeping();
+        self.run.is_edited = self.is_edited();
         self.rivals.are_outdated = true;
         #[cfg(feature = "mutants")]
         {

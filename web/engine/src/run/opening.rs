@@ -18,7 +18,7 @@ use quorate_sim::{Lab, Mutant, Scenario, ScenarioError};
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
-use super::{Engine, linked_interventions, linked_load, load};
+use super::{Engine, linked_interventions, linked_load, load, stories};
 use crate::format;
 use crate::notice::{Notice, Offer};
 use crate::protocol::{Link, LoadKind, RunSource, TracePlay};
@@ -57,7 +57,7 @@ impl Engine {
             }
             RunSource::Subject(subject) => self.enter_subject(subject, None),
             RunSource::Resume((subject, link)) => self.enter_subject(subject, Some(&link)),
-            RunSource::Larger => self.enter_larger_cluster(),
+            RunSource::Nodes(count) => self.enter_cluster(count),
             RunSource::Policy(kind) => self.enter_policy(&kind),
             RunSource::Chapter((slug, done)) => self.enter_chapter(slug, done),
             #[cfg(feature = "mutants")]
@@ -125,6 +125,9 @@ impl Engine {
             let detail = "The part after “do=” is damaged. The page shows a different run instead.";
             return self.notify(Notice::error("This link cannot be opened.", detail));
         };
+        if let Some(subject) = stories::released::successor(&scenario, link) {
+            return self.introduce(subject);
+        }
         let before = self.trace.clone();
         // Rows that are damaged are as good as none: the run asks for its file.
         if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)

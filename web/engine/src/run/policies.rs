@@ -4,20 +4,21 @@
 //! score describes.
 
 use quorate::Micros;
-use quorate::autoscale::{Policy, Strategy, StrategyRecord};
+use quorate::autoscale::{Policy, Strategy};
 use quorate_sim::intervention::{Timed, Totals, load_at};
 use quorate_sim::load::LoadCurve;
-use quorate_sim::{DecisionView, Lab, Recording, Scenario, World};
+use quorate_sim::{DecisionView, Recording, Scenario, World};
 
 use super::Engine;
 use super::driver::Mode;
+use super::waits::{cooldown_until, wait_at};
 use crate::notice::Notice;
 use crate::protocol::Cadence;
 use crate::protocol::stage::{FleetNote, POLICIES, Score};
 use crate::speed::Speed;
 use crate::subject::Subject;
 
-/// The charts widen in steps of this many seconds, and have this many samples.
+/// The chart widens in steps of this many seconds, and has this many samples.
 const CHART_SECONDS: u64 = 240;
 /// The time that the other policies get in a turn even if the run has used all of it, in milliseconds.
 const LEAST_SHARE_MS: f64 = 2.0;
@@ -49,9 +50,7 @@ impl Rival {
 
     fn advance_one_second(&mut self) {
         let until = self.next_second();
-        while self.world.next_time().is_some_and(|at| at <= until) {
-            self.world.step();
-        }
+        while self.world.step_until(until) {}
         self.totals.push(self.world.totals());
     }
 
@@ -137,10 +136,13 @@ impl Engine {
         let now = self.driver.lab().now();
         while let Some(last) = self.rivals.all.iter_mut().min_by_key(|it| it.totals.len())
             && last.next_second() <= now
-            && spent_ms() < budget_ms
         {
             last.advance_one_second();
             self.driver.look_again();
+            // Only now, because the run waits for them however slow the machine is.
+            if spent_ms() >= budget_ms {
+                break;
+            }
         }
     }
 
@@ -198,21 +200,17 @@ impl Engine {
         let lab = self.driver.lab();
         let now = lab.now().as_secs();
         let stride = now.div_ceil(CHART_SECONDS).max(1);
-        let score = |world: &World, totals: Totals, until: u64| {
+        let ready_at = |world: &World, at| {
             let counts = world.ready_counts();
-            let ready_at = |at| {
-                let past = &counts[..counts.partition_point(|(from, _)| *from <= at)];
-                past.last()
-                    .map_or(lab.scenario().voters, |(_, ready)| *ready)
-                    .into()
-            };
-            Score {
-                policy: kind_of(world),
-                node_seconds: totals.node_seconds,
-                overloaded_seconds: totals.overloaded_seconds,
-                ready: sample(until, stride, &ready_at),
-                behind: (until < now).then(|| Micros::from_secs(until)),
-            }
+            let past = &counts[..counts.partition_point(|(from, _)| *from <= at)];
+            u64::from(past.last().map_or(lab.scenario().voters, |it| it.1))
+        };
+        let score = |world: &World, totals: Totals, until: u64| Score {
+            policy: kind_of(world),
+            node_seconds: totals.node_seconds,
+            overloaded_seconds: totals.overloaded_seconds,
+            ready: sample(until, stride, &|at| ready_at(world, at)),
+            behind: (until < now).then(|| Micros::from_secs(until)),
         };
         let mut scores = vec![score(lab.world(), lab.world().totals(), now)];
         for rival in &self.rivals.all {
@@ -229,10 +227,15 @@ impl Engine {
                 curve.as_ref().map_or(0, |it| it.rate_at(at)),
             )
         };
+        let wait_at = |at| wait_at(lab, at, ready_at(lab.world(), at), rate_at(at));
+        let story = self
+            .next_pause()
+            .map(|at| at.as_secs().next_multiple_of(60));
         FleetNote {
             policy: kind_of(lab.world()),
             cooldown_until: cooldown_until(lab, evaluations),
-            span: Micros::from_secs(stride * CHART_SECONDS),
+            span: Micros::from_secs(story.unwrap_or(stride * CHART_SECONDS)),
+            waits: sample(now, stride, &wait_at),
             load: sample(now, stride, &rate_at),
             scores,
         }
@@ -240,35 +243,15 @@ impl Engine {
 }
 
 /// Samples a value every `stride` seconds up to the second `until`, and keeps the changes.
-fn sample(until: u64, stride: u64, value_at: &dyn Fn(Micros) -> u64) -> Vec<(Micros, u64)> {
+fn sample<T: Copy + PartialEq>(
+    until: u64,
+    stride: u64,
+    value_at: &dyn Fn(Micros) -> T,
+) -> Vec<(Micros, T)> {
     let mut samples: Vec<_> = (0..=until.div_ceil(stride))
         .map(|step| Micros::from_secs(until.min(step * stride)))
         .map(|at| (at, value_at(at)))
         .collect();
     samples.dedup_by_key(|(_, value)| *value);
     samples
-}
-
-/// The first evaluation after the cooldown of a threshold policy, if that is still to come.
-fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<Micros> {
-    let latest = evaluations.last()?;
-    let StrategyRecord::Threshold(record) = &latest.decision.chain.strategy else {
-        return None;
-    };
-    // The cooldown starts when an order is executed. A scale-out is executed once it is committed. A scale-in first
-    // drains its nodes, so only the next evaluation knows of its cooldown.
-    let mut changes = lab.world().orders().decisions();
-    let growth = changes
-        .find(|it| it.view.at == latest.at && latest.decision.target > latest.decision.current);
-    let end = match growth.and_then(|it| it.committed_at) {
-        Some(at) => at + record.cooldown.length,
-        None => latest.at + record.cooldown.remaining(),
-    };
-    let interval = lab
-        .scenario()
-        .autoscale
-        .evaluation_interval()
-        .max(Micros::from_secs(1));
-    let end = Micros(end.0.next_multiple_of(interval.0));
-    (end > lab.now()).then_some(end)
 }

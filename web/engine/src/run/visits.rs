@@ -146,14 +146,9 @@ fn a_conflict_made_with_the_switches_names_its_winner_on_each_card() {
     ] {
         visit.gesture(gesture);
     }
-    let differ = visit
-        .engine
-        .picture()
-        .stage
-        .replicas
-        .into_iter()
-        .map(|it| it.differs);
-    assert!(differ.eq([true, false, false]));
+    let groups = visit.engine.picture().stage.groups;
+    assert_eq!(groups[1], "2 hold eggs, milk and the tombstone of jam");
+    assert_eq!(groups[0], "1 holds eggs, jam, milk");
     visit.gesture(online(1, true));
     assert!(
         visit
@@ -165,6 +160,29 @@ fn a_conflict_made_with_the_switches_names_its_winner_on_each_card() {
             ["jam survives.", "jam stays."].contains(&&*note.outcomes[0].0),
             "{note:?}"
         );
+    }
+}
+
+#[test]
+fn at_every_size_a_tombstone_spreads_and_waits_for_the_last_node() {
+    for nodes in [3, 5, 9, 25, 50] {
+        for subject in Subject::ALL {
+            let reply = Visit::of(subject).ask(Request::Open(RunSource::Nodes(nodes)));
+            assert_eq!(reply.run.unwrap().fleet.most, nodes);
+        }
+        let mut visit = Visit::of(Subject::Tombstones);
+        visit.ask(Request::Open(RunSource::Nodes(nodes)));
+        let picture = visit.skip(12_000);
+        assert_eq!(picture.snapshot.log.rows.len(), nodes.min(9) as usize);
+        let informed = format!("{} hold eggs and the tombstone of milk", nodes - 1);
+        assert_eq!(picture.stage.groups, [&informed, "1 holds eggs, milk"]);
+        assert!(!visit.engine.run.is_edited);
+        visit.gesture(online(nodes.into(), true));
+        assert_eq!(
+            visit.skip(25_000).stage.groups,
+            [format!("{nodes} hold eggs")]
+        );
+        assert!(visit.engine.run.is_edited);
     }
 }
 
@@ -310,7 +328,7 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
                 );
                 kept_promises += u32::from(has_decided);
             }
-            if has_decided && headline.starts_with("The fleet grows") {
+            if has_decided && headline.starts_with("Threshold's fleet grows") {
                 let (_, cause) = headline.split_once("\nMean ").unwrap();
                 let (quantity, numbers) = cause.split_once(" was ").unwrap();
                 let level: u32 = numbers
@@ -437,7 +455,7 @@ fn each_subject_keeps_its_run_and_its_undo_until_it_is_started_over() {
     for detour in [
         RunSource::Subject(Subject::Tombstones),
         RunSource::Subject(Subject::Merges),
-        RunSource::Chapter(("resurrection", 0)),
+        RunSource::Chapter(("tombstone-life", 0)),
     ] {
         visit.open(detour);
         visit.open(RunSource::Subject(Subject::Merges));

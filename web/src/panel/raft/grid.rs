@@ -158,18 +158,12 @@ fn Cell(row: Memo<Vec<Square>>, marked: Memo<Option<usize>>, at: usize) -> impl 
     let mark = move || {
         let square = square.get();
         view! {
-            <span class=square.class()>{square.digit()}</span>
+            <span class=square.class() data-part=format!("entry.{}", square.digit())>{square.digit()}</span>
             <i class=if square.matched { "caret" } else { "" }></i>
         }
     };
-    let class = move || {
-        if marked.get() == Some(at) {
-            "col-sel"
-        } else {
-            ""
-        }
-    };
-    view! { <td class=class>{mark}</td> }
+    let if_marked = move |word| move || (marked.get() == Some(at)).then_some(word);
+    view! { <td class=if_marked("col-sel") data-part=if_marked("entry.marked")>{mark}</td> }
 }
 
 #[component]

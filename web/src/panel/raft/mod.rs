@@ -53,7 +53,7 @@ pub(super) fn LogCard() -> impl IntoView {
     };
     let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
     view! {
-        <section class="sect logs" aria-label="Raft logs">
+        <section class="sect logs" aria-label="Raft logs" data-part="logs">
             <header>
                 <h2>"Raft logs"</h2>
                 <span class="sub">{caption}</span>

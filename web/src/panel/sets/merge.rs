@@ -3,8 +3,9 @@
 use leptos::prelude::*;
 use quorate_sim::MarkKind;
 
+use crate::equation::equation;
 use crate::icon::{Icon, IconName};
-use crate::protocol::merges::{ItemView, MergeView, OperandView};
+use crate::protocol::merges::MergeView;
 use crate::protocol::{Direction, Request};
 use crate::state::LabState;
 
@@ -33,7 +34,7 @@ pub fn MergeCard() -> impl IntoView {
                 <h2>"Merge"</h2>
                 <span class="sub">{title}</span>
             </header>
-            <div class="merge-body">{move || merge.get().map_or_else(no_merge, equation)}</div>
+            <div class="merge-body">{move || merge.get().map_or_else(no_merge, explained)}</div>
             <div class="controls">
                 <label class="field">
                     <input
@@ -61,36 +62,11 @@ fn no_merge() -> AnyView {
     view! { <p class="sub">{text}</p> }.into_any()
 }
 
-fn equation(merge: MergeView) -> AnyView {
+fn explained(merge: MergeView) -> AnyView {
     let rule = |(verdict, reason): (String, String)| view! { <li><b>{verdict}</b>" "{reason}</li> };
     view! {
-        <div class="equation">{merge.operands.into_iter().map(operand).collect_view()}</div>
+        {equation(merge.operands)}
         <ul class="verdicts">{merge.rules.into_iter().map(rule).collect_view()}</ul>
     }
     .into_any()
-}
-
-fn operand(operand: OperandView) -> impl IntoView {
-    let omitted = (operand.omitted > 0).then(|| format!("and {} more", operand.omitted));
-    let label = operand.title.clone();
-    view! {
-        <div class="operand" role="group" aria-label=label>
-            <h3>{operand.title}</h3>
-            <div class="elems">
-                {operand.items.into_iter().map(item).collect_view()}
-                <span class="sub">{omitted}</span>
-            </div>
-            <p class="sub">"version vector "<code>{operand.version}</code></p>
-        </div>
-    }
-}
-
-fn item(item: ItemView) -> impl IntoView {
-    view! {
-        <span class="el" class:tomb=item.is_tombstone class:new=item.is_contested>
-            <span class="sr">{item.is_tombstone.then_some("tombstone of ")}</span>
-            <span class="name">{item.element}</span>
-            <span class="dot">{item.dots}</span>
-        </span>
-    }
 }

@@ -6,7 +6,8 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
 use super::{Completed, catalogue};
-use crate::protocol::stories::{Listing, Phase, StoryView};
+use crate::play_button::PlayButton;
+use crate::protocol::stories::{Phase, StoryView};
 use crate::protocol::{Request, RunSource};
 use crate::state::LabState;
 use crate::subject::Subject;
@@ -98,39 +99,33 @@ pub fn Story() -> impl IntoView {
             request_animation_frame(move || _ = restore_focus(card));
         }
     });
-    let position = move || {
-        let reading = reading.read();
-        format!(
-            "{} of {}",
-            reading.rows().len(),
-            reading.story.steps.len() + 1
-        )
-    };
-    let more = move || {
-        let Listing { subject, slug, .. } = listing.get();
-        (phase.get() == Phase::Ended)
-            .then(|| view! { <p class="more">"More: "{catalogue::chapters(subject, slug)}</p> })
-    };
     view! {
         <section
             class="story"
             class:aside=move || phase.get() == Phase::Aside
-            class:ended=move || phase.get() == Phase::Ended
             class:absent=move || state.story.read().is_none()
             aria-label="Story"
             node_ref=card
             on:keydown=move |_| is_in_use.set_value(true)
         >
-            <header><h2>{move || listing.get().title}</h2><span class="sub">{position}</span></header>
+            <style>{move || highlights(&reading.read().story)}</style>
+            <header>{move || catalogue::menu(listing.get())}</header>
             <ol>{move || steps(state, &reading.read())}</ol>
             <div class="narration" aria-live="polite">
                 {move || reading.read().verdict().map(|verdict| view! { <p class="verdict">{verdict}</p> })}
                 {move || narration(text.get())}
             </div>
             {move || if is_asking.get() { answers(state, &reading.read().story) } else { actions(state, reading) }}
-            {more}
         </section>
     }
+}
+
+/// A style sheet that outlines the parts that a pause talks about.
+fn highlights(story: &StoryView) -> String {
+    let is_paused = matches!(story.phase, Phase::Waiting | Phase::Ended);
+    let rule = |part| ["[data-part~='", part, "']{outline:var(--highlight)}"].concat();
+    let parts = story.focus.split(' ').filter(|_| is_paused);
+    parts.map(rule).collect()
 }
 
 /// Moves the focus to the next action, if the button that had it is gone.
@@ -150,15 +145,15 @@ fn steps(state: LabState, reading: &Reading) -> AnyView {
     let rows = reading.rows();
     let current = rows.len().saturating_sub(1);
     let row = |(place, (label, done)): (usize, (&'static str, usize))| {
+        let guess = reading.guess.filter(|_| place > reading.story.asked_after);
+        let go_back = move |_| {
+            state.open(RunSource::Chapter((slug, done)));
+            state.guess.set(guess);
+        };
+        let name = format!("Go back to step {}: {label}", place + 1);
         view! {
             <li aria-current=(place == current).then_some("step")>
-                <button
-                    type="button"
-                    title="Go back to this step"
-                    on:click=move |_| state.open(RunSource::Chapter((slug, done)))
-                >
-                    <span>{label}</span>
-                </button>
+                <button type="button" title=name.clone() aria-label=name on:click=go_back><span>{label}</span></button>
             </li>
         }
     };
@@ -236,6 +231,7 @@ fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
             >
                 "Explore freely"
             </button>
+            <span class="play" hidden=move || phase() == Phase::Ended><PlayButton /></span>
         </div>
     }
     .into_any()

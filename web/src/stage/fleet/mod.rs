@@ -1,5 +1,6 @@
-//! The stage of Scaling: the load and its controls, each policy over time, and the nodes of the selected one.
+//! The stage of Scaling: the load and its controls, the policies, and the chart and nodes of the selected one.
 
+mod chart;
 mod nodes;
 mod policies;
 
@@ -18,6 +19,7 @@ pub(super) fn Fleet() -> impl IntoView {
             <section class="load" aria-label="Load and capacity over time">
                 <header>{slider(state)}</header>
                 {policies::policies(state)}
+                {chart::chart(state)}
             </section>
             {nodes::nodes(state)}
         </div>

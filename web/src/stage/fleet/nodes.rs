@@ -12,9 +12,11 @@ use crate::stage::facts::{self, node_button};
 use crate::state::LabState;
 
 /// The most nodes in one row.
-const MOST_COLUMNS: usize = 17;
+const MOST_COLUMNS: usize = 25;
 /// With more nodes than this, a tile has less text.
 const FEW: usize = 10;
+/// With more than this, it has only its name.
+const MANY: usize = 17;
 
 /// What is drawn of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -87,30 +89,17 @@ pub(super) fn nodes(state: LabState) -> AnyView {
     });
     let policy = Memo::new(move |_| policy_name(state.notes.read().stage.fleet.policy));
     let each = state.of_run(|run| format::thousands(run.fleet.capacity.into()));
-    let cooldown = state.view(move |snapshot| {
-        let until = state
-            .notes
-            .read_untracked()
-            .stage
-            .fleet
-            .cooldown_until
-            .filter(|_| !state.keeps_secret())?;
-        Some(format!(
-            "Can act in {} s",
-            until.since(snapshot.now).0.div_ceil(1_000_000)
-        ))
-    });
     view! {
         <div
             class="fleet"
+            data-part="nodes"
             class:many=move || nodes.read().len().gt(&FEW)
-            class:rows=move || nodes.read().len().gt(&MOST_COLUMNS)
+            class:rows=move || nodes.read().len().gt(&MANY)
             style=move || format!("--columns:{};--limit:{}%", columns.get(), limit.get())
         >
             <header>
                 <h2>{policy}"’s fleet"</h2>
                 <span class="sub">"Queue and CPU"<span>" of each node, which serves up to "{each}" requests/s"</span></span>
-                {move || cooldown.get().map(|text| view! { <b class="badge warn">{text}</b> })}
             </header>
             <div class="tiles" role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
                 <For each=move || nodes.get() key=|node| *node children=move |node| tile(state, node, nodes) />
@@ -133,7 +122,7 @@ fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
         view! {
             <span class=tile.class style=format!("--fill:{}%;--backlog:{}%", tile.fill, tile.backlog)>
                 <span class="queue" class:empty={tile.queue == 0}>{queue}<small>" queued"</small></span>
-                <span class="body"><b>{tile.value}</b><small>{tile.caption}</small></span>
+                <span class="body" data-part=node.to_string()><b>{tile.value}</b><small>{tile.caption}</small></span>
                 <span class="name" class:leads=tile.leads>
                     {node.to_string()}<small>{tile.leads.then_some(" leader")}</small>
                 </span>

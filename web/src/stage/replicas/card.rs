@@ -5,19 +5,18 @@ use leptos::html::Input;
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate::crdt::{Dot, ReplicaId};
-use quorate_sim::{Action, ProcessState};
+use quorate_sim::{Action, ProcessState, ReplicaView};
 
 use super::{colour, use_note};
+use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::notice::Notice;
-use crate::protocol::stage::{Gesture, ReplicaNote};
+use crate::protocol::stage::{Gesture, MOST_CHIPS, ReplicaNote};
 use crate::stage::facts::{self, node_button};
 use crate::state::LabState;
 
 /// The most elements that a card lists.
 pub(super) const MOST_ELEMENTS: usize = 40;
-/// The most tombstones and version vector entries that it lists.
-pub(super) const MOST_CHIPS: usize = 3;
 /// The most characters of an element that is typed in.
 const LONGEST_ELEMENT: &str = "40";
 
@@ -45,8 +44,8 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             node_button(node, true.into(), name)
         }
     };
-    let count = state
-        .view(move |snapshot| facts::replica(snapshot, node).map_or(0, |it| it.elements.len()));
+    let count = of_replica(state, node, |it| it.elements.len());
+    let is_down = move || process.get() == Some(ProcessState::Crashed);
     let input = NodeRef::<Input>::new();
     view! {
         <section
@@ -55,7 +54,7 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             class:stopped=move || !is_running.get()
             aria-label=format!("Card of {node}")
         >
-            <header>
+            <header data-part=node.to_string()>
                 {badge}
                 <small>{move || total(count.get())}</small>
                 <span aria-hidden="true">{status}</span>
@@ -64,17 +63,33 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
                     type="button"
                     role="switch"
                     aria-label=format!("{node} is online")
-                    aria-checked=move || (!is_offline.get()).to_string()
+                    aria-checked=move || (!is_offline.get() && !is_down()).to_string()
+                    disabled=is_down
                     on:click=move |_| state.gesture(Gesture::SetOnline { node, is_online: is_offline.get_untracked() })
                 ></button>
             </header>
             {elements(state, node, is_running, input)}
+            <p class="sub" hidden=move || !is_down()>"This is what its disk holds."</p>
             {field(state, node, input)}
-            {metadata(state, node)}
+            {metadata(state, node, details)}
             <p class="outcomes advanced" hidden=move || state.is_guided()>{move || details.get().map(outcomes)}</p>
         </section>
     }
     .into_any()
+}
+
+/// Derives a value from a node's replica, or from its disk while it is down.
+fn of_replica<T>(state: LabState, node: NodeId, derive: fn(&ReplicaView) -> T) -> Memo<T>
+where
+    T: Default + PartialEq + Send + Sync + 'static,
+{
+    state.view(move |snapshot| {
+        let notes = state.notes.read_untracked();
+        let disks = notes.stage.replicas.iter().flat_map(|it| &it.stored);
+        let mut all = snapshot.sets.replicas.iter().chain(disks);
+        all.find(|it| it.node == node)
+            .map_or_else(T::default, derive)
+    })
 }
 
 /// The length of a list that may have to scroll. Two rows always fit.
@@ -97,8 +112,7 @@ fn elements(
     is_running: Memo<bool>,
     input: NodeRef<Input>,
 ) -> AnyView {
-    let all = state.view(move |snapshot| {
-        let elements = facts::replica(snapshot, node).map_or(&[][..], |it| &it.elements);
+    let all = of_replica(state, node, |ReplicaView { elements, .. }| {
         let listed = elements.iter().take(MOST_ELEMENTS);
         let listed: Vec<_> = listed
             .map(|it| (it.name.clone(), it.dots.clone()))
@@ -116,8 +130,9 @@ fn elements(
             let element = element.clone();
             state.gesture(Gesture::Act(Action::Remove { node, element }));
         };
+        let part = format!("{name} {node}.{name}");
         view! {
-            <li>
+            <li data-part=part>
                 <span class="name">{name}</span>
                 {dots.into_iter().take(2).map(dot).collect_view()}
                 {others}
@@ -161,15 +176,17 @@ fn abbreviated(dot: Dot) -> String {
 }
 
 /// Adds up the sessions of each node, so that those of one node do not crowd out the other nodes.
-fn edits_by_node(version: impl Iterator<Item = (ReplicaId, u64)>) -> Vec<(NodeId, u64)> {
-    let mut totals: Vec<(NodeId, u64)> = Vec::new();
-    for (replica, count) in version {
-        match totals.last_mut() {
-            Some((node, total)) if *node == replica.node => *total += count,
-            _ => totals.push((replica.node, count)),
+fn edits_by_node(version: impl Iterator<Item = (ReplicaId, u64)>) -> Vec<(NodeId, String)> {
+    let entry = |sessions: &[(ReplicaId, u64)]| {
+        let (node, edits) = (sessions[0].0.node, sessions.iter().map(|it| it.1).sum());
+        match sessions {
+            [(only, _)] if only.incarnation < 1_000 => (node, format::seen(only, edits)),
+            _ => (node, format!("{edits} of {node}")),
         }
-    }
-    totals
+    };
+    let version: Vec<_> = version.collect();
+    let nodes = version.chunk_by(|a, b| a.0.node == b.0.node);
+    nodes.map(entry).collect()
 }
 
 /// The field is made once for the card, so nothing that happens in the run clears it.
@@ -221,43 +238,29 @@ fn field(state: LabState, node: NodeId, input: NodeRef<Input>) -> AnyView {
 }
 
 /// The tombstones and the version vector.
-fn metadata(state: LabState, node: NodeId) -> AnyView {
-    let tombstones = state.view(move |snapshot| {
-        let all = facts::replica(snapshot, node).map_or(&[][..], |it| &it.tombstones);
-        let listed = all
-            .iter()
-            .take(MOST_CHIPS)
-            .map(|it| (it.name.clone(), it.stable));
-        (listed.collect::<Vec<_>>(), all.len())
-    });
-    let seen = state.view(move |snapshot| {
-        let context = facts::replica(snapshot, node)
-            .into_iter()
-            .flat_map(|it| it.context.iter());
-        edits_by_node(context)
-    });
-    let tombstone = |(name, is_confirmed): (String, bool)| {
+fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -> AnyView {
+    let seen = of_replica(state, node, |it| edits_by_node(it.context.iter()));
+    let tombstone = |((name, add), is_confirmed): ((String, Dot), bool)| {
         let title = if is_confirmed {
             "Every node has confirmed it"
         } else {
             "Not every node has confirmed it"
         };
-        view! { <s class:confirmed=is_confirmed title=title>{name}</s> }
+        view! { <span class="tomb" class:confirmed=is_confirmed title=title><s>{name}</s>" "{dot(add)}</span> }
     };
-    let entry = |(author, count): (NodeId, u64)| {
-        let text = format!("{author}:{count}");
-        view! { <code class=colour(author)>{text}</code> }
+    let tombstones = move |note: ReplicaNote| {
+        let chips = note.tombstones.into_iter().map(tombstone).collect_view();
+        (chips, more(note.tombstone_count))
     };
+    let entry =
+        |(author, text): (NodeId, String)| view! { <code class=colour(author)>{text}</code> };
     view! {
-        <dl>
+        <dl data-part=format!("tombstones {node}.tombstones")>
             <dt>"Tombstones"</dt>
-            <dd>
-                {move || tombstones.get().0.into_iter().map(tombstone).collect_view()}
-                {move || more(tombstones.read().1)}
-            </dd>
-            <dt title="The version vector: how many edits of each node this replica has seen">
-                "Has seen"
-            </dt>
+            <dd>{move || details.get().map(tombstones)}</dd>
+        </dl>
+        <dl class="seen" data-part=format!("seen {node}.seen")>
+            <dt title="The version vector: the edits of each node that this replica has seen">"Has seen"</dt>
             <dd>
                 {move || seen.get().into_iter().take(MOST_CHIPS).map(entry).collect_view()}
                 {move || more(seen.read().len())}
@@ -293,7 +296,7 @@ mod tests {
         let version = [(first, 2), (session, 4), (second, 1)];
         assert_eq!(
             edits_by_node(version.into_iter()),
-            [(NodeId(1), 6), (NodeId(2), 1)]
+            [(NodeId(1), "6 of n1".into()), (NodeId(2), "n2·1".into())]
         );
     }
 }

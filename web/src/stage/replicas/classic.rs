@@ -4,10 +4,10 @@ use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::BytesView;
 
-use super::card::{MOST_CHIPS, MOST_ELEMENTS, more, total};
+use super::card::{MOST_ELEMENTS, more, total};
 use super::{colour, use_note};
 use crate::format;
-use crate::protocol::stage::Gesture;
+use crate::protocol::stage::{Gesture, MOST_CHIPS};
 use crate::state::LabState;
 
 /// The heading above Quorate's cards.
@@ -101,24 +101,24 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
     });
     let details = use_note(state, node);
     let is_offline = Memo::new(move |_| details.read().as_ref().is_some_and(|it| it.is_offline));
+    let is_down = Memo::new(move |_| details.read().iter().any(|it| it.stored.is_some()));
     let card = move || {
-        let status = contents
-            .read()
-            .is_none()
-            .then_some("Not running")
-            .or(is_offline.get().then_some("Offline"));
+        let status = is_down.get().then_some("Crashed");
+        let status = status.or(is_offline.get().then_some("Offline"));
         let (elements, back, tombstones) = contents.get().unwrap_or_default();
         let row = |name: &String| {
             let is_back = back.contains(name);
             view! {
-                <li class:back=is_back><span class="name">{name.clone()}</span>{is_back.then_some(" is back")}</li>
+                <li class:back=is_back data-part=format!("classic.{name}")>
+                    <span class="name">{name.clone()}</span>{is_back.then_some(" is back")}
+                </li>
             }
         };
         let omitted = elements.len().saturating_sub(MOST_ELEMENTS);
         let chips = tombstones
             .iter()
             .take(MOST_CHIPS)
-            .map(|name| view! { <s>{name.clone()}</s> });
+            .map(|name| view! { <s class="tomb">{name.clone()}</s> });
         view! {
             <header>
                 <b class=format!("avatar {}", colour(node))>{node.to_string()}</b>
@@ -129,13 +129,13 @@ fn replica(state: LabState, node: NodeId) -> AnyView {
                 {elements.iter().take(MOST_ELEMENTS).map(row).collect_view()}
                 {(omitted > 0).then(|| view! { <li class="sub">{format!("and {omitted} more")}</li> })}
             </ul>
-            <dl>
+            <dl data-part="classic.tombstones">
                 <dt>"Tombstones"</dt>
                 <dd>{chips.collect_view()}{more(tombstones.len())}</dd>
-                <dt hidden=move || state.keeps_secret()>"Has seen"</dt>
-                <dd hidden=move || state.keeps_secret()>"no record"</dd>
             </dl>
+            <dl class="seen" hidden=move || state.keeps_secret()><dt>"Has seen"</dt><dd>"no record"</dd></dl>
         }
     };
-    view! { <div class="replica-card" class:offline=is_offline>{card}</div> }.into_any()
+    view! { <div class="replica-card" class:offline=is_offline class:stopped=is_down>{card}</div> }
+        .into_any()
 }

@@ -7,9 +7,11 @@ mod wire;
 use leptos::prelude::*;
 use quorate::NodeId;
 
-use super::facts::{self, node_button};
+use super::facts::node_button;
 use crate::arrows::move_focus;
+use crate::equation::equation;
 use crate::protocol::stage::ReplicaNote;
+use crate::protocol::stories::Phase;
 use crate::state::{LabState, Selection};
 use crate::subject::Subject;
 
@@ -32,6 +34,12 @@ pub(super) fn Replicas() -> impl IntoView {
     });
     let are_many = Memo::new(move |_| nodes.read().len() > MOST_CARDS);
     let has_classic = Memo::new(move |_| state.subject.get() == Subject::Tombstones);
+    let merge = Memo::new(move |_| {
+        let story = state.story.get().filter(|it| it.phase == Phase::Waiting)?;
+        story
+            .is_about("merge")
+            .then(|| state.notes.read().merge.clone())?
+    });
     view! {
         <div class="stage-html replica-stage" style=move || format!("--cards:{}", shown.read().len())>
             {move || has_classic.get().then(classic::heading)}
@@ -44,6 +52,7 @@ pub(super) fn Replicas() -> impl IntoView {
                 </div>
             </div>
             {wire::wire(shown)}
+            {move || merge.get().map(|it| equation(it.operands))}
             {move || has_classic.get().then(|| classic::comparison(shown))}
         </div>
     }
@@ -66,17 +75,16 @@ fn with_cards(nodes: &[NodeId], before: &[NodeId], selected: Option<NodeId>) -> 
     shown
 }
 
-/// A small button for every node of a large cluster, which gives that node a card.
+/// A mark for every node of a large cluster, in the colour of what it holds. It gives that node a card.
 fn roster(nodes: Memo<Vec<NodeId>>, shown: Memo<Vec<NodeId>>) -> AnyView {
     let state = expect_context::<LabState>();
     let chip = move |node: NodeId| {
         let note = use_note(state, node);
-        let is_down = state.view(move |snapshot| facts::replica(snapshot, node).is_none());
+        let group = move || note.read().as_ref().and_then(|it| it.group);
         let content = view! {
             <span
-                class:down=is_down
+                data-group=move || group().map_or("down".into(), |it| it.to_string())
                 class:offline=move || note.read().as_ref().is_some_and(|it| it.is_offline)
-                class:differs=move || note.read().as_ref().is_some_and(|it| it.differs)
                 class:shown=move || shown.read().contains(&node)
             >
                 {node.to_string()}
@@ -85,11 +93,16 @@ fn roster(nodes: Memo<Vec<NodeId>>, shown: Memo<Vec<NodeId>>) -> AnyView {
         let is_first = Signal::derive(move || nodes.read().first() == Some(&node));
         node_button(node, is_first, content.into_any())
     };
+    let groups = Memo::new(move |_| state.notes.read().stage.groups.clone());
+    let entry = |(at, text): (usize, String)| view! { <span><i data-group=at.to_string()></i>{text}</span> };
     view! {
         <div class="roster" on:keydown=move |event| move_focus(&event)>
             <For each=move || nodes.get() key=|node| *node children=chip />
         </div>
-        <p class="sub">"Select a node to open its card. Amber: its set differs. Dashed: offline. Crossed out: down."</p>
+        <p class="swatches">
+            {move || groups.get().into_iter().enumerate().map(entry).collect_view()}
+            <span class="sub">"Dashed: offline. Select a node to open its card."</span>
+        </p>
     }
     .into_any()
 }

@@ -39,7 +39,7 @@ pub(super) fn wire(shown: Memo<Vec<NodeId>>) -> AnyView {
             let parcel = parcels.iter().find(|it| it.id == id)?;
             Some(format!("left:{:.1}%;--lane:{}", parcel.x, parcel.lane))
         };
-        view! { <span class="parcel" class:lost=is_lost style=place>{label}</span> }
+        view! { <span class="parcel" data-part="delta" class:lost=is_lost style=place>{label}</span> }
     };
     let plug = move |node: NodeId| {
         let note = use_note(state, node);

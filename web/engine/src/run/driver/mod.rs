@@ -43,6 +43,8 @@ pub(super) struct Driver {
     pub(super) is_exploring: bool,
     /// The scenario's own scaling policy, once the visitor has selected another.
     pub(super) own_policy: Option<Policy>,
+    /// The number of events between two looks at the clock.
+    pub(super) chunk: u64,
     /// The time that the latest seek was asked to reach.
     sought: Micros,
     /// When the last turn began; `None` before the first.
@@ -141,6 +143,7 @@ impl Driver {
             postponed: Vec::new(),
             is_exploring: false,
             own_policy: None,
+            chunk: EVENTS_PER_CHUNK,
             sought: Micros::ZERO,
             last_turn_ms: None,
             unseen: true,
@@ -409,10 +412,7 @@ impl Driver {
 
     fn advance(&mut self, until: Micros, in_time: &dyn Fn() -> bool) -> Option<Stop> {
         let before = (self.lab.now(), self.lab.events());
-        let mut chunk = || {
-            self.breakpoints
-                .advance(&mut self.lab, until, EVENTS_PER_CHUNK)
-        };
+        let mut chunk = || self.breakpoints.advance(&mut self.lab, until, self.chunk);
         let mut progress = chunk();
         while progress == Some(Progress::Paused) && in_time() {
             progress = chunk();
@@ -424,9 +424,9 @@ impl Driver {
     fn continue_seek(&mut self, in_time: &dyn Fn() -> bool) -> Option<Stop> {
         self.unseen = true;
         self.pace = Pace::default();
-        let mut progress = self.lab.continue_seek(EVENTS_PER_CHUNK);
+        let mut progress = self.lab.continue_seek(self.chunk);
         while progress == Progress::Paused && in_time() {
-            progress = self.lab.continue_seek(EVENTS_PER_CHUNK);
+            progress = self.lab.continue_seek(self.chunk);
         }
         // A seek that ends where the run ends has arrived; only a running run finishes.
         stop_of(progress).filter(|stop| *stop == Stop::Violated)

@@ -59,7 +59,12 @@ fn view(merge: &Merge, lab: &Lab) -> MergeView {
     };
     let replicas = telling_replicas(merge);
     let item = |item: &Item| {
-        let dots: Vec<_> = item.dots.iter().map(ToString::to_string).collect();
+        let adds = if item.is_tombstone {
+            item.removed.as_slice()
+        } else {
+            &item.dots
+        };
+        let dots: Vec<_> = adds.iter().map(ToString::to_string).collect();
         let mut conflicts = merge.outcomes.iter().filter(|it| it.rule.is_conflict());
         ItemView {
             element: item.element.clone(),
@@ -69,8 +74,11 @@ fn view(merge: &Merge, lab: &Lab) -> MergeView {
         }
     };
     let operand = |title: String, operand: &Operand| {
-        let entry = |id: &ReplicaId| format!("{id}:{}", operand.version.get(*id));
-        let mut entries: Vec<_> = replicas.iter().map(entry).collect();
+        let listed = operand
+            .version
+            .iter()
+            .filter(|(id, _)| replicas.contains(id));
+        let mut entries: Vec<_> = listed.map(|(id, edits)| format::seen(&id, edits)).collect();
         entries.extend((merge.result.version.len() > replicas.len()).then(|| "…".into()));
         OperandView {
             title,
@@ -79,12 +87,23 @@ fn view(merge: &Merge, lab: &Lab) -> MergeView {
             version: entries.join(" "),
         }
     };
+    let mut result = operand(format!("{node} after"), &merge.result);
+    for outcome in &merge.outcomes {
+        if let Rule::AddWins { removed, .. } = outcome.rule {
+            result.items.push(ItemView {
+                element: outcome.element.clone(),
+                dots: removed.to_string(),
+                is_tombstone: true,
+                is_contested: true,
+            });
+        }
+    }
     MergeView {
         title: format!("on {node} at {}", format::moment(merge.at, lab.end())),
         operands: vec![
             operand(format!("{node} before"), &merge.local),
             operand(format!("{kind} from {from}"), &merge.received),
-            operand(format!("{node} after"), &merge.result),
+            result,
         ],
         rules: outcomes(merge),
     }
@@ -112,10 +131,10 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
     let (Merge { node, from, .. }, Outcome { element, add, .. }) = (merge, outcome);
     let adder = add.replica.node;
     let (verdict, reason) = match outcome.rule {
-        Rule::AddWins { removal, .. } => (
+        Rule::AddWins { removal, removed } => (
             "survives",
             format!(
-                "{} removed it ({removal}) without having seen {adder}'s add ({add}). \
+                "{} removed it ({removed}) without having seen {adder}'s add ({add}). \
                  A removal cancels only the adds it has seen.",
                 removal.replica.node
             ),
@@ -133,7 +152,7 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
         } => (
             "is removed",
             format!(
-                "{}'s removal ({removal}) cancels the add {add}, which it had seen.",
+                "{}'s removal cancels the add {add}, which it had seen.",
                 removal.replica.node
             ),
         ),
@@ -153,9 +172,9 @@ fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
                 "Its earlier add was superseded, and {adder}'s add ({add}) keeps it in the set."
             ),
         ),
-        Rule::AlreadyAbsent { removal } => (
+        Rule::AlreadyAbsent { .. } => (
             "stays absent",
-            format!("{node} did not hold it, and only stores the tombstone {removal}."),
+            format!("{node} did not hold it, and only stores the tombstone of {add}."),
         ),
     };
     (format!("{element} {verdict}."), reason)

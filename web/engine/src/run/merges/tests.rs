@@ -34,7 +34,7 @@ fn merge_of(picture: &Picture) -> MergeView {
     picture.merge.clone().unwrap()
 }
 
-/// `eggs n3·1, −milk n1·2`.
+/// `eggs n3·1, −milk n1·1`.
 fn items(operand: &OperandView) -> String {
     let item = |item: &ItemView| {
         let sign = if item.is_tombstone { "−" } else { "" };
@@ -105,20 +105,24 @@ fn the_three_carts_pause_at_the_merge_that_milk_survives() {
     assert_eq!(
         operands,
         [
-            "−bread n2·2, eggs n3·1, −milk n1·2",
+            "−bread n2·1, eggs n3·1, −milk n1·1",
             "milk n3·2, tea n3·3",
-            "−bread n2·2, eggs n3·1, milk n3·2, tea n3·3"
+            "−bread n2·1, eggs n3·1, milk n3·2, tea n3·3, −milk n1·1"
         ]
     );
     let versions: Vec<_> = merge.operands.iter().map(|it| &it.version).collect();
     assert_eq!(
         versions,
-        ["n1:2 n2:2 n3:1", "n1:1 n2:1 n3:3", "n1:2 n2:2 n3:3"]
+        [
+            "n1·1–2 n2·1–2 n3·1",
+            "n1·1 n2·1 n3·1–3",
+            "n1·1–2 n2·1–2 n3·1–3"
+        ]
     );
     assert_eq!(merge.rules[0].0, "milk survives.");
     assert_eq!(
         merge.rules[0].1,
-        "n1 removed it (n1·2) without having seen n3's add (n3·2). A removal cancels only the adds it has seen."
+        "n1 removed it (n1·1) without having seen n3's add (n3·2). A removal cancels only the adds it has seen."
     );
     assert!(picture.snapshot.status.starts_with("“milk” survives"));
 }

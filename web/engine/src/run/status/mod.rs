@@ -17,9 +17,6 @@ use crate::subject::Subject;
 
 pub(super) use scaling::Autoscaler;
 
-/// The headline of the subject Tombstones before the first removal.
-const NO_TOMBSTONES: &str = "There are no tombstones yet.\nRemove an element to create one.";
-
 /// The headline for this moment. It explains the same `tombstone` as the card beside it.
 pub(super) fn caption(
     driver: &Driver,
@@ -43,7 +40,11 @@ pub(super) fn caption(
     }
     match subject {
         Subject::Merges => sets::merges(lab, snapshot),
-        Subject::Tombstones => tombstone.unwrap_or_else(|| NO_TOMBSTONES.into()),
+        Subject::Tombstones => tombstone.unwrap_or_else(|| {
+            let fault = fault_since(lab, lab.world().set_activity().and_then(|it| it.changed_at));
+            let news = fault.map_or("There are no tombstones yet".into(), event);
+            crate::format::sentence(&news) + ".\nRemove an element to create a tombstone."
+        }),
         Subject::Elections => elections::caption(lab, snapshot, driver.chosen_ballot()),
         Subject::Scaling => scaling::caption(lab, snapshot, autoscaler),
     }

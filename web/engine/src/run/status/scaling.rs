@@ -10,7 +10,8 @@ use quorate_sim::{DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapsh
 use super::{elections, event, past_marks};
 use crate::format::{self, count};
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
-use crate::run::decisions;
+use crate::protocol::stage::policy_name;
+use crate::run::{decisions, waits};
 
 /// For this long, a fault or a failed decision is the news.
 const READING_TIME: Micros = Micros::from_secs(20);
@@ -28,7 +29,11 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
     if let Some(text) = elections::lost_quorum(snapshot).or_else(|| fault(lab, snapshot)) {
         return text;
     }
-    if let Some(text) = autoscaler.decision.and_then(|it| resizing(snapshot, it)) {
+    let policy = policy_name(lab.scenario().autoscale.strategy().kind());
+    if let Some(text) = autoscaler
+        .decision
+        .and_then(|it| resizing(policy, snapshot, it))
+    {
         return text;
     }
     let capacity = u64::from(snapshot.scaling.ready)
@@ -50,7 +55,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
         || waiting(lab, &snapshot.scaling, autoscaler),
         |progress| format!("{}. {progress}.", level(&snapshot.scaling)),
     );
-    format!("{state}\n{why}")
+    format!("{policy}'s {state}\n{why}")
 }
 
 /// A recent fault or violation, and who decides since then.
@@ -87,7 +92,7 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
 }
 
 /// An order that is being carried out, or has just failed.
-fn resizing(snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
+fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
     let DecisionMark {
         at,
         current,
@@ -101,7 +106,10 @@ fn resizing(snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
     let why = match decision.status {
         Status::NoChange | Status::Completed => return None,
         Status::NotCarriedOut => {
-            let text = format!("The fleet did not {verb} {change}.\n{}", decision.outcome);
+            let text = format!(
+                "{policy}'s fleet did not {verb} {change}.\n{}",
+                decision.outcome
+            );
             return (snapshot.now.since(at) < READING_TIME).then_some(text);
         }
         Status::Proposed => decision.cause.clone(),
@@ -114,7 +122,7 @@ fn resizing(snapshot: &Snapshot, decision: &DecisionWords) -> Option<String> {
             format!("{} {progress}.", decision.cause)
         }
     };
-    Some(format!("The fleet {verb}s {change}.\n{why}"))
+    Some(format!("{policy}'s fleet {verb}s {change}.\n{why}"))
 }
 
 /// When the nodes that are booting will be ready, if there are any.
@@ -132,12 +140,7 @@ fn booting(snapshot: &Snapshot) -> Option<String> {
 /// Why the fleet keeps its size.
 fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String {
     let (level, now) = (level(fleet), lab.now());
-    let interval = lab
-        .scenario()
-        .autoscale
-        .evaluation_interval()
-        .max(Micros::from_secs(1));
-    let next = seconds(Micros(interval.0 - now.0 % interval.0));
+    let next = seconds(waits::next_check(lab, now + Micros(1)).since(now));
     let checks_again = format!("{level}. The autoscaler checks again in {next}.");
     let Some(point) = fleet.points.last() else {
         return "Their CPU usage has not been measured yet.".into();

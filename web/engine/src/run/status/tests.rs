@@ -213,7 +213,7 @@ fn the_headline_of_scaling_has_the_sizes_and_the_cpu_of_the_present() {
             let picture = visit(&mut engine, seconds * 1_000);
             let ((what, why), fleet) = (lines(&picture), &picture.snapshot.scaling);
             let context = format!("seed {seed} at {seconds} s: {what} {why}");
-            if let Some(rest) = what.strip_prefix("The fleet ") {
+            if let Some(rest) = what.strip_prefix("Threshold's fleet ") {
                 let orders = engine.driver.lab().world().orders();
                 let decision = &orders
                     .decisions()
@@ -231,7 +231,7 @@ fn the_headline_of_scaling_has_the_sizes_and_the_cpu_of_the_present() {
                 verbs.insert(verb.to_owned());
             } else {
                 assert!(
-                    what.starts_with(&format!("{} nodes ", fleet.ready)),
+                    what.starts_with(&format!("Threshold's {} nodes ", fleet.ready)),
                     "{context}"
                 );
                 let is_overloaded = fleet.rate_milli > u64::from(fleet.ready) * 100_000;

@@ -14,12 +14,12 @@ const LEEWAY: Micros = Micros(500);
 ///
 /// Each step has a fixed time. So every reader sees the same run, and the tests can check the text against it.
 #[derive(Debug)]
-pub(super) struct Chapter {
+pub(in crate::run) struct Chapter {
+    /// The name of its scenario. Links identify a chapter by this and by its script, so neither may change.
     pub(super) slug: &'static str,
-    /// Released links identify a chapter by its title and its script, so neither may change.
-    pub(super) title: &'static str,
+    pub(in crate::run) title: &'static str,
     /// The run without the reader's actions.
-    pub(super) script: fn() -> Scenario,
+    pub(in crate::run) script: fn() -> Scenario,
     /// A position on the scale of speeds.
     pub(super) speed_stop: usize,
     /// Whether the text holds whichever scaling policy is selected.
@@ -43,6 +43,8 @@ pub(super) struct Pause {
     pub(super) at_ms: u64,
     pub(super) headline: &'static str,
     pub(super) text: &'static str,
+    /// The parts of the page that the text talks about, which the page shows and highlights.
+    pub(super) focus: &'static str,
 }
 
 /// What a step does before time moves on.
@@ -95,7 +97,7 @@ impl Chapter {
     /// The run with the actions of its first `done` steps.
     pub(super) fn run(&self, done: usize) -> (Scenario, Vec<Timed>) {
         let mut scenario = Scenario {
-            name: self.title.into(),
+            name: self.slug.into(),
             ..(self.script)()
         };
         let mut interventions = Vec::new();
@@ -171,7 +173,8 @@ impl Chapter {
             let place = changes.partition_point(|(other, _)| *other <= at);
             changes.insert(place, (at, Change::Intervention(intervention)));
         }
-        // A link from an earlier release has an earlier version.
+        // A link from an earlier release has an earlier version, and a title for its name.
+        script.name.clone_from(&run.name);
         script.version = run.version;
         if self.compares_policies {
             script.autoscale =

@@ -7,7 +7,7 @@ use super::chapter::{Chapter, Pause, Task};
 use super::script::{MILK, N1, N2, N3, add, eggs_and_milk, remove, replicas};
 
 #[rustfmt::skip]
-pub(super) const CHAPTERS: [Chapter; 4] = [
+pub(super) const CHAPTERS: [Chapter; 3] = [
     Chapter {
         slug: "merges",
         title: "Two edits collide",
@@ -18,8 +18,8 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             at_ms: 2_250,
             headline: "Three replicas hold eggs and milk.\nAny of them can edit the set.",
             text: "n1, n2 and n3 are servers. Each has a *replica*: its own copy of one set.\n\
-                   Every edit has an ID. Milk's is *n1·2*, the second edit made on n1. With a colon, *n1:2* means \
-                   all of n1's edits up to the second.",
+                   Every add has an ID. Milk's is *n1·2*, because it was the second edit made on n1.",
+            focus: "milk",
         },
         steps: &[
             ("Take n3 offline", Task::TakeN3Offline, Pause {
@@ -27,25 +27,36 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
                 headline: "n3 is offline.\nIt still accepts edits.",
                 text: "Someone who uses n3 needs milk, and adds it again. That counts as a new edit, although milk \
                        is already there.",
+                focus: "n3",
             }),
             ("Add milk again on n3", Task::Add(N3, MILK), Pause {
                 at_ms: 3_250,
                 headline: "n3 added milk again.\nThe others have not seen that.",
                 text: "On n3, milk has the new ID *n3·1*.\nMeanwhile, someone who uses n1 removes milk.",
+                focus: "n3.milk",
             }),
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 3_750,
                 headline: "Will milk survive when n3 reconnects?\nn3 added it, and then n1 removed it.",
-                text: "The removal is n1's edit 3. n1 recorded it in a *tombstone*, and sent n2 a *delta*: a message \
-                       with only the change. The add and the removal are *concurrent*: neither replica knew of the \
-                       other's edit.",
+                text: "n1 recorded the removal in a *tombstone*, which names the add that it removes: milk n1·2. n2 \
+                       has received it.\n\
+                       The add and the removal are *concurrent*: neither replica knew of the other's edit.",
+                focus: "n1.tombstones n2.tombstones n3.milk",
             }),
             ("Reconnect n3", Task::Heal, Pause {
+                at_ms: 4_100,
+                headline: "n2 merges n3's add, and has milk again.\nThe tombstone names a different add.",
+                text: "n3 has sent n2 a *delta*: a message with only its change. n2 *merges* that into its replica.\n\
+                       The tombstone removes the add n1·2, and no other. The add n3·1 has no tombstone, so milk is \
+                       in the set.",
+                focus: "merge merge.milk",
+            }),
+            ("Let the others merge", Task::Watch, Pause {
                 at_ms: 5_750,
                 headline: "Milk survives on all three replicas.\nA removal cancels only the adds that it has seen.",
-                text: "n1 removed n1·2, the only add of milk that it knew. No node removed n3·1, so *the add wins*.\n\
-                       Every replica *merges* by this rule, so all *converge* on the same contents. Such a set is an \
-                       *OR-Set* (observed-remove set).",
+                text: "Each replica has the add n3·1, and a tombstone for n1·2 alone. All merge by the same rule, so \
+                       they *converge*: *the add wins*. Such a set is an *OR-Set* (observed-remove set).",
+                focus: "milk tombstones",
             }),
         ],
         asked_after: 3,
@@ -63,28 +74,33 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             at_ms: 2_000,
             headline: "Three replicas hold an empty set.\nThe network is about to split.",
             text: "In a *partition*, some nodes cannot reach the others. Both sides keep accepting edits.",
+            focus: "n3",
         },
         steps: &[
             ("Take n3 offline", Task::TakeN3Offline, Pause {
                 at_ms: 2_500,
                 headline: "n3 is offline.\nn1 and n2 are still connected.",
                 text: "First, edit the set on the larger side.",
+                focus: "n1 n2",
             }),
             ("Add milk on n1", Task::Add(N1, MILK), Pause {
                 at_ms: 3_000,
                 headline: "n1 and n2 have milk.\nn3 has nothing.",
                 text: "Now make a different edit on the other side.",
+                focus: "milk",
             }),
             ("Add tea on n3", Task::Add(N3, "tea"), Pause {
                 at_ms: 4_000,
                 headline: "What will the set hold after n3 reconnects?\nEach side has one element.",
                 text: "n3 is cut off. n1 added milk, and then n3 added tea.",
+                focus: "n1.milk n3.tea",
             }),
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 7_500,
                 headline: "Every replica has both.\nEdits to different elements never conflict.",
                 text: "All 3 replicas hold milk and tea. Replicas accept writes without a leader, and *converge* \
                        once they have merged the same deltas.",
+                focus: "milk tea",
             }),
         ],
         asked_after: 3,
@@ -102,69 +118,34 @@ pub(super) const CHAPTERS: [Chapter; 4] = [
             at_ms: 1_900,
             headline: "Three replicas hold bread.\nOne link is about to become slow.",
             text: "Networks delay, reorder and duplicate messages. Follow one delta on its way from n1 to n3.",
+            focus: "n1 n3",
         },
         steps: &[
             ("Watch n1 add milk", Task::Watch, Pause {
                 at_ms: 2_250,
                 headline: "n1 and n2 have milk.\nThe delta to n3 is delayed.",
                 text: "While that delta travels, the replicas keep editing and syncing.",
+                focus: "milk delta",
             }),
             ("Watch n2 remove it", Task::Watch, Pause {
                 at_ms: 3_200,
-                headline: "What happens when the old delta arrives?\nIt still says “add milk”.",
+                headline: "What happens when the old delta arrives?\nIt still says “+milk”.",
                 text: "n1 added milk, but its delta to n3 is delayed. Meanwhile, n3 has learned of both the add and \
                        a later removal.",
+                focus: "delta n3.tombstones",
             }),
             ("Let the delta arrive", Task::Watch, Pause {
                 at_ms: 4_100,
                 headline: "Nothing changes.\nn3 had already seen that add.",
-                text: "The delta has arrived, and n3 still has no milk. Its version vector already covers that add, \
-                       so it ignores the delta. The *version vector* is the row “Has seen”.",
+                text: "The delta has arrived, and n3 still has no milk. Its *version vector*, the row “Has seen”, \
+                       already covers that add, n1·1, so it ignores the delta.",
+                focus: "n3.seen",
             }),
         ],
         asked_after: 2,
         answered_after: 3,
         answers: &["Nothing changes", "Milk comes back", "n3 reports a conflict"],
         right: 0,
-    },
-    Chapter {
-        slug: "add-wins",
-        title: "Add against remove",
-        script: || replicas(vec![(2_000, add(N1, MILK))]),
-        speed_stop: 4,
-        compares_policies: false,
-        opening: Pause {
-            at_ms: 3_000,
-            headline: "Three replicas hold milk.\nThis time, watch the clock.",
-            text: "Many databases settle a conflict by *last writer wins*: they keep the edit with the later time.",
-        },
-        steps: &[
-            ("Take n3 offline", Task::TakeN3Offline, Pause {
-                at_ms: 3_500,
-                headline: "n3 is offline.\nIt makes the earlier edit.",
-                text: "Note the time of each edit on the clock below.",
-            }),
-            ("Add milk again on n3", Task::Add(N3, MILK), Pause {
-                at_ms: 4_000,
-                headline: "n3 added milk at 3.5 s.\nn1 makes the later edit.",
-                text: "The removal comes half a second after the add.",
-            }),
-            ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
-                at_ms: 5_000,
-                headline: "Will milk be in the set after n3 reconnects?\nThe add was at 3.5 s, and the removal at 4 s.",
-                text: "While cut off, n3 added milk again. Later, n1 removed milk.",
-            }),
-            ("Reconnect n3", Task::Heal, Pause {
-                at_ms: 8_500,
-                headline: "The earlier edit wins.\nClocks play no part.",
-                text: "n1 had not seen n3's add, so milk stays on all 3 replicas. A replica with a wrong clock \
-                       cannot change that.",
-            }),
-        ],
-        asked_after: 3,
-        answered_after: 4,
-        answers: &["No: the removal came last", "Yes, everywhere", "Only on n3"],
-        right: 1,
     },
 ];
 

@@ -6,14 +6,15 @@
 mod chapter;
 mod elections;
 mod merges;
+pub(super) mod released;
 mod scaling;
-mod script;
+pub(super) mod script;
 #[cfg(test)]
 mod tests;
 mod tombstones;
 
 use quorate::Micros;
-use quorate_sim::Mutant;
+use quorate_sim::{Mutant, Scenario};
 
 use super::Engine;
 use super::driver::Mode;
@@ -69,6 +70,13 @@ pub(super) fn listings() -> Vec<Listing> {
     all().map(listing).collect()
 }
 
+/// The chapter that a run began as.
+pub(super) fn chapter_of(scenario: &Scenario) -> Option<&'static Chapter> {
+    let released = released::NAMES.iter().find(|it| it.0 == scenario.name);
+    let slug = released.map_or(&*scenario.name, |(_, slug)| slug);
+    all().map(|(_, it)| it).find(|it| it.slug == slug)
+}
+
 impl Engine {
     /// Opens the first chapter of a subject.
     pub(super) fn introduce(&mut self, subject: Subject) {
@@ -91,19 +99,20 @@ impl Engine {
 
     fn place(&self) -> Option<(&'static Chapter, usize, Phase)> {
         let lab = self.driver.lab();
+        let slug = chapter_of(lab.scenario())?.slug;
         let chapter = chapters(self.subject)
             .iter()
-            .find(|it| it.title == lab.scenario().name && self.mutant == Mutant::NONE)?;
-        let (done, phase) = chapter.place(lab, self.driver.destination());
-        Some((
-            chapter,
-            done,
-            if self.driver.is_exploring {
-                Phase::Aside
-            } else {
-                phase
-            },
-        ))
+            .find(|it| it.slug == slug && self.mutant == Mutant::NONE)?;
+        match chapter.place(lab, self.driver.destination()) {
+            (done, _) if self.driver.is_exploring => Some((chapter, done, Phase::Aside)),
+            (done, phase) => Some((chapter, done, phase)),
+        }
+    }
+
+    /// The time of the pause at which the story waits, or for which it is heading.
+    pub(super) fn next_pause(&self) -> Option<Micros> {
+        let (chapter, done, phase) = self.place().filter(|it| it.2 != Phase::Aside)?;
+        Some(chapter.time(done + usize::from(phase == Phase::Playing)))
     }
 
     pub(super) fn story_phase(&self) -> Phase {
@@ -113,6 +122,8 @@ impl Engine {
     /// Describes the reader's place, and replaces the headline where the story has its own.
     pub(super) fn tell_story(&self, headline: &mut String) -> Option<StoryView> {
         let (chapter, done, phase) = self.place()?;
+        let focus = |done| chapter.pause(done).focus;
+        let parts: Vec<_> = (0..=chapter.steps.len()).map(focus).collect();
         let view = StoryView {
             listing: listing((self.subject, chapter)),
             steps: chapter.steps.iter().map(|(label, ..)| *label).collect(),
@@ -120,6 +131,8 @@ impl Engine {
             end: chapter.time(chapter.steps.len()),
             phase,
             text: chapter.pause(done).text,
+            focus: focus(done + usize::from(phase == Phase::Playing)),
+            parts: parts.join(" "),
             asked_after: chapter.asked_after,
             answered_after: chapter.answered_after,
             question: chapter

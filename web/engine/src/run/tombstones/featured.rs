@@ -58,9 +58,11 @@ impl Story<'_> {
 
     /// Whether a partition separates a node from all that have seen the removal.
     fn is_cut_off(&self, node: NodeId) -> bool {
-        let mut sides = self.snapshot.sides.iter();
-        let side = sides.find(|side| side.contains(&node));
-        side.is_some_and(|side| !side.iter().any(|it| self.status.have.contains(it)))
+        let cuts = self.snapshot.links.iter().filter(|it| it.state.is_cut());
+        let mut ends = cuts.filter(|it| it.a == node || it.b == node);
+        // Both lists are in the order of the nodes.
+        let is_severed = |other: &NodeId| ends.any(|it| it.a == *other || it.b == *other);
+        !self.status.have.is_empty() && self.status.have.iter().all(is_severed)
     }
 
     /// Whether its age, or the number of tombstones on some node, may end its wait at the next pruning.

@@ -19,7 +19,7 @@ const KEPT_NEWEST: usize = 6;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lives {
     /// Each with its time on the clock of its author, from which the kernel computes its age.
-    followed: Vec<(Life, Micros)>,
+    pub(super) followed: Vec<(Life, Micros)>,
     removals: u64,
 }
 

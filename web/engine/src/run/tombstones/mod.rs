@@ -12,7 +12,7 @@ mod tests;
 use std::sync::Arc;
 
 use quorate::Micros;
-use quorate::crdt::{Record, Replica};
+use quorate::crdt::{Dot, Record, Replica};
 use quorate_sim::watch::{Change, Cluster, SetWatcher};
 use quorate_sim::{Lab, PruneSpec};
 
@@ -75,6 +75,14 @@ impl SetWatcher for Tracker {
 }
 
 impl Tracker {
+    /// Recent removals. Unlike a snapshot, it includes those of elements that another add keeps in the set.
+    pub(super) fn removals(&self) -> impl Iterator<Item = (&String, Dot)> {
+        self.lives
+            .followed
+            .iter()
+            .map(|(it, _)| (&it.element, it.dot))
+    }
+
     fn measure(&self, cluster: Cluster<'_>) -> Sample {
         let (mut ours, mut never_pruned) = (Cost::default(), self.created);
         for (_, replica) in cluster.replicas() {

@@ -3,12 +3,11 @@
 use quorate::raft::Role;
 use quorate::{Micros, NodeId};
 use quorate_sim::{
-    Action, FlightKind, Focus, Lab, LaneRole, Mark, MarkKind, MessageTrace, NodeView, ProcessState,
-    RaftView, ReplicaView, Safety, Snapshot,
+    Action, FlightKind, Focus, Lab, Mark, MarkKind, MessageTrace, NodeView, ProcessState, RaftView,
+    ReplicaView, Snapshot,
 };
 
-use crate::protocol::Picture;
-use crate::run::stories::script::{MILK, N1, N2, N3, N4, N5, add, remove};
+use crate::run::stories::script::{MILK, N1, N2, N3, N4, N5, add};
 
 /// A phrase of a chapter, and whether it is true now.
 pub(super) type Fact = (&'static str, bool);
@@ -20,24 +19,16 @@ pub(super) struct Facts {
     pub(super) shown: Vec<Fact>,
 }
 
-pub(super) fn of(slug: &str, picture: &Picture, lab: &Lab) -> Facts {
+pub(super) fn of(slug: &str, lab: &Lab) -> Facts {
     let snapshot = &lab.snapshot(&Focus::default());
-    let run = &Run {
-        picture,
-        snapshot,
-        lab,
-    };
+    let run = &Run { snapshot, lab };
     match slug {
         "concurrent-adds" => concurrent_adds(run),
-        "add-wins" => add_wins(run),
         "late-delta" => late_delta(run),
         "tombstone-life" => tombstone_life(run),
         "delayed-pruning" => delayed_pruning(run),
-        "resurrection" => resurrection(run),
         "split-vote" => split_vote(run),
         "no-majority" => no_majority(run),
-        "log-repair" => log_repair(run),
-        "start-up" => start_up(run),
         "cooldown" => cooldown(run),
         "order-survives" => order_survives(run),
         _ => panic!("the chapter {slug} has no checks"),
@@ -63,21 +54,6 @@ fn concurrent_adds(run: &Run<'_>) -> Facts {
     }
 }
 
-fn add_wins(run: &Run<'_>) -> Facts {
-    let dots = |node| run.replica(node).elements.iter().flat_map(|it| &it.dots);
-    let adders = |node| dots(node).map(|dot| dot.replica.node).collect::<Vec<_>>();
-    facts! {
-        given {
-            "While cut off, n3 added milk again" => run.is_cut_off(&[N3]) && adders(N3) == [N3],
-            "Later, n1 removed milk" => run.did(&[add(N3, MILK), remove(N1, MILK)]) && run.holders(MILK) == [N3],
-        }
-        shown {
-            "n1 had not seen n3's add" => adders(N1) == [N3],
-            "milk stays on all 3 replicas" => run.holders(MILK) == [N1, N2, N3],
-        }
-    }
-}
-
 fn late_delta(run: &Run<'_>) -> Facts {
     let history = run.lab.history();
     let is_late = |message: &&MessageTrace| {
@@ -97,7 +73,7 @@ fn late_delta(run: &Run<'_>) -> Facts {
         shown {
             "The delta has arrived" => run.snapshot.now >= arrives,
             "n3 still has no milk" => run.holders(MILK).is_empty(),
-            "Its version vector already covers that add" => run.replica(N3).context == run.replica(N1).context,
+            "already covers that add" => run.replica(N3).context == run.replica(N1).context,
             "it ignores the delta" => merges.all(|merge| merge.at < arrives),
         }
     }
@@ -134,25 +110,6 @@ fn delayed_pruning(run: &Run<'_>) -> Facts {
             "n3 has not confirmed the tombstone" => !run.replica(N3).context.contains(tombstone.dot),
             "keep it until n3 confirms it" => !tombstone.stable && run.marks(MarkKind::Prune).count() == 0,
             "the age limit of 1 min" => run.snapshot.sets.stability_threshold == Micros::from_secs(60),
-        }
-    }
-}
-
-fn resurrection(run: &Run<'_>) -> Facts {
-    let classic = &run.picture.classic;
-    let has_milk = |(_, elements): &&(NodeId, Vec<String>)| elements.iter().any(|it| it == MILK);
-    let classic_holders = classic.iter().filter(has_milk).count();
-    facts! {
-        given {
-            "n3 is cut off and still has milk" => run.is_cut_off(&[N3]) && run.holders(MILK) == [N3],
-            "The others removed it" => classic_holders == 1,
-            "pruned the tombstone" => run.with_tombstone().is_empty() && run.marks(MarkKind::Prune).count() == 2,
-            "after 4 s" => run.snapshot.sets.stability_threshold == Micros::from_secs(4),
-            "Below Quorate's replicas, a classic OR-Set gets the same steps" => classic.len() == 3,
-        }
-        shown {
-            "The classic OR-Set took n3's milk for a new add" => classic_holders > 1,
-            "milk is gone from all 3 replicas" => run.holders(MILK).is_empty() && run.snapshot.sets.replicas.len() == 3,
         }
     }
 }
@@ -198,55 +155,6 @@ fn no_majority(run: &Run<'_>) -> Facts {
     }
 }
 
-fn log_repair(run: &Run<'_>) -> Facts {
-    let history = run.lab.history();
-    let cell = |node| run.raft(node).tail.iter().find(|cell| cell.index == 6);
-    let terms = [N1, N2].map(|node| cell(node).map(|cell| cell.term));
-    let is_pending = |node| cell(node).is_some_and(|cell| cell.safety == Safety::Durable);
-    let heal = run.lab.scenario().actions.last().unwrap();
-    let write = Action::Put {
-        node: N1,
-        key: 2,
-        value: 1,
-    };
-    let mut rows = history.events().filter(|row| row.kind != "action");
-    facts! {
-        given {
-            "The leader, n1" => run.snapshot.leader == Some(N1),
-            "cut off with n2" => run.is_cut_off(&[N1, N2]),
-            "both have stored one more write" => run.did(&[write]) && is_pending(N1) && is_pending(N2),
-            "heal in a second" => heal.action == Action::Heal && heal.at == run.snapshot.now + Micros::from_secs(1),
-        }
-        shown {
-            "The majority elected a new leader" => run.snapshot.leader.is_some_and(|node| node >= N3),
-            "n1 and n2 replaced entry 6 with one from term 2" => terms == [Some(2); 2],
-            "It was never committed, so its client was never told" => rows.all(|row| !row.text.contains("k2")),
-        }
-    }
-}
-
-fn start_up(run: &Run<'_>) -> Facts {
-    let nodes = run.snapshot.nodes.iter();
-    let serving = nodes.filter(|node| node.cpu_permille > 0).count();
-    let ordered = run.marks(MarkKind::ScaleOut).next().map(|mark| mark.at);
-    let startup = run.booted(N4).zip(ordered).map(|(up, at)| up.since(at));
-    let points = run.snapshot.scaling.points.iter();
-    let waiting = points.filter(|point| point.starting > 0);
-    let queues: Vec<u64> = waiting.map(|point| point.queue_per_node).collect();
-    facts! {
-        given {
-            "330 requests/s" => run.snapshot.scaling.rate_milli == 330_000,
-            "3 nodes can serve only 300" => serving == 3 && run.lab.scenario().service.capacity_per_node == 100,
-            "When will more nodes" => ordered.is_none(),
-        }
-        shown {
-            "The leader ordered 2 nodes" => run.changes() == [(3, 5)] && serving == 5,
-            "they took 20 s to start" => startup.is_some_and(|it| it.as_secs() == 20),
-            "the queues grew all that time" => queues.is_sorted() && queues.first() < queues.last(),
-        }
-    }
-}
-
 fn cooldown(run: &Run<'_>) -> Facts {
     let scaling = &run.snapshot.scaling;
     let at = |kind| run.marks(kind).next().map(|mark| mark.at);
@@ -258,8 +166,8 @@ fn cooldown(run: &Run<'_>) -> Facts {
     facts! {
         given {
             "grown to 5 nodes" => run.in_state(ProcessState::Running).len() == 5,
-            "CPU is below" => run.snapshot.nodes.iter().all(is_idle),
-            "the lower limit of 30%" => scaling.cpu_thresholds.is_some_and(|(_, down)| down == 300),
+            "less than 30% of their capacity" => run.snapshot.nodes.iter().all(is_idle),
+            "Threshold's lower limit" => scaling.cpu_thresholds.is_some_and(|(_, down)| down == 300),
         }
         shown {
             "After a cooldown" => holds.next().is_some_and(|reason| reason.contains("cooldown")),
@@ -293,7 +201,6 @@ fn order_survives(run: &Run<'_>) -> Facts {
 
 /// A run at one moment.
 struct Run<'a> {
-    picture: &'a Picture,
     snapshot: &'a Snapshot,
     lab: &'a Lab,
 }
@@ -345,11 +252,6 @@ impl Run<'_> {
         let nodes = self.snapshot.nodes.iter();
         let matching = nodes.filter(|node| node.process == state);
         matching.map(|node| node.id).collect()
-    }
-
-    fn booted(&self, node: NodeId) -> Option<Micros> {
-        let mut spans = self.lab.history().roles(node).iter();
-        spans.find(|it| it.role != LaneRole::Off).map(|it| it.from)
     }
 
     /// The fleet size before and after each decision that changed it.

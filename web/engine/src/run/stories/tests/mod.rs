@@ -13,7 +13,8 @@ use super::script::{MILK, N1, N2, N3, add, remove};
 use super::{all, chapters};
 use crate::protocol::stage::Gesture;
 use crate::protocol::stories::Phase;
-use crate::protocol::{Picture, Request, RunSource};
+use crate::protocol::{Cadence, Picture, Request, RunSource};
+use crate::run::driver::Mode;
 use crate::run::visits::Visit;
 use crate::subject::Subject;
 
@@ -32,36 +33,21 @@ fn place(visit: &mut Visit) -> (usize, Phase) {
 fn stage(subject: Subject, picture: &Picture) -> String {
     let snapshot = &picture.snapshot;
     let mut parts: Vec<Vec<String>> = Vec::new();
-    for replica in snapshot
-        .sets
-        .replicas
-        .iter()
-        .filter(|_| subject.shows_sets())
-    {
-        let elements = replica
-            .elements
-            .iter()
-            .map(|it| format!("{}@{}", it.name, it.dots[0]));
-        parts.push(
-            elements
-                .chain(replica.tombstones.iter().map(|it| format!("~{}", it.name)))
-                .collect(),
-        );
+    for (replica, note) in snapshot.sets.replicas.iter().zip(&picture.stage.replicas) {
+        let elements = replica.elements.iter().map(|it| ("", &it.name, it.dots[0]));
+        let tombstones = note.tombstones.iter().map(|(it, _)| ("~", &it.0, it.1));
+        let word = |(sign, name, add)| format!("{sign}{name}@{add}");
+        parts.push(elements.chain(tombstones).map(word).collect());
     }
     if let Some(report) = &picture.tombstones {
-        let (_, tombstones) = report
-            .classic_tombstones
-            .iter()
-            .find(|it| it.0 == N1)
-            .unwrap();
-        parts.push(
-            picture.classic[0]
-                .1
-                .iter()
-                .cloned()
-                .chain(tombstones.iter().map(|it| format!("~{it}")))
-                .collect(),
-        );
+        let [mut words, tombstones] = [&picture.classic, &report.classic_tombstones]
+            .map(|all| all.iter().find(|it| it.0 == N1).unwrap().1.clone());
+        words.extend(tombstones.iter().map(|it| format!("~{it}")));
+        parts.push(words);
+    }
+    if picture.story.as_ref().unwrap().is_about("merge") {
+        let operands = picture.merge.iter().flat_map(|it| &it.operands);
+        parts.extend(operands.map(|it| vec![it.title.clone(), it.version.clone()]));
     }
     for row in snapshot
         .log
@@ -95,6 +81,8 @@ fn stage(subject: Subject, picture: &Picture) -> String {
             it.policy, it.overloaded_seconds, it.node_seconds
         )]);
     }
+    let waits = picture.stage.fleet.waits.iter().skip(1);
+    parts.extend(waits.map(|(at, wait)| vec![format!("{}{wait}", at.as_secs())]));
     parts
         .iter()
         .map(|words| words.join(" "))
@@ -144,16 +132,14 @@ fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
         let mut visit = open(chapter, 0);
         let (mut scenario, _) = chapter.run(chapter.asked_after);
         scenario.version = version;
+        let released = super::released::NAMES
+            .iter()
+            .find(|it| it.1 == chapter.slug);
+        scenario.name = released.unwrap().0.into();
         assert!(visit.engine.open(scenario, Mutant::NONE));
         visit.watch(Request::Visit(chapter.time(chapter.asked_after)));
         assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
-        let facts = |visit: &mut Visit| {
-            facts::of(
-                chapter.slug,
-                &visit.engine.picture(),
-                visit.engine.driver.lab(),
-            )
-        };
+        let facts = |visit: &mut Visit| facts::of(chapter.slug, visit.engine.driver.lab());
         let before = facts(&mut visit);
         assert!(
             before.shown.iter().any(|(_, holds)| !holds),
@@ -172,6 +158,26 @@ fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
                 holds && text.contains(phrase),
                 "version {version}: {phrase}"
             );
+        }
+    }
+}
+
+#[test]
+fn every_story_pauses_at_the_same_events_if_each_turn_has_time_for_one() {
+    let wall = std::cell::Cell::new(0.0);
+    let clock = || wall.replace(wall.get() + 100.0);
+    for (_, chapter) in all() {
+        let (mut slow, mut fast) = (open(chapter, 0), open(chapter, 0));
+        slow.engine.driver.chunk = 1;
+        for done in 1..=chapter.steps.len() {
+            fast.watch(Request::Continue);
+            slow.ask(Request::Continue);
+            while slow.engine.driver.mode() == Mode::Running {
+                slow.engine.turn(Cadence::Frame, clock(), &clock);
+                assert!(slow.now() <= chapter.time(done), "{}", chapter.slug);
+            }
+            let end = |it: &mut Visit| (it.headline(), it.engine.driver.lab().digest());
+            assert_eq!(end(&mut slow), end(&mut fast));
         }
     }
 }
@@ -207,7 +213,7 @@ fn a_story_follows_the_stage_even_if_the_reader_hurries() {
         visit.ask(Request::Gesture(gesture));
     }
     visit.gesture(switch(true));
-    assert_eq!(place(&mut visit), (4, Phase::Ended));
+    assert_eq!(place(&mut visit), (4, Phase::Waiting));
 
     let mut visit = Visit::of(Subject::Scaling);
     visit.gesture(Gesture::Spike);

@@ -1,0 +1,99 @@
+//! The clusters whose size the visitor chooses.
+
+use quorate::autoscale::Policy;
+use quorate::{Micros, NodeId};
+use quorate_sim::load::LoadSpec;
+use quorate_sim::{Action, Mutant, Scenario, TimedAction, presets};
+
+use super::driver::Mode;
+use super::stories::script::{self, MILK, N1};
+use super::{Engine, stories};
+use crate::speed::Speed;
+use crate::subject::Subject;
+
+/// Raft gains nothing from more voters, and every write would wait for more of them.
+const MOST_VOTERS: u32 = 9;
+/// By then, all further nodes have joined.
+const OPENING: Micros = Micros::from_secs(8);
+
+impl Engine {
+    pub(super) fn enter_cluster(&mut self, nodes: u32) {
+        if self.open(cluster(self.subject, nodes), Mutant::NONE) {
+            self.driver.set_speed(Speed::at(match self.subject {
+                Subject::Merges | Subject::Tombstones => 4,
+                Subject::Elections => 2,
+                Subject::Scaling => 7,
+            }));
+            self.driver.seek(OPENING);
+            self.driver.set_mode(Mode::Running);
+        }
+    }
+
+    /// The list of undoable actions cannot tell, because it is empty after a reload.
+    pub(super) fn is_edited(&self) -> bool {
+        let lab = self.driver.lab();
+        let script = stories::chapter_of(lab.scenario())
+            .map(|it| (it.script)())
+            .or_else(|| Some(presets::find(self.run.slug)?.scenario))
+            .unwrap_or_else(|| cluster(self.subject, self.run.fleet.most.clamp(3, 50)));
+        let mut actions = lab.scenario().actions.iter();
+        !lab.interventions().is_empty() || actions.any(|it| !script.actions.contains(it))
+    }
+}
+
+fn cluster(subject: Subject, nodes: u32) -> Scenario {
+    let mut scenario = match subject {
+        Subject::Merges => fixed(script::eggs_and_milk(), nodes, &[script::add(N1, "tea")]),
+        Subject::Tombstones => {
+            let node = NodeId(nodes.into());
+            let actions = [Action::Isolate { node }, script::remove(N1, MILK)];
+            fixed(script::eggs_and_milk(), nodes, &actions)
+        }
+        Subject::Elections => fixed(script::cluster(3, Vec::new()), nodes, &[]),
+        Subject::Scaling => growing(nodes),
+    };
+    if subject.shows_sets() {
+        // To prune, a node must hear from every other.
+        scenario.sets.fanout = (nodes / 6).max(2);
+    }
+    scenario.name = format!("{nodes} nodes");
+    scenario.until = Micros::from_secs(1_200);
+    scenario.raft.max_voters = MOST_VOTERS;
+    scenario.raft.max_learners = 0;
+    scenario
+}
+
+/// The autoscaler starts the nodes that do not vote, to reach its minimum.
+fn fixed(mut scenario: Scenario, nodes: u32, actions: &[Action]) -> Scenario {
+    scenario.voters = nodes.min(MOST_VOTERS);
+    scenario.service.startup = Micros::from_secs(1);
+    // Otherwise the others would stop waiting for an offline node after a minute.
+    scenario.sets.fence_after = scenario.sets.prune.stability_threshold;
+    scenario.sets.prune.interval = Micros::from_secs(1);
+    let mut scenario = script::with_fleet(&scenario, nodes, nodes);
+    let (policy, interval) = (&scenario.autoscale, Micros::from_secs(2));
+    let eager = Policy::with_interval(policy.strategy().clone(), policy.guards().clone(), interval);
+    scenario.autoscale = eager.expect("the interval is not zero");
+    for (action, step) in actions.iter().cloned().zip(1..) {
+        let at = OPENING + Micros::from_millis(250 * step);
+        scenario.actions.push(TimedAction { at, action });
+    }
+    scenario
+}
+
+/// A fleet that needs all of its nodes for a flash crowd.
+fn growing(nodes: u32) -> Scenario {
+    let voters = nodes.div_ceil(2).clamp(3, MOST_VOTERS);
+    let load = LoadSpec::FlashCrowd {
+        base: (50 * voters).into(),
+        peak: (75 * nodes).max(110 * voters).into(),
+        at_s: 30,
+        rise_s: 30,
+        hold_s: 420,
+        fall_s: 60,
+    };
+    Scenario {
+        load,
+        ..script::steady(voters, nodes)
+    }
+}
