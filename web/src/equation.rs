@@ -13,6 +13,7 @@ pub(crate) fn equation(operands: Vec<OperandView>) -> AnyView {
 fn operand((operand, part): (OperandView, Option<&'static str>)) -> impl IntoView {
     let omitted = (operand.omitted > 0).then(|| format!("and {} more", operand.omitted));
     let label = operand.title.clone();
+    let is_empty = operand.version.is_empty();
     view! {
         <div class="operand" role="group" aria-label=label>
             <b>{operand.title}</b>
@@ -20,7 +21,7 @@ fn operand((operand, part): (OperandView, Option<&'static str>)) -> impl IntoVie
                 {operand.items.into_iter().map(item).collect_view()}
                 <span class="sub">{omitted}</span>
             </div>
-            <p class="sub seen" data-part=part>"Has seen "<code>{operand.version}</code></p>
+            <p class="sub seen" hidden=is_empty data-part=part>"Has seen "<code>{operand.version}</code></p>
         </div>
     }
 }

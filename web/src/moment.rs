@@ -34,6 +34,8 @@ pub struct Moment {
     pub caption: String,
     /// The reader's answer, if the run is a story.
     pub guess: Option<usize>,
+    /// The time of the scaling decision that is shown, unless that is the latest.
+    pub decision: Option<Micros>,
     /// The rule that the nodes of the run break.
     pub rule: Option<String>,
     /// The rows of its recorded load.
@@ -91,6 +93,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "load" => moment.load = Some(value.to_owned()),
             "do" => moment.interventions = Some(value.to_owned()),
             "guess" => moment.guess = value.parse().ok(),
+            "decision" => moment.decision = value.parse().ok().map(Micros),
             "select" => moment.selection = selection(value),
             "say" => {
                 let text = js_sys::decode_uri_component(value).map(String::from);
@@ -142,6 +145,9 @@ impl Moment {
         }
         if let Some(guess) = self.guess {
             add("guess", &guess);
+        }
+        if let Some(Micros(at)) = self.decision {
+            add("decision", &at);
         }
         match self.selection {
             Selection::None => {}
@@ -203,6 +209,7 @@ mod tests {
                 selection,
                 caption: String::new(),
                 guess: Some(2),
+                decision: Some(Micros(45_000_000)),
                 rule: Some("vote_is_durable".into()),
                 load: Some("eJ-_".into()),
                 interventions: Some("5.load.640,9.prune.0".into()),

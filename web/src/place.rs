@@ -35,6 +35,11 @@ impl LabState {
         }
     }
 
+    /// The time of the scaling decision that the page explains.
+    pub fn shown_decision(self) -> Option<Micros> {
+        Some(self.notes.read().decision.as_ref()?.mark.at)
+    }
+
     /// Puts the run and the moment into the address bar.
     pub fn write_url(self, entry: Entry) {
         if let Some(fragment) = self.fragment() {
@@ -48,7 +53,10 @@ impl LabState {
     /// The part of a link after `#` that leads to this moment. There is none until the engine has encoded the run.
     pub fn fragment(self) -> Option<String> {
         let (at, run) = (self.frame.read_untracked().now, self.run.read_untracked());
+        let latest = self.notes.read_untracked().decisions.last().map(|it| it.at);
+        let shown = untrack(|| self.shown_decision());
         let moment = Moment {
+            decision: latest.and(shown).filter(|_| shown != latest),
             at: (at > Micros::ZERO).then_some(at),
             speed: Some(self.speed.get_untracked()),
             // A shared link should open with the card in view.

@@ -6,6 +6,7 @@ use crate::embed;
 use crate::icon::{Icon, IconName};
 use crate::moment::LONGEST_CAPTION;
 use crate::notice::Notice;
+use crate::protocol::Request;
 use crate::state::LabState;
 use crate::url::{self, Entry};
 
@@ -19,6 +20,10 @@ pub fn ShareButton() -> impl IntoView {
     let state = expect_context::<LabState>();
     let writing = expect_context::<Writing>();
     let share = move |_| {
+        // The caption and the embed code are about the same moment.
+        if state.running.get_untracked() {
+            state.ask(&Request::ToggleRunning);
+        }
         copy_link(state);
         writing.0.set(true);
     };

@@ -480,6 +480,9 @@ impl LabState {
         if stands_in {
             self.expect(moment.clone());
         }
+        if moment.decision.is_some() {
+            self.ask(&Request::SetDecision(moment.decision));
+        }
         self.selection.set(moment.selection);
         self.caption.set(moment.caption);
         if let Some(subject) = moment.subject {

@@ -73,6 +73,11 @@ test("a decision that was not carried out says so in the headline, the card, the
   await expect(lab.panel).toContainText("11→10 at 4:30.000 was not carried out");
   await decision.getByRole("button", { name: "Previous decision" }).click();
   await expect(decision).toContainText("(12 to 11)");
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.reload();
+  await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
+  await expect(decision).toContainText("(12 to 11)");
+  await expect(page.getByRole("button", { name: "-1 at 4:30" })).toHaveClass(/dropped/);
   await trackOf(page).press("<");
   await expect(lab.time).toContainText("4:30.000");
   await expect(trackOf(page)).toHaveAccessibleDescription(/^4:30\.000: Not carried out/);

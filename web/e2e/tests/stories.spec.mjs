@@ -25,7 +25,8 @@ test("a story follows its buttons and the stage, and judges the guess after a re
   await expect(lab.story.locator(".primary")).toBeFocused();
   await page.reload();
   await lab.follow("Reconnect n3");
-  await expect(lab.story).toContainText("Not quite. The answer is “Yes, everywhere”.");
+  await lab.follow("Let the others merge");
+  await expect(lab.story).toContainText("Not quite. Will milk survive when n3 reconnects? Yes, everywhere.");
   expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
 
   // The guide embeds the same story, which must not replace the visitor's run.
@@ -45,7 +46,7 @@ test("a story steps aside for a crash, and Advanced is remembered", async ({ pag
   await expect(lab.node("n1")).toHaveAccessibleName(/Crashed/);
   await lab.follow("Back to the story");
   await expect(lab.headline).toContainText("A is committed");
-  await page.getByLabel("Cluster size").selectOption("9");
+  await page.getByLabel("Cluster size").press("ArrowDown");
   await expect(lab.nodes).toHaveCount(9);
   await expect(lab.disclosure("Events")).toHaveCount(0);
   await lab.disclosure("Advanced").click();

@@ -34,7 +34,7 @@ fn glyphs(state: LabState) -> AnyView {
         } else {
             Signal::from(newest)
         };
-        view! { <span><Glyph kind term />{kind.name()}</span> }
+        view! { <span><Glyph kind term />{kind.name()}{(kind == GlyphKind::Worker).then_some(" (no vote)")}</span> }
     };
     view! {
         <div class="key" role="note" aria-label="Stage legend">

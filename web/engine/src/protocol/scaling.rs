@@ -12,6 +12,8 @@ pub struct DecisionMark {
     pub current: u32,
     /// The size that was chosen.
     pub target: u32,
+    /// Whether it was not carried out.
+    pub is_dropped: bool,
 }
 
 /// A decision as text.
@@ -66,7 +68,8 @@ pub struct StepWords {
 wire_struct!(DecisionMark {
     at,
     current,
-    target
+    target,
+    is_dropped
 });
 wire_struct!(DecisionWords {
     mark,

@@ -31,7 +31,7 @@ pub(super) fn describe(
         let is_later =
             |it: &&DecisionView| it.at > view.at && it.decision.current == it.decision.target;
         DecisionWords {
-            mark: mark(view),
+            mark: mark(view, status),
             reason: reason(&view.decision),
             cause: cause(view, lab.end()),
             status,
@@ -45,7 +45,8 @@ pub(super) fn describe(
             later_evaluation: evaluations.last().filter(is_later).map(|it| it.at),
         }
     });
-    (views().map(mark).collect(), words)
+    let marks = changes().map(|it| mark(&it.view, outcome(it, lab.end()).0));
+    (marks.collect(), words)
 }
 
 /// `Mean CPU was 91% at 1:30, above the 80% limit.` The stage shows each node's value now, so this says what it is.
@@ -115,11 +116,12 @@ fn decisive(decision: &Decision) -> Option<&Proposal> {
     record.proposals.iter().find(|it| it.verdict == verdict)
 }
 
-fn mark(view: &DecisionView) -> DecisionMark {
+fn mark(view: &DecisionView, status: Status) -> DecisionMark {
     DecisionMark {
         at: view.at,
         current: view.decision.current,
         target: view.decision.target,
+        is_dropped: status == Status::NotCarriedOut,
     }
 }
 

@@ -277,6 +277,16 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
 }
 
 #[test]
+fn the_write_of_a_crashed_leader_waits_for_an_entry_of_the_next() {
+    let mut visit = Visit::at("refused-vote", 3_315);
+    visit.ask(Request::Gesture(Gesture::Write(None)));
+    assert!((0..100).any(|_| visit.skip(1).stage.log.text.contains("awaits")));
+    visit.ask(Request::Act(Action::Crash { node: NodeId(2) }));
+    assert!(visit.skip(50).stage.log.text.contains("must first commit"));
+    assert!(visit.skip(2_000).stage.log.text.contains("own entry"));
+}
+
+#[test]
 fn the_answers_of_a_ballot_leave_the_stage_when_a_write_begins() {
     let mut visit = Visit::at("refused-vote", 2_315);
     assert!(visit.engine.picture().ballot.unwrap().is_on_stage);

@@ -27,27 +27,6 @@ impl Reading {
             && self.guess.is_none()
     }
 
-    /// The rows up to the current one: each label, and the number of steps before it. The prediction has a row too.
-    fn rows(&self) -> Vec<(&'static str, usize)> {
-        let StoryView {
-            steps,
-            done,
-            asked_after,
-            ..
-        } = &self.story;
-        let mut rows = Vec::new();
-        for (step, label) in steps.iter().enumerate().take(done + 1) {
-            if step == *asked_after {
-                rows.push(("Predict the result", step));
-                if self.is_asking() {
-                    break;
-                }
-            }
-            rows.push((*label, step));
-        }
-        rows
-    }
-
     /// Confirms the guess, and judges it once the run has shown the answer.
     fn verdict(&self) -> Option<String> {
         let StoryView {
@@ -64,7 +43,10 @@ impl Reading {
         } else if guess == *right {
             Some(format!("You were right: “{}”.", answers[guess]))
         } else {
-            Some(format!("Not quite. The answer is “{}”.", answers[*right]))
+            Some(format!(
+                "Not quite. {} {}.",
+                self.story.question, answers[*right]
+            ))
         }
     }
 }
@@ -142,12 +124,12 @@ fn restore_focus(card: NodeRef<Section>) -> Option<()> {
 
 fn steps(state: LabState, reading: &Reading) -> AnyView {
     let slug = reading.story.listing.slug;
-    let rows = reading.rows();
-    let current = rows.len().saturating_sub(1);
-    let row = |(place, (label, done)): (usize, (&'static str, usize))| {
+    let current = reading.story.done;
+    let row = |place: usize| {
+        let label = reading.story.steps.get(place).copied().unwrap_or("Result");
         let guess = reading.guess.filter(|_| place > reading.story.asked_after);
         let go_back = move |_| {
-            state.open(RunSource::Chapter((slug, done)));
+            state.open(RunSource::Chapter((slug, place)));
             state.guess.set(guess);
         };
         let name = format!("Go back to step {}: {label}", place + 1);
@@ -157,11 +139,7 @@ fn steps(state: LabState, reading: &Reading) -> AnyView {
             </li>
         }
     };
-    rows.into_iter()
-        .enumerate()
-        .map(row)
-        .collect_view()
-        .into_any()
+    (0..=current).map(row).collect_view().into_any()
 }
 
 fn narration(text: &'static str) -> AnyView {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use quorate::Micros;
 
 use crate::canvas::real;
-use crate::protocol::stage::{FleetNote, WAITS};
+use crate::protocol::stage::{FleetNote, WAITS, policy_name};
 use crate::protocol::{DecisionMark, Request};
 use crate::state::LabState;
 use crate::{format, width};
@@ -61,7 +61,7 @@ impl Plot {
         )
     }
 
-    fn lines(&self) -> AnyView {
+    fn lines(&self, state: LabState) -> AnyView {
         let ready = &self.note.scores[0].ready;
         let (load, capacity) = (
             self.line(&self.note.load, 1),
@@ -71,10 +71,26 @@ impl Plot {
             value_at(&self.note.load, self.now),
             value_at(ready, self.now),
         );
-        let name = |part: &'static str, rate: u64| {
-            let text = format!("{} {}", format::sentence(part), format::exact_rate(rate));
-            view! { <b data-part=part>{text}</b> }
+        // Another policy is drawn only while a story talks about it.
+        let story = state.story.get().filter(|_| state.is_guided());
+        let is_named = |kind| {
+            story
+                .iter()
+                .any(|it| it.is_about(&format!("policies.{kind}")))
         };
+        let rival = self.note.scores[1..].iter().find(|it| is_named(it.policy));
+        let name = |part: &'static str, label: &str, rate: u64| {
+            view! { <b data-part=part>{format!("{label} {}", format::exact_rate(rate))}</b> }
+        };
+        let own = rival.map_or("Capacity", |_| policy_name(self.note.policy));
+        let mut names = vec![
+            name("load", "Load", rate),
+            name("capacity", own, nodes * self.per_node),
+        ];
+        names.extend(rival.map(|it| {
+            let capacity = value_at(&it.ready, self.now) * self.per_node;
+            name("rival", policy_name(it.policy), capacity)
+        }));
         let tick = |quarter: u64| {
             let at = Micros(self.note.span.0 / 4 * quarter);
             let time = format::tick(at, Micros::from_secs(1), self.note.span);
@@ -88,10 +104,11 @@ impl Plot {
                 <path class="room" d=format!("{capacity}V100H0") />
                 <path class="grid" d="M0 0H100M0 25H100M0 50H100M0 75H100M0 100H100" />
                 <path class="demand" d=load />
+                <path class="rival" d=rival.map(|it| self.line(&it.ready, self.per_node)).unwrap_or_default() />
                 <path class="capacity" d=capacity />
             </svg>
             {(0..=4).map(tick).collect_view()}
-            <p class="names">{vec![name("load", rate), name("capacity", nodes * self.per_node)]}"requests/s"</p>
+            <p class="names">{names}"requests/s"</p>
         }
         .into_any()
     }
@@ -99,11 +116,8 @@ impl Plot {
     /// A decision that is less than `gap` before a later one is only a dot.
     fn decisions(&self, state: LabState, gap: f64) -> AnyView {
         let mut free = f64::INFINITY;
-        let button = |&DecisionMark {
-                          at,
-                          current,
-                          target,
-                      }: &DecisionMark| {
+        let button = |mark: &DecisionMark| {
+            let (at, current, target) = (mark.at, mark.current, mark.target);
             let capacity = value_at(&self.note.scores[0].ready, at) * self.per_node;
             let style = format!("left:{:.1}%;top:{:.1}%", self.x(at), self.y(capacity));
             if self.x(at) > free {
@@ -112,17 +126,10 @@ impl Plot {
             free = self.x(at) - gap;
             let change = format!("{:+}", i64::from(target) - i64::from(current));
             let label = format!("{change} at {}", format::tick(at, Micros::from_secs(1), at));
-            let is_shown = move || {
-                state
-                    .notes
-                    .read()
-                    .decision
-                    .iter()
-                    .any(|it| it.mark.at == at)
-            };
+            let is_shown = move || state.shown_decision() == Some(at);
             view! {
                 <button
-                    class="order"
+                    class=if mark.is_dropped { "order dropped" } else { "order" }
                     type="button"
                     style=style
                     aria-label=label
@@ -187,7 +194,7 @@ pub(super) fn chart(state: LabState) -> AnyView {
     view! {
         <div class="chart">
             <div class="plot" node_ref=frame>
-                {move || plot.read().as_ref().map(Plot::lines)}
+                {move || plot.read().as_ref().map(|it| it.lines(state))}
                 {move || plot.read().as_ref().map(|it| it.decisions(state, gap()))}
             </div>
             {move || plot.read().as_ref().filter(|_| !state.keeps_secret()).map(Plot::waits)}

@@ -99,7 +99,7 @@ pub(super) fn nodes(state: LabState) -> AnyView {
         >
             <header>
                 <h2>{policy}"’s fleet"</h2>
-                <span class="sub">"Queue and CPU"<span>" of each node, which serves up to "{each}" requests/s"</span></span>
+                <span class="sub">"Red bar: queue. Box: CPU."<span>" A node serves up to "{each}" requests/s"</span></span>
             </header>
             <div class="tiles" role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
                 <For each=move || nodes.get() key=|node| *node children=move |node| tile(state, node, nodes) />

@@ -53,7 +53,7 @@ fn tab(state: LabState, kind: &'static str, about: &'static str) -> AnyView {
         >
             <p><b>{policy_name(kind)}</b>" "<span>{figure(0)}</span></p>
             <p class="overloaded"><b>{figure(1)}" s"</b>" overloaded"</p>
-            <p><b>{figure(2)}</b>" node-min"<i>"utes"</i></p>
+            <p><b>{figure(2)}</b>" node-minutes"</p>
         </button>
     }
     .into_any()

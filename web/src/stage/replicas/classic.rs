@@ -72,7 +72,7 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
         <section class="classic" aria-label="Classic OR-Set">
             <header>
                 <h2>"Classic OR-Set"</h2>
-                <span class="sub">"given the same steps"</span>
+                <span class="sub">"same edits, its own sync"</span>
             </header>
             <div class="per-card replica-cards">
                 <For each=move || shown.get() key=|node| *node children=move |node| replica(state, node) />

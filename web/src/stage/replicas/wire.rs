@@ -37,7 +37,7 @@ pub(super) fn wire(shown: Memo<Vec<NodeId>>) -> AnyView {
         let place = move || {
             let parcels = parcels.read();
             let parcel = parcels.iter().find(|it| it.id == id)?;
-            Some(format!("left:{:.1}%;--lane:{}", parcel.x, parcel.lane))
+            Some(format!("--x:{:.1}%;--lane:{}", parcel.x, parcel.lane))
         };
         view! { <span class="parcel" data-part="delta" class:lost=is_lost style=place>{label}</span> }
     };

@@ -98,11 +98,16 @@ fn view(merge: &Merge, lab: &Lab) -> MergeView {
             });
         }
     }
+    let mut received = operand(format!("{kind} from {from}"), &merge.received);
+    if !merge.is_full_state {
+        // A delta omits most of what its sender has seen, and that implies no removal.
+        received.version.clear();
+    }
     MergeView {
         title: format!("on {node} at {}", format::moment(merge.at, lab.end())),
         operands: vec![
             operand(format!("{node} before"), &merge.local),
-            operand(format!("{kind} from {from}"), &merge.received),
+            received,
             result,
         ],
         rules: outcomes(merge),

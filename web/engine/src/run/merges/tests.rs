@@ -115,7 +115,7 @@ fn the_three_carts_pause_at_the_merge_that_milk_survives() {
         versions,
         [
             "n1·1–2 n2·1–2 n3·1",
-            "n1·1 n2·1 n3·1–3",
+            "",
             "n1·1–2 n2·1–2 n3·1–3"
         ]
     );

@@ -7,7 +7,7 @@ use quorate_sim::{CellView, Lab, LogRow, Safety, Snapshot};
 use crate::protocol::stage::LogNote;
 use crate::tombstone::names;
 
-const RULE: &str = "Raft commits an entry once a majority has it on disk. Until then, a new leader may overwrite it.";
+const RULE: &str = "A leader commits its own entry, and all before it, once a majority has it.";
 
 /// The note beside the logs.
 pub(in crate::run) fn note(lab: &Lab, snapshot: &Snapshot) -> LogNote {
@@ -42,7 +42,14 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
     let voters = &snapshot.log.voters;
     let copies = holders.iter().filter(|node| voters.contains(node)).count();
     let (all, needed) = (voters.len(), voters.len() / 2 + 1);
-    let (what, why) = if write.is_committed {
+    // Copies alone commit no entry of an earlier term: see figure 8 of the Raft paper.
+    let author = snapshot.nodes.iter().find(|it| it.id == *leader);
+    let term = author.and_then(|it| Some(it.raft.as_ref()?.term));
+    let is_inherited = snapshot.leader != Some(*leader) || term != Some(write.term);
+    let (what, why) = if write.is_committed && is_inherited {
+        let why = "A leader's own entry reached a majority, which commits the log up to it";
+        ("is committed", why.into())
+    } else if write.is_committed {
         (
             "is committed",
             format!("A majority has entry {index}, so every future leader will too"),
@@ -65,6 +72,9 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
             "cannot commit",
             format!("It is on {copies} of {all} nodes, and {leader} reaches no majority"),
         )
+    } else if is_inherited {
+        let why = "A new leader must first commit an entry of its own";
+        ("is not committed yet", why.into())
     } else if copies < needed {
         (
             "is not committed yet",

@@ -97,6 +97,7 @@ fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Opti
         at,
         current,
         target,
+        ..
     } = decision.mark;
     let verb = if target > current { "grow" } else { "shrink" };
     let change = format!(

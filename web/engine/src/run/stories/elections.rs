@@ -40,8 +40,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Write B on n1", Task::Intervene(Intervention::Write(N1)), Pause {
                 at_ms: 1_440,
                 headline: "What will happen to B?\nOnly n1 and n2 have it.",
-                text: "The ring around a follower is a timer, which the leader's *heartbeats* reset. If it runs out, \
-                       the follower starts an election. The split will last that long, and then heal.",
+                text: "The ring around a follower is a timer of random length. The leader resets it with regular \
+                       messages, or *heartbeats*. The split will heal only after a timer has started an election.",
                 focus: "entry.B",
             }),
             ("Let the timers run out", Task::Watch, Pause {
@@ -62,7 +62,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 at_ms: 1_987,
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
                 text: "B was never committed, so the new leader replaced it with its own first entry, marked 2. A is \
-                       safe: every majority includes a node with A, which will not vote for a log without it.",
+                       safe: a majority has A, and votes only for candidates that have it too.",
                 focus: "entry.A entry.2",
             }),
         ],

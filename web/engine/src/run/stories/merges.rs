@@ -32,7 +32,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Add milk again on n3", Task::Add(N3, MILK), Pause {
                 at_ms: 3_250,
                 headline: "n3 added milk again.\nThe others have not seen that.",
-                text: "On n3, milk has the new ID *n3·1*.\nMeanwhile, someone who uses n1 removes milk.",
+                text: "On n3, the new add *n3·1* replaces the old one.\nMeanwhile, someone who uses n1 removes milk.",
                 focus: "n3.milk",
             }),
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
@@ -60,7 +60,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             }),
         ],
         asked_after: 3,
-        answered_after: 4,
+        answered_after: 5,
         answers: &["No: the removal came last", "Yes, everywhere", "Only on n3"],
         right: 1,
     },

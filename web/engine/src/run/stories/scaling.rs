@@ -29,7 +29,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "Which policy will catch up first?\nThe load is 900 for two minutes.",
                 text: "The load exceeds the capacity, so every fleet is *overloaded*.\n\
                        *Threshold* adds 50% when CPU or queues are high. The others see only CPU: Kubernetes' *HPA* \
-                       aims for a target, *Knative* follows an average, and *Quorate* forecasts.",
+                       follows its latest value, *Knative* its average, and *Quorate* a forecast.",
                 focus: "load",
             }),
             ("Let the policies react", Task::Watch, Pause {
@@ -43,10 +43,9 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Let Threshold catch up", Task::Watch, Pause {
                 at_ms: 149_500,
                 headline: "Threshold was overloaded for 106 s.\nIt waited for checks, boots and its cooldown.",
-                text: "The red area is load that the fleet could not serve. The strip below it shows what the fleet \
-                       waited for.\n\
-                       Threshold *checks* every 15 s. Its first check after the cooldown was at 2:00, and those 4 \
-                       nodes had to boot too.",
+                text: "The red area is load that had to queue. The strip shows what the fleet waited for.\n\
+                       Threshold *checks* every 15 s. The cooldown began with the boot, and ended just after a check. \
+                       So it ordered 4 more nodes only at 2:00.",
                 focus: "overload check boot cooldown",
             }),
             ("Let the spike pass", Task::Watch, Pause {

@@ -26,8 +26,9 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Take n3 offline", Task::TakeN3Offline, Pause {
                 at_ms: 2_750,
                 headline: "n3 is offline.\nIt keeps its copy, with milk.",
-                text: "n3 will miss whatever happens next.",
-                focus: "n3 n3.milk",
+                text: "“Has seen” lists the edits that a replica knows of. *n1·1–2* means edits 1 and 2 of n1, which \
+                       added eggs and milk. n3 will miss edit 3.",
+                focus: "n3.seen n3.milk",
             }),
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 3_250,
@@ -46,8 +47,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_320,
                 headline: "n3 drops its old milk, without a tombstone.\nn2 has seen that add, and does not hold it.",
-                text: "“Has seen” is a *version vector*. *n1·1–3* means edits 1 to 3 of n1, which include milk's \
-                       add, n1·2.\n\
+                text: "“Has seen” is a *version vector*. n2's is *n1·1–3*, which includes milk's add, n1·2.\n\
                        n2 has seen that add and no longer holds it, so it must have been removed.",
                 focus: "merge merge.milk sender.seen",
             }),
