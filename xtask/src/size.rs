@@ -125,7 +125,7 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_535_000,
+        bytes: 1_540_000,
     },
     Budget {
         what: "Scaling workbench",

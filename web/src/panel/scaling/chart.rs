@@ -411,6 +411,7 @@ mod tests {
     fn labels_of_close_decisions_do_not_overprint() {
         let points = scaling(vec![point(0, 0, 5, 0), point(240, 0, 5, 0)]);
         let marks = [30, 100, 105, 110].map(|seconds| DecisionMark {
+            is_dropped: false,
             at: Micros::from_secs(seconds),
             current: 12,
             target: 11,

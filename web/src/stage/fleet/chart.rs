@@ -108,7 +108,7 @@ impl Plot {
                 <path class="capacity" d=capacity />
             </svg>
             {(0..=4).map(tick).collect_view()}
-            <p class="names">{names}"requests/s"</p>
+            <p class="names">{names}{rival.is_none().then_some("requests/s")}</p>
         }
         .into_any()
     }

@@ -69,17 +69,15 @@ fn in_lanes(all: Vec<Parcel>, before: &[Parcel]) -> Vec<Parcel> {
     all.into_iter().filter_map(place).collect()
 }
 
-/// The deltas that a shown node sends or receives. The other nodes are beyond the right edge.
+/// The deltas between the shown nodes.
 fn parcels(snapshot: &Snapshot, shown: &[NodeId], motion: Motion) -> Vec<Parcel> {
     let place = |node: NodeId| {
         let column = shown.iter().position(|it| *it == node)?;
         Some((real(column as u64) + 0.5) * 100.0 / real(shown.len() as u64))
     };
     let parcel = |flight: &FlightView| {
-        let (from, to) = (place(flight.from), place(flight.to));
-        from.or(to)
-            .filter(|_| flight.kind == FlightKind::SetDelta)?;
-        let (from, to) = (from.unwrap_or(100.0), to.unwrap_or(100.0));
+        let from = place(flight.from).filter(|_| flight.kind == FlightKind::SetDelta)?;
+        let to = place(flight.to)?;
         let trip = flight.arrives.since(flight.sent).0.max(1);
         let done = match motion {
             Motion::Smooth => real(snapshot.now.since(flight.sent).0) / real(trip),
