@@ -14,7 +14,8 @@ import { importQuorate } from "./package-under-test.js";
  * @property {(from: any, to: any, onBytes: (count: number) => void) => () => void} connect The result delivers updates.
  * @property {(from: any, to: any) => number} catchUp Returns the bytes of the update.
  * @property {(doc: any, edits: () => void) => void} transact
- * @property {(doc: any, root: any, listener: (change: unknown) => void) => void} listen Reports each path and change.
+ * @property {(root: any, values: boolean, listener: (...facts: unknown[]) => void) => void} listen Reports the path,
+ *   the kind and the text delta of each change. With `values`, it also reports those, as plain data.
  * @property {(doc: any, root: any) => unknown} keepHistory Each step is undone by itself.
  * @property {(doc: any, name: string) => any} map
  * @property {(doc: any, name: string) => any} list
@@ -63,7 +64,10 @@ export const libraries = {
         return update.length;
       },
       transact: (doc, edits) => doc.transact(edits),
-      listen: (doc, _, listener) => doc.on("change", (/** @type {unknown[]} */ changes) => changes.forEach(listener)),
+      listen(root, values, listener) {
+        const report = (/** @type {any} */ it) => listener(it.path, it.kind, it.delta, it.old, it.new);
+        root.on((/** @type {unknown[]} */ changes) => changes.forEach(report), { values });
+      },
       keepHistory: (doc) => doc.keepHistory(),
       map: (doc, name) => doc.map(name),
       list: (doc, name) => doc.list(name),
@@ -108,9 +112,21 @@ export const libraries = {
         return update.length;
       },
       transact: (doc, edits) => doc.transact(edits),
-      listen(_, root, listener) {
+      listen(root, values, listener) {
+        const plain = (/** @type {any} */ value) => (value instanceof Y.AbstractType ? value.toJSON() : value);
         root.observeDeep((/** @type {any[]} */ events) => {
-          for (const event of events) listener([event.path, event.target instanceof Y.Map ? event.keys : event.delta]);
+          for (const event of events) {
+            const { path, target } = event;
+            if (target instanceof Y.Map) {
+              event.keys.forEach((/** @type {any} */ { action, oldValue }, /** @type {string} */ key) =>
+                listener(path, key, action, values && plain(oldValue), values && plain(target.get(key))),
+              );
+            } else if (values && target instanceof Y.Array) {
+              for (const part of event.delta) listener(path, part, part.insert?.map(plain));
+            } else {
+              listener(path, event.delta);
+            }
+          }
         });
       },
       keepHistory: (_, root) => new Y.UndoManager(root, { captureTimeout: 0 }),
@@ -161,7 +177,11 @@ export const libraries = {
         edits();
         doc.commit();
       },
-      listen: (doc, _, listener) => doc.subscribe((/** @type {any} */ batch) => batch.events.forEach(listener)),
+      // Its events always have the new values, and never the old ones.
+      listen(root, _, listener) {
+        const report = (/** @type {any} */ event) => listener(event.path, event.diff);
+        root.subscribe((/** @type {any} */ batch) => batch.events.forEach(report));
+      },
       keepHistory: (doc) => new UndoManager(doc, { mergeInterval: 0 }),
       map: (doc, name) => doc.getMap(name),
       list: (doc, name) => (name === "cards" ? doc.getMovableList(name) : doc.getList(name)),

@@ -16,9 +16,12 @@ import { parseArgs } from "node:util";
 
 import { libraries } from "./application-libraries.js";
 import { applications } from "./application-workloads.js";
-import { generator, median } from "./measure.js";
+import { generator, mainThreadTime, median } from "./measure.js";
 
 /** @typedef {Record<string, number>} Figures */
+
+/** The further runs of an application with listeners, by their column. */
+const LISTENERS = { "no listeners, ms": "none", "listening elsewhere, ms": "elsewhere", "with values, ms": "values" };
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -31,6 +34,7 @@ const { values: options, positionals } = parseArgs({
     standalone: { type: "boolean" },
     // A child process runs one phase of one application in one library, and prints JSON.
     phase: { type: "string" },
+    listeners: { type: "string", default: "paths" },
     file: { type: "string", default: "" },
   },
 });
@@ -55,19 +59,23 @@ function compare() {
   const columns = ["editing, ms", "bytes per step", "saved, kB", "opening, ms", "memory, MB"];
   const dragging = ["catching up, kB", "slowest frame, ms"];
   const head = (/** @type {string[]} */ titles) => `| | ${titles.join(" | ")} |\n|---|${"---:|".repeat(titles.length)}`;
-  const later = [];
+  const [later, listening] = [[], []];
   const length = Number(options.repetitions);
   console.log(head(columns));
   for (const name of names) {
     for (const scale of options.scales.split(",")) {
-      const runs = chosen.map((library) => Array.from({ length }, () => run(name, scale, library)));
+      // The libraries take turns, so that a slow period of the machine affects all of them.
+      const rounds = Array.from({ length }, () => chosen.map((library) => run(name, scale, library)));
+      const runs = chosen.map((_, index) => rounds.map((round) => round[index]));
       const cell = (/** @type {string} */ title) =>
         runs.map((all) => shown(median(all.map((it) => it[title])))).join(" / ");
       const row = (/** @type {string[]} */ titles) => `| ${name} ×${scale} | ${titles.map(cell).join(" | ")} |`;
       console.log(row(columns));
       if (dragging[0] in runs[0][0]) later.push(row(dragging));
+      if ("no listeners, ms" in runs[0][0]) listening.push(row(Object.keys(LISTENERS)));
     }
   }
+  if (listening.length > 0) console.log(["", head(Object.keys(LISTENERS)), ...listening].join("\n"));
   if (later.length > 0) console.log(["", head(dragging), ...later].join("\n"));
 }
 
@@ -82,10 +90,14 @@ function run(name, scale, library) {
   const command = ["--expose-gc", fileURLToPath(import.meta.url), name, "--scales", scale, "--libraries", library];
   command.push("--seed", options.seed, "--file", join(folder, "saved"));
   if (options.standalone) command.push("--standalone");
-  const phase = (/** @type {string} */ which) =>
-    JSON.parse(execFileSync(process.execPath, [...command, "--phase", which], { encoding: "utf8" }));
+  const phase = (/** @type {string[]} */ ...which) =>
+    JSON.parse(execFileSync(process.execPath, [...command, "--phase", ...which], { encoding: "utf8" }));
   try {
-    return { ...phase("edit"), ...phase("open") };
+    const figures = { ...phase("edit"), ...phase("open") };
+    for (const [title, listeners] of figures.changes > 0 ? Object.entries(LISTENERS) : []) {
+      figures[title] = phase("edit", "--listeners", listeners)["editing, ms"];
+    }
+    return figures;
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -105,26 +117,29 @@ function edit(library, { root: [kind, name], setup, steps, frames, hasListeners,
     deliver();
   };
   let changes = 0;
-  if (hasListeners) {
-    for (const doc of [author, receiver]) library.listen(doc, library[kind](doc, name), () => changes++);
+  const listeners = hasListeners ? options.listeners : "none";
+  for (const doc of listeners === "none" ? [] : [author, receiver]) {
+    const container = library[kind](doc, listeners === "elsewhere" ? "elsewhere" : name);
+    library.listen(container, listeners === "values", () => changes++);
   }
   const history = hasHistory && library.keepHistory(author, library[kind](author, name));
   deliver();
   setup?.forEach(perform);
   if (frames) library.catchUp(author, offline);
   bytes = 0;
+  const time = mainThreadTime(() => steps.forEach(perform));
   /** @type {Figures} */
-  const figures = { "editing, ms": elapsed(() => steps.forEach(perform)), "bytes per step": bytes / steps.length };
+  const figures = { "editing, ms": time, "bytes per step": bytes / steps.length, changes };
   const saved = library.save(author);
   writeFileSync(options.file, saved);
   figures["saved, kB"] = saved.length / 1_000;
   if (frames) {
     figures["catching up, kB"] = library.catchUp(author, offline) / 1_000;
     assert.deepEqual(contents(offline), contents(author));
-    figures["slowest frame, ms"] = Math.max(...frames.map((frame) => elapsed(() => perform(frame))));
+    figures["slowest frame, ms"] = Math.max(...frames.map((frame) => mainThreadTime(() => perform(frame))));
   }
   assert.deepEqual(contents(receiver), contents(author));
-  assert.ok(!hasListeners || changes > steps.length, "the listeners were called");
+  assert.equal(changes > steps.length, listeners === "paths" || listeners === "values", "the listeners were called");
   // This also keeps the history alive.
   assert.ok(!hasHistory || history);
   return figures;
@@ -139,7 +154,7 @@ function open(library, { root: [kind, name], steps }) {
   const before = memory();
   /** @type {any} */
   let doc;
-  const time = elapsed(() => {
+  const time = mainThreadTime(() => {
     doc = library.load(saved);
     read(library[kind](doc, name), kind);
     library.transact(doc, () => steps[0](library[kind](doc, name), doc));
@@ -153,13 +168,6 @@ function open(library, { root: [kind, name], steps }) {
 /** @param {any} container @param {string} kind */
 function read(container, kind) {
   return kind === "text" ? container.toString() : container.toJSON();
-}
-
-/** @param {() => void} work */
-function elapsed(work) {
-  const start = performance.now();
-  work();
-  return performance.now() - start;
 }
 
 /** The JavaScript heap and WebAssembly memory, after a collection. */

@@ -1,5 +1,30 @@
 // Timing and randomness for all workloads.
 
+import { existsSync, readFileSync } from "node:fs";
+
+const SCHEDULER = "/proc/thread-self/schedstat";
+
+/**
+ * The CPU time of a call on the main thread, in milliseconds. Outside Linux, this needs `process.threadCpuUsage`.
+ *
+ * @param {() => unknown} run
+ */
+export function mainThreadTime(run) {
+  const start = threadClock();
+  run();
+  return threadClock() - start;
+}
+
+function threadClock() {
+  if (!existsSync(SCHEDULER)) {
+    const { user, system } = process.threadCpuUsage();
+    return (user + system) / 1_000;
+  }
+  // This makes Linux account for the current time slice.
+  process.cpuUsage();
+  return parseInt(readFileSync(SCHEDULER, "utf8")) / 1e6;
+}
+
 /**
  * The CPU time of a call, in milliseconds.
  *

@@ -1,7 +1,7 @@
 // The public types of documents.
 
 export type { Container } from "./doc/container.js";
-export type { Change, Events as DocEvents } from "./doc/doc.js";
+export type { BriefChange, Change, Events as DocEvents } from "./doc/doc.js";
 export type { HistoryOptions } from "./doc/history.js";
 export type { Presence } from "./doc/presence.js";
 export type { Fields, Input, Schema, Snapshot } from "./doc/schema-types.js";

@@ -124,6 +124,7 @@ mod encoding;
 mod event;
 mod foreign_event;
 mod greeting;
+mod hint;
 mod live_dot;
 mod live_list;
 mod membership;

@@ -163,3 +163,11 @@ export function extraArguments(doc: Doc, list: SharedList) {
   list.delete("id", 3);
   doc.text("t").insert(0, "a", { bold: true });
 }
+
+export function listeners(doc: Doc, list: SharedList) {
+  doc.on("change", (changes) => changes.map((it) => it.new));
+  doc.on("change", (changes) => changes.map((it) => it.kind === "move"), { values: false });
+  list.on((changes) => changes.map((it) => it.old));
+  // @ts-expect-error: these changes have no values.
+  list.on((changes) => changes.map((it) => it.old), { values: false });
+}

@@ -3,14 +3,15 @@
 // A change only marks its path as stale. The next call reads what is at the ends of those paths, and copies the maps
 // and lists on the way there.
 
-import { SHAPES, locate, nameOf } from "./container.js";
+import { SHAPES, locate } from "./container.js";
+import { nameOf } from "./listeners.js";
 import { isBefore } from "./names.js";
-import { sessions } from "./session.js";
+import { PATCHES, sessions } from "./session.js";
 import { unpack } from "./values.js";
 
 /** @import { DocState } from "../quorate.js" */
 /** @import { Container } from "./container.js" */
-/** @import { Change, Doc } from "./doc.js" */
+/** @import { BriefChange, Doc } from "./doc.js" */
 /** @import { SnapshotOf } from "./schema-types.js" */
 /** @import { Session } from "./session.js" */
 
@@ -51,7 +52,7 @@ function cacheOf(session) {
   if (session.isInStep) return new Cache(session.state);
   let cache = caches.get(session);
   if (!cache) {
-    caches.set(session, (cache = new Cache(session.state)));
+    caches.set(session, (cache = new Cache(session.state, (address) => session.state.listen(address, PATCHES, 1))));
     session.listen("earlyChange", cache.invalidate.bind(cache));
   }
   return cache;
@@ -66,13 +67,15 @@ class Cache {
   #listed;
   /** @type {object | undefined} */
   #document;
+  #watch;
 
-  /** @param {DocState} state */
-  constructor(state) {
+  /** @param {DocState} state @param {(address: Uint8Array) => void} [watch] Asks for the changes of a container. */
+  constructor(state, watch) {
+    this.#watch = watch;
     this.#state = state;
   }
 
-  /** @param {Change[]} changes */
+  /** @param {BriefChange[]} changes */
   invalidate(changes) {
     this.#document = undefined;
     for (const change of changes) {
@@ -85,6 +88,9 @@ class Cache {
   /** @returns {any} */
   document() {
     if (this.#document) return this.#document;
+    // This includes every container that is read later.
+    this.#watch?.(new Uint8Array());
+    this.#watch = undefined;
     // Listing scans the document, so it is repeated only if a container may have come or gone.
     if (!this.#listed || [...this.#listed.values()].some((root) => root.mayBeGone)) this.#listed = this.#list();
     const entries = Array.from(this.#listed, ([key, root]) => [key, root.value]);
@@ -115,6 +121,7 @@ class Cache {
   /** @param {string} name @param {Uint8Array} address */
   #root(name, address) {
     const shapes = entryOf(this.#roots, name, () => new Map());
+    if (!shapes.has(address[0])) this.#watch?.(address);
     return entryOf(shapes, address[0], () => new Root(this.#state, address));
   }
 }
@@ -153,8 +160,8 @@ class Root {
     return typeof value === "object" ? (Array.isArray(value) ? value : Object.keys(value)).length === 0 : !value;
   }
 
-  /** @param {Change} change */
-  mark({ path, at, from, old, new: value, delta }) {
+  /** @param {BriefChange} change */
+  mark({ path, at, kind }) {
     // A list and a map can have the same name.
     if (path.length > 1 && (typeof at?.[1] === "number") !== (this.#address[0] === SHAPES.list)) return;
     this.hasChanged = true;
@@ -164,8 +171,8 @@ class Root {
       if (stale.isReplaced) return;
       stale = entryOf(stale.parts, key, () => new Stale());
     }
-    stale.isReplaced ||= from === undefined;
-    stale.isMoved ||= from !== undefined || (!delta && (old === undefined || value === undefined));
+    stale.isReplaced ||= kind !== "move";
+    stale.isMoved ||= kind !== "update" && kind !== "text";
   }
 }
 

@@ -3,7 +3,8 @@
 import { QuorateError } from "../error.js";
 import { Container, locate } from "./container.js";
 import { packDelta } from "./delta.js";
-import { checkCount, checkFunction, checkRecord, checkString } from "./values.js";
+import * as direct from "./direct.js";
+import { checkCount, checkFunction, checkRecord, checkString, hexOf } from "./values.js";
 
 /**
  * The formatting of text: names such as `bold`, with JSON values. In a change, `null` removes an attribute.
@@ -27,7 +28,7 @@ export class SharedText extends Container {
   toJSON = () => this.toString();
 
   get length() {
-    return this.read((state, address) => state.length(address));
+    return this.read(direct.length);
   }
 
   /** @override */
@@ -108,7 +109,7 @@ export class SharedText extends Container {
     checkCount(index, "the index");
     checkCount(length, "the length");
     checkString(string, "the inserted text");
-    this.write((state, address) => state.splice(address, index, length, string));
+    this.write((state, address) => direct.splice(state, address, index, length, string));
   }
 
   /**
@@ -146,7 +147,7 @@ export class SharedText extends Container {
    */
   on(listener) {
     checkFunction(listener, "a listener");
-    return locate(this).session.listenToText("text", idOfText(this), listener);
+    return locate(this).session.listenToText("text", locate(this).address, listener);
   }
 }
 
@@ -156,5 +157,5 @@ export class SharedText extends Container {
  * @param {SharedText} text
  */
 export function idOfText(text) {
-  return Array.from(locate(text).address, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return hexOf(locate(text).address);
 }

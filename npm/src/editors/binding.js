@@ -2,7 +2,7 @@
 
 import { locate } from "../doc/container.js";
 import { History } from "../doc/history.js";
-import { SharedText, idOfText } from "../doc/text.js";
+import { SharedText } from "../doc/text.js";
 import { shownType } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 import { toCursors } from "./cursors.js";
@@ -70,7 +70,7 @@ export class Binding {
       else editor.record(editsOf(delta), origin, delta);
     };
     this.#subscriptions = [
-      this.#session.listenToText("earlyText", idOfText(text), record),
+      this.#session.listenToText("earlyText", locate(text).address, record),
       text.on(() => editor.sync()),
     ];
   }

@@ -1,7 +1,6 @@
 // Undo in an editor through a document history that the application owns, and that outlives the editor.
 
 import { locate } from "../doc/container.js";
-import { idOfText } from "../doc/text.js";
 import { editsOf } from "./edits.js";
 
 /** @import { History } from "../doc/history.js" */
@@ -49,7 +48,7 @@ export class PassedHistory {
     const history = this.#history;
     /** @type {string | undefined} */
     let caret;
-    const unsubscribe = session.listenToText("earlyText", idOfText(this.#text), (/** @type {TextDelta} */ delta) => {
+    const unsubscribe = session.listenToText("earlyText", locate(this.#text).address, (/** @type {TextDelta} */ delta) => {
       const growth = delta.reduce((sum, part) => sum + (part.insert?.length ?? 0) - (part.delete ?? 0), 0);
       const last = editsOf(delta).at(-1);
       if (last) caret ??= this.#text.cursor(last.to + growth, "left");

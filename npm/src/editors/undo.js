@@ -2,7 +2,6 @@
 
 import { locate } from "../doc/container.js";
 import { History } from "../doc/history.js";
-import { idOfText } from "../doc/text.js";
 import { toRange } from "./cursors.js";
 import { isSameText } from "./identity.js";
 
@@ -110,7 +109,7 @@ export class EditorHistory {
   #revertGroup(direction) {
     let hasFormatted = false;
     const note = (/** @type {TextDelta} */ delta) => (hasFormatted ||= delta.some((part) => part.attributes));
-    const unsubscribe = locate(this.#text).session.listenToText("earlyText", idOfText(this.#text), note);
+    const unsubscribe = locate(this.#text).session.listenToText("earlyText", locate(this.#text).address, note);
     try {
       this.#history[direction]();
     } finally {

@@ -26,7 +26,8 @@ const NO_CONNECTION = Object.freeze({ status: "closed", error: undefined, isRead
  */
 export function useSnapshot(source) {
   const subscribe = useCallback(
-    (/** @type {() => void} */ notify) => (source instanceof Doc ? source.on("change", notify) : source.on(notify)),
+    (/** @type {() => void} */ notify) =>
+      source instanceof Doc ? source.on("change", notify, { values: false }) : source.on(notify, { values: false }),
     identityOf(source),
   );
   const read = () => snapshot(source);

@@ -1,5 +1,6 @@
 // One side of the sync protocol. The protocol runs in WebAssembly; this class moves its bytes.
 
+import { NOTHING, receive, takeBytes } from "../doc/direct.js";
 import { sessionOf } from "../doc/session.js";
 import { bytesOf } from "../doc/values.js";
 import { QuorateError } from "../error.js";
@@ -100,7 +101,7 @@ export class Link {
    */
   receive(message) {
     if (!this.#isOpen) return;
-    this.#session.run((state) => state.receive(this.#id, bytesOf(message, "the message")), "received");
+    this.#session.run((state) => receive(state, this.#id, bytesOf(message, "the message")), "received");
   }
 
   /**
@@ -129,9 +130,10 @@ export class Link {
     this.#isSending = true;
     try {
       while (this.#isOpen && (force || (isReady?.() ?? true))) {
-        const message = this.#session.state.nextMessage(this.#id);
-        if (!message) break;
-        send(/** @type {Bytes} */ (message));
+        const { state } = this.#session;
+        const size = state.nextMessage(this.#id);
+        if (size === NOTHING) break;
+        send(takeBytes(state, size));
       }
     } finally {
       this.#isSending = false;

@@ -99,6 +99,9 @@ pub(crate) use format::packed::decode_store;
 pub(crate) use format::packed_update::PackedUpdate;
 pub use format::preview::Preview;
 pub use history::patch::{Change, Patch, Step};
+#[doc(hidden)]
+pub use history::scopes::Interest;
+pub(crate) use history::scopes::Scopes;
 pub use history::undo::Undo;
 pub use json::Json;
 pub use paths::layout::Held;

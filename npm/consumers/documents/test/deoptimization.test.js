@@ -5,28 +5,28 @@ import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 
 const PROGRAM = `
-  import { Doc, init } from "quorate";
+  import { init } from "quorate";
   await init();
   const { DocState } = await import(new URL("quorate.js", import.meta.resolve("quorate")));
-  const [doc, { nextEvent }, { subarray }] = [new Doc(), DocState.prototype, Uint8Array.prototype];
-  const counter = doc.counter("a");
-  let [updates, isArmed] = [0, false];
-  doc.on("update", () => updates++);
-  // The module calls this while it returns an update.
+  const [state, { participants }, { subarray }] = [new DocState(), DocState.prototype, Uint8Array.prototype];
+  let [results, isArmed] = [0, false];
+  state.setPresence("a", "1");
+  const read = () => state.participants() && results++;
+  // The module calls this while it returns bytes.
   Uint8Array.prototype.subarray = function (...range) {
-    if (isArmed) %DeoptimizeFunction(nextEvent);
+    if (isArmed) %DeoptimizeFunction(participants);
     return subarray.apply(this, range);
   };
-  %PrepareFunctionForOptimization(nextEvent);
-  counter.add(1);
-  %OptimizeFunctionOnNextCall(nextEvent);
-  counter.add(1);
+  %PrepareFunctionForOptimization(participants);
+  read();
+  %OptimizeFunctionOnNextCall(participants);
+  read();
   isArmed = true;
-  counter.add(1);
-  console.log(updates);
+  read();
+  console.log(results);
 `;
 
-test("the process survives a deoptimization while an event is read", () => {
+test("the process survives a deoptimization during a call that returns an object", () => {
   const flags = ["--allow-natives-syntax", "--input-type=module", "--eval", PROGRAM];
   const cwd = new URL(".", import.meta.url);
   assert.equal(execFileSync(process.execPath, flags, { cwd, encoding: "utf8" }), "3\n");

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::packed::Packed;
-use crate::doc::{Doc, Json, Place, Shape};
+use crate::doc::{Doc, Json, Place, Shape, is_mark};
 use crate::text::{Sequence, is_text_path, visible_text};
 use crate::{Path, Store};
 
@@ -16,8 +16,8 @@ const FEW_EVENTS: usize = 512;
 
 /// A read-only view of a saved document, which opens faster than a [`Doc`].
 ///
-/// It skips the tombstones, and does not index texts and lists of plain values. Only editing and merging need that
-/// work, which takes most of the time of [`Doc::load`].
+/// It skips tombstones and marks, and does not index texts and lists of plain values. Only editing and merging
+/// need that work, which takes most of the time of [`Doc::load`].
 #[derive(Clone, Debug)]
 pub struct Preview(Doc);
 
@@ -60,7 +60,7 @@ impl Doc {
     }
 }
 
-/// Returns a store without the texts and the packed items, and their contents by path.
+/// Returns a store without the texts, their marks and the packed items, and their contents by path.
 fn skim(bytes: &[u8], packed: Option<&Packed<'_>>) -> Option<(Store, Vec<(Path, String)>)> {
     let mut previewed = Vec::new();
     if let Some(packed) = packed {
@@ -78,7 +78,7 @@ fn skim(bytes: &[u8], packed: Option<&Packed<'_>>) -> Option<(Store, Vec<(Path, 
             if event.is_text() {
                 let (path, text) = (event.path.to_path(), visible_text(event.payload)?);
                 previewed.insert(find(&previewed, &path).err()?, (path, text.into()));
-            } else {
+            } else if !is_mark(event) {
                 others.push(event);
             }
         }

@@ -2,5 +2,6 @@
 
 pub(super) mod changes;
 pub(super) mod patch;
+pub(super) mod scopes;
 pub(super) mod undo;
 pub(super) mod undone;

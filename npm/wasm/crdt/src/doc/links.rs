@@ -59,13 +59,6 @@ impl DocState {
         Ok(self.synced.receive(self.now(), LinkId(link), message)?)
     }
 
-    /// The next message to send, or `undefined`.
-    #[wasm_bindgen(js_name = nextMessage)]
-    pub fn next_message(&mut self, link: u32) -> JsValue {
-        let message = self.synced.next_message(LinkId(link));
-        message.map_or(JsValue::UNDEFINED, |message| to_js(&message))
-    }
-
     /// Whether no message is waiting.
     #[wasm_bindgen(js_name = isDrained)]
     pub fn is_drained(&self, link: u32) -> bool {

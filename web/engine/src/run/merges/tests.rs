@@ -111,14 +111,7 @@ fn the_three_carts_pause_at_the_merge_that_milk_survives() {
         ]
     );
     let versions: Vec<_> = merge.operands.iter().map(|it| &it.version).collect();
-    assert_eq!(
-        versions,
-        [
-            "n1·1–2 n2·1–2 n3·1",
-            "",
-            "n1·1–2 n2·1–2 n3·1–3"
-        ]
-    );
+    assert_eq!(versions, ["n1·1–2 n2·1–2 n3·1", "", "n1·1–2 n2·1–2 n3·1–3"]);
     assert_eq!(merge.rules[0].0, "milk survives.");
     assert_eq!(
         merge.rules[0].1,
