@@ -74,23 +74,37 @@ impl Scopes {
     }
 
     /// Whether an event or an entry lies in a container with such a listener, or on the way to one.
-    pub(crate) fn wants(&self, mut path: PathRef<'_>, interest: Interest) -> bool {
-        let (mut scope, mut kind, mut depth) = (self, &[][..], 0);
+    pub(crate) fn wants(&self, path: PathRef<'_>, interest: Interest) -> bool {
+        self.unwanted_prefix(path, interest).is_none()
+    }
+
+    /// The start of a path, if nothing under that is wanted.
+    pub(crate) fn unwanted_prefix<'a>(
+        &self,
+        path: PathRef<'a>,
+        interest: Interest,
+    ) -> Option<PathRef<'a>> {
+        let (mut scope, mut rest, mut kind, mut depth) = (self, path, &[][..], 0);
         while scope.has(interest) {
             if scope.own[interest as usize] > 0 {
-                return true;
+                return None;
             }
-            let Some((key, rest)) = path.split_escaped() else {
-                return true;
-            };
-            let Ok(index) = scope.find(key) else {
-                // A row belongs to its counter. And a top-level container of another kind may take over the name.
-                return key.first() == Some(&ROW) || depth == 1 && !scope.are_siblings(kind, key);
-            };
-            (kind, path) = rest.split_escaped().unwrap_or((&[], rest));
-            (scope, depth) = (&scope.children[index], depth + 1);
+            let key;
+            (key, rest) = rest.split_escaped()?;
+            match scope.find(key) {
+                Ok(index) => (scope, depth) = (&scope.children[index], depth + 1),
+                // A row belongs to its counter.
+                Err(_) if key.first() == Some(&ROW) => return None,
+                // A top-level container of another kind may take over the name.
+                Err(_) if depth == 1 && !scope.are_siblings(kind, key) => return None,
+                Err(_) => break,
+            }
+            (kind, rest) = rest.split_escaped().unwrap_or((&[], rest));
         }
-        false
+        let bytes = path.as_bytes();
+        Some(PathRef::trusted(
+            &bytes[..bytes.len() - rest.as_bytes().len()],
+        ))
     }
 
     /// Whether a key lies in the same map or list as all children. Items sort last.

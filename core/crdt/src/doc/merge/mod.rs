@@ -339,7 +339,7 @@ impl Doc {
                 items.push(event.path.clone());
             }
             self.cache.existing.update(&self.store, event.into());
-            self.note(event.into(), false, false);
+            self.note_copy(event.clone(), false, false);
             repairs += usize::from(is_repair(event.into()));
             self.counters.touch(event.into());
             if self.keeps(DocRule::MarksFollowMerges) {
