@@ -13,6 +13,7 @@ mod comments;
 mod counts;
 mod documentation;
 mod error;
+mod glue;
 mod laboratory;
 mod lints;
 mod mutants;

@@ -13,7 +13,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{laboratory, pack, page, process, workbench};
+use crate::{glue, laboratory, page, process, workbench};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
@@ -50,7 +50,7 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         fs::write(&page, with_repository(&html, &address)).map_err(Error::file(&page))?;
     }
     if profile == Profile::Release {
-        pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
+        glue::shrink(workspace, &staged.join("quorate-front_bg.wasm"))?;
     }
     let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
     if !html.contains(SERVED) && !is_alone {
