@@ -11,7 +11,8 @@ import { withoutValues } from "./paths.js";
  */
 export const nameOf = (key) => key.replace(/:(map|list|set|counter|text)$/, "");
 
-let registrations = 0;
+/** How many listeners have been created. */
+export let registrations = 0;
 
 export class Listener {
   /** Listeners are called in the order in which they were added. */
@@ -52,35 +53,43 @@ export class Scope {
    * Gives each listener its `changes`, and returns those that have any.
    *
    * @param {(Change | BriefChange)[]} changes
+   * @param {number} registered The value of `registrations` when the step ended.
    */
-  distribute(changes) {
+  distribute(changes, registered) {
     /** @type {Listener[]} */
     const concerned = [];
-    for (const change of changes) this.#visit(change, 0, concerned);
+    const step = { concerned, registered };
+    for (const change of changes) this.#visit(change, 0, step);
     return concerned.length > 1 ? concerned.sort((a, b) => a.order - b.order) : concerned;
   }
 
-  /** @param {Change | BriefChange} change @param {number} depth @param {Listener[]} concerned */
-  #visit(change, depth, concerned) {
+  /**
+   * @param {Change | BriefChange} change
+   * @param {number} depth
+   * @param {{ concerned: Listener[], registered: number }} step
+   */
+  #visit(change, depth, step) {
     const key = change.path[depth];
     // A move changes the list, and nothing in the item.
     if (key === undefined && change.from !== undefined) return;
     for (const listener of this.listeners) {
-      // It was added after the step had ended.
+      // A later listener has read the step's result already, and the changes may lack what it wants.
+      if (listener.order >= step.registered) continue;
+      // The key `x:list` can lead to a listener of `x` although it is a name of its own.
       if (listener.wantsValues && "kind" in change) continue;
       const heard = listener.wantsValues ? change : withoutValues(change);
       if (listener.changes) {
         listener.changes.push(heard);
       } else {
         listener.changes = [heard];
-        concerned.push(listener);
+        step.concerned.push(listener);
       }
     }
     if (this.#children.size === 0) return;
-    if (key === undefined) return this.#children.forEach((child) => child.#visit(change, depth, concerned));
+    if (key === undefined) return this.#children.forEach((child) => child.#visit(change, depth, step));
     const child = this.#children.get(key);
-    if (child) child.#visit(change, depth + 1, concerned);
+    if (child) child.#visit(change, depth + 1, step);
     const namesake = depth === 0 && key.includes(":") && this.#children.get(nameOf(key));
-    if (namesake && namesake !== child) namesake.#visit(change, 1, concerned);
+    if (namesake && namesake !== child) namesake.#visit(change, 1, step);
   }
 }

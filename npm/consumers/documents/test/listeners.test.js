@@ -110,6 +110,20 @@ test("listeners are called in the order in which they were added, and the docume
   assert.deepEqual(calls, ["inner", "document", "outer"]);
 });
 
+test("a listener hears no step that ended before it was added, whoever else listens", () => {
+  for (const values of [undefined, false, true]) {
+    const [doc, heard] = [new Doc(), []];
+    if (values !== undefined) doc.on("change", () => {}, { values });
+    doc.map("trigger").on(() => {
+      doc.list("queue").push("before");
+      doc.list("queue").on(([change]) => heard.push(change.new));
+      doc.list("queue").push("after");
+    });
+    doc.map("trigger").set("a", 1);
+    assert.deepEqual(heard, ["after"]);
+  }
+});
+
 test("arguments and events of any length cross whole", () => {
   const [doc, other] = replicas(2);
   let last;
