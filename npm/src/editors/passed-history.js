@@ -44,11 +44,11 @@ export class PassedHistory {
    * @returns {Range[] | undefined}
    */
   revert(direction) {
-    const { session } = locate(this.#text);
+    const { session, address } = locate(this.#text);
     const history = this.#history;
     /** @type {string | undefined} */
     let caret;
-    const unsubscribe = session.listenToText("earlyText", locate(this.#text).address, (/** @type {TextDelta} */ delta) => {
+    const unsubscribe = session.listenToText("earlyText", address, (/** @type {TextDelta} */ delta) => {
       const growth = delta.reduce((sum, part) => sum + (part.insert?.length ?? 0) - (part.delete ?? 0), 0);
       const last = editsOf(delta).at(-1);
       if (last) caret ??= this.#text.cursor(last.to + growth, "left");

@@ -1,6 +1,7 @@
 //! Change events and undo.
 
 pub(super) mod changes;
+mod drafts;
 pub(super) mod patch;
 pub(super) mod scopes;
 pub(super) mod undo;
