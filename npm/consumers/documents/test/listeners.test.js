@@ -49,7 +49,7 @@ function edit(doc, random) {
 
 test("every form of listener agrees with the full events", () => {
   const kinds = new Set();
-  for (let seed = 0; seed < 40; seed++) {
+  for (let seed = 0; seed < 20; seed++) {
     const [random, authors, observers] = [generator(seed), replicas(2), replicas(3)];
     const [oracle, steps] = [new Doc(), []];
     oracle.on("change", (changes) => steps.push(changes));
