@@ -29,13 +29,13 @@ export default async function load(instantiate) {
 `;
 
 /**
- * Keeps four digits of the hash in each import's name, which still tell a module of another release apart. The others
- * become zeros, which take no room after compression.
+ * Keeps six digits of the hash in each import's name, which still tell a module of another release apart. The rest
+ * becomes zeros, which take no room after compression.
  *
  * @param {string} text
  */
 const withShortHashes = (text) =>
-  text.replace(/(__wbg_\w+?_[0-9a-f]{4})[0-9a-f]{12}/g, (_, start) => start + "0".repeat(12));
+  text.replace(/(?<=__wbg_)\w+?_([0-9a-f]{6})[0-9a-f]{10}/g, (name, digits) => digits.padStart(name.length, "0"));
 
 /**
  * Calls the exports that return a JavaScript value through proxies, which V8 does not inline. In Node 20 and 22, it
