@@ -53,7 +53,7 @@ const MODULES: [Module; 8] = [
         name: "quorate_simulation",
         directory: "simulation",
         compiled: "'s'",
-        linked: &[],
+        linked: &[FEW_LOCALS],
         optimised: &["-O1"],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.

@@ -118,7 +118,7 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.
-        bytes: 402_000,
+        bytes: 395_000,
     },
     Budget {
         what: "cluster laboratory",
@@ -132,7 +132,7 @@ const BUDGETS: [Budget; 11] = [
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 885_000,
+        bytes: 880_000,
     },
 ];
 
