@@ -64,7 +64,7 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
         // that builds it are in it, and not always as short.
-        bytes: 271_000,
+        bytes: 272_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
@@ -111,7 +111,7 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Entry("simulation.js"),
         // It holds nine autoscaling strategies, the Raft host, and every fault and invariant with its JSON and its
         // messages.
-        bytes: 815_000,
+        bytes: 808_000,
     },
     Budget {
         what: "first screen",

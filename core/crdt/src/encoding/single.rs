@@ -65,6 +65,7 @@ impl Single {
     }
 
     /// The same if it is the first one behind those that are known.
+    #[inline]
     pub(super) fn next_of(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
         (self.above == 0).then(|| self.event(replica, known))?
     }
