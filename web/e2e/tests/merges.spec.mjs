@@ -20,7 +20,7 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
   await openShowcase(lab);
   const operand = (name) => inspector(page).getByRole("group", { name });
   await expect(operand("n1 before")).toContainText(/tombstone of milk.*n1·1–2 n2·1–2 n3·1/);
-  await expect(operand("Delta from n3")).toContainText(/milk.*tea.*n1·1 n2·1 n3·1–3/);
+  await expect(operand("Delta from n3")).toContainText(/milkn3·2tean3·3/);
   await expect(operand("n1 after")).toContainText(/eggs.*milk.*tea.*n1·1–2 n2·1–2 n3·1–3/);
   await expect(inspector(page).getByRole("listitem").first()).toHaveText(/^milk survives\. n1 removed it .* n3's add/);
   await expect(lab.card("n1")).toContainText("milk survives.");

@@ -110,7 +110,7 @@ test("listeners are called in the order in which they were added, and the docume
   assert.deepEqual(calls, ["inner", "document", "outer"]);
 });
 
-test("a listener hears no step that ended before it was added, whoever else listens", () => {
+test("a listener hears no step that ended before it was added, with or without others", () => {
   for (const values of [undefined, false, true]) {
     const [doc, heard] = [new Doc(), []];
     if (values !== undefined) doc.on("change", () => {}, { values });

@@ -252,8 +252,9 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
                 write!(patches, "{ops:?}").unwrap();
             }
             for patch in doc.patches() {
-                // The hash covers the fields that plain text has.
-                patches.push_str(&format!("{patch:?}").replace(", formatted: []", ""));
+                // The hash covers the documented fields that plain text has.
+                let patch = format!("{patch:?}").replace(", shared: 0, omits_values: false", "");
+                patches.push_str(&patch.replace(", formatted: []", ""));
                 patch_count += 1;
             }
         }
