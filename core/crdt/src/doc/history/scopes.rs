@@ -12,7 +12,7 @@ use crate::path_order::compare;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Interest {
-    /// Patches. A value that nobody wants is empty.
+    /// Patches. A value that no listener wants is empty.
     Patches,
     /// The old and new values in those patches.
     Values,
