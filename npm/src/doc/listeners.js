@@ -14,6 +14,13 @@ export const nameOf = (key) => key.replace(/:(map|list|set|counter|text)$/, "");
 /** How many listeners have been created. */
 export let registrations = 0;
 
+/**
+ * The range of `order` in which listeners hear an event. A later listener has read the result already, and the changes
+ * may lack what it wants.
+ *
+ * @typedef {{ from: number, to: number }} Audience
+ */
+
 export class Listener {
   /** Listeners are called in the order in which they were added. */
   order = registrations++;
@@ -24,6 +31,11 @@ export class Listener {
   constructor(callback, wantsValues) {
     this.callback = callback;
     this.wantsValues = wantsValues;
+  }
+
+  /** @param {Audience} audience */
+  isIn({ from, to }) {
+    return from <= this.order && this.order < to;
   }
 }
 
@@ -53,12 +65,12 @@ export class Scope {
    * Gives each listener its `changes`, and returns those that have any.
    *
    * @param {(Change | BriefChange)[]} changes
-   * @param {number} registered The value of `registrations` when the step ended.
+   * @param {Audience} audience
    */
-  distribute(changes, registered) {
+  distribute(changes, audience) {
     /** @type {Listener[]} */
     const concerned = [];
-    const step = { concerned, registered };
+    const step = { concerned, audience };
     for (const change of changes) this.#visit(change, 0, step);
     return concerned.length > 1 ? concerned.sort((a, b) => a.order - b.order) : concerned;
   }
@@ -66,15 +78,14 @@ export class Scope {
   /**
    * @param {Change | BriefChange} change
    * @param {number} depth
-   * @param {{ concerned: Listener[], registered: number }} step
+   * @param {{ concerned: Listener[], audience: Audience }} step
    */
   #visit(change, depth, step) {
     const key = change.path[depth];
     // A move changes the list, and nothing in the item.
     if (key === undefined && change.from !== undefined) return;
     for (const listener of this.listeners) {
-      // A later listener has read the step's result already, and the changes may lack what it wants.
-      if (listener.order >= step.registered) continue;
+      if (!listener.isIn(step.audience)) continue;
       // The key `x:list` can lead to a listener of `x` although it is a name of its own.
       if (listener.wantsValues && "kind" in change) continue;
       const heard = listener.wantsValues ? change : withoutValues(change);

@@ -181,6 +181,8 @@ pub struct Doc {
     previewed: Vec<(Path, String)>,
     /// What the current step did, while the document is watched.
     notes: Option<Vec<Note>>,
+    /// How many of them change events leave out.
+    skipped_notes: usize,
     cache: Cache,
     adder: Adder,
     counters: CounterIndex,
@@ -247,6 +249,7 @@ impl Doc {
             lists: ByPath::default(),
             previewed: Vec::new(),
             notes: None,
+            skipped_notes: 0,
             cache: Cache::default(),
             adder: Adder::default(),
             counters: CounterIndex::default(),

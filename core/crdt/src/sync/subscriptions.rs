@@ -56,19 +56,32 @@ impl SyncedDoc {
         self.subscribe_text(text);
     }
 
+    /// For the npm binding's listeners that were added during a step: reports the edits since an earlier call, which
+    /// returned `start`. The whole step is still reported when it ends.
+    #[doc(hidden)]
+    pub fn report_since(&mut self, start: usize, origin: Origin) -> usize {
+        self.doc.skip_notes(start);
+        self.report(origin);
+        self.doc.skip_notes(0)
+    }
+
     pub(super) fn watch(&mut self) {
         let has_listeners = self.reports.changes.or(self.reports.text).is_some();
         self.doc.watch(has_listeners || !self.histories.is_empty());
     }
 
     pub(super) fn report_step(&mut self, origin: Origin) {
+        self.report(origin);
+        self.doc.discard_changes();
+    }
+
+    fn report(&mut self, origin: Origin) {
         if let Some(report) = self.reports.text {
             report(self, origin);
         }
         if let Some(report) = self.reports.changes {
             report(self, origin);
         }
-        self.doc.discard_changes();
     }
 
     fn report_text(&mut self, origin: Origin) {

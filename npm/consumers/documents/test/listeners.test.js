@@ -124,6 +124,25 @@ test("a listener hears no step that ended before it was added, with or without o
   }
 });
 
+test("a listener that is added during a step hears only the later edits, and the others hear the step whole", () => {
+  for (const hasOther of [false, true]) {
+    const [doc, whole, copies] = [new Doc(), [], []];
+    const [list, text] = [doc.list("list"), doc.text("text")];
+    if (hasOther) doc.on("change", (changes) => whole.push(changes.length));
+    const append = (letter) => {
+      list.push(letter);
+      text.insert(text.length, letter);
+      const copy = { list: list.toJSON(), text: `${text}` };
+      list.on((changes, origin) => origin === "me" && copy.list.push(...changes.map((change) => change.new)));
+      text.on((delta) => (copy.text += delta.at(-1).insert));
+      copies.push(copy);
+    };
+    for (const letters of ["abc", "de"]) doc.transact(() => [...letters].forEach(append), "me");
+    assert.deepEqual(copies, Array(5).fill({ list: [..."abcde"], text: "abcde" }));
+    assert.deepEqual(whole, hasOther ? [4, 3] : []);
+  }
+});
+
 test("arguments and events of any length cross whole", () => {
   const [doc, other] = replicas(2);
   let last;
