@@ -9,7 +9,7 @@
 
 use std::alloc::System;
 
-use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
+use quorate::crdt::doc::{Attributes, Doc, FormattedOp, Held, Key, Place, Shape, TextOp};
 use quorate::crdt::{ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
@@ -85,6 +85,62 @@ fn allocations_at(depth: usize) -> usize {
     })
 }
 
+/// The bytes for writing, reading and sweeping words that each have a mark of another name.
+///
+/// `Appended` marks would expand over later words. `Stacked` ones do, and are hidden there, as in texts of 0.4.0.
+fn bytes_of_marks(count: usize, layout: Layout) -> [usize; 3] {
+    let (mut doc, now) = (Doc::new(ReplicaId::first(NodeId(1))), Micros(1));
+    let text = &Place::new("text", Shape::Text).unwrap();
+    if layout != Layout::Appended {
+        doc.insert_text(now, text, 0, &"w".repeat(count)).unwrap();
+    }
+    let writing = bytes_of(|| {
+        for index in 0..count {
+            let with = |value| Attributes::new().with(&format!("n{index}"), value).unwrap();
+            let op = match layout {
+                Layout::Appended => TextOp::Insert("w".into()),
+                _ => TextOp::Retain(count - index),
+            };
+            let ops = [
+                TextOp::Retain(index).into(),
+                FormattedOp::new(op, with("1")),
+            ];
+            doc.apply_text_delta(now, text, &ops).unwrap();
+            if layout == Layout::Stacked {
+                doc.format_text(now, text, index + 1, count - index - 1, &with("null"))
+                    .unwrap();
+            }
+        }
+    });
+    // All attributes of all overlapping words would be a quadratic result.
+    let start = if layout == Layout::Overlapping {
+        count - 1
+    } else {
+        0
+    };
+    let reading = bytes_of(|| {
+        let delta = doc.text_delta(text, start, count - start).unwrap();
+        assert_eq!(
+            delta.iter().flat_map(|op| op.attributes.iter()).count(),
+            count
+        );
+    });
+    [writing, reading, bytes_of(|| doc.sweep(now).unwrap())]
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Layout {
+    Appended,
+    Stacked,
+    Overlapping,
+}
+
+fn bytes_of<R>(work: impl FnOnce() -> R) -> usize {
+    let region = Region::new(GLOBAL);
+    work();
+    region.change().bytes_allocated
+}
+
 fn median(mut cost: impl FnMut() -> usize) -> usize {
     let mut costs = [(); 21].map(|()| cost());
     costs.sort_unstable();
@@ -97,6 +153,11 @@ fn small_calls_cost_the_same_with_many_times_the_data() {
     assert!(many < few + few / 4, "{few} and {many} bytes");
     let [shallow, deep] = [3, 30].map(allocations_at);
     assert!(deep < 2 * shallow, "{shallow} and {deep} allocations");
+    for layout in [Layout::Appended, Layout::Stacked, Layout::Overlapping] {
+        let [few, many] = [100, 800].map(|count| bytes_of_marks(count, layout));
+        let is_linear = few.iter().zip(many).all(|(few, many)| many < 12 * few);
+        assert!(is_linear, "{layout:?}: {few:?} and {many:?} bytes");
+    }
     for is_cleared in [false, true] {
         let [few, many] = [50, 1_000].map(|writers| bytes_per_addition(writers, is_cleared));
         assert!(many < few + few / 4, "{few} and {many} bytes");

@@ -22,6 +22,21 @@ const SHORTCUT: usize = 16;
 /// The least number of ranks that stay free before a distant one. With more, a step would take a fifth byte.
 const ROOM: i64 = 1 << 24;
 
+/// The lane that sorts last before its parent. No writer has its number, and it holds no characters itself.
+const LAST_LANE: i64 = -1;
+/// The first rank that is used in that lane. Later ones lie on both sides of it.
+const LAST_LANE_START: i64 = -(1 << 10);
+
+/// Where an insertion goes among the concurrent ones between the same characters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Placement {
+    Anywhere,
+    /// Before those that go last. For whole lines.
+    First,
+    /// For typing at the start of a line, which must not end up in a line that is added above.
+    Last,
+}
+
 /// The local state of one editing session. It is never stored.
 #[derive(Clone, Debug)]
 pub(crate) struct Writer {
@@ -53,25 +68,40 @@ impl Writer {
         &mut self,
         path: &Path,
         (left, right): (Option<At<'_>>, Option<At<'_>>),
+        placement: Placement,
         dot: Dot,
         text: &mut &'a [u8],
     ) -> (Run, &'a [u8]) {
         let counter = dot.counter.cast_signed();
         let [follows, precedes] =
             [left, right].map(|at| at.is_some_and(|at| self.is_in_passage(at)));
-        let group = self.continued(left, right, counter).unwrap_or_else(|| {
-            let mut right = right;
-            self.deletions.retain(|(text, deleted)| {
-                // A deletion must not come between a passage and what is typed in front of it, now or later.
-                follows || !precedes || text != path || !is_between(left, deleted.at(), right)
-            });
-            for (text, deleted) in &self.deletions {
-                if is_between(left, deleted.at(), right) && text == path {
-                    right = Some(deleted.at());
+        let continued = self.continued(left, right, counter);
+        let group = continued
+            .filter(|_| placement != Placement::Last)
+            .unwrap_or_else(|| {
+                let mut right = right;
+                self.deletions.retain(|(text, deleted)| {
+                    // A deletion must not come between a passage and what is typed in front of it, now or later.
+                    follows || !precedes || text != path || !is_between(left, deleted.at(), right)
+                });
+                for (text, deleted) in &self.deletions {
+                    if is_between(left, deleted.at(), right) && text == path {
+                        right = Some(deleted.at());
+                    }
                 }
-            }
-            self.group_between(left, right, counter)
-        });
+                if placement != Placement::Anywhere
+                    && let Some(next) = &mut right
+                {
+                    let rank = leave_last_lane(left, next);
+                    // Ranks in a left lane are negative.
+                    if placement == Placement::Last && (1 - LIMIT.cast_signed()..0).contains(&rank)
+                    {
+                        let lane = Group::new(Some(Arc::clone(next.group)), next.rank, LAST_LANE);
+                        return Group::new(Some(lane), rank, self.number);
+                    }
+                }
+                self.group_between(left, right, placement, counter)
+            });
         // Ranks fall in a left lane, so only the first character can go there.
         let mut fitting = if group.lane < 0 {
             &text[..first_char_len(text)]
@@ -140,6 +170,7 @@ impl Writer {
         &self,
         left: Option<At<'_>>,
         right: Option<At<'_>>,
+        placement: Placement,
         counter: i64,
     ) -> Arc<Group> {
         // Groups that are deeper than `shared` do not hold the other neighbour.
@@ -152,6 +183,7 @@ impl Writer {
                 let takes_left = match (self.owns(left), self.owns(right)) {
                     // One is an ancestor of the other: take the descendant.
                     _ if from.rank == to.rank && (from.lane == 0 || to.lane == 0) => to.lane == 0,
+                    _ if placement == Placement::First => true,
                     // A passage under a distant rank counts as a descendant of the character before it.
                     (false, _) if from.lane == 0 && to.rank - from.rank >= ROOM => false,
                     (true, true) => left.rank.abs() > right.rank.abs(),
@@ -182,7 +214,8 @@ impl Writer {
             }
             branch.ascend();
         }
-        let is_at_end = sign > 0 && Some(neighbour.group.depth) > shared;
+        let is_at_end =
+            placement != Placement::First && sign > 0 && Some(neighbour.group.depth) > shared;
         let (parent, anchor) = match (own, older) {
             (Some((own, None)), _) => return Arc::clone(own),
             (Some((own, Some(rank))), _) => (Some(own), rank),
@@ -192,6 +225,30 @@ impl Writer {
         };
         Group::new(parent.cloned(), anchor, lane)
     }
+}
+
+/// Moves `right` up to the parent of the outermost [`LAST_LANE`] that holds it but not `left`, so that paths do not
+/// grow with each insertion. Returns a rank in the last lane of the result that lies between both neighbours.
+fn leave_last_lane<'a>(left: Option<At<'a>>, right: &mut At<'a>) -> i64 {
+    let (from, to) = left.map(|left| left.fork(*right)).unwrap_or_default();
+    if let Some(left) = left
+        && from.lane == LAST_LANE
+        && (from.rank, 0) == (to.rank, to.lane)
+    {
+        let mut branch = left.branch();
+        branch.ascend_to(from.depth() + 1);
+        return branch.rank + 1;
+    }
+    let mut rank = LAST_LANE_START;
+    let mut branch = right.branch();
+    while branch.depth() > from.depth() {
+        let inner = branch.rank;
+        branch.ascend();
+        if let (Some(group), LAST_LANE) = (branch.group, branch.lane) {
+            (right.group, right.rank, rank) = (group, branch.rank, inner - 1);
+        }
+    }
+    rank
 }
 
 /// The rank under which to append to another writer's group that ends with `last`.
@@ -254,6 +311,7 @@ mod tests {
         let (run, _) = writer.write(
             &Path::of([text]),
             gap.into(),
+            Placement::Anywhere,
             dot(1, counter),
             &mut &b"x"[..],
         );

@@ -12,7 +12,7 @@ use crate::doc::containers::text::text_diff::TextDiff;
 use crate::doc::notes::{ALL, NONE, Note, events, net};
 use crate::doc::paths::layout::{self, Held, is_container};
 use crate::doc::paths::register::{Written, is_stand_in, value_at, value_of};
-use crate::doc::{Doc, DocError, DocRule, Place};
+use crate::doc::{Cursor, Doc, DocError, DocRule, Place};
 use crate::{Dot, Live, Path, PathRef};
 
 /// The data needed to revert the local edits of one step (transaction). See [`Doc::undo`].
@@ -22,6 +22,8 @@ pub struct Undo {
     notes: Vec<Note>,
     /// Concurrent values that the step left at the paths where it removed something.
     bystanders: Vec<Dot>,
+    /// The ends of the blocks that the step added to rich texts.
+    new_blocks: Vec<Cursor>,
 }
 
 impl Undo {
@@ -124,7 +126,7 @@ impl Doc {
         for containers in [false, true] {
             for notes in paths() {
                 let creates = |note: &Note| note.is_added && is_container(Live::from(&note.event));
-                if notes.iter().any(creates) == containers && self.retract(now, notes)? {
+                if notes.iter().any(creates) == containers && self.retract(now, notes, undo)? {
                     free.push(notes);
                 }
                 self.undone.touch(notes[0].event.path.as_ref());
@@ -187,17 +189,17 @@ impl Doc {
             }
             undo.notes.push(note.clone());
         }
+        for notes in undo.notes.chunk_by(|a, b| a.event.path == b.event.path) {
+            self.list_new_blocks(notes, &mut undo.new_blocks);
+        }
         undo
     }
 
     /// Removes what a step added at one path. Returns whether what it removed there should come back.
-    fn retract(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
+    fn retract(&mut self, now: Micros, notes: &[Note], undo: &Undo) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         if notes[0].is_in_text() {
-            self.erase_text(now, path, &TextDiff::of(&mut notes.iter()).added.pieces())?;
-            for note in notes.iter().filter(|note| note.is_added && note.is_mark()) {
-                self.revert_mark(now, note)?;
-            }
+            self.retract_text(now, notes, &undo.new_blocks)?;
             return Ok(true);
         }
         if is_row(path.as_ref()) {

@@ -1,7 +1,7 @@
 //! Reading and editing text.
 
 use js_sys::Array;
-use quorate_crdt::doc::{Attributes, Cursor, Expand, FormattedOp, Json, Stick, TextOp};
+use quorate_crdt::doc::{Attributes, Cursor, Expand, FormattedOp, Json, Place, Stick, TextOp};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -66,6 +66,14 @@ impl DocState {
     pub fn configure_mark(&mut self, name: &str, expands: bool) {
         let expand = if expands { Expand::After } else { Expand::None };
         self.synced.begin().configure_mark(name, expand);
+    }
+
+    /// Treats the lines of a text as blocks, within the open step.
+    #[wasm_bindgen(js_name = configureBlocks)]
+    pub fn configure_blocks(&mut self, text: &[u8]) {
+        if let Some(text) = Place::from_address(text) {
+            self.synced.begin().configure_blocks(&text);
+        }
     }
 
     /// A cursor at an index of a text.

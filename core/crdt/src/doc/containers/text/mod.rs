@@ -16,7 +16,7 @@ use crate::Micros;
 use crate::Path;
 use crate::doc::notes::{Filter, text_listener};
 use crate::doc::{Doc, DocError, DocRule, Json, Place, Shape};
-use crate::text::{Gap, Parts, Piece, Run, Sequence, Writer};
+use crate::text::{Gap, Parts, Piece, Placement, Run, Sequence, Writer};
 
 impl Doc {
     /// Inserts a string into a text at a UTF-16 index, as editors on the web count.
@@ -37,9 +37,9 @@ impl Doc {
         string: &str,
     ) -> Result<(), DocError> {
         if self.marks.is_empty() {
-            return self.insert_characters(now, text, index, string);
+            return self.insert_characters(now, text, index, string, Placement::Anywhere);
         }
-        self.insert_characters(now, text, index, string)?;
+        self.insert_characters(now, text, index, string, Placement::Anywhere)?;
         self.inherit_marks(now, &text.path, index, string)
     }
 
@@ -69,7 +69,10 @@ impl Doc {
         let mut writer = self.take_writer(now);
         let sequence = self.store.texts.visible(&text.path);
         let pieces = sequence.range(from, to);
-        writer.note_deletion(&text.path, &pieces, sequence.after(to));
+        // Typing after the deletion of whole blocks does not replace them. It belongs to the next block.
+        if !self.starts_block(&text.path, index) || !self.starts_block(&text.path, index + length) {
+            writer.note_deletion(&text.path, &pieces, sequence.after(to));
+        }
         self.writer = Some(writer);
         self.delete_characters(now, &text.path, &pieces)
     }
@@ -199,7 +202,9 @@ impl Doc {
                     self.put_run(path, part.gap, &run, part.text);
                 }
                 // Two copies of one session gave these positions to different characters.
-                _ => self.type_text(Micros::ZERO, path, part.gap, part.text)?,
+                _ => {
+                    self.type_text(Micros::ZERO, path, part.gap, part.text, Placement::Anywhere)?
+                }
             }
         }
         Ok(())
@@ -211,6 +216,7 @@ impl Doc {
         text: &Place,
         index: usize,
         string: &str,
+        placement: Placement,
     ) -> Result<(), DocError> {
         self.confirm(text);
         let gap = self.gap(text, index)?;
@@ -219,7 +225,7 @@ impl Doc {
         if index == 0 {
             self.ensure(now, text)?;
         }
-        self.type_text(now, &text.path, gap, string.as_bytes())
+        self.type_text(now, &text.path, gap, string.as_bytes(), placement)
     }
 
     fn type_text(
@@ -228,6 +234,7 @@ impl Doc {
         path: &Path,
         mut gap: Gap,
         mut rest: &[u8],
+        mut placement: Placement,
     ) -> Result<(), DocError> {
         let mut writer = self.take_writer(now);
         while !rest.is_empty() {
@@ -238,6 +245,7 @@ impl Doc {
             let (run, text) = writer.write(
                 path,
                 (sequence.before(gap), sequence.after(gap)),
+                core::mem::replace(&mut placement, Placement::Anywhere),
                 dot,
                 &mut rest,
             );

@@ -282,6 +282,23 @@ fn appending_in_alternating_formats_follows_the_model_and_keeps_marks_short() {
 }
 
 #[test]
+fn appending_under_many_names_follows_the_model() {
+    sweep(20, |seed| {
+        let random = &mut Random::new(seed);
+        let mut editor = Editor::new(seed, "a");
+        for time in 0..100 {
+            let attributes = attribute(&format!("name{}", random.below(50)), "true");
+            editor.insert(time, editor.model().0.len(), "ab", attributes);
+            if random.chance(100) {
+                editor.edit(time, random, 8);
+            }
+        }
+        editor.erase(100);
+        editor.synced.doc().check_invariants();
+    });
+}
+
+#[test]
 fn replacing_a_stack_of_marks_keeps_the_attributes_of_an_embed_its_own() {
     let mut editor = Editor::new(0, "a");
     for index in 1..80 {

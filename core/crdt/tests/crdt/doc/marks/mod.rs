@@ -1,6 +1,7 @@
 //! Formatted text: seeded [`histories`] against a [`model`], and the cases that they do not reach.
 
 mod histories;
+mod lines;
 mod malformed;
 pub(super) mod model;
 

@@ -7,9 +7,10 @@ use super::view::units;
 use super::write::Span;
 use crate::Micros;
 use crate::doc::{Doc, DocError, Place, TextOp};
+use crate::text::Placement;
 
 /// Stands for an embedded object.
-const EMBED: char = '\u{fffc}';
+pub(super) const EMBED: char = '\u{fffc}';
 
 impl Doc {
     /// Sets attributes on `length` UTF-16 code units of a text, starting at an index. The value `null` removes one.
@@ -74,17 +75,24 @@ impl Doc {
         }
         let mut spans = Vec::new();
         let mut index = 0;
-        for FormattedOp { op, attributes } in ops {
+        let mut is_inserted = false;
+        for (number, FormattedOp { op, attributes }) in ops.iter().enumerate() {
             let start = index;
             match op {
                 TextOp::Retain(length) => index += length,
                 TextOp::Delete(length) => self.delete_text(now, text, index, *length)?,
                 TextOp::Insert(string) => {
-                    self.insert_characters(now, text, index, string)?;
+                    // Adjacent insertions follow the first.
+                    let placement = if is_inserted {
+                        Placement::Anywhere
+                    } else {
+                        self.placement(&text.path, index, &ops[number..])
+                    };
+                    self.insert_characters(now, text, index, string, placement)?;
                     index += units(string);
                 }
             }
-            let is_inserted = matches!(op, TextOp::Insert(_));
+            is_inserted = matches!(op, TextOp::Insert(_));
             if start < index && (is_inserted || !attributes.is_empty()) {
                 let string = self.view(&text.path).string(&(start..index));
                 spans.push(Span {

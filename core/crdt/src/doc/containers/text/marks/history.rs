@@ -17,6 +17,8 @@ use crate::{Dot, Micros, Path};
 struct MarkDiff {
     added: MarkIndex,
     removed: MarkIndex,
+    /// The names of both. No other attribute can have changed.
+    names: Attributes,
 }
 
 impl Doc {
@@ -123,10 +125,14 @@ impl MarkDiff {
     fn of(notes: &mut dyn Iterator<Item = &Note>) -> Self {
         let mut diff = Self::default();
         for note in notes.filter(|note| note.is_mark()) {
-            match Mark::decode(&note.event.path, (&note.event).into()) {
-                Some(mark) if note.is_added => diff.added.insert(&mark),
-                Some(mark) => diff.removed.insert(&mark),
-                None => {}
+            let Some(mark) = Mark::decode(&note.event.path, (&note.event).into()) else {
+                continue;
+            };
+            diff.names.set(&mark.name, "");
+            if note.is_added {
+                diff.added.insert(&mark);
+            } else {
+                diff.removed.insert(&mark);
             }
         }
         diff
@@ -141,7 +147,12 @@ impl MarkDiff {
             for mark in &after.with(&self.removed).overlapping(&changed) {
                 earlier.insert(mark);
             }
+            let mut later = MarkIndex::default();
             for mark in &after.overlapping(&changed) {
+                if self.names.get(&mark.name).is_none() {
+                    continue;
+                }
+                later.insert(mark);
                 if !self.added.contains(mark) {
                     earlier.insert(mark);
                 }
@@ -150,7 +161,7 @@ impl MarkDiff {
             done = changed.start;
             let old_segments = after.with(&earlier).segments(&changed);
             let mut next_old = 0;
-            for new in &after.segments(&changed) {
+            for new in &after.with(&later).segments(&changed) {
                 while done < new.range.end {
                     let old = &old_segments[next_old];
                     let end = old.range.end.min(new.range.end);

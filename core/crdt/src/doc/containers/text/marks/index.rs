@@ -22,6 +22,8 @@ struct Chunk {
     /// Never empty.
     marks: Vec<Arc<Mark>>,
     furthest: Arc<Mark>,
+    /// The furthest mark of this chunk and all earlier ones.
+    reach: Arc<Mark>,
 }
 
 impl MarkIndex {
@@ -42,7 +44,10 @@ impl MarkIndex {
     /// The marks that share any position with a range, whether or not a character is there.
     pub(super) fn overlapping(&self, start: &Cursor, end: &Cursor) -> Vec<Arc<Mark>> {
         let mut found = Vec::new();
-        for chunk in &self.chunks {
+        let first = self
+            .chunks
+            .partition_point(|chunk| !start.precedes(&chunk.reach.end));
+        for chunk in &self.chunks[first..] {
             if !start.precedes(&chunk.furthest.end) {
                 continue;
             }
@@ -72,6 +77,7 @@ impl MarkIndex {
             self.insert_chunk(index, &full.marks[CHUNK / 2..]);
             self.insert_chunk(index, &full.marks[..CHUNK / 2]);
         }
+        self.update_reach(index);
     }
 
     pub(super) fn remove(&mut self, mark: &Mark) {
@@ -82,6 +88,7 @@ impl MarkIndex {
         if Arc::ptr_eq(&chunk.marks.remove(offset), &chunk.furthest) {
             let outdated = self.chunks.remove(index);
             self.insert_chunk(index, &outdated.marks);
+            self.update_reach(index);
         }
     }
 
@@ -90,9 +97,33 @@ impl MarkIndex {
         let [own, expected] =
             [self, rebuilt].map(|index| index.all().into_iter().map(|mark| (mark.id, mark.dot)));
         assert!(own.eq(expected), "the index of marks is outdated");
-        for Chunk { marks, furthest } in &self.chunks {
+        let mut end = &Cursor::START;
+        for Chunk {
+            marks,
+            furthest,
+            reach,
+        } in &self.chunks
+        {
+            if end.precedes(&furthest.end) {
+                end = &furthest.end;
+            }
+            assert!(reach.end.compare(end).is_eq());
             assert!(marks.iter().any(|mark| Arc::ptr_eq(mark, furthest)));
             assert!(!marks.iter().any(|mark| furthest.end.precedes(&mark.end)));
+        }
+    }
+
+    /// Call this after a chunk was changed, split or removed.
+    fn update_reach(&mut self, changed: usize) {
+        for index in changed..self.chunks.len() {
+            let mut reach = &self.chunks[index].furthest;
+            if index > 0 && reach.end.precedes(&self.chunks[index - 1].reach.end) {
+                reach = &self.chunks[index - 1].reach;
+            }
+            if index > changed + 1 && Arc::ptr_eq(reach, &self.chunks[index].reach) {
+                break;
+            }
+            self.chunks[index].reach = Arc::clone(reach);
         }
     }
 
@@ -101,6 +132,7 @@ impl MarkIndex {
         let mut chunk = Chunk {
             marks: Vec::new(),
             furthest: Arc::clone(first),
+            reach: Arc::clone(first),
         };
         for mark in marks {
             chunk.insert(chunk.marks.len(), mark);

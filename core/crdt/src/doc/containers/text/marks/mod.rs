@@ -12,6 +12,7 @@ mod api;
 pub(in crate::doc) mod attributes;
 mod history;
 mod index;
+mod lines;
 mod mark;
 mod view;
 mod write;
@@ -37,6 +38,12 @@ use crate::{Dot, Live, Micros, Path};
 pub(in crate::doc) struct Marks {
     /// Derived from the store. No index is empty.
     by_text: ByPath<MarkIndex>,
+    /// The same marks under their text and name, so that an edit does not visit those of other names. Only writing
+    /// needs this, so it is empty until then.
+    by_name: ByPath<MarkIndex>,
+    is_indexed_by_name: bool,
+    /// The texts whose lines are blocks.
+    block_texts: Vec<Path>,
     configured: Vec<(String, Expand)>,
     /// The marks that the last keystroke wrote.
     typed: Vec<MarkId>,
@@ -53,12 +60,22 @@ impl Marks {
 
     pub(in crate::doc) fn clear_index(&mut self) {
         self.by_text = ByPath::default();
+        self.by_name = ByPath::default();
     }
 
     pub(in crate::doc) fn check_invariants(&self, rebuilt: &Self) {
         for side in [self, rebuilt] {
             for (text, _) in side.by_text.under(&Path::root()) {
                 self.of(text).check_invariants(rebuilt.of(text));
+            }
+        }
+        if self.is_indexed_by_name {
+            let mut rebuilt = rebuilt.clone();
+            rebuilt.index_by_name();
+            for side in [self, &rebuilt] {
+                for (key, _) in side.by_name.under(&Path::root()) {
+                    self.named(key).check_invariants(rebuilt.named(key));
+                }
             }
         }
     }
@@ -77,6 +94,21 @@ impl Marks {
         self.by_text.get(text).unwrap_or(MarkIndex::EMPTY)
     }
 
+    fn named(&self, key: &Path) -> &MarkIndex {
+        self.by_name.get(key).unwrap_or(MarkIndex::EMPTY)
+    }
+
+    fn index_by_name(&mut self) {
+        if core::mem::replace(&mut self.is_indexed_by_name, true) {
+            return;
+        }
+        for (text, index) in self.by_text.under(&Path::root()) {
+            for mark in &index.all() {
+                update(&mut self.by_name, &key_of(text, &mark.name), mark, true);
+            }
+        }
+    }
+
     fn follow_mark(&mut self, event: Live<'_>, is_added: bool) {
         if let Some(text) = marked_text(event)
             && let Some(mark) = Mark::decode(&text, event)
@@ -86,14 +118,9 @@ impl Marks {
     }
 
     fn update(&mut self, text: &Path, mark: &Arc<Mark>, is_added: bool) {
-        let index = self.by_text.make(text.as_ref());
-        if is_added {
-            index.insert(mark);
-        } else {
-            index.remove(mark);
-        }
-        if index.is_empty() {
-            self.by_text.remove(text.as_ref());
+        update(&mut self.by_text, text, mark, is_added);
+        if self.is_indexed_by_name {
+            update(&mut self.by_name, &key_of(text, &mark.name), mark, is_added);
         }
     }
 
@@ -225,12 +252,29 @@ impl Doc {
     }
 
     fn formatter<'a>(&'a mut self, now: Micros, text: &'a Path) -> Formatter<'a> {
+        self.marks.index_by_name();
         Formatter {
             nonce: self.session_number(now),
             doc: self,
             now,
             text,
         }
+    }
+}
+
+fn key_of(text: &Path, name: &str) -> Path {
+    text.child(name.as_bytes())
+}
+
+fn update(indexes: &mut ByPath<MarkIndex>, key: &Path, mark: &Arc<Mark>, is_added: bool) {
+    let index = indexes.make(key.as_ref());
+    if is_added {
+        index.insert(mark);
+    } else {
+        index.remove(mark);
+    }
+    if index.is_empty() {
+        indexes.remove(key.as_ref());
     }
 }
 

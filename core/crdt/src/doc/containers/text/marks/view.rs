@@ -10,7 +10,7 @@ use super::index::MarkIndex;
 use super::mark::Mark;
 use crate::doc::json::text;
 use crate::doc::{Cursor, Stick, TextOp};
-use crate::text::{Gap, Sequence};
+use crate::text::{Gap, Piece, Sequence};
 
 /// Characters with marks. Ranges count UTF-16 code units, and lie within the text.
 #[derive(Clone, Copy)]
@@ -38,12 +38,14 @@ impl<'a> View<'a> {
         Cursor::at(self.characters, self.gap(index), stick)
     }
 
+    pub(super) fn pieces(self, range: &Range<usize>) -> Vec<Piece> {
+        self.characters
+            .range(self.gap(range.start), self.gap(range.end))
+    }
+
     pub(super) fn string(self, range: &Range<usize>) -> String {
         let mut string = String::new();
-        for piece in &self
-            .characters
-            .range(self.gap(range.start), self.gap(range.end))
-        {
+        for piece in &self.pieces(range) {
             string.push_str(text(&piece.text));
         }
         string
@@ -58,8 +60,23 @@ impl<'a> View<'a> {
         self.marks.overlapping(&start, &end)
     }
 
-    /// Divides a range wherever a mark starts or ends.
+    /// The marks that end at an index, and would expand over text that is typed there.
+    pub(super) fn ending_at(self, index: usize) -> Vec<Arc<Mark>> {
+        let end = self.cursor(index, Stick::Right);
+        let mut marks = self
+            .marks
+            .overlapping(&self.cursor(index, Stick::Left), &end);
+        marks.retain(|mark| !end.precedes(&mark.end));
+        marks
+    }
+
+    /// Divides a range wherever its attributes can change.
     pub(super) fn segments(self, range: &Range<usize>) -> Vec<Segment> {
+        self.divide(range, false)
+    }
+
+    /// Divides a range wherever a mark starts or ends. Only `is_complete` keeps the marks that cancel each other.
+    fn divide(self, range: &Range<usize>, is_complete: bool) -> Vec<Segment> {
         let mut segments = Vec::new();
         if range.is_empty() {
             return segments;
@@ -84,7 +101,9 @@ impl<'a> View<'a> {
         let mut start = range.start;
         while start < range.end {
             while let Some((mark, covered)) = next.take_if(|(_, covered)| covered.start <= start) {
-                covering.push((mark, covered.end));
+                if is_complete || !cancel(&mut covering, mark, covered.end) {
+                    covering.push((mark, covered.end));
+                }
                 next = waiting.next();
             }
             covering.retain(|&(_, end)| end > start);
@@ -127,19 +146,19 @@ impl<'a> View<'a> {
     /// Whether any character needs a mark. The search spreads from `near`, so that it reads little of a long one.
     pub(super) fn needs(self, mark: &Mark, near: usize) -> bool {
         let range = mark.range(self.characters);
+        let is_needed_in = |window: &Range<usize>| {
+            let segments = self.divide(window, true);
+            segments.iter().any(|segment| segment.needs(mark))
+        };
         // In a stack of marks with one end, each is needed only at its start.
-        if !range.is_empty() && self.at(range.start).needs(mark) {
+        if !range.is_empty() && is_needed_in(&(range.start..range.start + 1)) {
             return true;
         }
         let near = near.max(range.start).min(range.end);
         let mut reach = 4_usize;
         loop {
             let window = near - reach.min(near - range.start)..near + reach.min(range.end - near);
-            if self
-                .segments(&window)
-                .iter()
-                .any(|segment| segment.needs(mark))
-            {
+            if is_needed_in(&window) {
                 return true;
             }
             if window == range {
@@ -231,6 +250,19 @@ impl Segment {
         };
         counts && mark.has_value() || self.overwritten.iter().any(must_hide)
     }
+}
+
+/// If a `null` only hides all that is left of one covering mark, drops that mark and returns `true`.
+///
+/// Version 0.4.0 left such a pair for every name in an appended text, and each segment would list them all.
+fn cancel(covering: &mut Vec<(&Arc<Mark>, usize)>, null: &Mark, end: usize) -> bool {
+    let count = covering.len();
+    if let ([id], false) = (&null.overwrites[..], null.has_value()) {
+        // An overwritten mark still hides those that it overwrites.
+        covering
+            .retain(|(mark, last)| mark.id != *id || *last > end || !mark.overwrites.is_empty());
+    }
+    covering.len() < count
 }
 
 /// Appends an operation, and joins it with an equal neighbour.

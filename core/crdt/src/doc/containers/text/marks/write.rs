@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::attributes::{Attributes, NULL};
+use super::key_of;
 use super::mark::Mark;
 use super::view::{Segment, View, units};
 use crate::doc::notes::NONE;
@@ -44,8 +45,13 @@ impl Formatter<'_> {
         let mut attributes = Attributes::new();
         if index > 0 {
             for mark in &self.view().at(index - 1).shown() {
-                let is_shared =
-                    || self.view().at(range.end).attributes().value(&mark.name) == mark.value;
+                let is_shared = || {
+                    self.view_of(&mark.name)
+                        .at(range.end)
+                        .attributes()
+                        .value(&mark.name)
+                        == mark.value
+                };
                 if !mark.is_isolated && (self.doc.marks.expands(&mark.name) || is_shared()) {
                     attributes.set(&mark.name, &mark.value);
                 }
@@ -65,7 +71,8 @@ impl Formatter<'_> {
         for (index, span) in spans.iter().enumerate() {
             // A surrogate pair has two units.
             let is_keystroke = span.is_inserted && span.range.len() <= 2 && spans.len() == 1;
-            for (name, value) in self.change_for(span).iter() {
+            let change = self.change_for(span);
+            for (name, value) in change.iter() {
                 if span.is_isolated {
                     for index in span.range.clone() {
                         self.set(&(index..index + 1), name, value, true)?;
@@ -80,7 +87,10 @@ impl Formatter<'_> {
                 if let Some(id) = written.filter(|_| is_keystroke) {
                     self.doc.marks.typed.push(id);
                 }
-                self.flatten(range.end, name)?;
+                self.flatten(range.end, name, DEEPEST)?;
+            }
+            if span.is_inserted && !change.is_empty() {
+                self.flatten_ended(span.range.end)?;
             }
         }
         Ok(())
@@ -95,7 +105,8 @@ impl Formatter<'_> {
         let mut checked = 0;
         while let Some(mark) = marks.get(checked).cloned() {
             checked += 1;
-            if !self.doc.has_mark(self.text, mark.id) || self.view().needs(&mark, near) {
+            if !self.doc.has_mark(self.text, mark.id) || self.view_of(&mark.name).needs(&mark, near)
+            {
                 continue;
             }
             self.remove(mark.id)?;
@@ -128,14 +139,26 @@ impl Formatter<'_> {
         self.doc.view(self.text)
     }
 
+    /// The text with only the marks of one name.
+    fn view_of(&self, name: &str) -> View<'_> {
+        let marks = self.doc.marks.named(&key_of(self.text, name));
+        self.view().with(marks)
+    }
+
     /// The attributes that are wrong for any character of a span, with their right values.
     fn change_for(&self, span: &Span<'_>) -> Attributes {
         let mut change = Attributes::new();
-        for segment in &self.view().segments(&span.range) {
-            for (name, value) in segment.attributes().change_to(span.attributes).iter() {
-                if span.wants(name, value) {
+        if !span.is_inserted {
+            for (name, value) in span.attributes.iter() {
+                if !self.view_of(name).shows(&span.range, name, value) {
                     change.set(name, value);
                 }
+            }
+            return change;
+        }
+        for segment in &self.view().segments(&span.range) {
+            for (name, value) in segment.attributes().change_to(span.attributes).iter() {
+                change.set(name, value);
             }
         }
         change
@@ -143,15 +166,11 @@ impl Formatter<'_> {
 
     /// Where a keystroke's mark starts. It replaces that of the previous keystroke, so that a typed link has one mark.
     fn start_of_typing(&self, index: usize, name: &str, value: &str, typed: &[MarkId]) -> usize {
-        let view = self.view();
+        let view = self.view_of(name);
         for mark in &view.at(index.saturating_sub(1)).shown() {
             let range = mark.range(view.characters);
             // Another user may have reformatted a part since.
-            if typed.contains(&mark.id)
-                && mark.name == name
-                && range.end == index
-                && view.shows(&range, name, value)
-            {
+            if typed.contains(&mark.id) && range.end == index && view.shows(&range, name, value) {
                 return range.start;
             }
         }
@@ -166,7 +185,7 @@ impl Formatter<'_> {
         value: &str,
         is_isolated: bool,
     ) -> Result<Option<MarkId>, DocError> {
-        if self.view().shows(range, name, value) {
+        if self.view_of(name).shows(range, name, value) {
             return Ok(None);
         }
         let (start, end) = match (is_isolated, self.doc.marks.expands(name)) {
@@ -192,7 +211,7 @@ impl Formatter<'_> {
         // A mark lists only the marks that outlast its edit. The draft takes its place in the index to find them.
         self.doc.marks.update(self.text, &draft, true);
         let collected = self.collect(overwritten, range.start);
-        let is_needed = draft.has_value() || self.view().needs(&draft, range.start);
+        let is_needed = draft.has_value() || self.view_of(name).needs(&draft, range.start);
         self.doc.marks.update(self.text, &draft, false);
         collected?;
         if !is_needed {
@@ -213,18 +232,13 @@ impl Formatter<'_> {
     ///
     /// Text that is appended in alternating formats lies inside all earlier expanding marks, and each new mark would
     /// list them all. The replacements win over a concurrent removal, so shallow stacks stay as they are.
-    fn flatten(&mut self, index: usize, name: &str) -> Result<(), DocError> {
-        let view = self.view();
-        let end = view.cursor(index, Stick::Right);
-        let mut stack = Vec::new();
-        for mark in &self.named(&view.cursor(index, Stick::Left), &end, name) {
-            if !end.precedes(&mark.end) {
-                stack.push(Arc::clone(mark));
-            }
-        }
-        if stack.len() < DEEPEST {
+    fn flatten(&mut self, index: usize, name: &str, depth: usize) -> Result<(), DocError> {
+        let view = self.view_of(name);
+        let stack = view.ending_at(index);
+        if stack.len() < depth {
             return Ok(());
         }
+        let end = view.cursor(index, Stick::Right);
         let mut start = stack[0].start.index(view.characters);
         let segments = view.segments(&(start..index));
         for mark in &stack {
@@ -246,10 +260,26 @@ impl Formatter<'_> {
         self.collect(self.named(&stack[0].start, &end, name), index)
     }
 
+    /// Flattens the attributes that were removed again before an index, once there are many.
+    ///
+    /// Each leaves a value and a `null` that cover all text that is appended later.
+    fn flatten_ended(&mut self, index: usize) -> Result<(), DocError> {
+        let mut ended = Attributes::new();
+        for mark in &self.view().ending_at(index) {
+            if !mark.has_value() && self.view_of(&mark.name).ending_at(index).len() > 1 {
+                ended.set(&mark.name, NULL);
+            }
+        }
+        if ended.iter().count() >= DEEPEST {
+            for (name, _) in ended.iter() {
+                self.flatten(index, name, 1)?;
+            }
+        }
+        Ok(())
+    }
+
     fn named(&self, start: &Cursor, end: &Cursor, name: &str) -> Vec<Arc<Mark>> {
-        let mut marks = self.view().marks.overlapping(start, end);
-        marks.retain(|mark| mark.name == name);
-        marks
+        self.view_of(name).marks.overlapping(start, end)
     }
 }
 
