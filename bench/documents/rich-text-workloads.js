@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { joinBackward, selectTextblockStart, splitBlock, toggleMark } from "prosemirror-commands";
 import { EditorState, TextSelection } from "prosemirror-state";
 
-import { doc, h2, li, marked, p, schema, ul } from "../../npm/consumers/editors/rich-text/kit.js";
+import { doc, h2, li, marked, p, row, schema, table, ul } from "../../npm/consumers/editors/rich-text/kit.js";
 import { Typist } from "../../npm/consumers/editors/rich-text/random.js";
 import { SCENARIOS, play } from "../../npm/consumers/editors/rich-text/scenarios.js";
 import { cpuTime, cpuTimeSince, generator, mean, median } from "./measure.js";
@@ -35,16 +35,17 @@ export function merges(libraries) {
 
 export async function costs(libraries) {
   const columns = libraries.map(() => ({}));
-  for (const pages of [10, 100]) {
-    const replicas = libraries.map((library) => library.create(article(pages)));
+  const articles = { "10 pages": article(10), "100 pages": article(100), "100 pages with tables": article(100, true) };
+  for (const [title, node] of Object.entries(articles)) {
+    const replicas = libraries.map((library) => library.create(node));
     const rounds = await inTurn(Array(ROUNDS).keys(), (round) =>
       inTurn(libraries.entries(), ([index, library]) => session(library, library.save(replicas[index]), round)),
     );
     columns.forEach((column, index) => {
-      for (const row in rounds[0][index]) {
-        column[`${pages} pages: ${row}`] = Number(median(rounds.map((round) => round[index][row])).toPrecision(2));
+      for (const name in rounds[0][index]) {
+        column[`${title}: ${name}`] = Number(median(rounds.map((round) => round[index][name])).toPrecision(2));
       }
-      column[`${pages} pages: saved; smallest, kB`] = sizes(libraries[index], replicas[index]);
+      column[`${title}: saved; smallest, kB`] = sizes(libraries[index], replicas[index]);
     });
   }
   return columns;
@@ -167,14 +168,16 @@ function selectAnywhere({ state, dispatch }, random, length) {
 }
 
 /** A page has 2,990 characters and 21 marks: two for its heading, four for its list, and 15 in five paragraphs. */
-function article(pages) {
+function article(pages, hasTables) {
   const random = generator(1);
   const words = (length) => prose(random, length);
   const link = () => marked(words(15), "link", { href: `https://example.com/${random(10_000)}` });
   const paragraph = () =>
     p(words(120), marked(words(15)), words(120), marked(words(15), "em"), words(120), link(), words(123));
   const list = () => ul(...Array.from({ length: 4 }, () => li(words(80))));
-  const page = () => [h2(words(30)), ...Array.from({ length: 5 }, paragraph), list()];
+  const cells = () => Array.from({ length: 4 }, () => words(12));
+  const tables = () => (hasTables ? [table(...Array.from({ length: 5 }, () => row(...cells())))] : []);
+  const page = () => [h2(words(30)), ...Array.from({ length: 5 }, paragraph), list(), ...tables()];
   return doc(...Array.from({ length: pages }, page).flat());
 }
 

@@ -1,19 +1,28 @@
 // `quorate/prosemirror`: collaborative rich text for ProseMirror. A whole document is one formatted text.
 
+import { Node } from "prosemirror-model";
+
+import { locate } from "../doc/container.js";
 import { shownType } from "../doc/values.js";
 import { QuorateError } from "../error.js";
 import { checkArguments } from "./binding.js";
+import { positionAt } from "./rich-text/boxes.js";
 import { createPlugin, revert } from "./rich-text/plugin.js";
+import { relate } from "./rich-text/positions.js";
 import { Reader } from "./rich-text/reader.js";
 import { key } from "./rich-text/sync.js";
-import { configureMarks, deltaToNode } from "./rich-text/writer.js";
+import { configureText, deltasToNode } from "./rich-text/writer.js";
 import { checkSelectionOptions } from "./selections.js";
 
-/** @import { Node, Schema } from "prosemirror-model" */
+/** @import { Schema } from "prosemirror-model" */
 /** @import { EditorState, Plugin, Transaction } from "prosemirror-state" */
 /** @import { SharedText } from "../doc/text.js" */
 
 /** @typedef {import("./selections.js").SelectionOptions & import("./binding.js").UndoOptions} CollaborateOptions */
+
+if (!("children" in Node.prototype)) {
+  console.warn("quorate/prosemirror: this version of prosemirror-model is not supported. Upgrade it to 1.24 or later.");
+}
 
 /**
  * Returns a plugin that keeps an editor equal to a text. The text replaces the editor's contents within a microtask.
@@ -75,19 +84,58 @@ export function readNode(text, schema) {
 }
 
 /**
- * Replaces the contents of a text by a document, as one step. An equal document writes nothing.
+ * Makes a text show a document, as one step. It writes only the difference, so concurrent edits stay in place.
  *
  * @param {SharedText} text
  * @param {Node} node
  */
 export function writeNode(text, node) {
-  checkArguments(text, {});
-  const schema = node?.type?.schema;
-  if (!schema || node.type !== schema.topNodeType) {
-    throw new QuorateError("bad-argument", "expected the top node of a document; convert JSON by schema.nodeFromJSON");
-  }
+  const schema = schemaOf(text, node);
   const reader = new Reader(schema, text.toDelta());
   if (reader.root.node.eq(node)) return;
-  configureMarks(text, schema);
-  text.applyDelta(deltaToNode(reader, node));
+  locate(text).session.transact(() => {
+    configureText(text, schema);
+    for (const delta of deltasToNode(reader, node)) text.applyDelta(delta);
+  });
+}
+
+/**
+ * Returns a cursor for a position. It is a string that keeps its place through edits, on every replica.
+ *
+ * @param {SharedText} text
+ * @param {Node} node An editor's document, or a result of `readNode`.
+ * @param {number} position
+ * @param {"left" | "right"} [stick] The neighbour that it stays with when text is inserted at its place.
+ * @returns {string}
+ */
+export function toCursor(text, node, position, stick = "right") {
+  schemaOf(text, node);
+  if (!Number.isInteger(position) || position < 0 || position > node.content.size) {
+    throw new QuorateError("bad-argument", `the position must be an integer from 0 to ${node.content.size}`);
+  }
+  const { reader, mapping } = relate(text, node);
+  return text.cursor(reader.indexAt(mapping.invert().map(position, stick === "left" ? -1 : 1)), stick);
+}
+
+/**
+ * Returns the position of a cursor in a document.
+ *
+ * @param {SharedText} text
+ * @param {Node} node An editor's document, or a result of `readNode`.
+ * @param {string} cursor
+ * @returns {number}
+ */
+export function toPosition(text, node, cursor) {
+  schemaOf(text, node);
+  const { reader, mapping } = relate(text, node);
+  const index = text.resolve(cursor);
+  return mapping.map(positionAt(reader.root, index), cursor === text.cursor(index, "left") ? -1 : 1);
+}
+
+/** Also checks both arguments. @param {SharedText} text @param {Node} node */
+function schemaOf(text, node) {
+  checkArguments(text, {});
+  const schema = node?.type?.schema;
+  if (schema && node.type === schema.topNodeType) return schema;
+  throw new QuorateError("bad-argument", "expected the top node of a document; convert JSON by schema.nodeFromJSON");
 }

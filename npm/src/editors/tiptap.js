@@ -1,9 +1,9 @@
 // `quorate/tiptap`: the ProseMirror binding as a Tiptap extension.
 
 import { Extension } from "@tiptap/core";
-import { Plugin } from "prosemirror-state";
 
 import { collaborate, redo, undo } from "./prosemirror.js";
+import { adaptEditor, createAdapter } from "./tiptap-adapter.js";
 
 /** @typedef {import("./tiptap-types.js").CollaborationOptions} CollaborationOptions */
 
@@ -19,13 +19,17 @@ export const Collaboration = Extension.create({
   // The undo keys come before those of other extensions.
   priority: 1000,
 
+  onBeforeCreate() {
+    adaptEditor(this.editor);
+  },
+
   addCommands() {
     return this.options.undo === false ? {} : { undo: () => commandOf(undo), redo: () => commandOf(redo) };
   },
 
   addProseMirrorPlugins() {
     const { text, ...options } = this.options;
-    return [collaborate(text, options), new Plugin({ filterTransaction: deferTrailingNode })];
+    return [collaborate(text, options), createAdapter(this.editor)];
   },
 });
 
@@ -36,14 +40,4 @@ function commandOf(command) {
     if (dispatch) tr.setMeta("preventDispatch", true);
     return command(state, dispatch);
   };
-}
-
-/**
- * StarterKit appends a last paragraph after any transaction, so merely focusing an editor would write.
- *
- * @param {import("prosemirror-state").Transaction} transaction
- */
-function deferTrailingNode(transaction) {
-  if (!transaction.docChanged) transaction.setMeta("skipTrailingNode", true);
-  return true;
 }

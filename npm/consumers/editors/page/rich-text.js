@@ -56,6 +56,12 @@ export const richText = {
   },
 
   select: (from, to = from) => editors[0].commands.setTextSelection({ from, to }),
+  selectNode: (position) => editors[0].commands.setNodeSelection(position),
+  isDragging: () => eventually(() => Boolean(editors[0].view.dragging), true),
+  pointAt(position) {
+    const { left, top, bottom } = editors[0].view.coordsAtPos(position);
+    return [left, (top + bottom) / 2];
+  },
   hasSelected: (expected) => eventually(() => `${getSelection()}`, expected),
   hasCaret: () => eventually(() => document.querySelector("#pane0 .ProseMirror-remoteName")?.textContent, "User 1"),
   hasText: (part) => eventually(() => editors[0].getText().includes(part), true),

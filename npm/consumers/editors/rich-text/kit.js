@@ -54,6 +54,12 @@ export function createView(schema, plugins, props) {
   return new EditorView(null, { state, handleScrollToSelection: () => true, ...props });
 }
 
+/** Drops transactions, as an application that delays them does. Returns a function that ends this. */
+export function holdBack(view, isHeld) {
+  view.setProps({ dispatchTransaction: (tr) => isHeld(tr) || view.updateState(view.state.apply(tr)) });
+  return () => view.setProps({ dispatchTransaction: undefined });
+}
+
 /** Selects a string, or puts the caret at the `|` in it. */
 export function select(view, pattern) {
   const { doc, tr } = view.state;
@@ -79,3 +85,12 @@ export function edit(view, pattern, ...actions) {
 
 /** Makes a command of a function that changes a transaction. */
 export const command = (change) => (state, dispatch) => dispatch(change(state.tr, state.selection));
+
+/** The nodes that pass a test, with their positions. */
+export function find(root, test) {
+  const found = [];
+  root.descendants((node, position) => void (test(node) && found.push({ node, position })));
+  return found;
+}
+
+export const linesOf = (root) => find(root, (node) => node.isTextblock).map(({ node }) => node.textContent);

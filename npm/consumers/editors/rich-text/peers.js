@@ -36,7 +36,7 @@ export async function openPeers(node, { schemas = [schema, schema], seed = 0, op
 }
 
 /** A replica's ID is random, and orders concurrent edits. */
-function seededDoc(seed) {
+export function seededDoc(seed) {
   crypto.getRandomValues = (array) => {
     const bytes = createHash("sha512").update(`${seed}`).digest();
     bytes.copy(new Uint8Array(array.buffer, array.byteOffset, array.byteLength));

@@ -2,7 +2,7 @@
 
 import { joinBackward, setBlockType, splitBlock, toggleMark, wrapIn } from "prosemirror-commands";
 import { sinkListItem, splitListItem, wrapInList } from "prosemirror-schema-list";
-import { addColumnAfter, addRowAfter, deleteRow } from "prosemirror-tables";
+import { addColumnAfter, addRowAfter, deleteColumn, deleteRow } from "prosemirror-tables";
 
 import { code, command, doc, edit, h2, image, li, marked, ol, olderSchema, p, quote, row } from "./kit.js";
 import { schema, table, ul } from "./kit.js";
@@ -36,13 +36,7 @@ export const SCENARIOS = {
   "Code block; bold": [TWO, ["cd", setBlockType(nodes.code_block)], ["cd", bold], [doc("ab", code("cd"))]],
   "Delete a paragraph; type in it": [TWO, ["ab", remove], ["a|b", "X"], [doc("X", "cd")], [doc("Xcd")]],
   "New paragraph; append to the previous": [TWO, ["ab|", splitBlock, "Y"], ["ab|", "X"], [doc("abX", "Y", "cd")]],
-  "New paragraph; prepend to the next": [
-    TWO,
-    ["ab|", splitBlock, "Y"],
-    ["|cd", "X"],
-    [doc("ab", "Y", "Xcd")],
-    [doc("ab", "XY", "cd")],
-  ],
+  "New paragraph; prepend to the next": [TWO, ["ab|", splitBlock, "Y"], ["|cd", "X"], [doc("ab", "Y", "Xcd")]],
   "Number a list; add an item": [
     LIST,
     ["ab", number],
@@ -67,12 +61,13 @@ export const SCENARIOS = {
     [doc(table(row("a", "", "b"), row("", "X", ""), row("c", "", "d")))],
   ],
   "Delete a row; add a column": [TABLE, ["a", deleteRow], ["a", addColumnAfter], [doc(table(row("c", "", "d")))]],
-  "Delete a row; type in it": [
-    TABLE,
-    ["a", deleteRow],
-    ["a|", "X"],
-    [doc(table(row("X", ""), row("c", "d")))],
-    [doc(table(row("Xc", "d")))],
+  "Delete a row; type in it": [TABLE, ["a", deleteRow], ["a|", "X"], [doc(table(row("X", ""), row("c", "d")))]],
+  "Delete a column; type in it": [TABLE, ["a", deleteColumn], ["c|", "X"], [doc(table(row("", "b"), row("X", "d")))]],
+  "Replace the contents; type": [
+    doc("ab", "cd", "ef"),
+    ["", command((tr) => tr.replaceWith(0, tr.doc.content.size, doc("gh", "cd", "ij").content))],
+    ["c|d", "X"],
+    [doc("gh", "cXd", "ij")],
   ],
   "Edit with an older schema": [newer("fg"), [], ["f|g", "X"], [newer("fXg")], [], olderSchema],
 };

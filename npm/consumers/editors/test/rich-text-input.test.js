@@ -46,3 +46,20 @@ test("a composition outlasts the deletion of its paragraph", async () => {
   await ime.commit("日本");
   await call("show", 'paragraph("日本cd")');
 });
+
+test("a dragged block takes along the remote typing in it, and the other user's caret", async () => {
+  const call = await openRichText(page, "first line\nsecond\nthird\n", 1);
+  await call("selectNode", 0);
+  await tab.mouse.move(...(await call("pointAt", 8)));
+  await tab.mouse.down();
+  await tab.mouse.move(...(await call("pointAt", 16)), { steps: 5 });
+  await call("isDragging");
+  await call("remote", "insertContentAt", 6, " long");
+  await tab.mouse.move(...(await call("pointAt", 31)), { steps: 5 });
+  await tab.mouse.up();
+  await call("show", 'paragraph("second"), paragraph("third"), paragraph("first long line")');
+  await call("remote", "insertContent", "er");
+  await call("select", 1);
+  await page.type("the ");
+  await call("show", 'paragraph("the second"), paragraph("third"), paragraph("first longer line")');
+});

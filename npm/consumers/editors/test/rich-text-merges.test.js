@@ -3,11 +3,10 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 
-import { Plugin } from "prosemirror-state";
 import { fixTables } from "prosemirror-tables";
 import { isRemote, readNode, redo, undo } from "quorate/prosemirror";
 
-import { olderSchema, schema } from "../rich-text/kit.js";
+import { holdBack, olderSchema, schema } from "../rich-text/kit.js";
 import { openPeers } from "../rich-text/peers.js";
 import { Typist, lettersOf } from "../rich-text/random.js";
 import { SCENARIOS, play } from "../rich-text/scenarios.js";
@@ -34,8 +33,6 @@ function outline(node) {
   return `${node.type.name}(${node.children.map(outline)})`.replace(/(,?table_(cell|header)\(""\))+\)$/, ")");
 }
 
-const blocker = new Plugin({ filterTransaction: (transaction) => !isRemote(transaction) });
-
 async function run(seed, { hasObjects, hasUndo, lags, third = schema }, prunes) {
   const typist = new Typist(seed, hasObjects);
   const settings = { schemas: [schema, schema, third], seed, options: () => ({ groupWithin: 0 }) };
@@ -54,10 +51,11 @@ async function run(seed, { hasObjects, hasUndo, lags, third = schema }, prunes) 
     if (action === 0) send((peer + 1 + typist.below(2)) % 3, peer);
     else if (lags) {
       const { plugins } = view.state;
-      view.updateState(view.state.reconfigure({ plugins: [...plugins, blocker] }));
+      const release = holdBack(view, isRemote);
       send((peer + 1) % 3, peer);
       typist.act(view);
       typist.act(view);
+      release();
       view.updateState(view.state.reconfigure({ plugins }));
       await null;
     } else if (hasUndo && action === 1) {

@@ -14,7 +14,8 @@ import { Doc, shared } from "quorate";
 import { collaborate, isRemote, readNode, redo, undo, writeNode } from "quorate/prosemirror";
 import { Collaboration } from "quorate/tiptap";
 
-import { command, createView, doc, edit, h2, li, marked, p, row, rule, schema, table, ul } from "../rich-text/kit.js";
+import { command, createView, doc, edit, h2, holdBack, li } from "../rich-text/kit.js";
+import { marked, p, row, rule, schema, table, ul } from "../rich-text/kit.js";
 import { openPeers } from "../rich-text/peers.js";
 
 const bold = toggleMark(schema.marks.strong);
@@ -184,11 +185,10 @@ test("edits of a view that lags behind the text are kept", async () => {
     texts[0].insert(0, "1\n");
     edit(view, "a|b", "X");
   });
-  let isBlocked = true;
-  addPlugin(view, { filterTransaction: (transaction) => !(isBlocked && isRemote(transaction)) });
+  const release = holdBack(view, isRemote);
   texts[0].insert(0, "2\n");
   edit(view, "X|", "Y");
-  isBlocked = false;
+  release();
   const stop = texts[0].on(() => {
     stop();
     edit(view, "", "\ud83d", "\ude00");

@@ -14,6 +14,7 @@ import {
   paragraphOf,
   typeNamed,
 } from "./encoding.js";
+import { OVERRIDE, writeOverrides } from "./overrides.js";
 
 /** @import { Fields } from "./data.js" */
 /** @import { Marker } from "./lines.js" */
@@ -78,8 +79,11 @@ export function markerAttributes(token, previous) {
   const parents = marker?.parents.some(({ type }) => !type)
     ? amidUnknown(token, frames, marker, marker !== previous)
     : frames.map((frame) => parentOf(token, frame));
-  const own = pick(attributes, (name) => name !== "$parents" && name !== "$doc");
-  return parents.length > 0 ? { ...own, $parents: parents } : own;
+  const own = pick(attributes, (name) => {
+    if (!name.startsWith(OVERRIDE)) return name !== "$parents" && name !== "$doc";
+    return !typeNamed(node.type.schema, name.split(":")[1]);
+  });
+  return parents.length > 0 ? writeOverrides(token, { ...own, $parents: parents }) : own;
 }
 
 /** @param {Token | undefined} template @param {Fields} wanted @param {Token["node"]["type"]} type */

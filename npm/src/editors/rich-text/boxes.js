@@ -27,6 +27,8 @@ export class Box {
   hasOpeningFence = false;
   /** Whether its place or shape differs from what the text says. */
   isFitted = false;
+  /** Whether it is a deleted row, or a cell of a deleted column, that is shown because someone typed there. */
+  isRevived = false;
 
   /** @param {Node} node */
   constructor(node) {
@@ -55,6 +57,7 @@ export class Box {
     box.stored = this.stored;
     box.hasOpeningFence = this.hasOpeningFence;
     box.isFitted = this.isFitted;
+    box.isRevived = this.isRevived;
     return box;
   }
 
@@ -125,6 +128,8 @@ export function blockOf(root, /** @type {number} */ index) {
       const { first, node } = at(children, child);
       // Text before a leaf block shares its line, and gets the caret.
       if (first && line && index < first.start + (first === line ? line.length : 0)) break;
+      // So does stray text, which has no newline.
+      if (first?.followsStray && line && index === first.start) break;
       if (first) {
         found = child;
         line = first;

@@ -1,8 +1,9 @@
 // Compares two sequences.
 
-import { at } from "./data.js";
+import { at, search } from "./data.js";
 
 /** @typedef {{ from: number, to: number, start: number, end: number }} Hunk An old range, and its replacement. */
+/** @typedef {[old: number, now: number]} Pair The indices of one item in both sequences. */
 
 /** Sequences that need more insertions and deletions get a single hunk. The search is quadratic in this number. */
 const DISTANCE_MAX = 400;
@@ -59,4 +60,60 @@ export function hunksBetween(old, now, isSame) {
     }
   }
   return [whole];
+}
+
+/** Like `hunksBetween`, but a long difference is divided at the strings that occur once. @returns {Hunk[]} */
+export function hunksOfStrings(/** @type {string[]} */ old, /** @type {string[]} */ now) {
+  const anchors = old.length + now.length > DISTANCE_MAX ? anchorsBetween(old, now, (string) => [string]) : [];
+  return gapsAround(anchors, old.length, now.length).flatMap(({ from, to, start, end }) =>
+    hunksBetween(old.slice(from, to), now.slice(start, end), Object.is).map((hunk) => moveHunk(hunk, from, start)),
+  );
+}
+
+/** @param {Hunk} hunk @param {number} oldOffset @param {number} newOffset */
+export function moveHunk({ from, to, start, end }, oldOffset, newOffset) {
+  return { from: oldOffset + from, to: oldOffset + to, start: newOffset + start, end: newOffset + end };
+}
+
+/**
+ * The longest ascending series of pairs that share a key which no other item has, as in patience diff.
+ *
+ * @template T
+ * @param {T[]} old @param {T[]} now @param {(item: T) => Iterable<string>} keysOf
+ */
+export function anchorsBetween(old, now, keysOf) {
+  const [olds, news] = [ownersOf(old, keysOf), ownersOf(now, keysOf)];
+  /** @typedef {{ from: number, start: number, previous?: Series }} Series */
+  /** For each length, the series that ends earliest. @type {Series[]} */
+  const best = [{ from: -1, start: -1 }];
+  let last = -1;
+  for (const [key, from] of olds) {
+    const start = news.get(key) ?? -1;
+    if (from <= last || start < 0) continue;
+    const length = search(best, start - 1);
+    best[length + 1] = { from, start, previous: at(best, length) };
+    last = from;
+  }
+  /** @type {Pair[]} */
+  const pairs = [];
+  for (let series = best.at(-1); series?.previous; series = series.previous) pairs.push([series.from, series.start]);
+  return pairs.reverse();
+}
+
+/** The ranges before, between and after ascending pairs. @param {Pair[]} pairs @returns {Hunk[]} */
+export function gapsAround(pairs, /** @type {number} */ oldLength, /** @type {number} */ newLength) {
+  return pairs.concat([[oldLength, newLength]]).map(([to, end], index) => {
+    const [old, now] = pairs[index - 1] ?? [-1, -1];
+    return { from: old + 1, to, start: now + 1, end };
+  });
+}
+
+/** For each key, its item's index, or -1 if it has several. @template T @param {T[]} items */
+function ownersOf(items, /** @type {(item: T) => Iterable<string>} */ keysOf) {
+  /** @type {Map<string, number>} */
+  const owners = new Map();
+  items.forEach((item, index) => {
+    for (const key of keysOf(item)) owners.set(key, owners.has(key) ? -1 : index);
+  });
+  return owners;
 }

@@ -6,7 +6,7 @@ import { Box } from "./boxes.js";
 import { at } from "./data.js";
 import { decodeBlock, isContainer, paragraphOf, typeNamed, withInline } from "./encoding.js";
 import { isContent, runsOf } from "./lines.js";
-import { fitRows } from "./tables.js";
+import { fitRows, reviveColumns } from "./tables.js";
 
 /** @import { Node, NodeType, Schema } from "prosemirror-model" */
 /** @import { Line, Marker } from "./lines.js" */
@@ -48,7 +48,7 @@ export function fit(container, boxes) {
   const content = new Content(type);
   for (const box of boxes) content.add(box);
   if (!content.finish()) return boxes.map((box) => box.fitted());
-  const children = type.spec.tableRole === "table" ? fitRows(content.children) : content.children;
+  const children = type.spec.tableRole === "table" ? fitRows(reviveColumns(content.children)) : content.children;
   if (!children) return boxes.flatMap(blocksOf);
   return [container.withChildren(children), ...content.overflow];
 }

@@ -12,10 +12,11 @@ import { DEPTH_MAX, OBJECT, decodeParents, isAlwaysFenced, isFence } from "./enc
 /** @import { Group } from "./reader.js" */
 
 /**
- * The characters up to and including a newline. The last line has no newline, and is usually empty. All text of a line
- * belongs to its block, even if concurrent edits have left some before a fence.
+ * The characters up to and including a newline. The last line has no newline, and is usually empty.
  *
- * @typedef {{ start: number, length: number, runs: Run[], markers: Marker[] }} Line
+ * Text before a fence is *stray*: it was typed in a block that someone else deleted. It is a line of its own.
+ *
+ * @typedef {{ start: number, length: number, runs: Run[], markers: Marker[], followsStray?: boolean }} Line
  */
 
 /** A fence or the end of a line. The markers alone determine the structure of a document. */
@@ -28,13 +29,16 @@ export class Marker {
   boxes;
   #storedParents;
 
-  /** @param {Schema} schema @param {Line} line @param {Run} [run] Missing at the end of the text. */
-  constructor(schema, line, run) {
+  /**
+   * @param {Schema} schema @param {Line} line @param {Run} [run] Missing at the end of a line without a newline.
+   * @param {Parent[]} [parents]
+   */
+  constructor(schema, line, run, parents = decodeParents(schema, run?.attributes?.$parents)) {
     this.line = line;
     this.offset = line.length;
     /** @type {Fields | undefined} */
     this.attributes = run?.attributes;
-    this.#storedParents = decodeParents(schema, this.attributes?.$parents);
+    this.#storedParents = parents;
     /** @type {Parent[]} */
     this.parents = this.#storedParents;
     this.knownParents = this.parents.filter(({ type }) => type);
@@ -106,6 +110,11 @@ export function splitLines(schema, runs) {
   for (const { insert: string, attributes } of runs) {
     for (const insert of string.match(/[^\n\ufffc]+|[^]/g) ?? []) {
       const run = { insert, attributes };
+      const fence = isFence(run) && line.runs.length > line.markers.length && new Marker(schema, line, run);
+      if (fence && fence.kind !== "foreign") {
+        line.markers.push(new Marker(schema, line, undefined, parentsBefore(fence)));
+        lines.push((line = { start: 0, length: 0, runs: [], markers: [], followsStray: true }));
+      }
       const last = line.runs.at(-1);
       const isText = insert !== "\n" && insert !== OBJECT;
       if (isText && last && last.insert !== OBJECT && isEqual(last.attributes, attributes)) last.insert += insert;
@@ -119,12 +128,20 @@ export function splitLines(schema, runs) {
   return lines;
 }
 
+/** The containers that are already open before a fence. @param {Marker} fence */
+function parentsBefore({ parents, kind }) {
+  const opened = parents.findIndex(({ isNew }, depth) => isNew || (kind === "open" && depth === parents.length - 1));
+  return opened < 0 ? parents : parents.slice(0, opened);
+}
+
 /** The ascending ranges of lines that a delta changes, with their new lines. @param {Schema} schema */
 export function replacements(schema, /** @type {Line[]} */ lines, /** @type {TextDelta} */ delta) {
   /** @type {{ from: number, to: number, index: number, parts: TextDelta }[]} */
   const ranges = [];
   for (const { from, to, part } of changesOf(delta)) {
-    const first = search(lines, from);
+    let first = search(lines, from);
+    // Stray text depends on the fence after it, so both are read together.
+    while (at(lines, first).followsStray) first--;
     let range = ranges.at(-1);
     if (!range || first >= range.to) {
       ranges.push((range = { from: first, to: first, index: at(lines, first).start, parts: [] }));
@@ -133,6 +150,7 @@ export function replacements(schema, /** @type {Line[]} */ lines, /** @type {Tex
     range.index = to;
     // Deleting a newline also changes the line after it.
     range.to = search(lines, part.retain ? to - 1 : to) + 1;
+    while (lines[range.to]?.followsStray) range.to++;
   }
   return ranges.map(({ from, to, parts }) => {
     const oldRuns = runsOf(lines.slice(from, to));

@@ -1,34 +1,12 @@
 // Decides which characters survive an edit. Text that is deleted and inserted again loses concurrent edits, so inline
 // tokens are paired first, and newlines and fences only where they fit between those.
 
-import { at, search } from "./data.js";
+import { at } from "./data.js";
 import { commonEnds } from "./diff.js";
+import { isCell } from "./lines.js";
 
-/** @import { StepMap } from "prosemirror-transform" */
+/** @import { Forward } from "./survivors.js" */
 /** @import { Token } from "./tokens.js" */
-
-/** @typedef {(position: number) => number} Forward Where the item after a position went, or -1 if it was replaced. */
-
-/** @param {StepMap[]} maps @returns {Forward} */
-export function forwardThrough(maps) {
-  // The ranges of the old document that are left, and how far each has moved.
-  let ranges = [{ start: 0, end: Infinity, shift: 0 }];
-  for (const map of maps) {
-    map.forEach((oldStart, oldEnd, from, newEnd) => {
-      const to = from + oldEnd - oldStart;
-      const left = [];
-      for (const { start, end, shift } of ranges) {
-        if (start + shift < from) left.push({ start, end: Math.min(end, from - shift), shift });
-        if (end + shift > to) left.push({ start: Math.max(start, to - shift), end, shift: shift + newEnd - to });
-      }
-      ranges = left;
-    });
-  }
-  return (position) => {
-    const { start, end, shift } = at(ranges, search(ranges, position));
-    return position >= start && position < end ? position + shift : -1;
-  };
-}
 
 /** Pairs characters and inline nodes. @param {Token[]} olds @param {Token[]} news @param {Forward} forward */
 export function matchInline(olds, news, forward) {
@@ -38,11 +16,17 @@ export function matchInline(olds, news, forward) {
     while (next < news.length && at(news, next).position < position) next++;
     if (news[next]?.position === position && isAlike(old, at(news, next))) pair(old, at(news, next));
   }
-  // Some commands replace content by a copy, as in merging cells or `setContent`. But a word that the user types over
-  // another is new, even if some letters agree.
+  // Some commands replace content by a copy, as in merging cells. But a word that the user types over another is
+  // new, even if some letters agree.
   for (const { removed, added } of gaps(olds, news)) {
-    const isCopy = removed.length === added.length && removed.every((old, index) => isAlike(old, at(added, index)));
-    if (isCopy || removed.every(({ block }) => block && forward(startOf(block)) < 0)) pairEnds(removed, added);
+    // Text that moves to another cell must not take the fences of its own along.
+    const source = cellOf(at(removed, 0));
+    if (source && ![-1, cellOf(at(added, 0))?.position].includes(forward(source.position))) continue;
+    // A split or a join can also drop or add a space.
+    const [core, copy] = [trimmed(removed), trimmed(added)];
+    if (isCopy(removed, added)) pairEnds(removed, added);
+    else if (isCopy(core, copy)) pairEnds(core, copy);
+    else if (removed.every(({ block }) => block && forward(startOf(block)) < 0)) pairEnds(removed, added);
   }
 }
 
@@ -85,6 +69,21 @@ export function matchBlocks(olds, news, forward) {
       frame.origin ??= moved.get(frame.position) ?? (former?.node.type === frame.node.type ? former : undefined);
     });
   }
+}
+
+/** @param {Token[]} olds @param {Token[]} news */
+function isCopy(olds, news) {
+  return olds.length === news.length && olds.every((old, index) => isAlike(old, at(news, index)));
+}
+
+/** @param {Token} token */
+function cellOf({ block }) {
+  return block?.frames.filter(({ node }) => isCell(node)).at(-1);
+}
+
+/** @param {Token[]} tokens */
+function trimmed(tokens) {
+  return tokens.slice(Number(tokens[0]?.string === " "), tokens.length - Number(tokens.at(-1)?.string === " "));
 }
 
 /** Pairs the tokens that are alike at both ends of two lists. @param {Token[]} olds @param {Token[]} news */

@@ -39,13 +39,18 @@ export function createPlugin(text, options) {
     key,
     views,
     state: field,
-    filterTransaction,
+    filterTransaction(transaction, state) {
+      if (!transaction.docChanged || transaction.getMeta(key)) return true;
+      // The state of an earlier plugin can already ask for the positions of cursors.
+      noteTransition(transaction, state);
+      return !followsRemote(state) && ![...views].some((view) => attachments.get(view)?.sync.refusesEdits(state));
+    },
     view(view) {
       const attachment = attach(view, { ...options, text, schema: view.state.schema });
       views.add(view);
       return {
         update(_, previous) {
-          if (previous?.doc !== view.state.doc) attachment.sync.update();
+          if (previous?.doc !== view.state.doc || attachment.sync.isStalled) attachment.sync.update();
           attachment.carets?.schedule();
         },
         destroy() {
@@ -84,8 +89,8 @@ export function revert(direction, state, isDryRun) {
 /** @type {StateField<State>} */
 const field = {
   init: () => ({ carets: DecorationSet.empty }),
-  apply(transaction, { carets }, { doc, selection }) {
-    if (transaction.doc !== doc) transitions.set(transaction.doc, { transaction, doc, selection });
+  apply(transaction, { carets }, state) {
+    noteTransition(transaction, state);
     return {
       carets: transaction.getMeta(key)?.carets ?? carets.map(transaction.mapping, transaction.doc),
       cause: (transaction.getMeta("appendedTransaction") ?? transaction).getMeta(key),
@@ -93,17 +98,21 @@ const field = {
   },
 };
 
+/** @param {Transaction} transaction @param {EditorState} state */
+function noteTransition(transaction, { doc, selection }) {
+  if (transaction.doc !== doc) transitions.set(transaction.doc, { transaction, doc, selection });
+}
+
 /**
- * Drops the edits that plugins append to the binding's transactions. Every editor would write the same repair, and then
- * repair the sum of those. ProseMirror labels a transaction as appended only after this filter, but an appended one
- * starts from a state that the view does not have yet.
+ * Whether an edit of this state is appended to one of the binding's transactions. Every editor would write the same
+ * repair, and then repair the sum of those. ProseMirror labels a transaction as appended only after the filters, but an
+ * appended one starts from a state that the view does not have yet.
  *
- * @param {Transaction} transaction @param {EditorState} state
+ * @param {EditorState} state
  */
-function filterTransaction(transaction, state) {
+function followsRemote(state) {
   const { cause } = key.getState(state);
-  if (!cause || !transaction.docChanged || transaction.getMeta(key)) return true;
-  return key.getState(cause.view.state)?.cause === cause;
+  return cause && key.getState(cause.view.state)?.cause !== cause;
 }
 
 /** @param {EditorView} view @param {Config} config */

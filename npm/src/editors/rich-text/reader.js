@@ -8,11 +8,12 @@ import { at, isEqual } from "./data.js";
 import { decodeMarks, instantiate, isFenced } from "./encoding.js";
 import { fit, readLine, textblock } from "./fitting.js";
 import { replacements, sharedDepth, splitLines } from "./lines.js";
-import { isDeletedRow } from "./tables.js";
+import { readOverrides } from "./overrides.js";
+import { hasRevived, isDeletedRow } from "./tables.js";
 
 /** @import { Schema } from "prosemirror-model" */
 /** @import { TextDelta } from "../../doc/text.js" */
-/** @import { Run } from "./encoding.js" */
+/** @import { Parent, Run } from "./encoding.js" */
 /** @import { Line, Marker } from "./lines.js" */
 
 /**
@@ -47,7 +48,8 @@ export class Reader {
 
   /** The stored attributes of the top node. @returns {unknown} */
   get topAttrs() {
-    return this.lines[0]?.markers.at(-1)?.attributes?.$doc;
+    const first = this.lines.find((_, number) => !this.lines[number + 1]?.followsStray);
+    return first?.markers.at(-1)?.attributes?.$doc;
   }
 
   /** @param {number} position */
@@ -168,7 +170,8 @@ function enclose(group, children) {
   const { first, last, depth } = group;
   const hasOpeningFence = first.kind === "open" && first.knownParents.length === depth;
   const carrier = hasOpeningFence ? first : attributeCarrier(group);
-  const stored = at(carrier.knownParents, depth - 1);
+  const carried = readOverrides(at(carrier.knownParents, depth - 1), carrier, depth);
+  const stored = hasOpeningFence ? carried : withLaterOverrides(carried, group);
   const node = stored.type && instantiate(stored.type, stored.attrs);
   if (!node) return children.map((child) => child.fitted());
   const container = new Box(node.mark(decodeMarks(node.type.schema, stored.marks)));
@@ -176,12 +179,14 @@ function enclose(group, children) {
   container.opener = first;
   container.hasOpeningFence = hasOpeningFence;
   // The writer must move the attributes to the first line when it rewrites their carrier.
-  container.isFitted = carrier !== first;
+  container.isFitted = carrier !== first || stored !== carried;
   if (last.kind === "close" && last.knownParents.length === depth) container.closer = last;
-  if ((children.length === 0 && !container.hasOpeningFence) || isDeletedRow(container, children)) return [];
+  // Two users who store the same revived cell both open it.
+  const isRepeated = !container.closer && last.next?.kind === "open";
+  if ((children.length === 0 && (!hasOpeningFence || isRepeated)) || isDeletedRow(container, children)) return [];
   const boxes = fit(container, children);
   const [box] = boxes;
-  if (box?.stored === stored && isFenced(box.node)) box.isFitted = !box.hasOpeningFence || !box.closer;
+  if (box?.stored === stored && isFenced(box.node)) box.isFitted = !box.hasOpeningFence || !box.closer || hasRevived(box);
   return boxes;
 }
 
@@ -191,6 +196,15 @@ function attributeCarrier({ first, last, depth }) {
     if (at(marker.knownParents, depth - 1).attrs) return marker;
     if (marker === last || !marker.next) return first;
   }
+}
+
+/** A list's attribute can change while another item becomes its first. @param {Parent} parent @param {Group} group */
+function withLaterOverrides(parent, { first, last, depth }) {
+  for (let marker = first; parent.type?.spec.attrs && marker !== last && marker.next;) {
+    marker = marker.next;
+    if (marker.knownParents.length > depth) parent = readOverrides(parent, marker, depth);
+  }
+  return parent;
 }
 
 /** @param {Marker} marker */

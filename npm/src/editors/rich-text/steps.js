@@ -4,7 +4,7 @@ import { Fragment, Mark, Slice } from "prosemirror-model";
 import { AddMarkStep, RemoveMarkStep, ReplaceStep, StepMap } from "prosemirror-transform";
 
 import { isEqual } from "./data.js";
-import { hunksBetween } from "./diff.js";
+import { hunksBetween, moveHunk } from "./diff.js";
 
 /** @import { Node } from "prosemirror-model" */
 /** @import { Transform } from "prosemirror-transform" */
@@ -115,13 +115,8 @@ function difference(old, /** @type {Fragment} */ now) {
   const to = a + overlap;
   const end = b + overlap;
   if (to === from || end === from) return { from, to, end, hunks: [{ from, to, start: from, end }] };
-  const hunks = hunksBetween(itemsOf(old, from, to), itemsOf(now, from, end), isSameItem).map((hunk) => ({
-    from: from + hunk.from,
-    to: from + hunk.to,
-    start: from + hunk.start,
-    end: from + hunk.end,
-  }));
-  return { from, to, end, hunks };
+  const hunks = hunksBetween(itemsOf(old, from, to), itemsOf(now, from, end), isSameItem);
+  return { from, to, end, hunks: hunks.map((hunk) => moveHunk(hunk, from, from)) };
 }
 
 /** @param {Fragment} fragment @param {number} from @param {number} to */

@@ -7,17 +7,21 @@
 import { NodeSelection, PluginKey, Selection, TextSelection } from "prosemirror-state";
 import { ReplaceStep, Transform } from "prosemirror-transform";
 
+import { locate } from "../../doc/container.js";
 import { Binding } from "../binding.js";
 import { editsOf, isHigh, mapRange } from "../edits.js";
+import { isSameText } from "../identity.js";
 import { boxAt, positionAt } from "./boxes.js";
 import { at } from "./data.js";
 import { changesOf, transform } from "./deltas.js";
+import { followMove, refreshDrag } from "./moves.js";
 import { Reader } from "./reader.js";
+import { reportInvalid, reportStall } from "./reports.js";
 import { changeTo, replaceAll } from "./steps.js";
-import { configureMarks, deltaOfEdits } from "./writer.js";
+import { configureText, deltaOfEdits } from "./writer.js";
 
 /** @import { Node } from "prosemirror-model" */
-/** @import { Transaction } from "prosemirror-state" */
+/** @import { EditorState, Plugin, Transaction } from "prosemirror-state" */
 /** @import { Step } from "prosemirror-transform" */
 /** @import { EditorView } from "prosemirror-view" */
 /** @import { SharedText, TextDelta } from "../../doc/text.js" */
@@ -34,7 +38,12 @@ export const key = new PluginKey("quorate");
  */
 export const transitions = new WeakMap();
 
+/** The editors of each document's session. @type {WeakMap<object, Set<ViewSync>>} */
+export const openSyncs = new WeakMap();
+
 export class ViewSync {
+  /** Whether the application has rejected a remote change that the view still lacks. */
+  isStalled = false;
   /** False while ProseMirror recreates the plugin views, and after the plugin is removed. */
   isAttached = true;
   /** Called when the view has caught up with the text. */
@@ -68,8 +77,10 @@ export class ViewSync {
     this.#text = text;
     /** @type {import("../binding.js").Editor["record"]} */
     const record = (_edits, _origin, delta) => void this.#incoming.push(delta);
-    configureMarks(text, view.state.schema);
+    configureText(text, view.state.schema);
     this.#binding = new Binding(text, { origin: view, record, sync: () => this.run() }, options);
+    const { session } = locate(text);
+    openSyncs.set(session, (openSyncs.get(session) ?? new Set()).add(this));
     if (this.#binding.ready()) this.#load();
     // A plugin cannot dispatch while its view is constructed.
     queueMicrotask(() => this.run());
@@ -81,10 +92,28 @@ export class ViewSync {
     return isSettled && this.#binding.ready() ? this.#reader : undefined;
   }
 
-  /** Takes a new document of the view. */
+  /** The reader, if it has the current contents of this text. @param {SharedText} text */
+  currentReaderOf(text) {
+    const isCurrent = this.#incoming.length === 0 && !locate(text).session.isInStep;
+    return isCurrent && isSameText(text, this.#text) ? this.#reader : undefined;
+  }
+
+  /** Whether the user would edit contents that stay out of date, or that are not the text's at all. */
+  refusesEdits(/** @type {EditorState} */ state) {
+    if (!this.#offer?.docChanged || this.#offer.before !== state.doc) return false;
+    const blocker = this.#blocker();
+    if (!blocker && this.#base) return false;
+    this.#stall(blocker);
+    if (!blocker) queueMicrotask(() => this.run());
+    return true;
+  }
+
+  /** Takes a new state of the view. */
   update() {
     const { doc } = this.#view.state;
-    if (doc !== this.#base && !transitions.get(doc)?.transaction.steps.some(typesHighSurrogate)) this.run();
+    if (this.isStalled && doc === this.#offer?.before) {
+      if (!this.#isBusy && !this.#blocker()) this.run();
+    } else if (doc !== this.#base && !transitions.get(doc)?.transaction.steps.some(typesHighSurrogate)) this.run();
   }
 
   /** Makes the view and the text equal. @param {Range} [selection] What to select afterwards. */
@@ -133,6 +162,20 @@ export class ViewSync {
     // An edit may still wait for the end of a `transact`. A view that lives on may already show another text.
     if (this.#view.isDestroyed && this.#reader && this.#binding.ready()) this.#send(this.#reader);
     this.#binding.close();
+    openSyncs.get(locate(this.#text).session)?.delete(this);
+  }
+
+  /** The plugin that rejects the offered transaction. An application that only delays it loses no edit. */
+  #blocker() {
+    const [offer, { state }] = [this.#offer, this.#view];
+    if (offer?.before !== state.doc) return undefined;
+    return state.plugins.find((it) => it.spec.filterTransaction && !it.spec.filterTransaction.call(it, offer, state));
+  }
+
+  /** @param {Plugin | undefined} blocker */
+  #stall(blocker) {
+    if (!this.isStalled) reportStall(blocker);
+    this.isStalled = true;
   }
 
   #isReady() {
@@ -190,9 +233,12 @@ export class ViewSync {
     // The view may not have received the fitted form of its last edit yet.
     const lag = new Transform(reader.root.node);
     if (lag.doc !== first.doc) changeTo(lag, first.doc);
-    let delta = deltaOfEdits(reader, [lag, ...transactions]);
+    const { doc } = this.#view.state;
+    const maps = [lag, ...transactions].flatMap(({ mapping }) => mapping.maps);
+    let delta = deltaOfEdits(reader, doc, maps);
     if (delta.length === 0) return;
     reader.apply(delta);
+    reportInvalid(doc, reader.root.node);
     this.#incoming = this.#incoming.map((other) => {
       const moved = transform(other, delta, false);
       delta = transform(delta, other, true);
@@ -218,12 +264,14 @@ export class ViewSync {
     const { state } = view;
     const isInStep = reader.root.node.eq(state.doc);
     if (isInStep) reader.root.adopt((this.#base = state.doc));
+    this.isStalled &&= !isInStep;
     if (isInStep && !restored && this.#incoming.length === 0) return;
     if (isInStep && view.composing && view.hasFocus() && this.#disturbsComposition(reader)) return;
     const isOpening = !this.#base || (reader.length === 0 && this.#incoming.length > 0);
     // A filler has no index, and other kinds of selection follow the steps.
     const isInText = state.selection instanceof TextSelection && boxAt(reader.root, state.selection.head).box.first;
     const kept = isInStep && isInText ? this.#rangeInText(reader, state.selection) : undefined;
+    const findMoved = isInStep && !restored ? followMove(reader, state.selection, this.#incoming) : undefined;
     for (const delta of this.#incoming.splice(0)) this.#offered.push({ delta, inverse: reader.apply(delta) });
 
     const transaction = state.tr.setMeta(key, { view }).setMeta("addToHistory", false);
@@ -234,12 +282,22 @@ export class ViewSync {
     changeTo(transaction, reader.root.node);
     reader.root.adopt(transaction.doc);
     const range = restored ?? kept;
-    const selection = range && selectionAt(reader, range, Boolean(restored));
+    const selection = findMoved?.() ?? (range && selectionAt(reader, range, Boolean(restored)));
     if (selection && !selection.eq(transaction.selection)) transaction.setSelection(selection);
     if (restored) transaction.scrollIntoView();
     else if (state.storedMarks) transaction.setStoredMarks(state.storedMarks);
     this.#offer = transaction;
-    if (transaction.docChanged || restored) view.dispatch(transaction);
+    if (transaction.docChanged || restored) this.#dispatch(transaction);
+  }
+
+  /** @param {Transaction} transaction */
+  #dispatch(transaction) {
+    const view = this.#view;
+    const { dragging } = view;
+    view.dispatch(transaction);
+    if (dragging && view.state.doc === transaction.doc) refreshDrag(view, dragging, transaction);
+    const blocker = transaction.docChanged && this.#blocker();
+    if (blocker) this.#stall(blocker);
   }
 
   /** A selection of the reader's document, as indices of the current text. @param {Reader} reader */

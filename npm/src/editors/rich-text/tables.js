@@ -14,6 +14,52 @@ export function isDeletedRow(row, /** @type {Box[]} */ cells) {
   return cells.every((cell) => cell.hasOpeningFence && cell.children.every(isBlank));
 }
 
+/** @param {Box} table */
+export function hasRevived({ children }) {
+  return children.some((row) => row.isRevived || row.children.some((cell) => cell.isRevived));
+}
+
+/**
+ * Gives stray text in a deleted column that column back, with blank cells in the other rows. No cell then changes or
+ * moves under another heading.
+ *
+ * @param {Box[]} rows
+ */
+export function reviveColumns(rows) {
+  if (!rows.some((row) => row.children.some(isStray))) return rows;
+  /** @type {number[]} */
+  const freeFrom = [];
+  // A cell's `start` counts the stored columns before it.
+  const placed = rows.map((row, number) => {
+    let column = 0;
+    const cells = row.children.map((cell) => {
+      while ((freeFrom[column] ?? 0) > number) column++;
+      const start = column;
+      const { colspan = 1, rowspan = 1 } = cell.node.attrs;
+      while (!isStray(cell) && column < start + colspan) freeFrom[column++] = number + rowspan;
+      return { cell, start };
+    });
+    return { row, cells, width: column, strays: cells.filter(({ cell }) => isStray(cell)).map(({ start }) => start) };
+  });
+  const columns = [...new Set(placed.flatMap(({ row, strays }) => (row.hasOpeningFence ? strays : [])))];
+  return placed.map(({ row, cells, width, strays }) => {
+    if (isStray(row)) return row.fitted({ isRevived: true });
+    const blank = row.node.type.contentMatch.defaultType?.createAndFill();
+    if (!blank || !isCell(blank)) return row;
+    const missing = columns.filter((start) => start <= width && !strays.includes(start));
+    const all = [...missing.map((start) => ({ cell: Box.filler(blank), start })), ...cells]
+      .sort((one, other) => one.start - other.start)
+      .map(({ cell }) => (isStray(cell) || cell.node === blank ? cell.fitted({ isRevived: true }) : cell));
+    const widened = row.withChildren(all);
+    return row.node.type.validContent(widened.node.content) ? widened : row;
+  });
+}
+
+/** Whether a row or cell exists only to hold stray text. @param {Box} box */
+function isStray({ stored, first }) {
+  return !stored && first?.markers.at(-1)?.kind === "end";
+}
+
 /**
  * Shortens spans that collide or leave the table, and pads short rows on the right. Returns `undefined` if the rows
  * cannot be shown as a table.

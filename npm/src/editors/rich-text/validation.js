@@ -6,11 +6,13 @@ import { isEqual, isRecord } from "./data.js";
 /** @import { AttributeSpec, MarkType, NodeType } from "prosemirror-model" */
 /** @import { Fields } from "./data.js" */
 
-/** @typedef {[name: string, value: string]} Output An HTML attribute, or one of the next three. */
+/** @typedef {[name: string, value: string]} Output An HTML attribute, or one of the next four. */
 /** The `src` of an element that runs no script from its data, not even from SVG. */
 const MEDIA_SOURCE = "<media source>";
 const TAG = "<tag>";
 const MALFORMED = "<malformed>";
+/** Tiptap leaves out the `colgroup` of an empty table. So this is a fault only if a stored value causes it. */
+const MISSING = "<missing>";
 
 const SPAN_MAX = 100;
 const URL_NAME = /(^|[ :])(href|src|url|action|formaction|poster)$/i;
@@ -59,8 +61,8 @@ function hasType({ validate, default: usual }, value) {
     return false;
   }
   if (validate || usual === undefined || usual === null) return true;
-  // Tiptap parses HTML attributes that look like numbers or booleans into those.
-  if (typeof usual === "string") return value === null || typeof value !== "object";
+  // Tiptap parses HTML attributes that look like numbers or booleans into those, and leaves others as strings.
+  if (typeof usual !== "object") return value === null || typeof value !== "object";
   return value === null || (typeof value === typeof usual && Array.isArray(value) === Array.isArray(usual));
 }
 
@@ -100,7 +102,8 @@ function isHarmless(type, [target, text], name, value) {
   }
   if (target === "style") {
     // A value must not load anything, cover the page, or end its declaration and start another.
-    const source = JSON.stringify(value).replaceAll('\\"', "");
+    // An escape could hide that, unless it stands for a letter beyond ASCII, as in the names of Chinese fonts.
+    const source = JSON.stringify(value).replace(/\\"|\\\\[1-9a-f][\da-f]{3}/gi, "");
     return (
       !/\\|\/\*|(url|image-set|expression)\(|position\s*:/i.test(source) && (name === "style" || !/;/.test(source))
     );
@@ -116,6 +119,7 @@ function render(type, attrs) {
   /** @param {any} spec */
   const visit = (spec) => {
     if (spec === 0 || typeof spec === "string") return;
+    if (spec === undefined) return void outputs.push([MISSING, ""]);
     // A stored array would be taken for an element, with any tag and attributes.
     if (!spec || typeof spec !== "object" || contains(attrs, spec)) return void outputs.push([MALFORMED, ""]);
     if (!Array.isArray(spec)) return;

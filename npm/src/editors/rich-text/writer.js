@@ -1,42 +1,43 @@
 // Turns an edit of a ProseMirror document into a delta: lists the tokens of the changed region before and after the
 // edit, pairs the survivors, and writes the differences.
 
+import { StepMap } from "prosemirror-transform";
+
 import { locate } from "../../doc/container.js";
+import { blocksIn } from "./alignment.js";
 import { inlineChange, insertedInline, markerAttributes, structural } from "./attributes.js";
 import { boxAt } from "./boxes.js";
 import { amend, at, changeBetween, isEqual, search, unlessEmpty } from "./data.js";
 import { commonEnds } from "./diff.js";
 import { OBJECT, encodeAttrs, isContainer } from "./encoding.js";
 import { isCell, runsOf } from "./lines.js";
-import { forwardThrough, matchBlocks, matchInline } from "./matching.js";
+import { matchBlocks, matchInline } from "./matching.js";
+import { changeOf } from "./survivors.js";
 import { Token, blockTokens, inlineTokens } from "./tokens.js";
 
 /** @import { Node, Schema } from "prosemirror-model" */
-/** @import { Transform } from "prosemirror-transform" */
 /** @import { SharedText, TextDelta } from "../../doc/text.js" */
 /** @import { Box } from "./boxes.js" */
 /** @import { Fields } from "./data.js" */
 /** @import { Marker } from "./lines.js" */
-/** @import { Forward } from "./matching.js" */
 /** @import { Reader } from "./reader.js" */
+/** @import { Change } from "./survivors.js" */
 /** @import { Frame } from "./tokens.js" */
 
-/** @typedef {{ from: number, to: number, growth: number, forward: Forward }} Change A range of the old document. */
-
-/** Makes the marks of a text's document expand as those of a schema do. @param {SharedText} text */
-export function configureMarks(text, /** @type {Schema} */ schema) {
-  const { session } = locate(text);
+/** Makes a text's lines behave as blocks, and its marks expand as those of a schema do. @param {SharedText} text */
+export function configureText(text, /** @type {Schema} */ schema) {
+  const { session, address } = locate(text);
   session.transact(() => {
+    session.state.configureBlocks(address);
     for (const { name, spec } of Object.values(schema.marks)) {
       session.state.configureMark(name, spec.inclusive !== false);
     }
   });
 }
 
-/** @param {Reader} reader @param {Transform[]} edits Consecutive, starting at the reader's document. */
-export function deltaOfEdits(reader, edits) {
-  const { doc } = at(edits, edits.length - 1);
-  const change = changeOf(reader.root.node, doc, edits);
+/** @param {Reader} reader @param {Node} doc @param {StepMap[]} maps They lead to it from the reader's document. */
+export function deltaOfEdits(reader, doc, maps) {
+  const change = changeOf(reader.root.node, doc, maps);
   if (!change) return [];
   const { from, to, growth, forward } = change;
   const { box, start } = boxAt(reader.root, from);
@@ -51,8 +52,20 @@ export function deltaOfEdits(reader, edits) {
   return deltaOfTokens(olds, news, olds[0]?.index ?? reader.indexAt(from));
 }
 
+/** The deltas that make a text show a document. The reader is used up. @param {Reader} reader @param {Node} doc */
+export function deltasToNode(reader, doc) {
+  if (reader.length === 0) return [overwrite(reader, doc)];
+  const old = reader.root.node;
+  const delta = deltaOfEdits(reader, doc, [new StepMap([0, old.content.size, doc.content.size])]);
+  reader.apply(delta);
+  // An edit keeps what the schema does not show. An unrelated document must not inherit that.
+  const texts = new Set(blocksIn(old).map(({ text }) => text));
+  const isEdit = blocksIn(doc).some(({ text }) => text && texts.has(text));
+  return isEdit && reader.root.node.eq(doc) ? [delta] : [delta, overwrite(reader, doc)];
+}
+
 /** Replaces everything, including what is hidden, but keeps equal characters at both ends. @param {Reader} reader */
-export function deltaToNode(reader, /** @type {Node} */ doc) {
+function overwrite(reader, /** @type {Node} */ doc) {
   const { size } = doc.content;
   const news = doc.inlineContent ? inlineTokens(doc, undefined, 0, 0, size) : blockTokens(doc, undefined, 0, size);
   for (const token of news) if (token.kind !== "inline") token.shown = markerAttributes(token);
@@ -69,25 +82,6 @@ export function deltaToNode(reader, /** @type {Node} */ doc) {
   for (const { string, shown } of news.slice(prefix, news.length - suffix)) delta.insert(string, shown);
   keep(news.slice(news.length - suffix), olds.length - suffix);
   return delta.finish();
-}
-
-/** @param {Node} old @param {Node} doc @param {Transform[]} edits @returns {Change | undefined} */
-function changeOf(old, doc, edits) {
-  const { size } = old.content;
-  let from = old.sameMarkup(doc) ? (old.content.findDiffStart(doc.content) ?? -1) : 0;
-  if (from < 0) return undefined;
-  let tail = size - (old.content.findDiffEnd(doc.content)?.a ?? 0);
-  // The comparison finds changes of marks and parents. Only the steps tell which letter of "aaa" is the new one.
-  for (const { mapping, docs } of edits) {
-    mapping.maps.forEach((map, step) =>
-      map.forEach((start, end) => {
-        from = Math.min(from, start);
-        tail = Math.min(tail, at(docs, step).content.size - end);
-      }),
-    );
-  }
-  const forward = forwardThrough(edits.flatMap(({ mapping }) => mapping.maps));
-  return { from, to: size - tail, growth: doc.content.size - size, forward };
 }
 
 /** @param {Reader} reader @param {Node} doc @param {Change} change */
@@ -155,6 +149,10 @@ function anchor({ node, children }, start, position, direction) {
  */
 function isUntouched({ frames, index }, { from, to, growth }, doc) {
   const isOutside = (/** @type {Frame} */ { position, node }) => position >= to || position + node.nodeSize <= from;
+  // The cells of a revived column are stored together, or the rows would no longer line up.
+  const revived = frames.findIndex(({ box }) => box?.isRevived);
+  const table = frames.filter(({ node }, depth) => depth < revived && node.type.spec.tableRole === "table").at(-1);
+  if (table) return isOutside(table) || isInStoredCell(table, from, to);
   return frames.some((frame, depth) => {
     const { box, node, position } = frame;
     if (depth > 0) {
@@ -166,6 +164,13 @@ function isUntouched({ frames, index }, { from, to, growth }, doc) {
     const needsNewline = index < 0 && frames.at(-1)?.box?.lines.length;
     return box?.first && isOutside(frame) && !needsPlus && !needsNewline;
   });
+}
+
+/** @param {Frame} table @param {number} from @param {number} to */
+function isInStoredCell({ node, box, position }, from, to) {
+  if (from <= position || to >= position + node.nodeSize) return false;
+  const $from = node.resolve(from - position - 1);
+  return $from.sharedDepth(to - position - 1) >= 2 && box?.children[$from.index(0)]?.children[$from.index(1)]?.stored;
 }
 
 /** @param {Token} token */
