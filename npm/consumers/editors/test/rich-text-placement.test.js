@@ -152,6 +152,12 @@ test("writing a document keeps concurrent edits through splits, wraps and delete
       "1|",
       doc(table(row("0", "0"), row("1X", "0"))),
     ],
+    [
+      doc(table(row("Cost", "Due"), row("0", "0"))),
+      doc(table(row("Due"), row("0"))),
+      "0|",
+      doc(table(row("Due"), row("0X"))),
+    ],
     [doc(table(row("5", "6", "7"))), doc(table(row("6", "7", "8"))), "6|", doc(table(row("6", "7X", "8")))],
     [doc(table(row("5", ""))), doc(table(row("", "5"))), "5|", doc(table(row("X", "5")))],
   ]) {

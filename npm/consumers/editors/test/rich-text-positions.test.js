@@ -36,6 +36,15 @@ test("a selection follows its block, also among equal ones", async () => {
   }
 });
 
+test("a drag carries nothing once its block was deleted", async () => {
+  const { views, sync } = await openPeers(doc("a", rule(), "b"));
+  const node = NodeSelection.create(views[0].state.doc, 0);
+  views[0].dragging = { slice: node.content(), move: true, node };
+  views[1].dispatch(views[1].state.tr.delete(0, 3));
+  sync();
+  assert.equal(views[0].dragging.slice.size, 0);
+});
+
 test("cursors stay around their character in other editors and on a server", async () => {
   for (let seed = 0; seed < 4; seed++) {
     const typist = new Typist(seed, true);

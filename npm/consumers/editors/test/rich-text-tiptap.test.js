@@ -90,6 +90,15 @@ for (const [title, change] of Object.entries({
   });
 }
 
+test("a task that a server replaces by one with another ID does not pass on its check", async () => {
+  const html = TASKS.replace(/>(\w+)</g, ' data-id="$1">$1<');
+  const room = await openRoom(html, 1, () => [TaskList, TaskItem, UniqueID.configure({ types: ["taskItem"] })]);
+  for (const name of ["eggs|", "tea|"]) at(room.editors[0], name).commands.updateAttributes("taskItem", { checked: true });
+  room.write(html.replaceAll("eggs", "nuts").replace(">tea", ">coffee"));
+  await room.sync();
+  assert.deepEqual(valuesOf(room.read(), "taskItem", "checked"), [false, false, true]);
+});
+
 test("version 0.4.0, which writes only `$parents`, can uncheck a task", async () => {
   const room = await openRoom(TASKS, 1, () => [TaskList, TaskItem]);
   at(room.editors[0], "milk|").commands.updateAttributes("taskItem", { checked: true });

@@ -14,7 +14,7 @@ import { OBJECT, isContainer, isFenced } from "./encoding.js";
 /**
  * A textblock, leaf or fenced node. Other containers are skipped, because their lines outlast them.
  *
- * @typedef {{ node: Node, position: number, text: string, words?: Set<string> }} Block
+ * @typedef {{ node: Node, position: number, text: string, id?: unknown, words?: Set<string> }} Block
  */
 
 /** A word or any other character. In scripts without spaces, each letter counts as a word. */
@@ -26,18 +26,27 @@ const COMPARISONS_MAX = 10_000;
 export function blocksIn(parent, from = 0, to = parent.content.size, start = 0) {
   /** @type {Block[]} */
   const blocks = [];
-  parent.nodesBetween(from, to, (node, offset) => {
+  parent.nodesBetween(from, to, (node, offset, container) => {
     const isWhole = node.isBlock && offset >= from && offset + node.nodeSize <= to;
     if (isContainer(node.type) && !(isWhole && isFenced(node))) return true;
-    if (isWhole) blocks.push({ node, position: start + offset, text: textOf(node) });
+    if (isWhole) blocks.push({ node, position: start + offset, text: textOf(node), id: idOf(node, container) });
     return false;
   });
   return blocks;
 }
 
-/** @param {Block[]} olds @param {Block[]} news @param {boolean} [isInPlace] @returns {Survivor[]} */
-export function alignBlocks(olds, news, isInPlace) {
-  const pairs = isInPlace ? pairInOrder(olds, news) : pairBlocks(olds, news, rarityIn(olds.concat(news)));
+/** A block's attribute `id`, or that of the item which it starts. @param {Node} node @param {Node | null} [parent] */
+export function idOf(node, parent) {
+  return node.attrs.id ?? (parent?.firstChild === node ? parent.attrs.id : undefined);
+}
+
+/**
+ * @param {Block[]} olds @param {Block[]} news
+ * @param {Pair[]} [pairs]
+ * @param {Pair[]} [columns] For rows, the pairs of their cells.
+ * @returns {Survivor[]}
+ */
+export function alignBlocks(olds, news, pairs = pairsOf(olds, news), columns = undefined) {
   return pairs.flatMap(([one, other]) => {
     const [old, now] = [at(olds, one), at(news, other)];
     if (kindOf(old) !== kindOf(now)) return [];
@@ -45,16 +54,51 @@ export function alignBlocks(olds, news, isInPlace) {
     if (node.content.eq(now.node.content)) return [survivor(position, now.position, node.nodeSize)];
     const start = survivor(position, now.position, 1);
     if (node.isTextblock) return [start, ...alignWords(old, now)];
-    // A value that reappears in the next column has not moved there.
-    const keepsCells = node.type.spec.tableRole === "row" && node.childCount === now.node.childCount;
     const end = survivor(position + node.nodeSize - 1, now.position + now.node.nodeSize - 1, 1);
-    return [start, ...alignBlocks(childrenOf(old), childrenOf(now), keepsCells), end];
+    return [start, ...alignBlocks(childrenOf(old), childrenOf(now), columns, pairColumns(node, now.node)), end];
   });
+}
+
+/** Equal cells, such as empty ones, can be told apart only by their columns. @param {Node} old @param {Node} now */
+function pairColumns(old, now) {
+  const [olds, news] = [old, now].map(columnsOf);
+  if (!olds || !news) return undefined;
+  // A value that reappears in the next column has not moved there, unless its heading has too.
+  const isInPlace = old.childCount === 1 || textOf(old.child(0)) === textOf(now.child(0));
+  return olds.length === news.length && isInPlace ? pairInOrder(olds, news) : pairsOf(olds, news);
+}
+
+/** @param {Node} table @returns {Block[] | undefined} */
+function columnsOf({ type, children: rows }) {
+  const first = type.spec.tableRole === "table" && rows[0];
+  if (!first || rows.some(({ childCount }) => childCount !== first.childCount)) return undefined;
+  return first.children.map((node, index) => {
+    const text = rows.map((row) => textOf(row.child(index))).join("\n");
+    return { node, position: 0, text, id: idOf(node.firstChild ?? node, node) };
+  });
+}
+
+/** @param {Block[]} olds @param {Block[]} news */
+function pairsOf(olds, news) {
+  // If every ID is new, as after `setContent` with HTML, they say nothing.
+  const keepsIds = anchorsBetween(olds, news, idsOf).length > 0;
+  return pairBlocks(olds, news, rarityIn(olds.concat(news))).filter(([one, other]) => {
+    const [old, now] = [at(olds, one), at(news, other)];
+    return !keepsIds || !old.id || !now.id || old.id === now.id || old.text === now.text;
+  });
+}
+
+/** @param {Block} block */
+function idsOf({ id }) {
+  return id ? [JSON.stringify(id)] : [];
 }
 
 /** @param {Block} old @param {Block} now */
 export function alignWords(old, now) {
-  const [olds, news] = [old.text.match(WORD) ?? [], now.text.match(WORD) ?? []];
+  // Texts that share only spaces are compared whole.
+  const isRelated = [...wordsOf(old)].some((word) => wordsOf(now).has(word));
+  const split = (/** @type {Block} */ { text }) => (isRelated && text.match(WORD)) || [text];
+  const [olds, news] = [split(old), split(now)];
   const survivors = [];
   let [source, target, done] = [old.position + 1, now.position + 1, 0];
   for (const { from, to, start, end } of hunksOfStrings(olds, news)) {
@@ -79,7 +123,7 @@ export function textOf(node) {
 }
 
 /**
- * Unchanged blocks divide the work. In a long changed passage, unique words do.
+ * IDs and unchanged blocks divide the work. In a long changed passage, unique words do.
  *
  * @param {Block[]} olds @param {Block[]} news @param {Rarity} rarity
  * @returns {Pair[]}
@@ -89,7 +133,8 @@ function pairBlocks(olds, news, rarity) {
   const { prefix, suffix } = commonEnds(olds, news, (old, now) => old.node.eq(now.node));
   const isLong = olds.length * news.length > COMPARISONS_MAX;
   const keys = (/** @type {Block} */ block) => (block.text.trim() ? [kindOf(block) + block.text] : []);
-  let anchors = anchorsBetween(olds, news, keys);
+  let anchors = anchorsBetween(olds, news, idsOf);
+  if (anchors.length === 0) anchors = anchorsBetween(olds, news, keys);
   if (anchors.length === 0 && !isLong) return pairBySimilarity(olds, news, rarity);
   if (anchors.length === 0) anchors = anchorsBetween(olds, news, wordsOf);
   if (anchors.length === 0) {

@@ -1,6 +1,7 @@
 // Decides which characters survive an edit. Text that is deleted and inserted again loses concurrent edits, so inline
 // tokens are paired first, and newlines and fences only where they fit between those.
 
+import { idOf } from "./alignment.js";
 import { at } from "./data.js";
 import { commonEnds } from "./diff.js";
 import { isCell } from "./lines.js";
@@ -26,7 +27,7 @@ export function matchInline(olds, news, forward) {
     const [core, copy] = [trimmed(removed), trimmed(added)];
     if (isCopy(removed, added)) pairEnds(removed, added);
     else if (isCopy(core, copy)) pairEnds(core, copy);
-    else if (removed.every(({ block }) => block && forward(startOf(block)) < 0)) pairEnds(removed, added);
+    else if (removed.every(({ block }) => block && forward(startOf(block)) < 0)) pairEnds(removed, added, isRelated);
   }
 }
 
@@ -59,7 +60,9 @@ export function matchBlocks(olds, news, forward) {
   });
   // A change of type or attributes replaces both ends of a node.
   pairInGaps(olds, news, (old) => heirs.get(old));
-  for (const { removed, added } of gaps(olds, news)) pairEnds(removed.filter(isMarker), added.filter(isMarker));
+  for (const { removed, added } of gaps(olds, news)) {
+    pairEnds(removed.filter(isMarker), added.filter(isMarker), isRelated);
+  }
 
   const moved = new Map(olds.flatMap(({ frames }) => frames).map((frame) => [forward(frame.position), frame]));
   for (const token of markers) {
@@ -87,10 +90,19 @@ function trimmed(tokens) {
 }
 
 /** Pairs the tokens that are alike at both ends of two lists. @param {Token[]} olds @param {Token[]} news */
-function pairEnds(olds, news) {
-  const { prefix, suffix } = commonEnds(olds, news, isAlike);
+function pairEnds(olds, news, matches = isAlike) {
+  const { prefix, suffix } = commonEnds(olds, news, matches);
   for (let index = 0; index < prefix; index++) pair(at(olds, index), at(news, index));
   for (let back = 1; back <= suffix; back++) pair(at(olds, olds.length - back), at(news, news.length - back));
+}
+
+/** Concurrent edits must not carry over to a block with another ID and another text. @param {Token} old */
+function isRelated(old, /** @type {Token} */ token) {
+  const [one, other] = [old.block ?? old, token.block ?? token];
+  const [id, otherId] = [one, other].map(({ node, frames }) => idOf(node, frames.at(-2)?.node));
+  const hasText = one.kind === "textblock" && one.node.childCount > 0 && other.node.childCount > 0;
+  const isOther = hasText && id && otherId && id !== otherId && !one.node.content.eq(other.node.content);
+  return isAlike(old, token) && !isOther;
 }
 
 /** The unpaired tokens between each two pairs. @param {Token[]} olds @param {Token[]} news */

@@ -1,5 +1,6 @@
 // Lets a selection follow a block that someone else moves, and lets a drag carry what they type in its blocks.
 
+import { Slice } from "prosemirror-model";
 import { NodeSelection } from "prosemirror-state";
 import { Mapping, StepMap } from "prosemirror-transform";
 
@@ -42,15 +43,19 @@ export function followMove(reader, selection, deltas) {
 /**
  * A drop inserts what was there when the drag started, and would discard remote edits since then.
  *
- * @param {EditorView} view @param {any} dragging That of the view before the transaction.
- * @param {Transaction} transaction
+ * @param {EditorView} view @param {Transaction} transaction
+ * @param {any} dragging @param {Selection} selection Those of the view before the transaction.
  */
-export function refreshDrag(view, dragging, { doc, mapping }) {
-  const moved = dragging.node?.map(doc, mapping);
+export function refreshDrag(view, { doc, mapping }, dragging, selection) {
+  const old = dragging.node ?? selection;
+  if (old.empty || dragging.slice.size === 0) return;
+  const isGone = mapping.map(old.from, 1) >= mapping.map(old.to, -1);
+  const moved = !isGone && dragging.node?.map(doc, mapping);
   const source = moved instanceof NodeSelection ? moved : view.state.selection;
-  if (source.empty) return;
   let slice = source instanceof NodeSelection || source.$from.parent.inlineContent ? source.content() : undefined;
   slice ??= dragging.slice.openStart > 0 ? source.content() : doc.slice(source.from, source.to);
+  // If the dragged blocks were deleted, the selection has gone to others. Dropping nothing changes nothing.
+  if (isGone && !source.content().eq(old.content())) slice = Slice.empty;
   // ProseMirror ends a drag only if it is still the same object.
   view.dragging = Object.assign(dragging, { slice, node: source === moved ? moved : undefined });
 }

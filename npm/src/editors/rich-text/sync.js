@@ -293,9 +293,9 @@ export class ViewSync {
   /** @param {Transaction} transaction */
   #dispatch(transaction) {
     const view = this.#view;
-    const { dragging } = view;
+    const { dragging, state } = view;
     view.dispatch(transaction);
-    if (dragging && view.state.doc === transaction.doc) refreshDrag(view, dragging, transaction);
+    if (dragging && view.state.doc === transaction.doc) refreshDrag(view, transaction, dragging, state.selection);
     const blocker = transaction.docChanged && this.#blocker();
     if (blocker) this.#stall(blocker);
   }
