@@ -69,6 +69,7 @@ export function type({ view }, string) {
     const { from, to } = view.state.selection;
     const insert = () => view.state.tr.insertText(key);
     if (key === "\n") press({ view }, "Enter");
-    else if (!view.someProp("handleTextInput", (handle) => handle(view, from, to, key, insert))) view.dispatch(insert());
+    else if (!view.someProp("handleTextInput", (handle) => handle(view, from, to, key, insert)))
+      view.dispatch(insert());
   }
 }

@@ -42,7 +42,11 @@ for (let seed = 0; seed < SEEDS; seed++) {
   test(`lines that are added and undone, seed ${seed}`, async () => {
     const random = new Typist(seed);
     const start = doc(h2("a: "), ul(li("b: ")), "c: ", table(row("d: ")), "e: ");
-    const { views, docs, send, sync, close } = await openPeers(start, { schemas: Array(3).fill(schema), seed, options });
+    const { views, docs, send, sync, close } = await openPeers(start, {
+      schemas: Array(3).fill(schema),
+      seed,
+      options,
+    });
     const typed = [];
     for (let step = 0; step < 80; step++) {
       const peer = random.below(3);
@@ -93,7 +97,11 @@ for (let seed = 0; seed < SEEDS; seed++) {
       const merged = views[0].state.doc;
       assert.ok(merged.eq(views[1].state.doc) && merged.eq(readNode(texts[0], schema)));
       const shown = [merged.firstChild, merged.lastChild, ...cellsOf(merged).map(({ node }) => node)];
-      for (const line of expected) assert.ok(shown.some(({ textContent }) => textContent === line), `${line}: ${merged}`);
+      for (const line of expected)
+        assert.ok(
+          shown.some(({ textContent }) => textContent === line),
+          `${line}: ${merged}`,
+        );
       for (const word of typed) assert.ok(merged.textContent.includes(word), word);
       const columns = {};
       for (const { node, position } of cellsOf(merged)) {
@@ -217,7 +225,12 @@ test("undo keeps a block or column that has someone else's text, but joins a spl
 });
 
 test("positions do not grow with the number of lines that are appended or prepended", async () => {
-  for (const actions of [["ab", enter], [caretAt(1), "ab", enter], [caretAt(1), enter, caretAt(1), "ab"], [caretAt(1), "a"]]) {
+  for (const actions of [
+    ["ab", enter],
+    [caretAt(1), "ab", enter],
+    [caretAt(1), enter, caretAt(1), "ab"],
+    [caretAt(1), "a"],
+  ]) {
     for (const start of [doc(p()), doc("end")]) {
       const { views, texts } = await openPeers(start);
       for (let line = 0; line < 60; line++) edit(views[0], "", ...actions);

@@ -93,7 +93,8 @@ for (const [title, change] of Object.entries({
 test("a task that a server replaces by one with another ID does not pass on its check", async () => {
   const html = TASKS.replace(/>(\w+)</g, ' data-id="$1">$1<');
   const room = await openRoom(html, 1, () => [TaskList, TaskItem, UniqueID.configure({ types: ["taskItem"] })]);
-  for (const name of ["eggs|", "tea|"]) at(room.editors[0], name).commands.updateAttributes("taskItem", { checked: true });
+  for (const name of ["eggs|", "tea|"])
+    at(room.editors[0], name).commands.updateAttributes("taskItem", { checked: true });
   room.write(html.replaceAll("eggs", "nuts").replace(">tea", ">coffee"));
   await room.sync();
   assert.deepEqual(valuesOf(room.read(), "taskItem", "checked"), [false, false, true]);
@@ -146,8 +147,14 @@ test("an editor whose plugin rejects a remote change says so once, and refuses t
   await room.sync();
   await room.open();
   for (const editor of room.editors) type(editor, "refused");
-  assert.deepEqual(room.editors.flatMap(({ state }) => linesOf(state.doc)), ["a", ""]);
-  assert.deepEqual(errors.calls.map((call) => /the plugin "lock"/.test(call.arguments[0])), [true, true]);
+  assert.deepEqual(
+    room.editors.flatMap(({ state }) => linesOf(state.doc)),
+    ["a", ""],
+  );
+  assert.deepEqual(
+    errors.calls.map((call) => /the plugin "lock"/.test(call.arguments[0])),
+    [true, true],
+  );
   isLocked = false;
   for (const editor of room.editors) {
     editor.commands.selectAll();

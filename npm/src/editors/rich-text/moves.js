@@ -66,7 +66,8 @@ function mapOf(delta) {
   const ranges = [];
   for (const { from, to, insert } of editsOf(delta)) {
     const last = ranges.at(-1);
-    if (last && last[0] + last[1] === from) ranges[ranges.length - 1] = [last[0], to - last[0], last[2] + insert.length];
+    if (last && last[0] + last[1] === from)
+      ranges[ranges.length - 1] = [last[0], to - last[0], last[2] + insert.length];
     else ranges.push([from, to - from, insert.length]);
   }
   return new StepMap(ranges.flat());

@@ -51,7 +51,11 @@ export function writeOverrides(token, attributes) {
     const stored = isInPlace && !box.isFitted && [box.stored?.stored].flat();
     // Rewriting `$parents` without need could revert a concurrent change of the structure.
     const attrs = { ...(stored ? isRecord(stored[1]) && stored[1] : wanted) };
-    if (isInPlace) Object.assign(attributes, pick(old.stored, (key) => key.startsWith(prefix)));
+    if (isInPlace)
+      Object.assign(
+        attributes,
+        pick(old.stored, (key) => key.startsWith(prefix)),
+      );
     for (const name of Object.keys(changeBetween(carried, wanted) ?? {})) {
       const spec = type.spec.attrs?.[name];
       if (!spec) continue;
@@ -65,7 +69,11 @@ export function writeOverrides(token, attributes) {
       attrs[`$${name}`] = Math.max(1, revision, revisionOf(wanted, name));
       attributes[prefix + name] = [attrs[`$${name}`], ...value];
     }
-    parents[depth] = encodeParent(label, pick(attrs, (_, value) => value !== undefined), marks);
+    parents[depth] = encodeParent(
+      label,
+      pick(attrs, (_, value) => value !== undefined),
+      marks,
+    );
   }
   return attributes;
 }

@@ -198,7 +198,7 @@ function attributeCarrier({ first, last, depth }) {
   }
 }
 
-/** A list's attribute can change while another item becomes its first. @param {Parent} parent @param {Group} group */
+/** A list's attribute can change while it gets a new first item. @param {Parent} parent @param {Group} group */
 function withLaterOverrides(parent, { first, last, depth }) {
   for (let marker = first; parent.type?.spec.attrs && marker !== last && marker.next;) {
     marker = marker.next;
