@@ -75,6 +75,10 @@ pub enum DocError {
         /// The requested offset, in UTF-8 bytes.
         offset: usize,
     },
+    /// The struct would not read back as the same value. Examples are `Some(None)`, integer keys under `flatten`,
+    /// `skip_serializing_if` without `default`, and an enum without `tag` in place of the whole struct.
+    #[error("the value would not read back; check that it survives serde_json")]
+    Unreadable,
 }
 
 impl DocError {

@@ -92,7 +92,7 @@ impl Json {
         serde_json::from_str(&whole).map_err(|error| ReadError::locate(&whole, &error))
     }
 
-    /// The text, with an array of numbers for each binary value.
+    /// The text, with an array of numbers for each binary value, and U+FFFD for each lone surrogate.
     pub(super) fn with_arrays(&self) -> String {
         let (mut whole, mut from) = (String::new(), 0);
         for (at, bytes) in &self.bytes {
@@ -101,6 +101,26 @@ impl Json {
             from = at + "null".len();
         }
         whole.push_str(self.text.get(from..).unwrap_or_default());
+        replace_lone_surrogates(&mut whole);
         whole
+    }
+}
+
+/// JavaScript can store half of an emoji, which no Rust string can hold.
+fn replace_lone_surrogates(json: &mut String) {
+    const ESCAPE: &str = r"\ufffd";
+    let mut from = 0;
+    while let Some(offset) = json.get(from..).and_then(|rest| rest.find('\\')) {
+        let start = from + offset;
+        let unit = |at: usize| {
+            u16::from_str_radix(json.get(at..at + ESCAPE.len())?.strip_prefix(r"\u")?, 16).ok()
+        };
+        // This also skips an escaped backslash.
+        from = start + 2;
+        match (unit(start), unit(start + ESCAPE.len())) {
+            (Some(0xd800..0xdc00), Some(0xdc00..0xe000)) => from += ESCAPE.len(),
+            (Some(0xd800..0xe000), _) => json.replace_range(start..start + ESCAPE.len(), ESCAPE),
+            _ => {}
+        }
     }
 }

@@ -76,7 +76,7 @@ impl Doc {
     ///
     /// Fails if the document does not match the type `T`.
     pub fn to<T: DeserializeOwned>(&self) -> Result<T, ReadError> {
-        self.to_json().to()
+        self.read_as(None)
     }
 }
 
@@ -185,10 +185,14 @@ impl<'a> Item<'a> {
     /// Fails if the value does not match the type `T`.
     pub fn to<T: DeserializeOwned>(&self) -> Result<T, ReadError> {
         let entry = self.container.entry(key_in(&self.container, &self.key));
-        let mut json = Json::default();
-        self.doc.put_held(&mut json, entry.as_ref(), self.held);
-        json.to()
-            .map_err(|error| error.under(self.doc, entry.as_ref()))
+        let read = if let Held::Container(shape) = self.held {
+            self.doc.read_as(Some(&Place::in_entry(&entry, shape)))
+        } else {
+            let mut json = Json::default();
+            self.doc.put_held(&mut json, entry.as_ref(), self.held);
+            json.to()
+        };
+        read.map_err(|error| error.under(self.doc, entry.as_ref()))
     }
 
     /// Returns the value as bytes, or `None` if it is not a binary value.

@@ -19,24 +19,34 @@ fn check_object(value: &Value, known: &'static [&'static str]) -> Result<(), Err
     let Value::Object(fields) = value else {
         return Ok(());
     };
-    let contents = [known[0], known[1]].map(|name| fields.get(name));
-    let is_other_type = contents[0].is_none();
-    let is_complete = !contents.contains(&None) && contents.into_iter().flatten().any(has_data);
+    let [first, second] = [known[0], known[1]].map(|name| fields.get(name));
+    let is_empty = !first.is_some_and(has_data) && !second.is_some_and(has_data);
     for (name, value) in fields {
         if known.contains(&name.as_str()) || !has_data(value) {
             continue;
         }
         let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
-        let is_misspelled = known.iter().any(|it| it.eq_ignore_ascii_case(&letters));
-        let is_collection = value.is_array() || value.is_object();
-        let has_tags = value
-            .as_object()
-            .is_some_and(|map| map.values().all(Value::is_array));
-        if is_other_type || has_tags || is_misspelled || (is_collection && !is_complete) {
+        let is_one_of = |names: &[&str]| names.iter().any(|it| it.eq_ignore_ascii_case(&letters));
+        let is_other_type =
+            first.is_none() && second.is_none() && !is_one_of(&["meta", "metadata", "version"]);
+        let may_be_contents =
+            is_empty && is_one_of(&["elements", "items", "values", "val", "data"]);
+        if is_other_type || is_one_of(known) || may_be_contents || has_tags(value, first) {
             return Err(Error::unknown_field(name, known));
         }
     }
     Ok(())
+}
+
+/// Whether a value lists tags for an element of the `added` ones, or in place of them.
+fn has_tags(value: &Value, added: Option<&Value>) -> bool {
+    value
+        .as_object()
+        .into_iter()
+        .flatten()
+        .any(|(element, tags)| {
+            tags.is_array() && added.is_none_or(|added| added.get(element).is_some())
+        })
 }
 
 fn has_data(value: &Value) -> bool {

@@ -14,8 +14,8 @@
 //! and the last duplicate key of a map wins. A tombstone without a readable time gets the oldest possible time. The
 //! output is canonical: fields in the order above, sorted keys and tags, and no spaces.
 //!
-//! An unknown field is rejected if it may hold contents: for example, if it is a known field in another spelling, looks
-//! like `tags`, or stands in for a field that is missing.
+//! An unknown field is rejected if it may hold contents: for example, if it is a known field in another spelling, has
+//! tags of the set's elements, or stands in for all fields with contents.
 //!
 //! Input is treated as untrusted. [`JsonLimits`] bounds its size, and a [`SeedJsonError`] gives the location of an
 //! error, even inside base64. Nothing is imported from a rejected document.

@@ -1,6 +1,6 @@
 //! Counters under concurrent clearing and undo.
 
-use quorate::crdt::doc::DocError;
+use quorate::crdt::doc::{DocError, Key};
 use quorate::crdt::sync::{HistoryOptions, Origin, SyncedDoc};
 use quorate::crdt::{ReplicaId, Replicated};
 use quorate::{Micros, NodeId};
@@ -346,5 +346,35 @@ fn an_addition_counts_although_a_reconciliation_has_copied_a_later_version_of_it
         assert_eq!(votes(&behind), expected - 1_000);
         behind.vote(6, 1_000);
         assert_eq!(votes(&behind), expected);
+    }
+}
+
+#[test]
+fn pruning_everything_erases_a_deleted_key_that_held_a_counter() {
+    let members = place("members", Shape::Map);
+    let member = within(&members, "ada@example.org", Shape::Map);
+    for counter in [
+        within(&member, "visits", Shape::Counter),
+        within(&members, "ada@example.org", Shape::Counter),
+    ] {
+        let [mut adder, mut deleter, mut server] = [1, 2, 3].map(SyncedDoc::new);
+        adder.step(1, |doc, now| doc.increment(now, &counter, 3));
+        sync(&mut adder, &mut deleter);
+        let history = deleter.keep_history(HistoryOptions::default());
+        deleter.step(2, |doc, now| {
+            doc.remove(now, &members, Key::Name("ada@example.org"))
+        });
+        sync(&mut deleter, &mut server);
+        server.prune_all();
+        sync(&mut deleter, &mut server);
+        assert_eq!(
+            [&server, &deleter].map(|it| it.doc().store().live_len()),
+            [0; 2]
+        );
+        assert_eq!(server.doc().store().journal_len(), 0);
+        adder.step(3, |doc, now| doc.increment(now, &counter, 1));
+        deleter.undo(at(4), history, Origin::NONE).unwrap();
+        sync(&mut adder, &mut deleter);
+        assert_eq!(deleter.doc().count(&counter), 4);
     }
 }

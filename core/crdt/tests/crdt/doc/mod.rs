@@ -40,6 +40,8 @@ mod reused_ids;
 mod sessions;
 mod shared_log;
 #[cfg(feature = "serde")]
+mod struct_merges;
+#[cfg(feature = "serde")]
 mod structs;
 mod text;
 mod text_format;

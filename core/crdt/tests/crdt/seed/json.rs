@@ -429,6 +429,20 @@ fn contents_under_an_unknown_name_are_rejected() {
             .unwrap()
             .contains("milk")
     );
+    for known in [
+        r#""addSet":{"milk":["a:1"]}"#,
+        r#""addSet":{},"removeSet":{}"#,
+        r#""addSet":null"#,
+    ] {
+        for extra in [
+            r#""meta":{"owner":"ada"}"#,
+            r#""owners":["ada"]"#,
+            r#""acl":{"read":["ada"]}"#,
+        ] {
+            let read = set(&format!("{{{known},{extra}}}")).unwrap();
+            assert_eq!(read.contains("milk"), known.contains("milk"));
+        }
+    }
     assert!(SeedPnCounter::from_json(br#"{"a":3}"#, &limits).is_err());
     assert!(SeedLwwRegister::from_json(br#"{"val":"YQ==","nodeId":"a"}"#, &limits).is_err());
     assert!(SeedSyncBatch::from_json(br#"[{"Key":"a"}]"#, &limits).is_err());

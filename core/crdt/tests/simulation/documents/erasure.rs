@@ -2,10 +2,12 @@
 //!
 //! The oracle's ledger takes no part. The only judge is the search, which must find the mark before the erasure.
 
+use quorate::crdt::PruneOptions;
 use quorate::crdt::Replicated;
 use quorate::crdt::doc::{Doc, DocError, Held, Key, Place, Shape};
 use quorate::crdt::sync::{HistoryOptions, Origin, StoreLayout, SyncedDoc};
 use quorate::{Micros, Random};
+use quorate_testing::op;
 
 use super::marks::model::{Model, attribute};
 use super::oracle::{Property, Verdict};
@@ -89,6 +91,15 @@ fn fill(doc: &mut Doc, now: Micros, place: &Place) -> Result<(), DocError> {
     }
 }
 
+/// Prunes every tombstone. Unlike `prune_all`, it keeps the cutoffs of deleted counters, so no result may change.
+pub(super) fn prune_tombstones(synced: &mut SyncedDoc) {
+    let all = PruneOptions {
+        stability_threshold: Micros::ZERO,
+        ..PruneOptions::default()
+    };
+    synced.prune_with(Micros::ZERO, &all);
+}
+
 /// Erases as the server guide says, which must not change the contents of any container.
 pub(super) fn erase(synced: &mut SyncedDoc, now: Micros) -> Verdict {
     let contents = |doc: &Doc, place: &Place| {
@@ -103,7 +114,7 @@ pub(super) fn erase(synced: &mut SyncedDoc, now: Micros) -> Verdict {
     synced
         .transact(now, Origin::NONE, |doc| doc.sweep(now))
         .expect("its own ID");
-    synced.prune_all();
+    op!(synced, prune_all());
     synced.check_invariants();
     let changed = before
         .iter()

@@ -11,7 +11,10 @@ use crate::doc::json::{members, put_string};
 /// Beyond this many pairs of differing elements, only the common start and end of two sequences are matched.
 const MOST_COMPARISONS: usize = 1 << 22;
 
-type Fields<'a> = BTreeMap<String, &'a str>;
+/// The fields that identify an item.
+const IDS: [&str; 4] = ["id", "_id", "uuid", "guid"];
+
+pub(super) type Fields<'a> = BTreeMap<String, &'a str>;
 
 /// The fields of a JSON object. Any other value has none.
 pub(super) fn fields(json: &str) -> Fields<'_> {
@@ -31,6 +34,32 @@ pub(super) fn object(fields: impl IntoIterator<Item = (String, String)>) -> Stri
     json + "}"
 }
 
+pub(super) fn array(items: impl IntoIterator<Item = String>) -> String {
+    ["[", &items.into_iter().collect::<Vec<_>>().join(","), "]"].concat()
+}
+
+/// For each index, whether it belongs to the longest ascending subsequence.
+pub(super) fn ascending(indices: &[Option<usize>]) -> Vec<bool> {
+    // For each length, where the subsequence with the lowest last index ends.
+    let mut ends: Vec<usize> = Vec::new();
+    let mut previous = vec![None; indices.len()];
+    for (place, index) in indices
+        .iter()
+        .enumerate()
+        .filter(|(_, index)| index.is_some())
+    {
+        let length = ends.partition_point(|&end| indices[end] < *index);
+        previous[place] = ends[..length].last().copied();
+        ends.resize(ends.len().max(length + 1), 0);
+        ends[length] = place;
+    }
+    let mut belongs = vec![false; indices.len()];
+    for place in core::iter::successors(ends.last().copied(), |&place| previous[place]) {
+        belongs[place] = true;
+    }
+    belongs
+}
+
 /// A JSON value without the fields that `other` lacks, also in nested objects.
 pub(super) fn shared_fields(json: &str, other: &str) -> String {
     let Some(own) = members(json) else {
@@ -44,7 +73,7 @@ pub(super) fn shared_fields(json: &str, other: &str) -> String {
 }
 
 /// For each element of `new`, its index in `old` if it belongs to their longest common subsequence.
-pub(super) fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
+fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
     let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let ends = old[start..].iter().rev().zip(new[start..].iter().rev());
     let end = ends.take_while(|(a, b)| a == b).count();
@@ -82,9 +111,12 @@ pub(super) fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
 /// For each JSON value of `new`, the index of the value of `old` that it is a moved or edited version of.
 pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     let mut sources = vec![None; new.len()];
-    let mut left: BTreeMap<usize, Fields<'_>> =
-        old.iter().map(|item| fields(item)).enumerate().collect();
-    let identity = |item| fields(item).get("id").copied().unwrap_or(item);
+    let mut left: BTreeMap<usize, Fields<'_>> = old
+        .iter()
+        .map(|item| item_fields(item))
+        .enumerate()
+        .collect();
+    let identity = |item| id_of(&item_fields(item)).unwrap_or(item);
     let [old_ids, new_ids] =
         [old, new].map(|items| items.iter().copied().map(identity).collect::<Vec<_>>());
     for (source, found) in sources.iter_mut().zip(common(&old_ids, &new_ids)) {
@@ -105,16 +137,30 @@ pub(super) fn sources(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
             .inspect(|index| _ = left.remove(index));
     }
     // An item with another ID is another item, and must not inherit unknown keys or concurrent edits.
-    left.retain(|_, fields| !fields.contains_key("id"));
+    left.retain(|_, fields| id_of(fields).is_none());
     let mut next = 0;
     for (source, item) in sources.iter_mut().zip(new) {
         if source.is_none() {
-            *source =
-                most_similar(&left, &fields(item), next).inspect(|index| _ = left.remove(index));
+            *source = most_similar(&left, &item_fields(item), next)
+                .inspect(|index| _ = left.remove(index));
         }
         next = source.map_or(next, |index| index + 1);
     }
     sources
+}
+
+/// The fields of an item, or those of its variant.
+fn item_fields(item: &str) -> Fields<'_> {
+    let outer = fields(item);
+    match outer.values().next() {
+        Some(inner) if outer.len() == 1 && id_of(&fields(inner)).is_some() => fields(inner),
+        _ => outer,
+    }
+}
+
+fn id_of<'a>(fields: &Fields<'a>) -> Option<&'a str> {
+    IDS.iter()
+        .find_map(|&name| fields.get(name).copied().filter(|&id| id != "null"))
 }
 
 /// The candidate that shares the most fields with an item. Unless it has the `expected` index, it must share half.
@@ -134,8 +180,13 @@ fn most_similar(
                 .filter(|&(key, value)| fields.get(key) == Some(value));
             (shared.count(), index == expected, index)
         });
+    // An item that shares nothing is new. As an edit, it would vanish if someone else has removed the old one.
+    let least =
+        usize::from(item.len() > 1 && item.values().any(|value| !value.starts_with(['{', '['])));
     let best = scores
-        .filter(|&(shared, is_expected, _)| is_expected || 2 * shared >= item.len().max(1))
+        .filter(|&(shared, is_expected, _)| {
+            is_expected && shared >= least || 2 * shared >= item.len().max(1)
+        })
         .max();
     best.map(|(.., index)| index)
 }

@@ -3,6 +3,13 @@
 //! Values stay JSON text throughout, so no number is rounded on the way.
 
 mod diff;
+mod fields;
+mod items;
+mod plain;
+mod probe;
+mod reader;
+mod value;
+mod variants;
 mod writer;
 
 use alloc::collections::BTreeMap;
@@ -14,12 +21,12 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::deserialize::ReadError;
-use crate::doc::containers::handle::to_json;
-use crate::doc::containers::survey::survey;
-use crate::doc::json::is_json;
-use crate::doc::{Doc, DocError, Edit, Held, MapMut, Place, Shape};
+use crate::doc::containers::survey::{Form, Kind, Role};
+use crate::doc::{Doc, DocError, Edit, Held, Key, MapMut, Place, Shape};
 use crate::{Micros, Path};
-use writer::{Seen, Writer};
+use probe::{Outcome, Schema};
+use value::Value;
+use writer::{Change, Seen, Writer};
 
 /// A struct that was read from a map by [`Map::draft`](crate::doc::Map::draft). Change it like the `T` itself, and pass
 /// it to [`Edit::update`].
@@ -38,7 +45,7 @@ use writer::{Seen, Writer};
 /// }
 ///
 /// let mut doc = Doc::new(ReplicaId::first(NodeId(1)));
-/// doc.edit(Micros(1)).map("card").assign(&Card { title: "Tent".into(), done: false })?;
+/// doc.edit(Micros(1)).map("card").store(&Card { title: "Tent".into(), done: false })?;
 ///
 /// let mut card = doc.map("card").draft::<Card>()?;
 /// card.done = true;
@@ -58,22 +65,31 @@ pub struct Draft<T> {
 #[derive(Debug)]
 struct Base {
     map: Place,
-    /// The struct serialized again, which has its defaults and lacks the keys that it does not know.
     json: String,
+    /// The struct serialized again, which has its defaults and lacks the keys that it does not know.
+    old: Value,
     /// The containers inside, by entry.
     seen: BTreeMap<Path, Seen>,
+    read: fn(&str) -> Outcome,
+}
+
+/// The public method that writes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Method {
+    Assign,
+    Store,
+    Update,
 }
 
 impl<T: Serialize + DeserializeOwned> Draft<T> {
     pub(super) fn read(doc: &Doc, map: &Place) -> Result<Self, ReadError> {
         let value: T = doc
-            .json(map)
-            .to()
+            .read_as(Some(map))
             .map_err(|error| error.under(doc, map.path.as_ref()))?;
-        let json = to_json(&value).map_err(|error| ReadError::new(&error))?;
+        let old = Value::of(&value).map_err(|error| ReadError::new(&error))?;
         Ok(Self {
             value,
-            base: Base::new(doc, map, json),
+            base: Base::new(doc, map, old, probe::read::<T>),
         })
     }
 }
@@ -97,22 +113,64 @@ impl Edit<'_> {
     ///
     /// A changed field keeps its kind of container: a text gets the insertions and deletions, a counter the difference,
     /// and a list or a set the added and removed items. Changes inside a container that was deleted since are dropped.
+    /// A new sequence becomes a list, unless the struct has plain arrays and no list, as after [`MapMut::assign`].
     /// The draft is consumed, because a second write would repeat its additions.
     ///
     /// # Errors
     ///
-    /// Fails with [`DocError::Deleted`] if the map was deleted, and otherwise like [`MapMut::assign`].
+    /// Fails with [`DocError::Deleted`] if the map was deleted, with [`DocError::Unreadable`] if your changes would
+    /// make it unreadable, and otherwise like [`MapMut::assign`].
     pub fn update<T: Serialize>(&mut self, draft: Draft<T>) -> Result<(), DocError> {
         let Draft { value, base } = draft;
         if !self.doc.exists(&base.map) {
             return Err(DocError::Deleted);
         }
-        base.write(self.doc, self.now, &value)
+        let new = Value::of(&value)?;
+        if (base.read)(&new.json).is_err() && (base.read)(&base.old.json).is_ok() {
+            return Err(DocError::Unreadable);
+        }
+        base.write(self.doc, self.now, &new, Method::Update)
     }
 }
 
 impl MapMut<'_> {
-    /// Stores each field of a struct under its own key, so that concurrent edits of different fields merge.
+    /// Stores a struct so that concurrent edits merge: nested structs and maps become maps, and sequences become lists.
+    /// [`Draft`] has an example.
+    ///
+    /// Only what differs from the map's contents is written, and keys that `T` does not know stay. Plain arrays and
+    /// objects are converted. Replicas that store or convert the same items concurrently each add them.
+    ///
+    /// # Errors
+    ///
+    /// Fails with [`DocError::Unreadable`] if the map would not read back as this value, and otherwise like
+    /// [`assign`](Self::assign).
+    pub fn store<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), DocError> {
+        let new = Value::of(value)?;
+        let fingerprint = new.fingerprint();
+        // Two variants without a tag would merge into one object with two keys.
+        if new.kind == Kind::Variant || probe::read::<T>(&new.json).as_ref() != Ok(&fingerprint) {
+            return Err(DocError::Unreadable);
+        }
+        self.0.with(|doc, now, map| {
+            if let Ok(draft) = Draft::<T>::read(doc, map) {
+                return draft.base.write(doc, now, &new, Method::Store);
+            }
+            let base = Base::of_unreadable(doc, map, &new, probe::read::<T>);
+            if !doc.is_empty(map) {
+                // The keys that stay may be in the way, and there is no rollback.
+                let mut trial = doc.clone();
+                base.write(&mut trial, now, &new, Method::Store)?;
+                if !Draft::<T>::read(&trial, map)
+                    .is_ok_and(|it| it.base.old.fingerprint() == fingerprint)
+                {
+                    return Err(DocError::Unreadable);
+                }
+            }
+            base.write(doc, now, &new, Method::Store)
+        })
+    }
+
+    /// Like [`store`](Self::store), but of concurrent edits of one sequence, only the later stays.
     ///
     /// Only fields that differ from the map's current contents are written. Containers keep their kinds, and keys that
     /// `T` does not know stay. A new nested struct or map becomes a map. A new sequence or enum becomes a plain value.
@@ -124,25 +182,18 @@ impl MapMut<'_> {
     /// Fails if the value does not serialize as a JSON object, or if the map [is not writable](Edit#errors).
     pub fn assign<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), DocError> {
         self.0.with(|doc, now, map| {
+            let new = Value::of(value)?;
             let base = match Draft::<T>::read(doc, map) {
-                // A field that was filled in by its default has to be written too.
-                Ok(draft) => Base {
-                    json: diff::shared_fields(&draft.base.json, &doc.json(map).text),
-                    ..draft.base
-                },
-                Err(_) => Base::new(
-                    doc,
-                    map,
-                    diff::shared_fields(&doc.json(map).with_arrays(), &to_json(value)?),
-                ),
+                Ok(draft) => draft.base,
+                Err(_) => Base::of_unreadable(doc, map, &new, probe::read::<T>),
             };
-            base.write(doc, now, value)
+            base.write(doc, now, &new, Method::Assign)
         })
     }
 }
 
 impl Base {
-    fn new(doc: &Doc, map: &Place, json: String) -> Self {
+    fn new(doc: &Doc, map: &Place, old: Value, read: fn(&str) -> Outcome) -> Self {
         let mut seen = BTreeMap::new();
         let mut pending = Vec::from_iter(doc.exists(map).then(|| map.clone()));
         while let Some(outer) = pending.pop() {
@@ -156,28 +207,74 @@ impl Base {
         }
         Self {
             map: map.clone(),
-            json,
+            json: doc.json(map).with_arrays(),
+            old,
             seen,
+            read,
         }
     }
 
-    fn write(&self, doc: &mut Doc, now: Micros, value: &impl Serialize) -> Result<(), DocError> {
-        // There is no rollback, so the whole value is checked before the first write.
-        let json = to_json(value)?;
-        let variants = survey(value)?;
-        if !is_json(&json) {
-            return Err(DocError::NotJson);
-        }
-        if !json.starts_with('{') {
+    /// Takes the keys that the new value has for the known ones.
+    fn of_unreadable(doc: &Doc, map: &Place, new: &Value, read: fn(&str) -> Outcome) -> Self {
+        let known = diff::shared_fields(&doc.json(map).with_arrays(), &new.json);
+        Self::new(doc, map, Value::new(&known, Form::default()), read)
+    }
+
+    fn write(
+        &self,
+        doc: &mut Doc,
+        now: Micros,
+        new: &Value,
+        method: Method,
+    ) -> Result<(), DocError> {
+        if !new.is_object() {
             return Err(DocError::WrongShape { is: Shape::Map });
         }
+        let creates_lists = match method {
+            Method::Assign => false,
+            Method::Store => true,
+            // Every release has to derive the same events from a template.
+            Method::Update if doc.is_template => false,
+            Method::Update => {
+                self.seen.values().any(|it| it.shape == Shape::List)
+                    || !has_plain_array(doc, &self.map, &self.old)
+            }
+        };
         doc.ensure(now, &self.map)?;
-        Writer {
+        let schema = Schema::new(self.read);
+        let mut writer = Writer {
             doc,
             now,
             seen: &self.seen,
-            variants,
-        }
-        .map(&self.map, &self.json, &json)
+            method,
+            creates_lists,
+            is_in_new_item: false,
+        };
+        writer.map(
+            &self.map,
+            Change {
+                seen: &self.json,
+                old: &self.old,
+                new: schema.root(new),
+            },
+        )
     }
+}
+
+/// Whether a sequence outside the enums of a value is stored as a plain array.
+fn has_plain_array(doc: &Doc, map: &Place, value: &Value) -> bool {
+    value
+        .parts
+        .iter()
+        .take_while(|part| part.role != Role::Tag)
+        .any(|part| {
+            let entry = map.entry(Key::Name(&part.key));
+            match doc.held(&entry) {
+                Some(Held::Json(_)) => matches!(part.kind, Kind::Sequence | Kind::Bytes),
+                Some(Held::Container(Shape::Map)) => {
+                    has_plain_array(doc, &Place::in_entry(&entry, Shape::Map), part)
+                }
+                _ => false,
+            }
+        })
 }

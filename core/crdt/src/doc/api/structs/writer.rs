@@ -6,53 +6,38 @@ use alloc::vec::Vec;
 
 use serde_json::from_str;
 
-use super::diff::{common, fields, object, sources, splices};
-use crate::doc::json::{elements, members};
+use super::diff::{fields, splices};
+use super::fields::{FieldEdit, Stored};
+use super::probe::Site;
+use super::value::Value;
+use super::variants::field_stamp;
+use super::{Method, fields, items, plain};
+use crate::doc::containers::survey::{Form, Kind};
+use crate::doc::json::elements;
+use crate::doc::notes::ALL;
 use crate::doc::{Cursor, Doc, DocError, Held, Key, Place, Shape, Stick};
 use crate::text::Sequence;
-use crate::{Micros, Path};
+use crate::{Micros, Path, Stamp};
 
 /// A container as it was read, with the identities that its JSON lacks.
 #[derive(Debug)]
 pub(super) struct Seen {
-    shape: Shape,
-    /// Of a list: its JSON and the IDs of its items.
-    json: String,
+    pub(super) shape: Shape,
     items: Vec<Vec<u8>>,
     characters: Sequence,
 }
 
 impl Seen {
     pub(super) fn of(doc: &Doc, place: &Place) -> Self {
-        let mut seen = Self {
+        let indices = (0..).take_while(|_| place.shape == Shape::List);
+        Self {
             shape: place.shape,
-            json: String::new(),
-            items: Vec::new(),
+            items: indices
+                .map_while(|index| doc.item(place, index))
+                .map(Vec::from)
+                .collect(),
             characters: doc.characters(place).clone(),
-        };
-        if place.shape == Shape::List {
-            seen.json = doc.json(place).with_arrays();
-            seen.items.extend(
-                (0..)
-                    .map_while(|index| doc.item(place, index))
-                    .map(Vec::from),
-            );
         }
-        seen
-    }
-
-    /// The ID of each item that the struct has.
-    fn ids(&self, items: &[&str]) -> Vec<Option<&[u8]>> {
-        if items.len() == self.items.len() && items.iter().all(|item| item.starts_with('{')) {
-            // A struct may know only some fields, so its contents say less than its index.
-            return self.items.iter().map(|id| Some(&id[..])).collect();
-        }
-        // The list may have been read into a set, which reorders it.
-        let stored = sources(&elements(&self.json).unwrap_or_default(), items);
-        stored
-            .into_iter()
-            .map(|index| Some(&self.items[index?][..]))
-            .collect()
     }
 }
 
@@ -60,62 +45,274 @@ pub(super) struct Writer<'a> {
     pub(super) doc: &'a mut Doc,
     pub(super) now: Micros,
     pub(super) seen: &'a BTreeMap<Path, Seen>,
-    /// The names of the enum variants in the new version.
-    pub(super) variants: BTreeSet<&'static str>,
+    pub(super) method: Method,
+    pub(super) creates_lists: bool,
+    /// Whether a new list item is being filled, in which no other replica can create anything concurrently.
+    pub(super) is_in_new_item: bool,
+}
+
+/// The versions of one value. Each is empty if it is absent.
+#[derive(Clone, Copy)]
+pub(super) struct Change<'a> {
+    /// The JSON that was stored when the draft was read.
+    pub(super) seen: &'a str,
+    pub(super) old: &'a Value,
+    pub(super) new: Site<'a>,
 }
 
 impl Writer<'_> {
-    pub(super) fn map(&mut self, map: &Place, old: &str, new: &str) -> Result<(), DocError> {
-        let mut old = fields(old);
-        for (key, value) in fields(new) {
-            self.entry(
-                map,
-                Key::Name(&key),
-                old.remove(&key).unwrap_or_default(),
-                value,
-            )?;
+    pub(super) fn map(&mut self, map: &Place, change: Change<'_>) -> Result<(), DocError> {
+        let current = self.doc.json(map).with_arrays();
+        let stored = Stored {
+            current: fields(&current),
+            seen: fields(change.seen),
+        };
+        let edits = fields::edits(self.method, &stored, change.old, change.new);
+        for (edit, stamp) in edits.iter().zip(self.stamps(map, &edits)) {
+            let entry = map.entry(Key::Name(edit.key));
+            let shape = match self.doc.held(&entry) {
+                Some(Held::Container(shape)) => Some(shape),
+                _ => None,
+            };
+            let Some(value) = edit.target(shape.is_some()) else {
+                self.doc.remove(self.now, map, Key::Name(edit.key))?;
+                continue;
+            };
+            let absent = Value::default();
+            let change = Change {
+                seen: stored.seen.get(edit.key).copied().unwrap_or_default(),
+                old: edit.old.as_deref().unwrap_or(&absent),
+                new: change.new.part(value),
+            };
+            if !edit.replaces || self.is_as_released() {
+                self.entry(map, &entry, change, stamp)?;
+            } else if let Some(shape) = shape.filter(|&shape| outlasts_switch(shape, value)) {
+                self.switch_container(&entry, shape, change, stamp)?;
+            } else {
+                self.create(
+                    map,
+                    &entry,
+                    Change {
+                        old: &absent,
+                        ..change
+                    },
+                    stamp,
+                )?;
+            }
         }
-        for key in old.keys() {
-            self.doc.remove(self.now, map, Key::Name(key))?;
+        if edits
+            .iter()
+            .any(|edit| edit.replaces && edit.variant.is_some())
+        {
+            for entry in self.doc.leftovers(map) {
+                self.doc
+                    .delete_under(self.now, map.path.as_ref(), &entry, ALL)?;
+            }
         }
         Ok(())
     }
 
-    /// Writes one field or item. `old` is empty if it was absent.
-    fn entry(&mut self, outer: &Place, key: Key<'_>, old: &str, new: &str) -> Result<(), DocError> {
-        if old == new {
+    /// Whether to write the events of version 0.4.0, which templates depend on.
+    fn is_as_released(&self) -> bool {
+        self.method == Method::Assign || self.method == Method::Update && self.doc.is_template
+    }
+
+    /// See [`variants`](super::variants). All are taken before a tag is written.
+    fn stamps(&self, map: &Place, edits: &[FieldEdit<'_>]) -> Vec<Option<Stamp>> {
+        let stamp_of = |edit: &FieldEdit<'_>| {
+            let (tag, index) = edit.variant.filter(|_| !self.is_as_released())?;
+            let stamp =
+                self.doc
+                    .tag_stamp(self.now, &map.entry(Key::Name(tag)), index, edit.replaces);
+            Some(if tag == edit.key {
+                stamp
+            } else {
+                field_stamp(self.now, stamp)
+            })
+        };
+        edits.iter().map(stamp_of).collect()
+    }
+
+    /// Hands a container over to another variant.
+    fn switch_container(
+        &mut self,
+        entry: &Path,
+        shape: Shape,
+        change: Change<'_>,
+        stamp: Option<Stamp>,
+    ) -> Result<(), DocError> {
+        // The new write outlasts a concurrent switch to a variant that lacks the field.
+        let stamp = stamp.unwrap_or(Stamp {
+            time: self.now,
+            logical: 0,
+        });
+        self.doc
+            .write_stamped(entry, Held::Container(shape), stamp)?;
+        let old = &Value::new(change.seen, Form::default());
+        let place = Place::in_entry(entry, shape);
+        self.container(&place, self.seen.get(entry), Change { old, ..change })
+            .map(drop)
+    }
+
+    /// Writes one field or item.
+    fn entry(
+        &mut self,
+        outer: &Place,
+        entry: &Path,
+        change: Change<'_>,
+        stamp: Option<Stamp>,
+    ) -> Result<(), DocError> {
+        let Change { old, new, .. } = change;
+        let (seen, held) = (self.seen.get(entry), self.doc.held(entry));
+        // Writing a whole struct also stores the fields that were filled in by their defaults.
+        let is_complete = match self.method {
+            Method::Update => true,
+            Method::Assign => held.is_some() && !old.is_object(),
+            Method::Store => held.is_some() && !old.is_object() && old.kind != Kind::Sequence,
+        };
+        if is_complete && old.json == new.value.json {
             return Ok(());
         }
-        let entry = outer.entry(key);
-        let (seen, held) = (self.seen.get(&entry), self.doc.held(&entry));
         // A deletion wins over an edit inside the container, as it does if the two are concurrent.
-        if seen.is_some_and(|seen| held != Some(Held::Container(seen.shape))) {
+        if seen.is_some_and(|seen| held != Some(Held::Container(seen.shape)))
+            && new.value.continues(old)
+        {
             return Ok(());
         }
         match held {
             Some(Held::Container(shape)) if outer.can_nest() => {
-                let inner = Place::in_entry(&entry, shape);
-                if self.container(&inner, seen, old, new)? {
+                let inner = Place::in_entry(entry, shape);
+                if self.container(&inner, seen, change)? {
                     return Ok(());
                 }
             }
-            Some(Held::Json(current)) if current.starts_with('{') => {
-                let patched = self.patch(current, old, new);
-                if patched == current {
-                    return Ok(());
+            Some(Held::Json(current)) if is_composite(current) || is_composite(change.seen) => {
+                let patched = plain::patch(self.method, [current, change.seen], old, new);
+                if self.method == Method::Store && self.shape_for(outer, new.value, stamp).is_some()
+                {
+                    let (old, value) = (&Value::default(), new.value.extended(&patched));
+                    return self.create(
+                        outer,
+                        entry,
+                        Change {
+                            seen: "",
+                            old,
+                            new: new.with(&value),
+                        },
+                        stamp,
+                    );
                 }
-                return self.doc.put(self.now, outer, key, Held::Json(&patched));
+                return if patched == current {
+                    Ok(())
+                } else {
+                    self.hold(entry, Held::Json(&patched), stamp)
+                };
             }
             Some(Held::Bytes(_)) => {
-                if let Ok(bytes) = from_str::<Vec<u8>>(new) {
-                    return self.doc.put(self.now, outer, key, Held::Bytes(&bytes));
+                if let Ok(bytes) = from_str::<Vec<u8>>(&new.value.json) {
+                    return self.hold(entry, Held::Bytes(&bytes), stamp);
                 }
             }
             _ => {}
         }
-        let held = self.held_for(outer, new);
-        self.doc.put(self.now, outer, key, held)?;
-        self.fill(&entry, held, new)
+        self.create(outer, entry, change, stamp)
+    }
+
+    /// Stores a value in place of whatever an entry holds.
+    fn create(
+        &mut self,
+        outer: &Place,
+        entry: &Path,
+        change: Change<'_>,
+        stamp: Option<Stamp>,
+    ) -> Result<(), DocError> {
+        let value = change.new.value;
+        let (shape, bytes) = (self.shape_for(outer, value, stamp), self.bytes_of(value));
+        self.hold(entry, held(shape, bytes.as_deref(), value), stamp)?;
+        self.fill(entry, shape, change)
+    }
+
+    /// Fills a new container. `change.old` has the defaults that were read in its absence.
+    fn fill(
+        &mut self,
+        entry: &Path,
+        shape: Option<Shape>,
+        change: Change<'_>,
+    ) -> Result<(), DocError> {
+        let Some(place) = shape.map(|shape| Place::in_entry(entry, shape)) else {
+            return Ok(());
+        };
+        let (Change { old, new, .. }, absent) = (change, &Value::default());
+        if place.shape == Shape::List {
+            return self.list(
+                &place,
+                None,
+                Change {
+                    seen: "",
+                    old: absent,
+                    new,
+                },
+            );
+        }
+        let defaults = old.by_key();
+        let is_default = |value: &Value| {
+            defaults
+                .get(&*value.key)
+                .is_some_and(|it| it.json == value.json)
+        };
+        let stored = Stored::default();
+        let edits = fields::edits(self.method, &stored, absent, new);
+        for (edit, stamp) in edits.iter().zip(self.stamps(&place, &edits)) {
+            let Some(value) = edit.target(true) else {
+                continue;
+            };
+            let now = self.now;
+            if is_default(value) && !self.is_as_released() {
+                // Each user who stored these items would add them once more.
+                if value.kind == Kind::Sequence
+                    && !value.parts.is_empty()
+                    && new.ignores(edit.key, &value.json)
+                {
+                    continue;
+                }
+                // An unchanged default loses to any concurrent write.
+                self.now = Micros::ZERO;
+            }
+            let old = defaults.get(edit.key).copied().unwrap_or(absent);
+            let change = Change {
+                seen: "",
+                old,
+                new: new.part(value),
+            };
+            self.create(&place, &place.entry(Key::Name(edit.key)), change, stamp)?;
+            self.now = now;
+        }
+        Ok(())
+    }
+
+    fn hold(&mut self, entry: &Path, held: Held<'_>, stamp: Option<Stamp>) -> Result<(), DocError> {
+        match stamp {
+            Some(stamp) => self.doc.hold_stamped(self.now, entry, held, stamp),
+            None => self.doc.hold(self.now, entry, held),
+        }
+    }
+
+    /// The container for a new value, unless it is a plain one.
+    fn shape_for(&self, outer: &Place, value: &Value, stamp: Option<Stamp>) -> Option<Shape> {
+        // Replicas that create a container under one key share it, which would mix two variants.
+        let may_mix = stamp.is_some() || value.kind == Kind::Variant;
+        match value.kind {
+            _ if !outer.can_nest() || may_mix && !(self.is_in_new_item && self.creates_lists) => {
+                None
+            }
+            Kind::Map | Kind::Struct | Kind::Variant => Some(Shape::Map),
+            Kind::Sequence if self.creates_lists => Some(Shape::List),
+            _ => None,
+        }
+    }
+
+    fn bytes_of(&self, value: &Value) -> Option<Vec<u8>> {
+        (value.kind == Kind::Bytes && self.creates_lists).then(|| from_str(&value.json).ok())?
     }
 
     /// Edits a container in place. Returns `false` if its kind cannot hold the new value.
@@ -123,16 +320,36 @@ impl Writer<'_> {
         &mut self,
         place: &Place,
         seen: Option<&Seen>,
-        old: &str,
-        new: &str,
+        change: Change<'_>,
     ) -> Result<bool, DocError> {
-        let now = self.now;
+        let (now, value) = (self.now, change.new.value);
+        let (old, new) = (&*change.old.json, &*value.json);
         let written = match place.shape {
-            Shape::Map => self
-                .continues(&self.doc.json(place).text, new)
-                .then(|| self.map(place, old, new)),
-            Shape::List => elements(new)
-                .map(|new| self.list(place, seen, &elements(old).unwrap_or_default(), &new)),
+            Shape::Map => {
+                let is_other = value.kind == Kind::Variant
+                    && self
+                        .doc
+                        .get(place, Key::Name(&value.parts[0].key))
+                        .is_none();
+                (value.is_object() && !is_other).then(|| self.map(place, change))
+            }
+            // An empty `Vec` does not show that it is for bytes.
+            Shape::List if self.doc.is_empty(place) && self.bytes_of(value).is_some() => None,
+            Shape::List
+                if [value.kind, change.old.kind].contains(&Kind::Bytes) && new.starts_with('[') =>
+            {
+                let [old, new] = &[old, new].map(|json| Value::new(json, Form::default()));
+                Some(self.list(
+                    place,
+                    seen,
+                    Change {
+                        old,
+                        new: change.new.with(new),
+                        ..change
+                    },
+                ))
+            }
+            Shape::List => new.starts_with('[').then(|| self.list(place, seen, change)),
             Shape::Set => from_str(new)
                 .ok()
                 .map(|new| self.set(place, &from_str(old).unwrap_or_default(), &new)),
@@ -163,41 +380,92 @@ impl Writer<'_> {
         &mut self,
         list: &Place,
         seen: Option<&Seen>,
-        old: &[&str],
-        new: &[&str],
+        change: Change<'_>,
     ) -> Result<(), DocError> {
-        let ids = seen.map(|seen| seen.ids(old)).unwrap_or_default();
-        let sources = sources(old, new);
-        let mut in_old_order: Vec<_> = sources.iter().flatten().copied().map(Some).collect();
-        in_old_order.sort_unstable();
-        for (index, id) in ids.iter().enumerate() {
-            if let Some(id) = id.filter(|_| in_old_order.binary_search(&Some(index)).is_err()) {
-                self.doc.remove(self.now, list, Key::Item(id))?;
-            }
+        let stored = elements(change.seen).unwrap_or_else(|| change.old.texts());
+        let ids = self.item_ids(list, seen, &stored);
+        let is_text = |index| {
+            let held = ids
+                .get(&index)
+                .and_then(|id| self.doc.get(list, Key::Item(id)));
+            held == Some(Held::Container(Shape::Text))
+        };
+        let edits = items::edits(&stored, change.old, change.new, &is_text);
+        for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
+            self.doc.remove(self.now, list, Key::Item(id))?;
         }
-        // Only the items that changed their order are moved, so that other users' moves survive.
-        let unmoved = common(&in_old_order, &sources);
         let mut next = 0;
-        for ((item, source), unmoved) in new.iter().zip(sources).zip(unmoved) {
-            let Some((source, id)) = source.and_then(|index| Some((index, (*ids.get(index)?)?)))
-            else {
-                let held = self.held_for(list, item);
-                let id = self.doc.insert(self.now, list, next, held)?;
-                self.fill(&list.entry(Key::Item(&id)), held, item)?;
-                next += 1;
-                continue;
-            };
-            if let Some(from) = self.doc.index_of(list, id) {
-                let to = if unmoved.is_some() {
-                    from
-                } else {
-                    next - usize::from(from < next)
-                };
-                self.doc.shift(self.now, list, from, to)?;
-                self.entry(list, Key::Item(id), old[source], item)?;
-                next = to + 1;
+        for (item, source) in change.new.value.parts.iter().zip(edits.sources) {
+            let new = change.new.part(item);
+            let place = source.as_ref().and_then(|source| {
+                let id = ids.get(&source.index)?;
+                Some((id, self.doc.index_of(list, id)?))
+            });
+            match (source, place) {
+                (Some(source), Some((id, from))) => {
+                    let to = if source.is_moved {
+                        next - usize::from(from < next)
+                    } else {
+                        from
+                    };
+                    self.doc.shift(self.now, list, from, to)?;
+                    let change = Change {
+                        seen: stored[source.index],
+                        old: source.old,
+                        new,
+                    };
+                    self.entry(list, &list.entry(Key::Item(id)), change, None)?;
+                    next = to + 1;
+                }
+                (Some(source), None) if !source.is_overwritten_by(item) => {}
+                _ => {
+                    self.insert(list, next, new)?;
+                    next += 1;
+                }
             }
         }
+        Ok(())
+    }
+
+    /// The IDs of the items that a draft has read, by index. The list may have been a plain array or a default then.
+    fn item_ids(
+        &self,
+        list: &Place,
+        seen: Option<&Seen>,
+        stored: &[&str],
+    ) -> BTreeMap<usize, Vec<u8>> {
+        if let Some(seen) = seen {
+            return seen.items.iter().cloned().enumerate().collect();
+        }
+        let current = self.doc.json(list).with_arrays();
+        items::follow(stored, &elements(&current).unwrap_or_default())
+            .into_iter()
+            .filter_map(|(earlier, index)| Some((earlier, self.doc.item(list, index)?.into())))
+            .collect()
+    }
+
+    fn insert(&mut self, list: &Place, index: usize, new: Site<'_>) -> Result<(), DocError> {
+        let was_in_new_item = core::mem::replace(&mut self.is_in_new_item, true);
+        let (shape, bytes) = (
+            self.shape_for(list, new.value, None),
+            self.bytes_of(new.value),
+        );
+        let id = self.doc.insert(
+            self.now,
+            list,
+            index,
+            held(shape, bytes.as_deref(), new.value),
+        )?;
+        self.fill(
+            &list.entry(Key::Item(&id)),
+            shape,
+            Change {
+                seen: "",
+                old: &Value::default(),
+                new,
+            },
+        )?;
+        self.is_in_new_item = was_in_new_item;
         Ok(())
     }
 
@@ -231,55 +499,27 @@ impl Writer<'_> {
         }
         Ok(())
     }
+}
 
-    /// Applies the difference to a plain value, whose other fields stay as they are.
-    fn patch(&self, current: &str, old: &str, new: &str) -> String {
-        let Some(stored) = members(current).filter(|_| self.continues(current, new)) else {
-            return new.into();
-        };
-        let (old, mut new) = (fields(old), fields(new));
-        let mut patched = Vec::new();
-        for (key, current) in stored {
-            match (old.get(&key).copied(), new.remove(&key)) {
-                (old, new) if old == new => patched.push((key, current.into())),
-                (old, Some(new)) => {
-                    patched.push((key, self.patch(current, old.unwrap_or_default(), new)));
-                }
-                (_, None) => {}
-            }
-        }
-        new.retain(|key, value| old.get(key) != Some(value));
-        object(
-            patched
-                .into_iter()
-                .chain(new.into_iter().map(|(key, value)| (key, value.into()))),
-        )
-    }
+fn held<'a>(shape: Option<Shape>, bytes: Option<&'a [u8]>, value: &'a Value) -> Held<'a> {
+    shape
+        .map(Held::Container)
+        .or(bytes.map(Held::Bytes))
+        .unwrap_or(Held::Json(&value.json))
+}
 
-    /// Whether `new` is an object whose fields can be merged into `current`. Two variants of an enum cannot be mixed.
-    fn continues(&self, current: &str, new: &str) -> bool {
-        match members(new).as_deref() {
-            Some([(key, _)]) if self.variants.contains(key.as_str()) => {
-                fields(current).contains_key(key)
-            }
-            members => members.is_some(),
-        }
-    }
+fn is_composite(json: &str) -> bool {
+    json.starts_with(['{', '['])
+}
 
-    /// How a new value is stored.
-    fn held_for<'v>(&self, outer: &Place, value: &'v str) -> Held<'v> {
-        if outer.can_nest() && self.continues("", value) {
-            Held::Container(Shape::Map)
-        } else {
-            Held::Json(value)
-        }
-    }
-
-    fn fill(&mut self, entry: &Path, held: Held<'_>, value: &str) -> Result<(), DocError> {
-        match held {
-            Held::Container(shape) => self.map(&Place::in_entry(entry, shape), "", value),
-            _ => Ok(()),
-        }
+/// Whether a container holds a value of this type, whatever the old variant's users write into it.
+fn outlasts_switch(shape: Shape, value: &Value) -> bool {
+    match shape {
+        Shape::Text => value.kind == Kind::Scalar && value.json.starts_with('"'),
+        Shape::Counter => integer(&value.json).is_some(),
+        Shape::Flag => value.json.parse::<bool>().is_ok(),
+        Shape::Set => from_str::<Vec<String>>(&value.json).is_ok(),
+        Shape::Map | Shape::List => false,
     }
 }
 

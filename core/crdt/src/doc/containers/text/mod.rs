@@ -203,7 +203,7 @@ impl Doc {
                 }
                 // Two copies of one session gave these positions to different characters.
                 _ => {
-                    self.type_text(Micros::ZERO, path, part.gap, part.text, Placement::Anywhere)?
+                    self.type_text(Micros::ZERO, path, part.gap, part.text, Placement::Anywhere)?;
                 }
             }
         }

@@ -199,7 +199,7 @@ impl World {
             35..38 => self.carry_update(process)?,
             38 if self.setting.prunes => {
                 let (_, session, oracle) = self.call(process);
-                op!(session.doc, prune_all());
+                super::erasure::prune_tombstones(&mut session.doc);
                 session.observe(oracle, Call::Other)?;
             }
             39 | 40 => self.start_again(process),

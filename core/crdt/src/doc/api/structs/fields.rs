@@ -1,0 +1,178 @@
+//! Decides which keys of a stored object an update changes, for maps and for plain values alike.
+
+use alloc::borrow::Cow;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::rc::Rc;
+use alloc::vec::Vec;
+
+use super::Method;
+use super::diff::Fields;
+use super::probe::{Site, Tagged};
+use super::value::Value;
+use crate::doc::containers::survey::{Kind, Role};
+
+/// The change of one stored key.
+pub(super) struct FieldEdit<'a> {
+    pub(super) key: &'a str,
+    pub(super) old: Option<Cow<'a, Value>>,
+    /// `None` deletes the key.
+    pub(super) new: Option<Cow<'a, Value>>,
+    /// Whether nothing of the stored value may stay, because it belongs to another variant.
+    pub(super) replaces: bool,
+    /// For a tag, and a field that several variants have: the tag's key, and the index of the variant.
+    pub(super) variant: Option<(&'a str, usize)>,
+}
+
+/// An object in the document, now and when the draft was read.
+#[derive(Default)]
+pub(super) struct Stored<'a> {
+    pub(super) current: Fields<'a>,
+    pub(super) seen: Fields<'a>,
+}
+
+/// An enum with `#[serde(tag)]` among the fields of an object.
+struct Enum<'a> {
+    tag: &'a Value,
+    variant: Rc<Tagged>,
+}
+
+/// The edits that turn `old` into `new`. Those of a new object are in the order of their keys.
+pub(super) fn edits<'a>(
+    method: Method,
+    stored: &'a Stored<'_>,
+    old: &'a Value,
+    new: Site<'a>,
+) -> Vec<FieldEdit<'a>> {
+    let (olds, news) = (old.by_key(), new.value.by_key());
+    let [old_enums, new_enums] = [new.with(old), new].map(enums);
+    let is_same = |key: &str| olds.get(key).map(|it| &it.json) == news.get(key).map(|it| &it.json);
+    let (mut edits, unknown) = unknown_keys(stored, new.with(old), new);
+    let removed = olds.iter().filter(|(key, _)| !news.contains_key(*key));
+    for (&key, &field) in news.iter().chain(removed) {
+        let owner = new_enums.iter().chain(&old_enums).find(|it| it.has(key));
+        let tag = owner.map(|it| &*it.tag.key);
+        let switches = tag.is_some_and(|tag| !is_same(tag));
+        // Someone else has switched the variant, which wins over an edit inside it.
+        let is_outdated = tag.is_some_and(|tag| {
+            let current = stored.current.get(tag).copied();
+            current != stored.seen.get(tag).copied() && current != news.get(tag).map(|it| &*it.json)
+        });
+        let is_due = !is_same(key) || method != Method::Update;
+        if !switches && (is_outdated || !is_due) {
+            continue;
+        }
+        let site = if news.contains_key(key) {
+            new
+        } else {
+            new.with(old)
+        };
+        let alias = unknown
+            .iter()
+            .take_while(|_| field.is_field())
+            .find(|other| site.is_alias(other, field));
+        if alias.is_some() {
+            edits.push(FieldEdit::removal(key));
+        }
+        let stored_key = alias.map_or(key, |alias| alias);
+        let version = |side: &BTreeMap<&str, &'a Value>| match side.get(key) {
+            Some(&value) => Some(Cow::Borrowed(value)),
+            None if switches || method == Method::Assign || !old.is_object() => None,
+            None => site.skipped(field).map(Cow::Owned),
+        };
+        edits.push(FieldEdit {
+            key: stored_key,
+            old: version(&olds),
+            new: version(&news),
+            replaces: switches,
+            variant: owner
+                .filter(|it| it.variant.fields.get(key) != Some(&false))
+                .map(|it| (&*it.tag.key, it.variant.index)),
+        });
+    }
+    edits
+}
+
+/// Returns the removals of keys that another variant has left and the new one would read, and the other unknown keys.
+fn unknown_keys<'a>(
+    stored: &'a Stored<'_>,
+    old: Site<'_>,
+    new: Site<'_>,
+) -> (Vec<FieldEdit<'a>>, Vec<&'a str>) {
+    let known: BTreeSet<_> = old
+        .value
+        .parts
+        .iter()
+        .chain(&new.value.parts)
+        .map(|it| &it.key)
+        .collect();
+    let may_switch = !outline(old.value).eq(outline(new.value)) && old.value.is_object()
+// A type that rejects the sample gives no answer, which must not cost a key.
+&& new.read(&new.value.sample()).is_ok();
+    let (mut removals, mut others) = (Vec::new(), Vec::new());
+    for (key, json) in stored
+        .current
+        .iter()
+        .filter(|(key, _)| !known.contains(key))
+    {
+        let is_alias = || new.value.fields().any(|field| new.is_alias(key, field));
+        if may_switch && old.ignores(key, json) && !new.ignores(key, json) && !is_alias() {
+            removals.push(FieldEdit::removal(key));
+        } else {
+            others.push(&**key);
+        }
+    }
+    (removals, others)
+}
+
+/// The names of the fields, and the values of the tags.
+fn outline(object: &Value) -> impl Iterator<Item = &str> {
+    object.fields().map(|it| {
+        if it.role == Role::Tag {
+            &*it.json
+        } else {
+            &*it.key
+        }
+    })
+}
+
+fn enums(site: Site<'_>) -> Vec<Enum<'_>> {
+    site.value
+        .fields()
+        .filter_map(|tag| {
+            Some(Enum {
+                tag,
+                variant: site.tagged(tag)?,
+            })
+        })
+        .collect()
+}
+
+impl Enum<'_> {
+    fn has(&self, key: &str) -> bool {
+        self.tag.key == key || self.variant.fields.contains_key(key)
+    }
+}
+
+impl<'a> FieldEdit<'a> {
+    fn removal(key: &'a str) -> Self {
+        Self {
+            key,
+            old: None,
+            new: None,
+            replaces: true,
+            variant: None,
+        }
+    }
+
+    /// The value to store. A skipped field is stored only where it can hold other users' edits.
+    pub(super) fn target(&self, is_container: bool) -> Option<&Value> {
+        match self.new.as_ref()? {
+            Cow::Owned(skipped)
+                if !is_container && matches!(skipped.kind, Kind::Scalar | Kind::Bytes) =>
+            {
+                None
+            }
+            value => Some(value),
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Keeps the variants of an enum with `#[serde(tag)]` apart, although its fields merge one by one.
+//!
+//! A field that several variants have is always written with the *time of its tag*. Whichever tag wins a merge, its
+//! fields then win too, in every release. The counter of the stamp holds a flag, the index of the variant, and the age
+//! of the tag at the write, which orders concurrent edits within one variant. The tag itself has the age zero.
+//!
+//! A field that the winning variant lacks is left over. Its stamp shows that.
+
+use alloc::vec::Vec;
+
+use crate::codec::put_varint;
+use crate::doc::notes::ALL;
+use crate::doc::paths::layout::register_path;
+use crate::doc::paths::register::{LATEST, Written, winning};
+use crate::doc::{Doc, DocError, Held, Place};
+use crate::numbers::narrow;
+use crate::{Micros, Path, PathRef, Stamp};
+
+/// Far above the counters of version 0.1.0 and of stand-ins.
+const FLAG: u32 = 1 << 31;
+const AGE_BITS: u32 = 24;
+/// An age is a floating-point number with so many binary digits.
+const PRECISION: u32 = 18;
+
+impl Doc {
+    /// The stamp for a tag. A switch must win over edits of the variant that it has seen, even with a slow clock.
+    pub(super) fn tag_stamp(&self, now: Micros, tag: &Path, index: usize, switches: bool) -> Stamp {
+        let time = match self.stamp_of(tag.as_ref()) {
+            Some(last) if switches => now.max(last.time + Micros(1)).min(LATEST),
+            Some(last) if last.logical >= FLAG => return last,
+            last => last.map_or(now, |last| last.time),
+        };
+        let index: u32 = narrow(index % 128);
+        Stamp {
+            time,
+            logical: FLAG | index << AGE_BITS,
+        }
+    }
+
+    /// Like `hold`, with the stamp of a tag or of one of its fields.
+    pub(super) fn hold_stamped(
+        &mut self,
+        now: Micros,
+        entry: &Path,
+        held: Held<'_>,
+        stamp: Stamp,
+    ) -> Result<(), DocError> {
+        let register = register_path(entry.as_ref());
+        if self
+            .contents(entry)
+            .any(|live| live.path != register.as_ref())
+        {
+            self.hold(now, entry, held)?;
+        }
+        self.write_stamped(entry, held, stamp)
+    }
+
+    /// Writes only the register of an entry, so a container keeps its contents.
+    pub(super) fn write_stamped(
+        &mut self,
+        entry: &Path,
+        held: Held<'_>,
+        stamp: Stamp,
+    ) -> Result<(), DocError> {
+        let register = register_path(entry.as_ref());
+        let mut payload = Vec::from([0]);
+        put_varint(&mut payload, stamp.logical.into());
+        payload.extend_from_slice(&held.to_value());
+        self.record(stamp.time, &register, Some(&payload), ALL)
+    }
+
+    /// The entries of a map that belong to a variant which has lost.
+    pub(super) fn leftovers(&self, map: &Place) -> Vec<Path> {
+        let mut stamped = Vec::new();
+        for entry in self.entries(map) {
+            let stamp = self
+                .stamp_of(entry.path)
+                .filter(|stamp| stamp.logical >= FLAG);
+            stamped.extend(stamp.map(|stamp| (entry.path, stamp)));
+        }
+        let tag_of = |stamp: Stamp| Stamp {
+            logical: stamp.logical >> AGE_BITS << AGE_BITS,
+            ..stamp
+        };
+        let tags: Vec<_> = stamped
+            .iter()
+            .map(|it| it.1)
+            .filter(|&stamp| stamp == tag_of(stamp))
+            .collect();
+        // Another kind of writer may have set the tag, and relies on the fields.
+        stamped.retain(|&(_, stamp)| !tags.is_empty() && !tags.contains(&tag_of(stamp)));
+        stamped.iter().map(|(entry, _)| entry.to_path()).collect()
+    }
+
+    fn stamp_of(&self, entry: PathRef<'_>) -> Option<Stamp> {
+        let register = register_path(entry);
+        Some(Written::of(winning(&mut self.store.live_in(register.as_ref()))?)?.stamp)
+    }
+}
+
+pub(super) fn field_stamp(now: Micros, tag: Stamp) -> Stamp {
+    let age = now.since(tag.time).0.saturating_add(1);
+    let exponent = age.ilog2().saturating_sub(PRECISION);
+    let digits: u32 = narrow(age >> exponent);
+    Stamp {
+        logical: tag.logical | ((exponent << PRECISION) + digits),
+        ..tag
+    }
+}
