@@ -24,7 +24,8 @@ use crate::system::now;
 /// A document that background tasks store and sync. Clones refer to the same document.
 ///
 /// Closures run while the document is locked, so they must not call it or its connections. Dropping the last clone
-/// closes the document in the background. Await [`close`](Self::close) before your program ends.
+/// blocks until the pending edits are in the directory. [`close`](Self::close) does not block, reports a failed write,
+/// and also ends the connections in order. Only [`saved`](Self::saved) protects edits against a kill.
 ///
 /// ```
 /// let doc = quorate_client::Document::new();
@@ -74,10 +75,25 @@ impl Document {
     ///
     /// Panics outside a Tokio runtime.
     pub fn connect(&self, url: &str, token: impl Into<Token>) -> Result<Connection, Error> {
+        self.connect_with_headers(url, token, &[])
+    }
+
+    /// Like [`connect`](Self::connect), with further HTTP headers for a proxy or for the server's `authorize`.
+    ///
+    /// # Errors
+    ///
+    /// Also fails if a header is invalid, or belongs to the WebSocket handshake.
+    pub fn connect_with_headers(
+        &self,
+        url: &str,
+        token: impl Into<Token>,
+        headers: &[(&str, &str)],
+    ) -> Result<Connection, Error> {
         Connection::start(
             Arc::clone(&self.shared),
             url,
             token.into(),
+            headers,
             self.is_closing.subscribe(),
         )
     }

@@ -103,8 +103,30 @@ fn a_panic_ends_its_transaction() {
     assert!(events.next().now_or_never().flatten().is_some());
 }
 
+#[cfg(unix)]
+#[test]
+fn dropping_a_document_writes_its_edits_and_releases_the_directory() {
+    let directory = std::env::temp_dir().join(crate::system::random_name("quorate-"));
+    for run in 0..4 {
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .unwrap();
+        let doc = runtime.block_on(Document::open(&directory)).unwrap();
+        assert_eq!(doc.read(|doc| doc.list("runs").len()), run);
+        doc.edit(|edit| edit.list("runs").push(&run)).unwrap();
+        match run {
+            0 => drop(doc),
+            1 => drop(runtime),
+            _ => drop(runtime.spawn(async move { doc.events().next().await })),
+        }
+    }
+    std::fs::remove_dir_all(directory).unwrap();
+}
+
 #[test]
 fn the_guide_shows_the_example() {
     let guide = std::fs::read_to_string("../docs/guides/rust-client.md").unwrap();
     assert!(guide.contains(include_str!("../examples/todos.rs")));
+    assert!(guide.contains(include_str!("../examples/board.rs")));
 }

@@ -36,6 +36,23 @@ pub(crate) struct Store {
     stop: watch::Sender<()>,
     /// The outcome of the last write. The channel closes after the directory was released.
     outcome: watch::Receiver<Result<(), Error>>,
+    _closer: Arc<Closer>,
+}
+
+/// The writer, until the directory is closed. It is locked during a write.
+#[derive(Clone, Debug)]
+struct Slot(Arc<Mutex<Option<Writer>>>);
+
+/// Closes the directory when it is dropped. The task cannot do that, because the runtime may be shutting down.
+#[derive(Debug)]
+struct Closer(Slot);
+
+impl Drop for Closer {
+    fn drop(&mut self) {
+        if let Err(error) = self.0.close() {
+            tracing::error!(%error, "a dropped document could not write its last edits");
+        }
+    }
 }
 
 impl Store {
@@ -43,14 +60,20 @@ impl Store {
         let writer = blocking(move || Writer::load(shared, &path)).await?;
         let (stop, stopped) = watch::channel(());
         let (report, outcome) = watch::channel(Ok(()));
-        let store = Self {
-            id: writer.id,
-            path: writer.directory.path.as_path().into(),
+        let (shared, id, path) = (
+            Arc::clone(&writer.shared),
+            writer.id,
+            writer.directory.path.as_path().into(),
+        );
+        let slot = Slot(Arc::new(Mutex::new(Some(writer))));
+        tokio::spawn(slot.clone().run(shared, id, stopped, report));
+        Ok(Self {
+            id,
+            path,
             stop,
             outcome,
-        };
-        tokio::spawn(writer.run(stopped, report));
-        Ok(store)
+            _closer: Arc::new(Closer(slot)),
+        })
     }
 
     pub(crate) async fn saved(&self, shared: &Shared) -> Result<(), Error> {
@@ -81,6 +104,55 @@ impl Store {
     }
 }
 
+impl Slot {
+    async fn run(
+        self,
+        shared: Arc<Shared>,
+        id: StoreId,
+        mut stop: watch::Receiver<()>,
+        report: watch::Sender<Result<(), Error>>,
+    ) {
+        let mut changed = shared.changed.subscribe();
+        let mut backoff = Backoff::new(100, 10_000);
+        loop {
+            let mut outcome = Ok(());
+            if shared.lock().synced.has_write(id) {
+                let slot = self.clone();
+                outcome =
+                    blocking(move || slot.lock().as_mut().map_or(Ok(()), Writer::write_next)).await;
+                report.send_modify(|last| last.clone_from(&outcome));
+            }
+            let next = async {
+                if let Err(error) = outcome {
+                    tracing::error!(%error, "a write failed, and will be retried");
+                    sleep(backoff.next_pause()).await;
+                } else {
+                    backoff.reset();
+                    let _ = changed.changed().await;
+                }
+            };
+            tokio::select! {
+                biased;
+                _ = stop.changed() => break,
+                () = next => {}
+            }
+        }
+        let outcome = blocking(move || self.close()).await;
+        report.send_modify(|last| *last = outcome);
+    }
+
+    fn close(&self) -> Result<(), Error> {
+        // The lock stays held, so that no other caller returns before the last write has ended.
+        let mut writer = self.lock();
+        writer.take().map_or(Ok(()), Writer::close)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Option<Writer>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[derive(Debug)]
 struct Writer {
     shared: Arc<Shared>,
     id: StoreId,
@@ -115,39 +187,6 @@ impl Writer {
             directory,
             erasures: 0,
         })
-    }
-
-    async fn run(
-        mut self,
-        mut stop: watch::Receiver<()>,
-        report: watch::Sender<Result<(), Error>>,
-    ) {
-        let mut changed = self.shared.changed.subscribe();
-        let mut backoff = Backoff::new(100, 10_000);
-        loop {
-            let mut outcome = Ok(());
-            if self.shared.lock().synced.has_write(self.id) {
-                // The lock moves along, so that it is held until the write ends even if this task is dropped.
-                (outcome, self) = blocking(move || (self.write_next(), self)).await;
-                report.send_modify(|last| last.clone_from(&outcome));
-            }
-            let next = async {
-                if let Err(error) = outcome {
-                    tracing::error!(%error, "a write failed, and will be retried");
-                    sleep(backoff.next_pause()).await;
-                } else {
-                    backoff.reset();
-                    let _ = changed.changed().await;
-                }
-            };
-            tokio::select! {
-                biased;
-                _ = stop.changed() => break,
-                () = next => {}
-            }
-        }
-        let outcome = blocking(move || self.close()).await;
-        report.send_modify(|last| *last = outcome);
     }
 
     fn write_next(&mut self) -> Result<(), Error> {

@@ -12,7 +12,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until, timeout};
 use tokio_websockets::{Error as SocketError, Message};
 
-use super::endpoint::Socket;
+use super::handshake::Socket;
 use super::session::Session;
 use super::state::Status;
 use super::wire;

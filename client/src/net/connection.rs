@@ -7,7 +7,8 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
 use super::attempt::{Attempt, Ending};
-use super::endpoint::{Endpoint, Socket};
+use super::endpoint::Endpoint;
+use super::handshake::{Socket, is_lasting};
 use super::session::Session;
 use super::state::{ConnectionState, Progress, Status};
 use super::token::Token;
@@ -36,9 +37,10 @@ impl Connection {
         shared: Arc<Shared>,
         url: &str,
         token: Token,
+        headers: &[(&str, &str)],
         mut is_closing: watch::Receiver<bool>,
     ) -> Result<Self, Error> {
-        let endpoint = Endpoint::parse(url)?;
+        let endpoint = Endpoint::parse(url, headers)?;
         let mut session = Session::new(Arc::clone(&shared), endpoint.clone(), token);
         let stop = Arc::new(Notify::new());
         let connection = Self {
@@ -71,7 +73,8 @@ impl Connection {
     ///
     /// # Errors
     ///
-    /// Fails if the connection ends first, or the document is too large for the server.
+    /// Fails if the connection ends first, or the document is too large for the server. Before the first sync, it also
+    /// fails if the certificate is not trusted or a proxy refuses the request. The attempts go on in those cases.
     pub async fn synced(&self) -> Result<(), Error> {
         let mut progress = self.progress.clone();
         progress.mark_changed();
@@ -200,6 +203,7 @@ async fn keep_connected(
 async fn open(session: &mut Session) -> Result<(Socket, String), Error> {
     let endpoint = session.endpoint.clone();
     let fetch = (session.token.fetch)();
+    let mut will_last = false;
     let opening = async {
         let token = fetch
             .await
@@ -207,10 +211,11 @@ async fn open(session: &mut Session) -> Result<(Socket, String), Error> {
         let socket = endpoint
             .dial()
             .await
+            .inspect_err(|cause| will_last = is_lasting(cause))
             .map_err(|cause| format!("cannot connect: {cause}"))?;
         Ok((socket, token))
     };
-    session
+    let opened = session
         .while_offline(timeout(CONNECT_TIMEOUT, opening))
         .await
         .unwrap_or_else(|_| {
@@ -218,5 +223,17 @@ async fn open(session: &mut Session) -> Result<(Socket, String), Error> {
                 "the connection did not open within {CONNECT_TIMEOUT:?}"
             ))
         })
-        .map_err(|what| endpoint.error(ErrorKind::Unavailable, what))
+        .map_err(|what| endpoint.error(ErrorKind::Unavailable, what));
+    session.progress.send_if_modified(|progress| {
+        progress
+            .failure
+            .take_if(|(_, error)| error.kind() == ErrorKind::Unavailable);
+        // If the settings have worked before, the cause is more likely a deployment or a captive portal.
+        let is_reported = will_last && !progress.has_synced;
+        if is_reported {
+            progress.failure = opened.as_ref().err().map(|error| (u64::MAX, error.clone()));
+        }
+        is_reported
+    });
+    opened
 }

@@ -3,6 +3,7 @@
 mod attempt;
 mod connection;
 mod endpoint;
+mod handshake;
 mod session;
 mod state;
 #[cfg(feature = "tls")]

@@ -8,6 +8,7 @@ use tokio::sync::OnceCell;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto};
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
+use super::handshake::lasting;
 use crate::system::blocking;
 
 pub(super) async fn connect(host: &str, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
@@ -21,7 +22,7 @@ fn configure() -> io::Result<TlsConnector> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
     if roots.is_empty() {
-        return Err(io::Error::other(
+        return Err(lasting(
             "found no root certificates. Install them, or set SSL_CERT_FILE.",
         ));
     }

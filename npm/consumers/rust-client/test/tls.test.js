@@ -43,6 +43,7 @@ if (IS_FULL) {
     const { url } = await serve(t, { token: TOKEN, tls });
     const rust = startRust(t, { program: executable(build, "client_process"), env: certify().trust });
     await rust("connect", url, TOKEN);
+    await assert.rejects(rust("synced"), /invalid peer certificate/);
     assert.match((await rust("until", "status", "Closed")).error, /invalid peer certificate/);
   });
 }
