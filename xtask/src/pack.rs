@@ -106,7 +106,7 @@ const MODULES: [Module; 8] = [
         directory: "legacy",
         compiled: "'z'",
         linked: &[FEW_LOCALS, SMALL_FRAMES],
-        optimised: &["-Oz"],
+        optimised: &["-Oz", "-Oz", KEEP_REPETITIONS],
     },
 ];
 

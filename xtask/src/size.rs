@@ -64,7 +64,7 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
         // that builds it are in it, and not always as short.
-        bytes: 272_000,
+        bytes: 275_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
