@@ -186,7 +186,9 @@ function enclose(group, children) {
   if ((children.length === 0 && (!hasOpeningFence || isRepeated)) || isDeletedRow(container, children)) return [];
   const boxes = fit(container, children);
   const [box] = boxes;
-  if (box?.stored === stored && isFenced(box.node)) box.isFitted = !box.hasOpeningFence || !box.closer || hasRevived(box);
+  if (box?.stored === stored && isFenced(box.node)) {
+    box.isFitted = !box.hasOpeningFence || !box.closer || hasRevived(box);
+  }
   return boxes;
 }
 

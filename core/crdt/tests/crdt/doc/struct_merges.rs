@@ -457,3 +457,118 @@ fn half_an_emoji_reads_as_a_replacement_character() {
     .unwrap();
     assert_eq!(draft::<Task>(&doc).id, "\u{fffd}😀\u{fffd}\\ud83d");
 }
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Numbers {
+    #[serde(default = "first_numbers")]
+    all: Vec<i32>,
+}
+
+fn first_numbers() -> Vec<i32> {
+    vec![1, 2]
+}
+
+#[test]
+fn edits_at_both_ends_of_a_long_list_leave_the_other_items_in_place() {
+    let start = Numbers {
+        all: (0..2_100).map(|it| it % 7).collect(),
+    };
+    let changes: [fn(&mut Numbers); 2] = [
+        |it| it.all[497] = 99,
+        |it| it.all = [&it.all[1..1_000], &[8], &it.all[1_000..], &[9]].concat(),
+    ];
+    let mut expected = start.clone();
+    for change in changes {
+        change(&mut expected);
+    }
+    assert_merges(&start, changes, &expected);
+}
+
+#[test]
+fn the_items_of_a_default_appear_once() {
+    let [mut one, mut other] = [1, 2].map(doc);
+    for (doc, all) in [(&mut one, vec![0, 1, 5]), (&mut other, vec![1, 2, 3])] {
+        let mut numbers = draft::<Numbers>(doc);
+        numbers.all = all;
+        doc.edit(Micros(1)).update(numbers).unwrap();
+    }
+    exchange(&mut one, &mut other);
+    one.check_invariants();
+    assert_eq!(draft::<Numbers>(&one).all, [0, 1, 5, 3]);
+}
+
+/// From each value, two users switch to any two. One wins, and any later value reads back.
+fn assert_switches<T>(values: &[T])
+where
+    T: Clone + Serialize + DeserializeOwned + PartialEq + std::fmt::Debug,
+{
+    quorate_testing::sweep(300, |seed| {
+        let mut random = quorate::Random::new(seed);
+        let [start, first, second, last] = [(); 4].map(|()| &values[random.index(values.len())]);
+        let [mut one, mut other] = [1, 2].map(doc);
+        let is_online = random.chance(500);
+        let mut write = |doc: &mut Doc, mut draft: Draft<T>, value: &T| {
+            *draft = value.clone();
+            doc.edit(Micros(1 + random.below(4))).update(draft).unwrap();
+        };
+        one.edit(Micros(1)).map("board").store(start).unwrap();
+        exchange(&mut one, &mut other);
+        let [earlier, later] = [&one, &other].map(draft::<T>);
+        write(&mut one, earlier, first);
+        if is_online {
+            exchange(&mut one, &mut other);
+        }
+        write(&mut other, later, second);
+        exchange(&mut one, &mut other);
+        let merged = draft::<T>(&one);
+        assert!(values.contains(&merged), "{:?}", *merged);
+        write(&mut one, merged, last);
+        assert_eq!(*draft::<T>(&one), *last);
+    });
+}
+
+#[test]
+fn nested_tags_win_or_lose_together() {
+    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+    #[serde(tag = "shape")]
+    enum Outer {
+        Point { x: i32, y: i32 },
+        Label(Inner),
+    }
+    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+    #[serde(tag = "label")]
+    enum Inner {
+        Named { x: String },
+        Numbered { number: i32 },
+    }
+    assert_switches(&[
+        Outer::Point { x: 0, y: 0 },
+        Outer::Point { x: 1, y: 0 },
+        Outer::Label(Inner::Named { x: "a".into() }),
+        Outer::Label(Inner::Named { x: "b".into() }),
+        Outer::Label(Inner::Numbered { number: 1 }),
+    ]);
+}
+
+#[test]
+fn a_flattened_variant_that_has_lost_does_not_return() {
+    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+    enum Size {
+        Exact { x: i32 },
+        Named(BTreeSet<i32>),
+        Range(i32, i32),
+    }
+    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+    struct Item {
+        #[serde(flatten)]
+        size: Size,
+    }
+    let named = |numbers: &[i32]| Size::Named(numbers.iter().copied().collect());
+    let sizes = [
+        Size::Exact { x: 0 },
+        named(&[]),
+        named(&[1]),
+        Size::Range(0, 1),
+    ];
+    assert_switches(&sizes.map(|size| Item { size }));
+}

@@ -8,8 +8,9 @@ use core::ops::Range;
 
 use crate::doc::json::{members, put_string};
 
-/// Beyond this many pairs of differing elements, only the common start and end of two sequences are matched.
+/// Beyond this many pairs of differing elements, two sequences are matched only within `MOST_EDITS` edits.
 const MOST_COMPARISONS: usize = 1 << 22;
+const MOST_EDITS: usize = 1 << 10;
 
 /// The fields that identify an item.
 const IDS: [&str; 4] = ["id", "_id", "uuid", "guid"];
@@ -82,6 +83,9 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
     sources.resize(start + columns, None);
     sources.extend((start + rows..old.len()).map(Some));
     if rows.saturating_mul(columns) > MOST_COMPARISONS {
+        for (row, column) in nearly_equal(&old[start..][..rows], &new[start..][..columns]) {
+            sources[start + column] = Some(start + row);
+        }
         return sources;
     }
     let mut lengths = vec![vec![0_u16; columns + 1]; rows + 1];
@@ -106,6 +110,47 @@ fn common<T: PartialEq>(old: &[T], new: &[T]) -> Vec<Option<usize>> {
         }
     }
     sources
+}
+
+/// The pairs of indices in a longest common subsequence, by the algorithm of Myers, or none beyond `MOST_EDITS`.
+fn nearly_equal<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
+    // By the number of edits, and of removals among them: the furthest run of matching indices in `old`.
+    let mut runs: Vec<Vec<Range<usize>>> = Vec::new();
+    for edits in 0..=MOST_EDITS {
+        let end_of = |removals: usize| Some(runs.last()?.get(removals)?.end);
+        let run_after = |removals: usize| {
+            let removed = removals.checked_sub(1).and_then(end_of).map(|end| end + 1);
+            let row = removed.max(end_of(removals)).unwrap_or(0);
+            let rest = old
+                .iter()
+                .skip(row)
+                .zip(new.iter().skip(row + edits - 2 * removals));
+            row..row + rest.take_while(|(a, b)| a == b).count()
+        };
+        runs.push((0..=edits).map(run_after).collect());
+        let is_last = |&removals: &usize| {
+            runs[edits][removals].end == old.len() && old.len() + edits == new.len() + 2 * removals
+        };
+        let Some(mut removals) = (0..=edits).find(is_last) else {
+            continue;
+        };
+        let mut pairs = Vec::new();
+        while let Some(level) = runs.pop() {
+            let run = &level[removals];
+            pairs.extend(
+                run.clone()
+                    .map(|row| (row, row + runs.len() - 2 * removals)),
+            );
+            if runs
+                .last()
+                .is_some_and(|it| it.get(removals).map(|it| it.end) != Some(run.start))
+            {
+                removals -= 1;
+            }
+        }
+        return pairs;
+    }
+    Vec::new()
 }
 
 /// For each JSON value of `new`, the index of the value of `old` that it is a moved or edited version of.

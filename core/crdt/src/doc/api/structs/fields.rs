@@ -11,6 +11,9 @@ use super::probe::{Site, Tagged};
 use super::value::Value;
 use crate::doc::containers::survey::{Kind, Role};
 
+/// Gives the variants of a nested enum their own indices, which order switches at the same time.
+const NESTED_STRIDE: usize = 11;
+
 /// The change of one stored key.
 pub(super) struct FieldEdit<'a> {
     pub(super) key: &'a str,
@@ -32,7 +35,8 @@ pub(super) struct Stored<'a> {
 
 /// An enum with `#[serde(tag)]` among the fields of an object.
 struct Enum<'a> {
-    tag: &'a Value,
+    /// Its own tag, and those of the enums that are nested in its variant.
+    tags: Vec<&'a str>,
     variant: Rc<Tagged>,
 }
 
@@ -50,10 +54,10 @@ pub(super) fn edits<'a>(
     let removed = olds.iter().filter(|(key, _)| !news.contains_key(*key));
     for (&key, &field) in news.iter().chain(removed) {
         let owner = new_enums.iter().chain(&old_enums).find(|it| it.has(key));
-        let tag = owner.map(|it| &*it.tag.key);
-        let switches = tag.is_some_and(|tag| !is_same(tag));
+        let tags = || owner.into_iter().flat_map(|it| it.tags.iter().copied());
+        let switches = tags().any(|tag| !is_same(tag));
         // Someone else has switched the variant, which wins over an edit inside it.
-        let is_outdated = tag.is_some_and(|tag| {
+        let is_outdated = tags().any(|tag| {
             let current = stored.current.get(tag).copied();
             current != stored.seen.get(tag).copied() && current != news.get(tag).map(|it| &*it.json)
         });
@@ -79,14 +83,22 @@ pub(super) fn edits<'a>(
             None if switches || method == Method::Assign || !old.is_object() => None,
             None => site.skipped(field).map(Cow::Owned),
         };
+        // A merge can leave two variants of a flattened enum, of which only one was read.
+        let is_unread = method != Method::Assign
+            && new.value.kind == Kind::Map
+            && field.is_field()
+            && !olds.contains_key(key)
+            && stored.seen.contains_key(key)
+            && old.is_object()
+            && new.with(old).ignores(key, &field.sample());
         edits.push(FieldEdit {
             key: stored_key,
             old: version(&olds),
             new: version(&news),
-            replaces: switches,
+            replaces: switches || is_unread,
             variant: owner
                 .filter(|it| it.variant.fields.get(key) != Some(&false))
-                .map(|it| (&*it.tag.key, it.variant.index)),
+                .map(|it| (it.tags[0], it.variant.index)),
         });
     }
     edits
@@ -136,20 +148,33 @@ fn outline(object: &Value) -> impl Iterator<Item = &str> {
 }
 
 fn enums(site: Site<'_>) -> Vec<Enum<'_>> {
-    site.value
-        .fields()
-        .filter_map(|tag| {
-            Some(Enum {
-                tag,
-                variant: site.tagged(tag)?,
-            })
-        })
-        .collect()
+    let mut enums = Vec::<Enum<'_>>::new();
+    for tag in site.value.fields() {
+        let Some(variant) = site.tagged(tag) else {
+            continue;
+        };
+        // Without `flatten`, a second enum is the content of the first. The two must win or lose a merge together.
+        if let Some(outer) = enums
+            .first_mut()
+            .filter(|_| site.value.kind == Kind::Struct)
+        {
+            outer.tags.push(&tag.key);
+            let joined = Rc::make_mut(&mut outer.variant);
+            joined.index += NESTED_STRIDE * variant.index;
+            joined
+                .fields
+                .extend(variant.fields.keys().map(|key| (key.clone(), true)));
+        } else {
+            let tags = Vec::from([&*tag.key]);
+            enums.push(Enum { tags, variant });
+        }
+    }
+    enums
 }
 
 impl Enum<'_> {
     fn has(&self, key: &str) -> bool {
-        self.tag.key == key || self.variant.fields.contains_key(key)
+        self.tags.contains(&key) || self.variant.fields.contains_key(key)
     }
 }
 

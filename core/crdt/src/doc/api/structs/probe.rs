@@ -29,7 +29,7 @@ pub(super) struct Schema {
 }
 
 /// A variant of an enum with `#[serde(tag)]`.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Tagged {
     pub(super) index: usize,
     /// Its fields, and whether another variant would misread each.
@@ -150,15 +150,27 @@ impl<'a> Site<'a> {
             .clone()
     }
 
-    fn find_variant(self, tag: &Value) -> Option<Tagged> {
+    /// Whether a variant has a field, or an enum in that variant has it.
+    fn knows(self, tags: &[(String, String)], key: &str, others: &[(String, String)]) -> bool {
         // A field that occurs twice causes an error wherever it is known.
-        let knows = |variant: &str, key: &str, others: &[(String, String)]| {
-            let entries = [(&*tag.key, variant), (key, "0"), (key, "0")];
-            let entries = entries.map(|(key, json)| (key.into(), json.into()));
-            self.read(&object(entries.into_iter().chain(others.to_vec())))
-                .is_err_and(|error| {
-                    !error.starts_with("missing field") && !error.starts_with("unknown variant")
-                })
+        let twice = [(); 2].map(|()| (key.into(), "0".into()));
+        let error_with = |tags: &[_]| self.read(&object([tags, &twice, others].concat())).err();
+        let Some(error) = error_with(tags) else {
+            return false;
+        };
+        if !error.starts_with("missing field") {
+            return !error.starts_with("unknown variant");
+        }
+        let inner = error.split('`').nth(1).unwrap_or_default();
+        let with = |variant: String| [tags, &[(inner.into(), variant)]].concat();
+        tags.len() == 1
+            && variants_in(&error_with(&with(NO_VARIANT.into())).unwrap_or_default())
+                .any(|variant| self.knows(&with(variant), key, others))
+    }
+
+    fn find_variant(self, tag: &Value) -> Option<Tagged> {
+        let knows = |variant: &str, key: &str, others: &[_]| {
+            self.knows(&[(tag.key.clone(), variant.into())], key, others)
         };
         let unknown = self.part(tag).read(NO_VARIANT);
         let variants: Vec<_> = match &unknown {
@@ -166,13 +178,8 @@ impl<'a> Site<'a> {
             Ok(read) if read.contains(NO_VARIANT) || unknown == self.part(tag).read(&tag.json) => {
                 return None;
             }
-            Err(error) if error.starts_with("unknown variant") => error
-                .split('`')
-                .skip(3)
-                .step_by(2)
-                .map(|name| format!("\"{name}\""))
-                .collect(),
-            _ => Vec::new(),
+            Err(error) => variants_in(error).collect(),
+            Ok(_) => Vec::new(),
         };
         // With `flatten`, the fields of the struct around the enum can follow those of the variant.
         let keys: Vec<_> = self
@@ -249,4 +256,13 @@ impl<'a> Site<'a> {
         let key = self.slot.is_field().then_some(&self.slot.key);
         format!("{}{:?}", outer.path(), (tags, index, key))
     }
+}
+
+/// The JSON of the variants that an error about an unknown one lists.
+fn variants_in(error: &str) -> impl Iterator<Item = String> {
+    let list = error.strip_prefix("unknown variant").unwrap_or_default();
+    list.split('`')
+        .skip(3)
+        .step_by(2)
+        .map(|name| format!("\"{name}\""))
 }

@@ -12,6 +12,8 @@ use super::probe::Site;
 use super::value::Value;
 use super::variants::field_stamp;
 use super::{Method, fields, items, plain};
+use crate::codec::hash;
+use crate::doc::containers::list::position::Positions;
 use crate::doc::containers::survey::{Form, Kind};
 use crate::doc::json::elements;
 use crate::doc::notes::ALL;
@@ -244,15 +246,11 @@ impl Writer<'_> {
         };
         let (Change { old, new, .. }, absent) = (change, &Value::default());
         if place.shape == Shape::List {
-            return self.list(
-                &place,
-                None,
-                Change {
-                    seen: "",
-                    old: absent,
-                    new,
-                },
-            );
+            let has_defaults =
+                change.seen.is_empty() && old.kind == Kind::Sequence && !self.is_as_released();
+            let old = if has_defaults { old } else { absent };
+            self.insert_defaults(&place, new.with(old))?;
+            return self.list(&place, None, Change { seen: "", old, new });
         }
         let defaults = old.by_key();
         let is_default = |value: &Value| {
@@ -268,7 +266,7 @@ impl Writer<'_> {
             };
             let now = self.now;
             if is_default(value) && !self.is_as_released() {
-                // Each user who stored these items would add them once more.
+                // Each user who stored these items would bring back those that another removes.
                 if value.kind == Kind::Sequence
                     && !value.parts.is_empty()
                     && new.ignores(edit.key, &value.json)
@@ -288,6 +286,19 @@ impl Writer<'_> {
             self.now = now;
         }
         Ok(())
+    }
+
+    /// Every replica gives the items of a default the same IDs, so that they appear once.
+    fn insert_defaults(&mut self, list: &Place, default: Site<'_>) -> Result<(), DocError> {
+        let shared = Positions::new(hash(default.value.json.as_bytes()));
+        let own = (self.doc.positions.replace(shared), self.now);
+        // An unchanged default loses to any concurrent write.
+        self.now = Micros::ZERO;
+        let mut items = default.value.parts.iter().enumerate();
+        let result =
+            items.try_for_each(|(index, item)| self.insert(list, index, default.part(item)));
+        (self.doc.positions, self.now) = own;
+        result
     }
 
     fn hold(&mut self, entry: &Path, held: Held<'_>, stamp: Option<Stamp>) -> Result<(), DocError> {
