@@ -500,7 +500,7 @@ fn the_items_of_a_default_appear_once() {
 /// From each value, two users switch to any two. One wins, and any later value reads back.
 fn assert_switches<T>(values: &[T])
 where
-    T: Clone + Serialize + DeserializeOwned + PartialEq + std::fmt::Debug,
+    T: Clone + Serialize + DeserializeOwned + PartialEq + std::fmt::Debug + Sync,
 {
     quorate_testing::sweep(300, |seed| {
         let mut random = quorate::Random::new(seed);
