@@ -151,8 +151,10 @@ test("arguments and events of any length cross whole", () => {
   for (const length of [0, 80, 81, 330, 345, 2_720, 2_730, 5_450, 5_460, 16_384, 400_000]) {
     for (const letter of "a€\ufeff\0") {
       const string = `b${letter.repeat(length)}`;
-      doc.map("map").set(string, shared.text(string));
-      assert.deepEqual(last, { path: ["map", string], new: string });
+      doc.map("map").set("text", shared.text(string));
+      assert.deepEqual(last, { path: ["map", "text"], new: string });
+      doc.map("map").set(string, shared.text(letter));
+      assert.deepEqual(last, { path: ["map", string], new: letter });
       doc.map("map").set(string, letter + string);
       assert.equal(last.new, letter + string);
       doc.map("map").clear();
