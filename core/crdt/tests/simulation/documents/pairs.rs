@@ -102,7 +102,7 @@ fn write_struct(doc: &mut Doc, random: &mut Random, now: Micros) -> bool {
     if random.chance(500) {
         *draft = record.clone();
         op!(edit, update(draft)).unwrap();
-    } else if now.0.is_multiple_of(2) {
+    } else if record.number == 0 {
         op!(edit.map("record"), store(&record)).unwrap();
     } else {
         op!(edit.map("record"), assign(&record)).unwrap();
