@@ -12,6 +12,9 @@ use crate::directory::{Directory, rejected, unusable};
 use crate::error::StartError;
 use crate::storage::PacedFile;
 
+/// Attaches the node's store if it is durable, and returns whether the node continues from it.
+pub(crate) type Attach<'a> = dyn FnMut(&mut Stored) -> bool + 'a;
+
 /// Opens and verifies the snapshot at `index`, which then stays readable even if the node removes it.
 pub(crate) fn open_snapshot(directory: &Directory, index: u64) -> io::Result<Option<fs::File>> {
     if index == 0 {
@@ -46,6 +49,7 @@ pub(crate) fn restore(
     from: &Path,
     config: &Config,
     options: &Options,
+    attach: &mut Attach<'_>,
 ) -> Result<(Directory, Stored), StartError> {
     let to = &config.directory;
     let unreadable = |reason| unusable(from, reason);
@@ -62,15 +66,22 @@ pub(crate) fn restore(
     let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
     let journal = source.read(File::Journal).map_err(unreadable)?;
     let backup = source.read(Backup::JOURNAL).map_err(unreadable)?;
-    let stored = Stored::read_source(
+    let mut stored = Stored::read_source(
         journal.as_deref(),
         backup.as_deref(),
         snapshots,
         config.restore_up_to,
     )
-    .and_then(|stored| stored.into_new_group(options))
     .map_err(|reason| rejected(from, reason))?;
-    let index = stored.raft().snapshot.position.index;
+    let has_state = attach(&mut stored);
+    let stored = stored
+        .into_new_group(options)
+        .map_err(|reason| rejected(from, reason))?;
+    let index = if has_state {
+        0
+    } else {
+        stored.raft().snapshot.position.index
+    };
     let snapshot = open_snapshot(&source, index).map_err(|error| match error.kind() {
         io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
             rejected(from, OpenError::DamagedBackup)

@@ -170,7 +170,8 @@ impl Config {
 
     /// Sets the growth of the log that triggers a snapshot. The default is 16 MiB.
     ///
-    /// The log may also grow by a quarter of the previous snapshot, up to [`Config::max_log_bytes`].
+    /// The log may also grow by a quarter of the previous snapshot, up to [`Config::max_log_bytes`]. With a durable
+    /// [`StateStore`](crate::StateStore), the node drops its log at this size, and takes no snapshot.
     pub fn snapshot_bytes(mut self, bytes: u64) -> Self {
         self.snapshot_bytes = Some(bytes);
         self
@@ -178,9 +179,8 @@ impl Config {
 
     /// Limits the growth of the log between two snapshots, however large they are. By default, there is no limit.
     ///
-    /// The log is kept in memory, so set this for a state that is not. A lower limit causes more snapshots. Commands
-    /// wait if the log reaches it while the previous snapshot is still being written. A new member catches up only
-    /// if the log grows by less than this, or 64 MiB, while it receives the snapshot.
+    /// The log is kept in memory, so set this for a large store that is not durable. Commands are slowed down to about
+    /// this many bytes in the time of one snapshot. A leader keeps more for a member that is catching up.
     pub fn max_log_bytes(mut self, bytes: u64) -> Self {
         self.max_log_bytes = Some(bytes);
         self

@@ -24,6 +24,8 @@ const MAX_EVENTS: usize = 256;
 /// The most requests in one turn, so that a flood of them cannot delay a heartbeat.
 const TURN_REQUESTS: usize = 1024;
 const LONGEST_SLEEP: Duration = Duration::from_secs(3600);
+/// For how long a write may keep a node from closing.
+const DISK_PATIENCE: Duration = Duration::from_secs(10);
 
 /// Everything that reaches the driver, apart from requests.
 #[derive(Debug)]
@@ -32,6 +34,7 @@ pub(crate) enum Event {
     Authenticated(Box<Connection>),
     /// Sets or removes the address of a peer.
     Address(NodeId, Option<String>),
+    Committed(host::Commit),
     SnapshotFailed(String),
     /// A snapshot has failed, but may succeed without field names.
     UnreadableNames(String),
@@ -73,6 +76,7 @@ pub(crate) struct Submission<M> {
 pub(crate) enum Action {
     Request(Request),
     LocalRead,
+    PrepareBackup,
     LowerVersion(u32),
     /// It shares the queue of the requests, so that it comes after those that were already made.
     Drain,
@@ -180,6 +184,7 @@ impl<M> Driver<M> {
                 }
                 self.network.start_link(*connection)
             }
+            Event::Committed(commit) => return self.host.finish_commit(now, commit),
             Event::SnapshotFailed(reason) => return self.host.abandon_snapshot(now, reason),
             Event::UnreadableNames(reason) => {
                 return drop(self.machine.work.send(Work::CheckNames(reason)));
@@ -207,6 +212,7 @@ impl<M> Driver<M> {
                     deadline,
                 },
             ),
+            Action::PrepareBackup => self.host.prepare_backup(id, deadline),
             Action::LocalRead => self.host.read_local(id, deadline),
             Action::LowerVersion(version) => self.host.lower_version(id, version, deadline),
             Action::Drain => self.host.drain(id, deadline),
@@ -222,6 +228,9 @@ impl<M> Driver<M> {
         let mut stopped = None;
         while let Some(output) = self.host.poll(now) {
             stopped = stopped.or(self.perform(output));
+        }
+        if let Some(commit) = self.host.poll_commit() {
+            let _ = self.machine.work.send(Work::Commit(commit));
         }
         self.network.learn(self.host.profiles());
         self.publish_status();
@@ -308,12 +317,31 @@ impl<M> Driver<M> {
         });
     }
 
-    async fn finish(self, reason: Stop) {
+    async fn finish(self, mut reason: Stop) {
         if reason != Stop::Closed {
             tracing::error!("the node has stopped: {reason}");
         }
-        tokio::join!(self.machine.close(), self.network.close());
-        self.storage.close().await;
+        let stall = Duration::from_micros(self.host.status().disk_stall.0);
+        let (mut machine, storage) = (self.machine.close(), self.storage);
+        self.network.close().await;
+        // On a healthy disk, the store may take any time to finish its snapshot.
+        if stall.is_zero() {
+            machine.as_mut().await;
+        }
+        let released = tokio::spawn(async move {
+            if !stall.is_zero() {
+                machine.await;
+            }
+            storage.close().await;
+        });
+        if time::timeout(DISK_PATIENCE.saturating_sub(stall), released)
+            .await
+            .is_err()
+        {
+            reason = Stop::Storage(
+                "the disk hangs, and the directory stays locked until it answers".into(),
+            );
+        }
         self.lifecycle.send_modify(|it| it.stopped = Some(reason));
     }
 }

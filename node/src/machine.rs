@@ -1,13 +1,14 @@
 //! The thread that owns the state machine, and the one that finishes and checks a snapshot.
 
 use std::panic::{self, AssertUnwindSafe};
+use std::pin::Pin;
 use std::sync::{Arc, mpsc};
 use std::{io, thread};
 
 use quorate_host::machine::{
     Executor, STACK_BYTES, StateStore, is_unknown_name, panic_message, verify_snapshot,
 };
-use quorate_host::{Batch, File, Input, Report, Stop};
+use quorate_host::{Batch, Commit, File, Input, Report, Stop};
 use tokio::sync::watch;
 
 use crate::directory::Directory;
@@ -18,6 +19,7 @@ use crate::storage::PacedFile;
 pub(crate) enum Initial<M> {
     Default(fn() -> M),
     Store(M),
+    Durable(Executor<M>),
 }
 
 /// The driver's side of the threads.
@@ -28,12 +30,15 @@ pub(crate) struct Machine<M> {
 }
 
 impl<M> Machine<M> {
-    /// Waits until the application's store is dropped. A late command would corrupt it for the next node that uses it.
-    pub(crate) async fn close(self) {
-        drop(self.work);
-        if let Some(users) = self.users {
-            users.closed().await;
-        }
+    /// Returns a future that ends when the application's store is dropped. A late command would corrupt it for the next
+    /// node that uses it.
+    pub(crate) fn close(self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+        let users = self.users;
+        Box::pin(async move {
+            if let Some(users) = users {
+                users.closed().await;
+            }
+        })
     }
 }
 
@@ -46,6 +51,7 @@ pub(crate) type Query<M> = Box<dyn FnMut(&M) -> bool + Send>;
 /// Their queue is bounded: the host waits for the report of each batch, and each query holds a permit.
 pub(crate) enum Work<M> {
     Apply(Batch),
+    Commit(Commit),
     Snapshot(File),
     /// The last snapshot failed its check for this reason, because the types cannot read the names that they write.
     CheckNames(String),
@@ -75,21 +81,22 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
 ) -> io::Result<Machine<M>> {
     let (work, queue) = mpsc::channel();
     let (users, in_use) = watch::channel(());
-    let users = matches!(initial, Initial::Store(_)).then_some(users);
+    let users = matches!(initial, Initial::Store(_) | Initial::Durable(_)).then_some(users);
     let run = move || {
         let result = guarded(|| {
-            let state = match initial {
-                Initial::Default(default) => default(),
+            let executor = match initial {
+                Initial::Default(default) => Executor::new(default()),
+                Initial::Durable(executor) => executor,
                 Initial::Store(mut store) => {
                     // The log is replayed, so the commands that the store already has would run twice.
                     let failed =
                         |error| io::Error::other(format!("the store cannot be cleared ({error})"));
                     store.clear_state().map_err(failed)?;
-                    store
+                    Executor::new(store)
                 }
             };
             let mut worker = Worker {
-                executor: Executor::new(state),
+                executor,
                 waiting: Vec::new(),
                 repeatable: None,
                 directory,
@@ -122,6 +129,11 @@ impl<M: StateStore + Send + 'static> Worker<M> {
             Work::Apply(batch) => {
                 let report = self.executor.apply(&batch);
                 self.changed(report.map_err(|error| Stop::Machine(error.to_string()))?);
+            }
+            Work::Commit(commit) => {
+                let failed = |error| Stop::Storage(format!("the store cannot commit: {error}"));
+                self.executor.commit(commit).map_err(failed)?;
+                self.events.blocking_send(Event::Committed(commit));
             }
             Work::Snapshot(name) => {
                 self.repeatable = Some(name);

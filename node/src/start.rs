@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::machine::{StateStore, decode, encode_command};
-use quorate_host::{self as host, OpenError, Options};
+use quorate_host::machine::{Executor, StateStore, decode, encode_command};
+use quorate_host::{self as host, OpenError, Options, Stop};
 use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::time::Instant;
@@ -53,7 +53,8 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
     let (id, max_requests) = (options.raft.id, options.max_requests);
     let election_timeout = Duration::from_micros(options.raft.election_timeout.0);
     let settings = config.clone();
-    let (directory, mut host) = blocking(move || recover(&settings, options, &mode)).await?;
+    let (directory, mut host, initial) =
+        blocking(move || recover_with(initial, &settings, options, &mode)).await?;
 
     let listener = TcpListener::bind(&config.listen).await;
     let bound = listener.and_then(|listener| Ok((listener.local_addr()?, listener)));
@@ -152,10 +153,41 @@ fn options<M: StateStore>(config: &Config) -> Result<Options, StartError> {
     Ok(options)
 }
 
+/// Recovers the directory together with the store, if that is durable.
+fn recover_with<M: StateStore>(
+    initial: Initial<M>,
+    config: &Config,
+    options: Options,
+    mode: &Mode,
+) -> Result<(Arc<Directory>, host::Node, Initial<M>), StartError> {
+    let failed = |error| {
+        StartError::Stopped(Stop::Storage(format!(
+            "the store cannot be opened: {error}"
+        )))
+    };
+    let bookmark = match &initial {
+        Initial::Store(store) => store.state_bookmark().map_err(failed)?,
+        _ => None,
+    };
+    let mut sessions = None;
+    let (directory, host) = recover(config, options, mode, &mut |stored| {
+        sessions = bookmark.as_ref().and_then(|it| stored.attach_state(it));
+        sessions.is_some()
+    })?;
+    let initial = match initial {
+        Initial::Store(store) if bookmark.is_some() => {
+            Initial::Durable(Executor::durable(store, sessions).map_err(failed)?)
+        }
+        other => other,
+    };
+    Ok((directory, host, initial))
+}
+
 fn recover(
     config: &Config,
     options: Options,
     mode: &Mode,
+    attach: &mut backup::Attach<'_>,
 ) -> Result<(Arc<Directory>, host::Node), StartError> {
     let path = &config.directory;
     let directory = match mode {
@@ -165,16 +197,19 @@ fn recover(
         Mode::Create(_) | Mode::Join => Directory::create(path, config.file_mode)?,
         Mode::Open => Directory::lock(path, config.file_mode)?,
         Mode::Restore(source) => {
-            let (directory, stored) = backup::restore(source, config, &options)?;
+            let (directory, stored) = backup::restore(source, config, &options, attach)?;
             let host = host::Node::open(options, stored, Micros::ZERO)
                 .map_err(|reason| rejected(path, reason))?;
             return Ok((Arc::new(directory), host));
         }
     };
-    let host = directory.recover(|stored| match mode {
-        Mode::Create(voters) => host::Node::create(options, stored, voters, Micros::ZERO),
-        Mode::Join => host::Node::create(options, stored, &[], Micros::ZERO),
-        _ => host::Node::open(options, stored, Micros::ZERO),
+    let host = directory.recover(|mut stored| {
+        attach(&mut stored);
+        match mode {
+            Mode::Create(voters) => host::Node::create(options, stored, voters, Micros::ZERO),
+            Mode::Join => host::Node::create(options, stored, &[], Micros::ZERO),
+            _ => host::Node::open(options, stored, Micros::ZERO),
+        }
     })?;
     Ok((Arc::new(directory), host))
 }

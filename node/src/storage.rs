@@ -10,7 +10,7 @@ use std::thread;
 use std::time::Instant;
 
 use quorate_host::{File, Input, Job, Operation};
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 
 use crate::directory::{Directory, create_with_mode};
 use crate::driver::Events;
@@ -51,7 +51,8 @@ impl Storage {
             sent.expect("the journal's thread runs until the storage is dropped");
         } else {
             let mut worker = Worker::new(&self.directory, &self.events, &self.latency);
-            tokio::task::spawn_blocking(move || worker.run(&job));
+            // A runtime waits for its blocking pool, so a disk that hangs would keep the program from ending.
+            thread::spawn(move || worker.run(&job));
         }
     }
 
@@ -61,7 +62,12 @@ impl Storage {
 
     /// Waits for the jobs in flight, and unlocks the directory.
     pub(crate) async fn close(self) {
-        blocking(move || self.directory.close()).await;
+        let (done, closed) = oneshot::channel();
+        thread::spawn(move || {
+            self.directory.close();
+            done.send(())
+        });
+        let _ = closed.await;
     }
 }
 

@@ -375,7 +375,10 @@ export interface CheckMachineOptions<Command = any> {
 }
 
 /** A `StateMachine` or a `StreamingStateMachine` of `quorate/raft/node`. */
-export type CheckedMachine<Command = any> = { apply(command: Command, context?: any): unknown } & (
+export type CheckedMachine<Command = any> = {
+  apply(command: Command, context?: any): unknown;
+  usesContext?: boolean;
+} & (
   | { snapshot(): Uint8Array; restore(state: Uint8Array): void }
   | {
       snapshotStream(): Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>;

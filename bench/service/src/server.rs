@@ -43,14 +43,14 @@ impl StateMachine for Store {
 
 /// A state that the server can run on.
 pub(crate) trait Service: StateStore<Command: Send, Reply = u64> + Send + 'static {
-    fn prepare(config: Config, directory: &str) -> Result<(Config, Self)>;
+    fn prepare(directory: &str) -> Result<Self>;
     fn put(key: &str, value: &str) -> Self::Command;
     fn revision(&self) -> u64;
 }
 
 impl Service for Store {
-    fn prepare(config: Config, _: &str) -> Result<(Config, Self)> {
-        Ok((config, Self::default()))
+    fn prepare(_: &str) -> Result<Self> {
+        Ok(Self::default())
     }
 
     fn put(key: &str, value: &str) -> (Arc<str>, Arc<str>) {
@@ -63,9 +63,8 @@ impl Service for Store {
 }
 
 impl Service for database::Store {
-    fn prepare(config: Config, directory: &str) -> Result<(Config, Self)> {
-        let store = Self::create(Path::new(directory).parent().ok_or("no parent")?)?;
-        Ok((config.max_log_bytes(database::MAX_LOG_BYTES), store))
+    fn prepare(directory: &str) -> Result<Self> {
+        Ok(Self::open(&Path::new(directory).with_extension("redb"))?)
     }
 
     fn put(key: &str, value: &str) -> (String, String) {
@@ -86,7 +85,7 @@ pub(crate) async fn run<S: Service>(arguments: &[&str]) -> Result<()> {
         .listen(listen)
         .peers(ids().zip(peers.iter().copied()))
         .request_timeout(Duration::from_secs(300));
-    let (config, store) = S::prepare(config, directory)?;
+    let store = S::prepare(directory)?;
     let node = match mode {
         "create" => Node::create_with(config, ids(), store).await?,
         "join" => Node::join_with(config, store).await?,

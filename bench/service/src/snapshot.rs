@@ -11,7 +11,7 @@ const KEYS: usize = 10_000;
 const VALUE_BYTES: usize = 100_000;
 
 pub(crate) async fn run(state: &str) -> Result<()> {
-    let (root, addresses) = (tempfile::tempdir_in(".")?, Addresses::free(2)?);
+    let (root, addresses) = (tempfile::tempdir_in(".")?, Addresses::free(3)?);
     let start = |mode, at| Server::quorate(state, mode, at, &addresses, 1, root.path());
     let mut leader = start("create", 0)?;
     let client = Client::connect(&addresses[0].clients).await?;
@@ -52,6 +52,22 @@ pub(crate) async fn run(state: &str) -> Result<()> {
         member.take_peak_megabytes()?,
     );
     println!("| restart the member | {seconds:.1} | | | {peak} |");
+    if state == "memory" {
+        return Ok(());
+    }
+
+    // With a third voter, writes can continue during a restart.
+    let third = start("join", 2)?;
+    let row = while_writing(&client, leader.command("add 3")).await?;
+    let (sender, receiver) = (leader.take_peak_megabytes()?, third.take_peak_megabytes()?);
+    println!("| add a third voter | {row} | {sender} (leader), {receiver} (member) |");
+    drop(member);
+    let member = start("open", 1)?;
+    let row = while_writing(&client, check_state(&addresses[1])).await?;
+    println!(
+        "| restart the second | {row} | {} |",
+        member.take_peak_megabytes()?
+    );
     Ok(())
 }
 

@@ -127,6 +127,8 @@ fn read(arguments: &InspectArguments) -> Result<Report, Box<dyn std::error::Erro
     };
     let snapshot = match raft.snapshot().position.index {
         0 => None,
+        // A durable state has taken its place. Otherwise reading the directory would have failed.
+        index if !path(File::Snapshot(index)).exists() => None,
         index => {
             let mut file = fs::File::open(path(File::Snapshot(index)))?;
             Some(Snapshot {
@@ -247,6 +249,9 @@ fn print(report: &Report, (commands, characters): (usize, usize)) {
         }) => {
             let condition = if *is_intact { "intact" } else { "DAMAGED" };
             println!("  snapshot   at index {index}, {bytes} bytes, {condition}");
+        }
+        None if report.first_index > 1 => {
+            println!("  snapshot   none; the log continues from the node's database")
         }
         None => println!("  snapshot   none"),
     }

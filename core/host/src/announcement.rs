@@ -20,7 +20,7 @@ pub struct Announcement {
     /// Whether it leads a group that has to keep the formats of version 0.2.0.
     pub(crate) is_legacy: bool,
     pub(crate) is_saving_snapshot: bool,
-    /// Whether its state machine is so far behind that it wants no more entries.
+    /// Whether its state machine or its disk is so far behind that it wants no more entries.
     pub(crate) is_backlogged: bool,
     /// Whether it has seen the group's version lowered, and has not been restarted since.
     pub(crate) awaits_rollback: bool,

@@ -19,7 +19,8 @@ use crate::stored::{Stored, index_set};
 pub struct Backup {
     /// The index of the [snapshot file](crate::File::Snapshot) to copy first, or 0 if there is none.
     ///
-    /// If the node has removed that file before you open it, ask for another backup.
+    /// If the node has removed that file before you open it, ask for another backup. With a durable state, call
+    /// [`Node::prepare_backup`](crate::Node::prepare_backup) first.
     pub snapshot_index: u64,
     /// The contents of the file [`Backup::JOURNAL`]. Create it last, and atomically.
     pub journal: Vec<u8>,
@@ -75,7 +76,8 @@ impl Stored {
         let snapshots = Vec::from_iter(snapshots);
         let whole = match backup {
             Some(_) => Self::read_backup(contents, snapshots.iter().copied()),
-            None => Self::read(Some(contents), None, snapshots.iter().copied()),
+            // A durable state can take the place of the snapshot. `into_new_group` checks that one of them exists.
+            None => Self::read_log(Some(contents), None, index_set(snapshots.iter().copied())),
         };
         let mut stored = match whole {
             Ok(stored) => stored,
@@ -122,7 +124,7 @@ impl Stored {
         restored.hard_state.term = restored.hard_state.term.max(last_term);
         let index = restored.snapshot.position.index;
         restored.hard_state.commit_index = restored.hard_state.commit_index.max(index);
-        let is_usable = last_index(&restored) > 0 && (index == 0 || snapshots.contains(&index));
+        let is_usable = last_index(&restored) > 0;
         is_usable.then(|| Self {
             restored,
             snapshots: index_set(snapshots.iter().copied()),
@@ -139,8 +141,9 @@ impl Stored {
     ///
     /// # Errors
     ///
-    /// If the source holds no log.
+    /// If the source holds no log, or lacks the state from which the log continues.
     pub fn into_new_group(mut self, options: &Options) -> Result<Self, OpenError> {
+        self.check_state()?;
         let log = &mut self.restored;
         if log.entries.is_empty() && log.snapshot.position.index == 0 {
             return Err(OpenError::NothingToRestore);

@@ -94,6 +94,17 @@ pub enum OpenError {
         /// Its last intact index.
         last: u64,
     },
+    /// The log continues from this index, and neither a snapshot nor the durable state has reached it.
+    #[error(
+        "the store lacks the state at index {0}: pass the store that was used with this directory; \
+         if it is lost, {REPLACE}"
+    )]
+    MissingState(u64),
+    /// The durable state was not written from this log. It is unchanged.
+    #[error(
+        "the store does not match this log: pass the store that was used with this directory, or an empty one"
+    )]
+    OtherState,
 }
 
 /// The reason why a node has stopped.
@@ -195,4 +206,17 @@ pub enum Warning {
          a restore", .0.0 / 1_000_000
     )]
     TimeAhead(Micros),
+    /// A write has taken six election timeouts, and at least three seconds.
+    #[error(
+        "the disk hangs; this node gives up the lead, and accepts no entries until it recovers"
+    )]
+    DiskHangs,
+    /// Commands are delayed, because snapshots cannot keep the log within its limit. It repeats at most once a minute.
+    #[error(
+        "commands are slowed down during a snapshot: raise `max_log_bytes`, or use a durable state"
+    )]
+    Throttled,
+    /// A member needs another snapshot before it has caught up with the last.
+    #[error("node {} has not caught up, and needs another snapshot: if this repeats, reduce the writes", .0.0)]
+    SlowMember(NodeId),
 }

@@ -11,9 +11,21 @@ const RECORD_SHARE: u64 = 8;
 
 /// Encodes the latest snapshot's position, the entries from there to `last_index`, and the hard state.
 pub(crate) fn encode(raft: &Raft, last_index: u64) -> Vec<u8> {
-    let snapshot = raft.snapshot().as_ref().clone();
-    let (mut index, mut hash) = (snapshot.position.index, snapshot.position.prefix_hash);
-    let mut journal = Record::Snapshot(snapshot).encode();
+    let mut journal = encode_part(raft, raft.snapshot().position.index, last_index);
+    seal(raft, &mut journal);
+    journal
+}
+
+/// Encodes the entries after `index`. The part that follows the latest snapshot starts with its position.
+pub(crate) fn encode_part(raft: &Raft, mut index: u64, last_index: u64) -> Vec<u8> {
+    let mut journal = Vec::new();
+    if index == raft.snapshot().position.index {
+        Record::Snapshot(raft.snapshot().as_ref().clone()).encode_into(&mut journal);
+    }
+    let position = raft.log().position(index);
+    let mut hash = position
+        .expect("the log continues from its snapshot")
+        .prefix_hash;
     while index < last_index {
         let first_index = index + 1;
         index += ((last_index - index) / RECORD_SHARE).clamp(1, RECORD_ENTRIES);
@@ -27,7 +39,11 @@ pub(crate) fn encode(raft: &Raft, last_index: u64) -> Vec<u8> {
         }
         .encode_into(&mut journal);
     }
+    journal
+}
+
+/// Ends a journal with the hard state.
+pub(crate) fn seal(raft: &Raft, journal: &mut Vec<u8>) {
     // Before a single hard state, damaged entries would pass for a write that a crash interrupted.
     journal.extend(raft.seal().encode().repeat(2));
-    journal
 }

@@ -18,7 +18,7 @@
 //! 5. Wait for the next event, or until [`Node::deadline`], and continue with step 3.
 //!
 //! Also give the node its [address](Node::advertise) and the [time of day](Node::set_clock), and dial the addresses in
-//! [`Node::profiles`].
+//! [`Node::profiles`]. A state that survives restarts needs [`Stored::attach_state`] and [`Node::poll_commit`].
 //!
 //! This driver runs a group of one node. Its files are in memory, and its state machine echoes each command:
 //!
@@ -89,6 +89,7 @@ extern crate std;
 
 mod announcement;
 mod backup;
+mod bookmark;
 #[doc(hidden)]
 pub mod entry;
 mod error;
@@ -109,6 +110,7 @@ mod task;
 
 pub use announcement::{Announcement, Profile};
 pub use backup::Backup;
+pub use bookmark::Commit;
 pub use error::{OpenError, Outdated, Stop, Warning};
 pub use events::{Divergence, Identity, Input, LinkId, Output};
 pub use files::{File, Job, JobId, Operation, TEMPORARY_PREFIX};

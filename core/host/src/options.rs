@@ -35,12 +35,13 @@ pub struct Options {
     pub(crate) ignores_version: bool,
     /// Whether a restore sets the group's time to this node's clock, even if it then goes back. It is off by default.
     pub resets_time: bool,
-    /// The log growth at which applying waits for a snapshot to start, whatever its size. It is unlimited by default.
+    /// The log growth at which a snapshot starts, whatever its size. Commands are slowed down to about this much for
+    /// each snapshot. It is unlimited by default.
     pub max_log_bytes: u64,
     /// The size of the pieces in which a large entry travels, so that heartbeats can pass: 8 KiB by default.
     pub piece_bytes: usize,
     /// The size of the committed but unapplied entries at which the node asks for no more: 64 MiB by default, and at
-    /// least the size of the previous snapshot.
+    /// least the size of the previous snapshot. A leader keeps as much for a member that is catching up.
     pub max_backlog_bytes: u64,
     /// Converts each command while the group has members of version 0.2.0.
     pub legacy_command: Option<Conversion>,
@@ -157,6 +158,8 @@ pub enum Rule {
     ReservesDiskSpace,
     /// A local read waits until the node is a member and has replayed its log.
     ReadsAfterLoading,
+    /// A durable state is cleared only when the journal names the snapshot that replaces it.
+    ClearsAfterJournal,
 }
 
 impl Rule {
@@ -179,5 +182,6 @@ impl Rule {
         Self::SkipsIndexes,
         Self::ReservesDiskSpace,
         Self::ReadsAfterLoading,
+        Self::ClearsAfterJournal,
     ];
 }

@@ -134,6 +134,9 @@ pub enum Refusal {
         "this node has not loaded the state: add it to the group, or try again when it has caught up"
     )]
     NotLoaded,
+    /// The deadline passed while the node was waiting for a disk that hangs.
+    #[error("the disk hangs, so nothing was done: send the request to another node")]
+    DiskHangs,
 }
 
 /// The reason why the outcome of a request is unknown.

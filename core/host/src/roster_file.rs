@@ -28,6 +28,8 @@ pub(crate) struct RosterFile {
     pub(crate) has_log: bool,
     /// Whether only the log decides the application version. Quorate 0.3.0 derives it from the profiles.
     pub(crate) commits_version: bool,
+    /// Whether the last start had a durable state, so that the snapshot may have no file.
+    pub(crate) has_durable_state: bool,
 }
 
 impl RosterFile {
@@ -54,6 +56,9 @@ impl RosterFile {
         }
         if self.commits_version {
             group.push_str(r#","commitsVersion":true"#);
+        }
+        if self.has_durable_state {
+            group.push_str(r#","durableState":true"#);
         }
         let identity = format!(r#""id":{id},"disk":"{disk:016x}"{group}"#);
         format!(
@@ -103,6 +108,7 @@ impl RosterFile {
             removed,
             has_log: has_log == Some(true),
             commits_version: json["commitsVersion"].as_bool() == Some(true),
+            has_durable_state: json["durableState"].as_bool() == Some(true),
         })
     }
 }

@@ -20,6 +20,20 @@ pub struct Stored {
     /// Whether it is the result of [`Stored::into_new_group`].
     pub(crate) is_new_group: bool,
     pub(crate) torn_bytes: usize,
+    pub(crate) state: State,
+}
+
+/// What a node does with the state that it finds at its start.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum State {
+    /// The state does not survive restarts.
+    #[default]
+    Disposable,
+    /// It is durable, but must be loaded from the snapshot and the log first.
+    Rebuilt,
+    Resumed,
+    /// It does not belong to this log.
+    Foreign,
 }
 
 impl Stored {
@@ -34,9 +48,21 @@ impl Stored {
         roster: Option<&[u8]>,
         snapshots: impl IntoIterator<Item = u64>,
     ) -> Result<Self, OpenError> {
+        let stored = Self::read_log(journal, roster, index_set(snapshots))?;
+        match stored.missing_snapshot() {
+            Some(index) if !stored.has_durable_state() => Err(OpenError::MissingSnapshot(index)),
+            _ => Ok(stored),
+        }
+    }
+
+    /// Reads a directory whose snapshot may be missing.
+    pub(crate) fn read_log(
+        journal: Option<&[u8]>,
+        roster: Option<&[u8]>,
+        snapshots: BTreeSet<u64>,
+    ) -> Result<Self, OpenError> {
         let roster = roster.map(RosterFile::decode).transpose();
         let roster = roster.map_err(OpenError::DamagedRoster)?;
-        let snapshots = index_set(snapshots);
         if journal.is_none() && (roster.is_some() || !snapshots.is_empty()) {
             return Err(OpenError::MissingJournal);
         }
@@ -45,10 +71,6 @@ impl Stored {
         if intact_bytes == 0 && roster.as_ref().is_some_and(|roster| roster.has_log) {
             return Err(OpenError::EmptyJournal);
         }
-        let index = restored.snapshot.position.index;
-        if index > 0 && !snapshots.contains(&index) {
-            return Err(OpenError::MissingSnapshot(index));
-        }
         Ok(Self {
             restored,
             roster,
@@ -56,7 +78,29 @@ impl Stored {
             is_created: intact_bytes > 0,
             is_new_group: false,
             torn_bytes: journal.len() - intact_bytes,
+            state: State::Disposable,
         })
+    }
+
+    /// Checks that the state from which the log continues is at hand.
+    pub(crate) fn check_state(&self) -> Result<(), OpenError> {
+        match (self.state, self.missing_snapshot()) {
+            (State::Foreign, _) => Err(OpenError::OtherState),
+            (State::Resumed, _) | (_, None) => Ok(()),
+            (State::Disposable, Some(index)) if !self.has_durable_state() => {
+                Err(OpenError::MissingSnapshot(index))
+            }
+            (_, Some(index)) => Err(OpenError::MissingState(index)),
+        }
+    }
+
+    fn missing_snapshot(&self) -> Option<u64> {
+        let index = self.restored.snapshot.position.index;
+        (index > 0 && !self.snapshots.contains(&index)).then_some(index)
+    }
+
+    fn has_durable_state(&self) -> bool {
+        self.roster.as_ref().is_some_and(|it| it.has_durable_state)
     }
 
     /// Returns whether the directory holds a node, so that [`Node::open`](crate::Node::open) accepts it.

@@ -1,55 +1,83 @@
-//! A map of strings in `redb`. A snapshot is the revision, followed by each key and value with its length.
+//! A durable map of strings in `redb`. A snapshot is the revision, followed by each key and value with its length.
 
+use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::Path;
 use std::sync::Arc;
 
 use quorate_node::{Context, StateStore};
-use redb::backends::FileBackend;
 use redb::{
-    Database, Durability, ReadOnlyTable, ReadableDatabase, ReadableTable, TableDefinition,
-    WriteTransaction,
+    Database, ReadOnlyTable, ReadableDatabase, ReadableTable, TableDefinition, WriteTransaction,
 };
 
-/// The log and the cache are what a node keeps in memory.
-pub(crate) const MAX_LOG_BYTES: u64 = 32 << 20;
 const CACHE_BYTES: usize = 16 << 20;
+/// A snapshot is loaded in transactions of this size. One huge sync would delay the journal's.
+const LOAD_BYTES: usize = 8 << 20;
 const VALUES: TableDefinition<&str, &str> = TableDefinition::new("values");
+/// One row, with the revision and the node's bookmark.
+const PROGRESS: TableDefinition<(), (u64, &[u8])> = TableDefinition::new("progress");
 
-type View = ReadOnlyTable<&'static str, &'static str>;
-
-#[derive(Clone)]
 pub(crate) struct Store {
-    /// The table as of the last commit. A clone of the store keeps this view while commands continue.
-    view: Arc<View>,
+    /// The changes since the last commit. A crash or a drop discards them, and the node applies them again.
+    transaction: Option<WriteTransaction>,
+    /// The values of a frozen store.
+    view: Option<ReadOnlyTable<&'static str, &'static str>>,
     database: Arc<Database>,
     /// The number of writes.
     pub(crate) revision: u64,
 }
 
 impl Store {
-    /// The node rebuilds the database at every start, so a temporary file will do, and never needs a repair.
-    pub(crate) fn create(directory: &Path) -> Result<Self, redb::Error> {
-        let file = FileBackend::new(tempfile::tempfile_in(directory)?);
+    /// Opens a database, or creates it.
+    pub(crate) fn open(file: &Path) -> Result<Self, redb::Error> {
         let database = Database::builder()
             .set_cache_size(CACHE_BYTES)
-            .create_with_backend(file)?;
+            .create(file)?;
+        // Otherwise a power failure could remove a new file.
+        File::open(std::path::absolute(file)?.with_file_name(""))?.sync_all()?;
+        let transaction = database.begin_write()?;
+        let revision = transaction
+            .open_table(PROGRESS)?
+            .get(())?
+            .map_or(0, |row| row.value().0);
         Ok(Self {
-            view: commit(&database, |_| Ok(()))?,
+            transaction: Some(transaction),
+            view: None,
             database: Arc::new(database),
-            revision: 0,
+            revision,
         })
     }
 
-    pub(crate) fn get(&self, key: &str) -> redb::Result<Option<String>> {
-        Ok(self.view.get(key)?.map(|value| value.value().into()))
+    pub(crate) fn get(&self, key: &str) -> io::Result<Option<String>> {
+        self.run(|it| {
+            Ok(it
+                .open_table(VALUES)?
+                .get(key)?
+                .map(|row| row.value().into()))
+        })
     }
 
-    fn change(
-        &mut self,
-        change: impl FnOnce(&WriteTransaction) -> Result<(), redb::Error>,
-    ) -> io::Result<()> {
-        self.view = commit(&self.database, change).map_err(io::Error::other)?;
+    fn put(&self, key: &str, value: &str) -> io::Result<()> {
+        self.run(|it| Ok(it.open_table(VALUES)?.insert(key, value).map(drop)?))
+    }
+
+    fn run<T>(
+        &self,
+        work: impl FnOnce(&WriteTransaction) -> Result<T, redb::Error>,
+    ) -> io::Result<T> {
+        let transaction = self
+            .transaction
+            .as_ref()
+            .ok_or(io::ErrorKind::Unsupported)?;
+        work(transaction).map_err(io::Error::other)
+    }
+
+    fn commit(&mut self) -> io::Result<()> {
+        let mut transaction = self.transaction.take().ok_or(io::ErrorKind::Unsupported)?;
+        // Without this, a start after a crash reads the whole file.
+        transaction.set_quick_repair(true);
+        transaction.commit().map_err(io::Error::other)?;
+        self.transaction = Some(self.database.begin_write().map_err(io::Error::other)?);
         Ok(())
     }
 }
@@ -60,38 +88,50 @@ impl StateStore for Store {
     type Reply = u64;
 
     fn apply_command(&mut self, (key, value): Self::Command, _: Context) -> io::Result<u64> {
-        self.change(|transaction| {
-            transaction.open_table(VALUES)?.insert(&*key, &*value)?;
-            Ok(())
-        })?;
+        self.put(&key, &value)?;
         self.revision += 1;
         Ok(self.revision)
     }
 
+    fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
+        let stored = self.run(|it| {
+            Ok(it
+                .open_table(PROGRESS)?
+                .get(())?
+                .map(|row| row.value().1.to_vec()))
+        })?;
+        Ok(Some(stored.unwrap_or_default()))
+    }
+
+    fn commit_state(&mut self, bookmark: &[u8]) -> io::Result<()> {
+        let row = (self.revision, bookmark);
+        self.run(|it| Ok(it.open_table(PROGRESS)?.insert((), row).map(drop)?))?;
+        self.commit()
+    }
+
     fn clear_state(&mut self) -> io::Result<()> {
         self.revision = 0;
-        self.change(|transaction| Ok(transaction.delete_table(VALUES).map(drop)?))
+        self.run(|it| Ok(it.delete_table(VALUES).map(drop)?))
     }
 
     fn write_state(&self, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(&self.revision.to_be_bytes())?;
-        for row in self.view.iter().map_err(io::Error::other)? {
-            let (key, value) = row.map_err(io::Error::other)?;
-            for text in [key.value(), value.value()] {
-                out.write_all(&(text.len() as u64).to_be_bytes())?;
-                out.write_all(text.as_bytes())?;
-            }
+        match &self.view {
+            Some(view) => write_rows(view, out).map_err(io::Error::other),
+            None => self.run(|it| write_rows(&it.open_table(VALUES)?, out)),
         }
-        Ok(())
     }
 
     fn restore_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
         self.revision = read_number(input)?;
-        self.change(|transaction| {
-            let mut table = transaction.open_table(VALUES)?;
-            read_rows(input, |key, value| {
-                Ok(table.insert(key, value).map(drop)?)
-            })
+        let mut bytes = 0;
+        read_rows(input, |key, value| {
+            bytes += key.len() + value.len();
+            if bytes > LOAD_BYTES {
+                bytes = 0;
+                self.commit()?;
+            }
+            self.put(key, value)
         })
     }
 
@@ -101,28 +141,33 @@ impl StateStore for Store {
     }
 
     fn freeze_state(&self) -> Option<Self> {
-        Some(self.clone())
+        Some(Self {
+            transaction: None,
+            view: Some(self.database.begin_read().ok()?.open_table(VALUES).ok()?),
+            database: Arc::clone(&self.database),
+            revision: self.revision,
+        })
     }
 }
 
-/// Commits a change without a sync, because the node's log is already durable. Returns a view of the result.
-fn commit(
-    database: &Database,
-    change: impl FnOnce(&WriteTransaction) -> Result<(), redb::Error>,
-) -> Result<Arc<View>, redb::Error> {
-    let mut transaction = database.begin_write()?;
-    transaction.set_durability(Durability::None)?;
-    change(&transaction)?;
-    // This creates the table if it is missing.
-    transaction.open_table(VALUES)?;
-    transaction.commit()?;
-    Ok(Arc::new(database.begin_read()?.open_table(VALUES)?))
+fn write_rows(
+    table: &impl ReadableTable<&'static str, &'static str>,
+    out: &mut dyn Write,
+) -> Result<(), redb::Error> {
+    for row in table.iter()? {
+        let (key, value) = row?;
+        for text in [key.value(), value.value()] {
+            out.write_all(&(text.len() as u64).to_be_bytes())?;
+            out.write_all(text.as_bytes())?;
+        }
+    }
+    Ok(())
 }
 
-fn read_rows<E: From<io::Error>>(
+fn read_rows(
     input: &mut dyn Read,
-    mut visit: impl FnMut(&str, &str) -> Result<(), E>,
-) -> Result<(), E> {
+    mut visit: impl FnMut(&str, &str) -> io::Result<()>,
+) -> io::Result<()> {
     let mut input = BufReader::new(input);
     while !input.fill_buf()?.is_empty() {
         visit(&read_text(&mut input)?, &read_text(&mut input)?)?;

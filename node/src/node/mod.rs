@@ -210,7 +210,8 @@ impl<M> Node<M> {
     /// Writes a backup to a new or empty directory, for [`Node::restore`]. Commands continue meanwhile.
     ///
     /// It includes every command that has finished before this call, on any node. The timeout does not limit the
-    /// copying. If the node's snapshot is damaged, it takes a [checkpoint](Node::checkpoint) first.
+    /// copying, or the snapshot that a durable store writes for it. If the node's snapshot is damaged, it takes a
+    /// [checkpoint](Node::checkpoint) first.
     ///
     /// # Errors
     ///
@@ -222,6 +223,9 @@ impl<M> Node<M> {
         self.perform(Request::Read).await?;
         let mut has_replaced_snapshot = false;
         loop {
+            self.with_timeout(Duration::MAX)
+                .request(Action::PrepareBackup, None)
+                .await?;
             let (respond, response) = oneshot::channel();
             self.shared.events.send(Event::Backup(respond)).await;
             let backup = response.await.map_err(|_| Refusal::Stopped)?;
@@ -312,7 +316,8 @@ impl<M> Node<M> {
     ///
     /// # Errors
     ///
-    /// If the node had already stopped because of a failure.
+    /// If the node had already stopped because of a failure, or a write has hung for ten seconds. The directory then
+    /// stays locked until that write ends.
     pub async fn close(&self) -> Result<(), Stop> {
         let _ = self
             .with_timeout(4 * self.shared.election_timeout)

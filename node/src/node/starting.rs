@@ -73,9 +73,10 @@ impl<M: StateMachine + Send + 'static> Node<M> {
     }
 }
 
-/// Starting a node on your own [`StateStore`].
+/// Starting a node on your own [`StateStore`]. The node **clears it** first, unless it is durable. A durable store
+/// must be empty, or belong to the directory that is opened or restored.
 impl<M: StateStore + Send + 'static> Node<M> {
-    /// Starts a founder like [`Node::create`], and keeps its state in `store`, which it clears first.
+    /// Starts a founder like [`Node::create`], and keeps its state in `store`.
     ///
     /// # Errors
     ///
@@ -89,7 +90,7 @@ impl<M: StateStore + Send + 'static> Node<M> {
         Self::start(config, Mode::Create(voters), Initial::Store(store)).await
     }
 
-    /// Starts a new node like [`Node::join`], and keeps its state in `store`, which it clears first.
+    /// Starts a new node like [`Node::join`], and keeps its state in `store`.
     ///
     /// # Errors
     ///
@@ -98,7 +99,7 @@ impl<M: StateStore + Send + 'static> Node<M> {
         Self::start(config, Mode::Join, Initial::Store(store)).await
     }
 
-    /// Restarts a node like [`Node::open`], and keeps its state in `store`, which it clears first.
+    /// Restarts a node like [`Node::open`], and keeps its state in `store`.
     ///
     /// # Errors
     ///
@@ -107,7 +108,7 @@ impl<M: StateStore + Send + 'static> Node<M> {
         Self::start(config, Mode::Open, Initial::Store(store)).await
     }
 
-    /// Starts a new group like [`Node::restore`], and keeps its state in `store`, which it clears first.
+    /// Starts a new group like [`Node::restore`], and keeps its state in `store`.
     ///
     /// # Errors
     ///

@@ -6,12 +6,12 @@ mod metrics;
 mod store;
 
 use std::io::{self, Read, Write};
-use std::sync::Arc;
+use std::sync::{Arc, mpsc};
 
 use quorate_node::{Context, Node, NodeId, StateStore};
 
 use self::metrics::Metrics;
-use self::store::{MAX_LOG_BYTES, Store};
+use self::store::Store;
 use crate::support::{Group, eventually, wait_for};
 
 async fn put(node: &Node<Store>, key: &str) -> u64 {
@@ -27,31 +27,101 @@ async fn keys(node: &Node<Store>) -> String {
     node.read(present).await.unwrap()
 }
 
-#[tokio::test]
-async fn a_database_is_rebuilt_by_a_restart_a_transfer_and_a_restore() {
-    let group = Group::empty();
-    let config = |id| group.config(id).max_log_bytes(MAX_LOG_BYTES);
-    let empty = || Store::create(&std::env::temp_dir()).unwrap();
-    let node = Node::create_with(config(1), [NodeId(1)], empty())
-        .await
-        .unwrap();
-    put(&node, "a").await;
-    let used = node.read(Store::clone).await.unwrap();
-    node.close().await.unwrap();
+fn store(group: &Group, number: u64) -> Store {
+    let file = group.directory(number).with_extension("redb");
+    std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+    Store::open(&file).unwrap()
+}
 
-    let leader = Node::open_with(config(1), used).await.unwrap();
-    assert_eq!(put(&leader, "b").await, 2);
-    // This pushes the start of the log out of memory, so that a new member needs the snapshot.
-    leader
-        .propose(("b".into(), "x".repeat(300_000)))
+/// A group of one that has dropped the start of its log. Its last write is not committed to the database.
+async fn filled(group: &Group) -> Node<Store> {
+    let config = group.config(1).snapshot_bytes(100_000);
+    let node = Node::create_with(config, [NodeId(1)], store(group, 1))
         .await
         .unwrap();
-    leader.checkpoint().await.unwrap();
-    leader.backup(group.directory(100)).await.unwrap();
+    node.propose(("a".into(), "x".repeat(300_000)))
+        .await
+        .unwrap();
+    wait_for(&node, |it| it.snapshot_index > 0 && it.log_bytes < 1_000).await;
+    put(&node, "b").await;
+    node
+}
+
+#[tokio::test]
+async fn a_database_and_its_sessions_survive_a_restart_without_a_snapshot() {
+    let group = Group::empty();
+    let node = filled(&group).await;
+    let session = node.open_session().await.unwrap();
+    let command = || ("c".into(), "x".repeat(30_000));
+    assert_eq!(node.call(session, 1, command()).await.unwrap(), 3);
+    put(&node, "b").await;
+    node.close().await.unwrap();
+    assert_eq!(group.directory(1).read_dir().unwrap().count(), 2);
+    assert_eq!(store(&group, 1).revision, 3);
+
+    let node = Node::open_with(group.config(1), store(&group, 1))
+        .await
+        .unwrap();
+    assert_eq!(node.call(session, 1, command()).await.unwrap(), 3);
+    assert_eq!(put(&node, "b").await, 5);
+}
+
+#[tokio::test]
+async fn a_wrong_database_is_refused_and_the_right_one_founds_a_new_group() {
+    let (group, other) = (Group::empty(), Group::empty());
+    for group in [&group, &other] {
+        filled(group).await.close().await.unwrap();
+    }
+    let open = |store| Node::open_with(group.config(1), store);
+    let restore = |store| Node::restore_with(group.config(3), group.directory(1), store);
+    for (result, expected) in [
+        (open(store(&group, 9)).await, "lacks the state"),
+        (restore(store(&group, 9)).await, "lacks the state"),
+        (open(store(&other, 1)).await, "does not match"),
+        (restore(store(&other, 1)).await, "does not match"),
+        (
+            Node::join_with(group.config(2), store(&group, 1)).await,
+            "does not match",
+        ),
+    ] {
+        let message = result.unwrap_err().to_string();
+        assert!(message.contains(expected), "{message}");
+    }
+    assert_eq!(store(&other, 1).revision, 1);
+    restore(store(&group, 1))
+        .await
+        .unwrap()
+        .close()
+        .await
+        .unwrap();
+    // The snapshot of the restore has the write that the database had not committed.
+    let rebuilt = Node::open_with(group.config(3), store(&group, 9)).await;
+    assert_eq!(keys(&rebuilt.unwrap()).await, "ab");
+}
+
+#[tokio::test]
+async fn a_database_writes_a_snapshot_for_a_backup() {
+    let group = Group::empty();
+    filled(&group)
+        .await
+        .backup(group.directory(100))
+        .await
+        .unwrap();
+    let restored =
+        Node::restore_with(group.config(3), group.directory(100), store(&group, 3)).await;
+    assert_eq!(keys(&restored.unwrap()).await, "ab");
+}
+
+#[tokio::test]
+async fn a_database_writes_a_snapshot_for_a_new_member() {
+    let group = Group::empty();
+    let leader = filled(&group).await;
     group.switch.plug(1, Some(leader.local_addr()));
-    let member = Node::join_with(config(2), empty()).await.unwrap();
+    let member = Node::join_with(group.config(2), store(&group, 2))
+        .await
+        .unwrap();
     leader.add_learner(NodeId(2)).await.unwrap();
-    assert_eq!(put(&member, "c").await, 4);
+    assert_eq!(put(&member, "c").await, 3);
     assert_eq!(keys(&member).await, "abc");
 
     wait_for(&leader, |it| it.followers[0].lag == 0).await;
@@ -60,11 +130,53 @@ async fn a_database_is_rebuilt_by_a_restart_a_transfer_and_a_restore() {
     for zero in ["log_bytes 0\n", "seconds_count 0\n", "8.192\"} 0\n"] {
         assert!(!text.contains(zero), "{text}");
     }
+}
 
-    let used = member.read(Store::clone).await.unwrap();
-    member.close().await.unwrap();
-    let restored = Node::restore_with(config(3), group.directory(100), used).await;
-    assert_eq!(keys(&restored.unwrap()).await, "ab");
+#[tokio::test]
+async fn a_node_whose_database_hangs_can_be_closed() {
+    struct Hanging(mpsc::Receiver<()>);
+
+    impl StateStore for Hanging {
+        type Command = ();
+        type Reply = ();
+
+        fn apply_command(&mut self, (): (), _: Context) -> io::Result<()> {
+            Ok(())
+        }
+
+        fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
+            Ok(Some(Vec::new()))
+        }
+
+        fn commit_state(&mut self, bookmark: &[u8]) -> io::Result<()> {
+            if bookmark.is_empty() {
+                return Ok(());
+            }
+            self.0.recv().map_err(io::Error::other)
+        }
+
+        fn clear_state(&mut self) -> io::Result<()> {
+            Ok(())
+        }
+
+        fn write_state(&self, _: &mut dyn Write) -> io::Result<()> {
+            unreachable!("there is no snapshot")
+        }
+
+        fn restore_state(&mut self, _: &mut dyn Read) -> io::Result<()> {
+            unreachable!("there is no snapshot")
+        }
+    }
+
+    let (group, (_disk, answers)) = (Group::empty(), mpsc::channel());
+    let config = group.config(1).snapshot_bytes(1);
+    let node = Node::create_with(config, [NodeId(1)], Hanging(answers))
+        .await
+        .unwrap();
+    wait_for(&node, |it| it.disk_stall.0 > 0).await;
+    assert!(!Metrics(&node).to_string().contains("stall_seconds 0\n"));
+    let reason = eventually(node.close()).await.unwrap_err().to_string();
+    assert!(reason.contains("the disk hangs"), "{reason}");
 }
 
 #[tokio::test]

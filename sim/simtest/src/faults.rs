@@ -14,7 +14,8 @@ pub struct Faults {
     pub power_failures: bool,
     /// Links are reset, cut, or stalled or congested in one direction.
     pub partitions: bool,
-    /// Processes, their disks or their state machines stand still for a while. One clock may jump.
+    /// Processes, their disks or their state machines stand still for a while. Snapshots may be slow, and one clock
+    /// may jump.
     pub pauses: bool,
     /// Disks fill up, and syncs and reads fail. The data of a failed sync stays readable, but never becomes durable.
     pub disk_errors: bool,

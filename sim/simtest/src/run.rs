@@ -71,6 +71,14 @@ pub struct Coverage {
     pub wrong_clocks: usize,
     /// Snapshots that did not fit on their disk.
     pub oversized_snapshots: usize,
+    /// Restarts that continued from a durable state.
+    pub resumed_states: usize,
+    /// Nodes that reported a disk that hangs.
+    pub hung_disks: usize,
+    /// Nodes that slowed commands down during a snapshot.
+    pub throttles: usize,
+    /// Snapshots for a member that had not caught up with the last one.
+    pub repeated_transfers: usize,
 }
 
 /// A guarantee that the simulated nodes have broken. It is a bug in Quorate, whatever the state machine.

@@ -10,6 +10,7 @@ use quorate_base::codec::{hash_with_seed, put_bytes};
 
 use super::encoding::{decode_command, encode_reply};
 use super::{StateStore, snapshot_file};
+use crate::bookmark::Commit;
 use crate::framing::Framing;
 use crate::replicated::{ApplyError, Context, Execution, Replicated};
 use crate::task::{Batch, Report};
@@ -20,6 +21,9 @@ pub struct Executor<M> {
     sessions: Replicated,
     machine: M,
     checks_names: bool,
+    is_durable: bool,
+    /// Whether the state has changed since its last commit.
+    is_dirty: bool,
 }
 
 /// A copy of an [`Executor`]'s state, from which a snapshot is written while commands continue.
@@ -38,7 +42,48 @@ impl<M: StateStore> Executor<M> {
             sessions,
             machine,
             checks_names: false,
+            is_durable: false,
+            is_dirty: false,
         }
+    }
+
+    /// Wraps a durable store, with the result of [`Stored::attach_state`](crate::Stored::attach_state). Without a
+    /// session table, it clears the store.
+    ///
+    /// # Errors
+    ///
+    /// If the store cannot be cleared.
+    pub fn durable(store: M, sessions: Option<Replicated>) -> io::Result<Self> {
+        let mut executor = Self::new(store);
+        executor.is_durable = true;
+        match sessions {
+            Some(sessions) => executor.sessions = sessions,
+            None => executor.clear()?,
+        }
+        Ok(executor)
+    }
+
+    /// Performs a [`Commit`].
+    ///
+    /// # Errors
+    ///
+    /// If the store fails.
+    pub fn commit(&mut self, commit: Commit) -> io::Result<()> {
+        self.machine
+            .commit_state(&commit.bookmark(&self.sessions))?;
+        self.is_dirty = false;
+        Ok(())
+    }
+
+    fn clear(&mut self) -> io::Result<()> {
+        if !self.is_durable {
+            return self.machine.clear_state();
+        }
+        // The bookmark goes first, so that a crash cannot leave it beside a part of the state.
+        self.machine.commit_state(&[])?;
+        self.machine.clear_state()?;
+        // The new state can then reuse the space of the old.
+        self.machine.commit_state(&[])
     }
 
     /// Checks that a new snapshot file can be restored.
@@ -74,6 +119,7 @@ impl<M: StateStore> Executor<M> {
     ///
     /// If a command cannot be decoded, the state machine fails or panics, or a reply cannot be encoded.
     pub fn apply(&mut self, batch: &Batch) -> Result<Report, ApplyError> {
+        self.is_dirty |= !batch.entries.is_empty();
         let machine = &mut self.machine;
         self.sessions
             .apply_with_context(batch, |commands, context| {
@@ -83,6 +129,10 @@ impl<M: StateStore> Executor<M> {
 
     /// Returns a copy for [`Task::Snapshot`](crate::Task::Snapshot), if the state machine supplies one.
     pub fn freeze(&self) -> Option<Frozen<M>> {
+        // A view of a database would lack the open transaction.
+        if self.is_durable && self.is_dirty {
+            return None;
+        }
         Some(Frozen {
             machine: self.machine.freeze_state()?,
             sessions: self.sessions.clone(),
@@ -107,7 +157,8 @@ impl<M: StateStore> Executor<M> {
     /// If the file is damaged or cannot be decoded. The state is then undefined.
     pub fn restore(&mut self, index: u64, file: &mut (impl Read + Seek)) -> io::Result<Report> {
         let bytes = snapshot_file::verify_snapshot(file)?;
-        self.machine.clear_state()?;
+        self.clear()?;
+        self.is_dirty = true;
         self.sessions = snapshot_file::read(file, Some(&mut self.machine))?;
         Ok(Report::Restored { index, bytes })
     }

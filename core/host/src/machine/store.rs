@@ -1,5 +1,6 @@
 //! State that the application opens itself, such as a database.
 
+use alloc::vec::Vec;
 use std::io::{self, Read, Write};
 
 use serde::Serialize;
@@ -10,8 +11,11 @@ use crate::replicated::Context;
 
 /// A replicated state that you open yourself, and whose operations can fail, such as a database.
 ///
-/// The store is a disposable copy. At every start, the node **clears it**, and rebuilds it from its snapshot and its
-/// log. It therefore needs no syncs, and nothing else may write to it.
+/// Nothing else may write to the store. By default, it is a disposable copy that needs no syncs: at every start, the
+/// node **clears it**, and rebuilds it from its snapshot and its log.
+///
+/// To make it *durable*, implement [`StateStore::state_bookmark`] and [`StateStore::commit_state`]. The node then
+/// continues from the store, and takes snapshots only for transfers, backups and checkpoints.
 ///
 /// For a state in memory, implement [`StateMachine`], which supplies this trait.
 pub trait StateStore: Sized {
@@ -64,11 +68,38 @@ pub trait StateStore: Sized {
     }
 
     /// Returns a view that no later change affects, such as a read transaction. Another thread calls
-    /// [`StateStore::write_state`] on it.
+    /// [`StateStore::write_state`] on it. A durable store is frozen only directly after a commit.
     ///
     /// By default there is none, and commands wait until the snapshot is written.
     fn freeze_state(&self) -> Option<Self> {
         None
+    }
+
+    /// Returns the bookmark of the last [commit](StateStore::commit_state), or an empty one before the first.
+    ///
+    /// By default it returns `None`, which means that the store is not durable.
+    ///
+    /// # Errors
+    ///
+    /// If the store fails. The node then does not start.
+    fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
+        Ok(None)
+    }
+
+    /// Makes all changes since the last call durable, atomically with `bookmark`. That holds the applied index, the
+    /// sessions, and the group's time and version.
+    ///
+    /// **No command's changes may survive a crash or a drop without this call,** or the command would run twice. So
+    /// keep one transaction open between two calls. Only `clear_state` and `restore_state` may commit by themselves.
+    ///
+    /// # Errors
+    ///
+    /// If the store fails. The node then stops.
+    fn commit_state(&mut self, bookmark: &[u8]) -> io::Result<()> {
+        let _ = bookmark;
+        Err(io::Error::other(
+            "a store with `state_bookmark` must implement `commit_state`",
+        ))
     }
 
     /// Writes a state whose types may not read their own names, for `restore_state`.

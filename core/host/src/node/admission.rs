@@ -40,7 +40,7 @@ impl Node {
             return self.peers.excluded.push((id, peer.id, reason));
         }
         self.peers.links.push(link);
-        if self.is_roster_saved() {
+        if self.may_talk() {
             self.send_roster(id);
         }
         self.send_all_digests(id);
@@ -81,7 +81,7 @@ impl Node {
         if self.group.id.is_none() && message.is_some_and(|it| it.body.is_from_leader()) {
             if self.is_joining() && self.identity.group.is_none() && founders.is_some() {
                 self.identity.group = founders;
-                self.group.has_changed = true;
+                (self.group.has_changed, self.group.has_new_id) = (true, true);
                 self.refuse_other_groups();
             }
             self.adopt_group(group);

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use quorate_raft::{self as raft, EntryKind};
 
 use super::Node;
+use super::snapshots::ENTRY_OVERHEAD;
 use super::version::{check_version, required_version};
 use crate::error::{Outdated, Stop};
 use crate::events::Output;
@@ -25,7 +26,9 @@ pub(super) struct Applier {
     /// The index that the state machine has reported.
     pub(super) applied: u64,
     /// The index of the last snapshot that it was told to load.
-    restoring: u64,
+    pub(super) restoring: u64,
+    /// The journal write that must be durable before that snapshot is loaded.
+    pub(super) awaited_write: Option<u64>,
     /// Whether the application version of that snapshot is still unknown.
     is_unchecked: bool,
 }
@@ -53,13 +56,40 @@ impl Node {
         }
         self.applier.skip_to(index);
         self.snapshots.restart();
+        // The old journal continues from the durable state, so a crash would leave the node with neither.
+        if self.durable.is_enabled
+            && self.storage.is_open
+            && self.options.keeps(Rule::ClearsAfterJournal)
+        {
+            self.applier.awaited_write = Some(self.storage.io);
+        } else {
+            self.load_snapshot();
+        }
+    }
+
+    /// Continues from a durable state.
+    pub(super) fn resume(&mut self) {
+        let index = self.raft.applied_index();
+        self.applier.skip_to(index);
+        self.durable.index = index;
+        // Otherwise a node that restarts often would never drop its log.
+        self.snapshots.growth = self.storage.journal_bytes;
+        self.check_loaded_version(index);
+    }
+
+    pub(super) fn load_snapshot(&mut self) {
+        let index = self.applier.restoring;
         if self.options.keeps(Rule::RestoresSnapshots) || !self.storage.is_open {
             self.outputs
                 .push_back(Output::Task(Task::Restore { index }));
         } else {
             self.applier.applied = index;
         }
-        // Nothing may use the state until the report of this batch has shown its version.
+        self.check_loaded_version(index);
+    }
+
+    /// Nothing may use the state until the report of an empty batch has shown its version.
+    fn check_loaded_version(&mut self, index: u64) {
         if self.options.laboratory.is_none() {
             self.applier.is_unchecked = true;
             let batch = Batch {
@@ -78,6 +108,7 @@ impl Node {
         }
         let (first, mut entries) = (applier.assigned + 1, Vec::new());
         let mut last_index = applier.committed.min(applier.assigned + BATCH_ENTRIES);
+        let is_routine = self.takes_routine_snapshots();
         for (index, entry) in self.raft.log().range(first..last_index + 1) {
             if entry.kind() != EntryKind::Command {
                 continue;
@@ -88,8 +119,12 @@ impl Node {
                 check_version(required, &self.options)?;
             }
             entries.push((index, Arc::clone(entry.payload())));
+            self.durable.growth += entry.payload_bytes() + ENTRY_OVERHEAD;
             // The batch ends at a snapshot, so that the state and its index are taken in one step.
-            if self.snapshots.count(index, entry.payload(), &self.options) {
+            if self
+                .snapshots
+                .count(index, entry.payload(), &self.options, is_routine)
+            {
                 last_index = index;
                 break;
             }

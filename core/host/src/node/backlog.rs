@@ -51,9 +51,18 @@ impl Node {
     /// Returns whether this leader has no room for a proposal. It then hands over, so that the group continues.
     pub(super) fn sheds_proposal(&mut self) -> bool {
         let is_full = self.backlog.is_full && self.raft.role() == Role::Leader;
-        if is_full && let Some(to) = self.best_successor() {
-            self.tell(raft::Input::TransferLeadership { to });
+        if is_full {
+            self.give_up_lead();
         }
         is_full
+    }
+
+    /// Hands over to a voter that has room for entries, if this node leads and there is one.
+    pub(super) fn give_up_lead(&mut self) {
+        if self.raft.transferring_to().is_none()
+            && let Some(to) = self.best_successor()
+        {
+            self.tell(raft::Input::TransferLeadership { to });
+        }
     }
 }

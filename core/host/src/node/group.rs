@@ -25,6 +25,8 @@ pub(super) struct Group {
     pub(super) profiles: Vec<Profile>,
     /// Whether `id` or `profiles` differs from the roster file.
     pub(super) has_changed: bool,
+    /// Whether `id` or the hash of the founders does.
+    pub(super) has_new_id: bool,
     /// The ID that this node would propose, and the last term in which it did.
     candidate: u64,
     proposed_in_term: u64,
@@ -101,7 +103,7 @@ impl Node {
     pub(super) fn adopt_group(&mut self, id: Option<u64>) {
         if self.group.id.is_none() && id.is_some() {
             self.group.id = id;
-            self.group.has_changed = true;
+            (self.group.has_changed, self.group.has_new_id) = (true, true);
             self.refuse_other_groups();
         }
     }
@@ -133,7 +135,7 @@ impl Node {
             applied: 0,
             is_legacy: self.lacks_group_id() && !self.can_found(),
             is_saving_snapshot: self.snapshots.is_saving(),
-            is_backlogged: self.backlog.is_full,
+            is_backlogged: self.backlog.is_full || self.stalls.is_hung(),
             awaits_rollback: self.version.awaits_rollback,
             version: Some(self.options.version),
             clock: self.clock.system_time(self.now),

@@ -7,8 +7,10 @@ mod admission;
 mod applier;
 mod audits;
 mod backlog;
+mod catch_up;
 mod clock;
 mod commands;
+mod durable;
 mod group;
 mod laboratory;
 mod members;
@@ -19,9 +21,12 @@ mod pieces;
 mod reads;
 mod requests;
 mod restoration;
+mod rewrite;
 mod snapshots;
+mod stalls;
 mod status;
 mod storage;
+mod throttle;
 mod version;
 
 use alloc::collections::VecDeque;
@@ -36,8 +41,10 @@ use quorate_raft::{self as raft, Membership, Raft, Restored, StepError};
 use self::applier::Applier;
 use self::audits::Audits;
 use self::backlog::Backlog;
+use self::catch_up::Transfer;
 use self::clock::Clock;
 use self::commands::Commands;
+use self::durable::Durable;
 use self::group::Group;
 use self::members::Pending;
 use self::outbox::Outbox;
@@ -47,15 +54,17 @@ use self::reads::Reads;
 use self::requests::Requests;
 use self::restoration::Restoration;
 use self::snapshots::Snapshots;
+use self::stalls::Stalls;
 pub use self::status::{Follower, Status};
 use self::storage::Storage;
+use self::throttle::Throttle;
 use self::version::Version;
 use crate::backup::Backup;
 use crate::error::{OpenError, Stop};
 use crate::events::{Identity, Input, Output};
 use crate::options::{Options, Rule};
 use crate::roster_file::short_hash;
-use crate::stored::Stored;
+use crate::stored::{State, Stored};
 
 /// One node of a replicated service, apart from its I/O and its state machine.
 ///
@@ -69,6 +78,8 @@ pub struct Node {
     /// Whether something has happened since the last turn.
     needs_turn: bool,
     has_stepped: bool,
+    /// Whether the node has checked, after replaying its log, if it is the only voter.
+    has_counted_voters: bool,
     outputs: VecDeque<Output>,
     raft: Raft,
     roster: Roster,
@@ -83,6 +94,10 @@ pub struct Node {
     pacer: Pacer,
     applier: Applier,
     snapshots: Snapshots,
+    durable: Durable,
+    stalls: Stalls,
+    throttle: Throttle,
+    transfers: Vec<Transfer>,
     audits: Audits,
     requests: Requests,
     commands: Commands,
@@ -137,6 +152,7 @@ impl Node {
     }
 
     fn start(mut options: Options, stored: Stored, now: Micros) -> Result<Self, OpenError> {
+        stored.check_state()?;
         let id = options.raft.id;
         let mut random = Random::new(options.seed);
         let (new_disk, mark, read) = (random.next_u64(), random.next_u64(), random.below(1 << 48));
@@ -158,7 +174,7 @@ impl Node {
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
-        // Since 0.3.0, a program may restore without declaring a version. The data keeps its own for the next start.
+        // Since 0.3.0, a program may restore without declaring a version.
         options.ignores_version =
             options.version == 0 && stored.roster.is_none() && random_id.is_some();
         let mut version = Version::recover(&raft, &options)?;
@@ -185,6 +201,7 @@ impl Node {
             phase: Phase::Opening,
             needs_turn: stored.is_new_group,
             has_stepped: false,
+            has_counted_voters: false,
             outputs: VecDeque::new(),
             raft,
             roster,
@@ -199,6 +216,10 @@ impl Node {
             pacer: Pacer::default(),
             applier: Applier::default(),
             snapshots: Snapshots::new(stored.snapshots),
+            durable: Durable::default(),
+            stalls: Stalls::default(),
+            throttle: Throttle::default(),
+            transfers: Vec::new(),
             audits: Audits::new(id),
             requests: Requests::default(),
             commands: Commands::new(mark),
@@ -206,10 +227,15 @@ impl Node {
             changes: Vec::new(),
             options,
         };
+        node.durable.is_enabled = stored.state != State::Disposable;
         if node.restoration.is_none() {
             node.open_files();
         }
-        node.restore(index);
+        if stored.state == State::Resumed {
+            node.resume();
+        } else {
+            node.restore(index);
+        }
         Ok(node)
     }
 
@@ -282,6 +308,8 @@ impl Node {
             self.audits.deadline(),
             self.group.report_due,
             self.snapshots.planned,
+            self.stalls.deadline(),
+            self.throttle.until,
         ];
         timers.into_iter().flatten().fold(requests, Micros::min)
     }
@@ -311,12 +339,18 @@ impl Node {
         if let Some(index) = self.peers.contradicted {
             return self.stop(Stop::Contradicted(index));
         }
+        self.advance_rewrite();
+        self.watch_disk();
+        self.lead_alone();
+        self.forget_transfers();
         self.learn_rosters();
         self.update_profiles();
         self.propose_group_id();
         self.advance_version();
         self.check_clock();
+        self.end_pause();
         self.release_requests();
+        self.start_pause();
         self.retry();
         self.advance_changes();
         self.plan_snapshot();
@@ -331,11 +365,14 @@ impl Node {
         self.serve_reads();
         self.save_roster();
         // Messages wait for the roster, because it must be durable and must reach each peer before them.
-        if self.is_roster_saved() {
+        if self.may_talk() {
             self.send_messages(is_held);
         }
         if !is_held || self.is_round_unwritten() {
             self.flush_journal();
+        }
+        if self.storage.is_writing {
+            self.stalls.journal.start(self.now, &self.options);
         }
         if self.audits.deadline().is_some_and(|at| at <= self.now) {
             self.send_digests();
@@ -349,7 +386,11 @@ impl Node {
 
     /// Finishes opening, and runs the timers of Raft. Returns whether the node is running.
     fn tick(&mut self) -> bool {
-        if self.phase == Phase::Opening && self.storage.is_open && !self.applier.is_restoring() {
+        if self.phase == Phase::Opening
+            && self.storage.is_open
+            && !self.applier.is_restoring()
+            && !self.durable.is_behind(self.applier.restoring)
+        {
             self.phase = Phase::Running;
             self.outputs.push_back(Output::Ready);
             // The first step hands out the entries that were committed before the restart.
@@ -362,6 +403,17 @@ impl Node {
             self.tell(raft::Input::Tick);
         }
         true
+    }
+
+    /// The only voter has no leader to wait for.
+    fn lead_alone(&mut self) {
+        if !self.has_counted_voters && self.applier.applied >= self.raft.commit_index() {
+            self.has_counted_voters = true;
+            if self.raft.leader().is_none() && self.raft.membership().voters() == [self.identity.id]
+            {
+                self.tell(raft::Input::Campaign);
+            }
+        }
     }
 
     /// Steps Raft, and collects the effects for the next turn.

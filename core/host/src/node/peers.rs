@@ -199,7 +199,7 @@ impl Node {
 
     pub(super) fn send_messages(&mut self, hold_appends: bool) {
         let mut batches = BTreeMap::<LinkId, Vec<Message>>::new();
-        let mut failures = Vec::new();
+        let (mut failures, mut offers) = (Vec::new(), Vec::new());
         let piece_bytes = self.options.piece_bytes;
         for message in self.outbox.take(hold_appends) {
             let (peer, outcome) = (message.to, SnapshotOutcome::Failed);
@@ -214,11 +214,7 @@ impl Node {
             ) {
                 (None, Some(_)) => failures.push(raft::Input::SnapshotSent { to: peer, outcome }),
                 (None, None) => failures.push(raft::Input::Unreachable { peer }),
-                (Some(link), Some(index)) => self.outputs.push_back(Output::SendSnapshot {
-                    link: link.sender.link,
-                    index,
-                    message,
-                }),
+                (Some(link), Some(index)) => offers.push((link.sender.link, index, message)),
                 (Some(link), None) => {
                     let whole = if link.announced.is_some() || self.group.id.is_some() {
                         link.pieces.offer(message, piece_bytes)
@@ -228,6 +224,9 @@ impl Node {
                     batches.entry(link.sender.link).or_default().extend(whole);
                 }
             }
+        }
+        for (link, index, message) in offers {
+            self.send_snapshot(link, index, message);
         }
         for (link, messages) in batches {
             self.send_batch(link, messages);
@@ -310,7 +309,7 @@ impl Node {
         if message.from != sender.id {
             return self.refuse(sender.link, Warning::Protocol(sender.id));
         }
-        if !self.is_roster_saved() {
+        if !self.may_talk() {
             if is_snapshot || self.peers.deferred.len() < MAX_DEFERRED {
                 self.peers.deferred.push_back((sender, message));
             }

@@ -16,7 +16,7 @@ use crate::request::{Refusal, Request, RequestError, RequestId, Uncertainty};
 pub(super) struct Requests {
     open: BTreeMap<RequestId, Open>,
     deadlines: BTreeSet<(Micros, RequestId)>,
-    /// The requests that wait until the formats of the group are known, and the size of their commands.
+    /// The requests that wait for the formats of the group, a pause or the disk, and the size of their commands.
     held: Vec<(RequestId, Request)>,
     held_bytes: usize,
     /// The requests of `Node::drain`. They stay here when they have ended.
@@ -96,7 +96,9 @@ impl Node {
         }
         self.requests.insert(id, deadline);
         let needs_entry = is_command(&request) || request == Request::Checkpoint;
-        if needs_entry && (self.group.id.is_none() || !self.requests.held.is_empty()) {
+        if needs_entry
+            && (self.group.id.is_none() || self.delays_commands() || !self.requests.held.is_empty())
+        {
             self.requests.held_bytes += command_bytes(&request);
             self.requests.held.push((id, request));
         } else {
@@ -104,9 +106,16 @@ impl Node {
         }
     }
 
-    /// Starts the requests that waited for the formats of the group, and ends those that waited for the others.
+    fn delays_commands(&self) -> bool {
+        self.throttle.until.is_some() || self.stalls.is_hung()
+    }
+
+    /// Starts the requests that were held, and ends those that waited for the others.
     pub(super) fn release_requests(&mut self) {
-        if !self.requests.held.is_empty() && (self.group.id.is_some() || self.is_legacy()) {
+        if !self.requests.held.is_empty()
+            && !self.delays_commands()
+            && (self.group.id.is_some() || self.is_legacy())
+        {
             self.requests.held_bytes = 0;
             for (id, mut request) in core::mem::take(&mut self.requests.held) {
                 match self.convert(&mut request) {
@@ -186,6 +195,7 @@ impl Node {
                 leader if self.requests.open[&id].is_sent => {
                     Uncertainty::TimedOut { leader }.into()
                 }
+                _ if self.stalls.is_hung() => Refusal::DiskHangs.into(),
                 _ if self.reads.local.contains(&id) => Refusal::NotLoaded.into(),
                 Some(leader) => Refusal::TimedOut { leader }.into(),
                 None => Refusal::NoLeader.into(),

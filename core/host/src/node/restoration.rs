@@ -17,9 +17,14 @@ use crate::options::Rule;
 use crate::task::{Batch, Task};
 
 /// More entries than a group appends after its last backup.
-const SKIPPED_INDEXES: u64 = 1 << 40;
-/// No group sustains a higher rate than one entry in this time.
-const MICROS_PER_INDEX: u64 = 4;
+const SKIPPED_INDEXES: u64 = 1 << 36;
+/// Indexes follow the time since the start of 2026, at a rate that a group does not sustain. A higher one would take
+/// IDs such as `index * 1000 + position` beyond 2^53.
+const EPOCH: Micros = Micros::from_secs(1_767_225_600);
+const MICROS_PER_INDEX: u64 = 50;
+/// Quorate 0.4.0 restored to indexes beyond this one, which follow the Unix time at a higher rate.
+const FIRST_WIDE_INDEX: u64 = 1 << 48;
+const MICROS_PER_WIDE_INDEX: u64 = 4;
 /// Session IDs need indexes below 2^52, whatever the clock says.
 const MAX_CLOCK_INDEX: u64 = 1 << 51;
 
@@ -56,6 +61,10 @@ impl Node {
             && let (Some((_, founding)), Some(time)) = (entries.last_mut(), time)
         {
             *founding = entry::stamp(founding, time);
+        }
+        // Otherwise the same program could neither restart this node nor add a member.
+        if self.options.ignores_version {
+            entries.push((last_index, entry::encode(0, &entry::lower_version(0))));
         }
         let index = if self.options.keeps(Rule::SkipsIndexes) {
             unused_index(last_index, time.unwrap_or_default())
@@ -102,6 +111,7 @@ impl Node {
         self.applier.applied = index;
         // The repeated entry reports the time again, which may have been reset.
         self.clock.forget_log();
+        self.version.awaits_rollback = false;
         self.restoration = None;
         self.open_files();
     }
@@ -111,7 +121,11 @@ impl Node {
 ///
 /// It follows the clock, because a fixed distance would repeat the indexes of an earlier restore of the same backup.
 fn unused_index(last_index: u64, time: Micros) -> u64 {
-    let by_clock = MAX_CLOCK_INDEX.min(time.0 / MICROS_PER_INDEX);
+    let by_clock = MAX_CLOCK_INDEX.min(if last_index < FIRST_WIDE_INDEX {
+        2 * SKIPPED_INDEXES + time.since(EPOCH).0 / MICROS_PER_INDEX
+    } else {
+        time.0 / MICROS_PER_WIDE_INDEX
+    });
     // A group that was itself restored has stayed behind the clock since.
     if (SKIPPED_INDEXES..by_clock).contains(&last_index) {
         by_clock

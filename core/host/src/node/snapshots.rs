@@ -24,11 +24,9 @@ use crate::request::{Refusal, RequestId};
 use crate::task::Task;
 
 /// The approximate size of an entry in the journal, apart from its payload.
-const ENTRY_OVERHEAD: u64 = 64;
+pub(super) const ENTRY_OVERHEAD: u64 = 64;
 /// The log may always grow by the size of the last snapshot divided by this. It trades memory for disk writes.
 const LOG_SHARE: u64 = 4;
-/// The log that a leader keeps for a member that is catching up, unless the snapshot is larger.
-const CATCH_UP_BYTES: u64 = 64 << 20;
 /// How often the pause after a failed snapshot doubles, starting from the election timeout.
 const MAX_DOUBLINGS: u32 = 7;
 
@@ -38,10 +36,10 @@ pub(super) struct Snapshots {
     files: BTreeSet<u64>,
     /// The size of the last snapshot, and of the entries since.
     pub(super) bytes: u64,
-    growth: u64,
+    pub(super) growth: u64,
     /// When the next routine snapshot starts, and how many have failed in a row.
     pub(super) planned: Option<Micros>,
-    failures: u32,
+    pub(super) failures: u32,
     /// How many have failed since the node started.
     pub(super) total_failures: u64,
     /// Whether the last snapshot was a routine one of this node, at an index of its own.
@@ -50,7 +48,7 @@ pub(super) struct Snapshots {
     due: Option<u64>,
     /// The snapshot that is being written or synced.
     pub(super) saving: Option<(u64, File)>,
-    /// The index of the latest snapshot from which the journal starts.
+    /// The index of the latest snapshot file from which the journal starts.
     compacted: u64,
     /// Checkpoint requests, each with the index of its entry.
     waiting: Vec<(u64, RequestId)>,
@@ -73,7 +71,13 @@ impl Snapshots {
     }
 
     /// Accounts for an entry that is about to be applied, and returns whether a snapshot follows it.
-    pub(super) fn count(&mut self, index: u64, entry: &[u8], options: &Options) -> bool {
+    pub(super) fn count(
+        &mut self,
+        index: u64,
+        entry: &[u8],
+        options: &Options,
+        is_routine: bool,
+    ) -> bool {
         if options.laboratory.is_some() {
             return false;
         }
@@ -83,7 +87,9 @@ impl Snapshots {
             Some(Contents::Founding(id)) => !is_restored(id) && (self.growth > 0 || self.bytes > 0),
             _ => {
                 self.growth += entry.len() as u64 + ENTRY_OVERHEAD;
-                self.growth > options.max_log_bytes
+                // During a snapshot, the throttle holds the growth back. Applying stops only if that is not enough.
+                let slack = self.saving.map_or(0, |_| options.max_backlog_bytes);
+                is_routine && self.growth > options.max_log_bytes.saturating_add(slack)
             }
         };
         if is_due {
@@ -92,10 +98,15 @@ impl Snapshots {
         is_due
     }
 
-    /// Starts to count again, because the state is about to be replaced.
+    /// Starts to count again, because the log continues from another state.
     pub(super) fn restart(&mut self) {
         (self.due, self.growth, self.failures) = (None, 0, 0);
         self.is_staggered = false;
+    }
+
+    /// The initial state needs no file.
+    pub(super) fn has_file(&self, index: u64) -> bool {
+        index == 0 || self.files.contains(&index)
     }
 
     pub(super) fn add_file(&mut self, index: u64) {
@@ -149,6 +160,7 @@ impl Node {
 
     /// Starts a routine snapshot once it is this node's turn.
     pub(super) fn plan_snapshot(&mut self) {
+        let is_routine = self.takes_routine_snapshots();
         let snapshots = &mut self.snapshots;
         let threshold = snapshots.threshold(&self.options);
         let ids = self.raft.membership().members();
@@ -159,7 +171,7 @@ impl Node {
         } else {
             threshold / (ids.len() as u64).max(rank + 1) * (rank + 1)
         };
-        let is_wanted = snapshots.growth > interval || snapshots.failures > 0;
+        let is_wanted = (is_routine && snapshots.growth > interval) || snapshots.failures > 0;
         if !is_wanted || snapshots.is_saving() || self.applier.is_restoring() {
             snapshots.planned = None;
             return;
@@ -181,6 +193,14 @@ impl Node {
         }
     }
 
+    /// Starts a snapshot on this node alone, unless one is in progress.
+    pub(super) fn demand_snapshot(&mut self) {
+        if !self.snapshots.is_saving() {
+            (self.snapshots.due, self.snapshots.growth) = (Some(self.applier.assigned), 0);
+            self.needs_turn = true;
+        }
+    }
+
     pub(super) fn start_snapshot(&mut self) {
         let snapshots = &mut self.snapshots;
         if let Some(Laboratory {
@@ -193,13 +213,17 @@ impl Node {
         {
             snapshots.due = Some(self.applier.applied);
         }
-        if let Some(index) = snapshots.due.take_if(|_| snapshots.saving.is_none()) {
+        // A frozen view of a database shows only what was committed.
+        let can_start =
+            |index: &mut u64| snapshots.saving.is_none() && !self.durable.is_behind(*index);
+        if let Some(index) = snapshots.due.take_if(can_start) {
             self.save_snapshot(index);
         }
     }
 
     pub(super) fn save_snapshot(&mut self, index: u64) {
         self.storage.tail_bytes = self.backlog.bytes;
+        (self.throttle.snapshot_started, self.throttle.paid_bytes) = (self.now, 0);
         let file = self.storage.temporary_file();
         self.snapshots.saving = Some((index, file));
         let task = Task::Snapshot { index, file };
@@ -216,23 +240,27 @@ impl Node {
         );
     }
 
-    /// Drops the entries that a durable snapshot covers, unless a later snapshot was installed meanwhile.
+    /// Continues after this node's snapshot has become durable.
     pub(super) fn compact(&mut self, index: u64) {
         (self.snapshots.saving, self.snapshots.failures) = (None, 0);
         self.snapshots.add_file(index);
-        if self.restoration.is_some() {
-            return;
+        self.throttle.snapshot_time = self.now.since(self.throttle.snapshot_started);
+        if self.restoration.is_none() {
+            self.drop_log(index);
         }
+    }
+
+    /// Drops the entries that the state at `index` covers, unless a later snapshot was installed meanwhile.
+    pub(super) fn drop_log(&mut self, index: u64) {
         if index > self.raft.snapshot().position.index {
             let taken = self.step(raft::Input::SnapshotTaken { index });
             taken.expect("a snapshot is reported after the batch that it follows");
             let trailing = self.options.snapshot_bytes / LOG_SHARE;
-            let catch_up = CATCH_UP_BYTES.max(self.snapshots.bytes.min(self.options.max_log_bytes));
             let index = match self.options.laboratory {
                 Some(laboratory) => index.saturating_sub(laboratory.keep_entries),
                 // An older node that joins must get the snapshot, and not the entry that raised the version.
                 None if self.version.awaits_rollback => index,
-                None => self.raft.compaction_index(trailing, catch_up),
+                None => self.droppable_index(trailing),
             };
             self.tell(raft::Input::Compact { index });
         }
@@ -251,6 +279,10 @@ impl Node {
     pub(super) fn finish_compaction(&mut self, index: u64) {
         let operations = self.snapshots.remove_files(|other| other < index);
         self.start_job(Purpose::Cleanup, operations);
+        if !self.snapshots.has_file(index) {
+            return;
+        }
+        self.keep_snapshot_file();
         self.snapshots.compacted = self.snapshots.compacted.max(index);
         for (index, request) in core::mem::take(&mut self.snapshots.waiting) {
             self.await_snapshot(index, request);

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use quorate_base::NodeId;
+use quorate_base::{Micros, NodeId};
 use quorate_raft::{Membership, Role};
 
 use super::{Node, Phase};
@@ -23,7 +23,7 @@ pub struct Status {
     pub commit_index: u64,
     /// The last index that its state machine has applied.
     pub applied_index: u64,
-    /// The index of its latest snapshot.
+    /// The index of its latest snapshot, or the one up to which a durable state has replaced its log.
     pub snapshot_index: u64,
     /// The members of the group, as of the applied index.
     pub membership: Membership,
@@ -41,6 +41,9 @@ pub struct Status {
     pub log_bytes: u64,
     /// The number of its snapshots that have failed since it started.
     pub failed_snapshots: u64,
+    /// How long its disk has kept a write waiting. It rises in steps of an election timeout, or of half a second if
+    /// that is longer, and so is zero on a healthy disk.
+    pub disk_stall: Micros,
 }
 
 /// How far a member is behind its leader.
@@ -89,6 +92,7 @@ impl Node {
             version: self.group_version(&members),
             log_bytes: self.storage.journal_bytes,
             failed_snapshots: self.snapshots.total_failures,
+            disk_stall: self.stalls.duration(&self.options),
             followers: others.filter_map(|id| self.follower(*id)).collect(),
         }
     }

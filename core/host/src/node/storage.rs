@@ -9,6 +9,7 @@ use quorate_raft::{self as raft, Message, Persist};
 
 use super::Node;
 use super::peers::Sender;
+use super::rewrite::Rewrite;
 use crate::error::Stop;
 use crate::events::Output;
 use crate::files::{File, Job, JobId, Operation};
@@ -27,9 +28,10 @@ pub(super) struct Storage {
     pub(super) is_open: bool,
     /// The records that wait for the next write, and the number of the last `Persist` among them.
     records: Vec<u8>,
-    io: u64,
-    /// The index of a snapshot from which the next write should restart the journal.
-    rewrite: Option<u64>,
+    pub(super) io: u64,
+    /// The index of a snapshot from which the journal should restart, and the part of the new one that is written.
+    pub(super) rewrite: Option<u64>,
+    pub(super) copy: Option<Rewrite>,
     pub(super) is_writing: bool,
     /// The number of completed journal writes.
     pub(super) syncs: u64,
@@ -50,6 +52,7 @@ pub(super) enum Purpose {
         io: u64,
         rewrite: Option<u64>,
     },
+    JournalPart,
     /// Syncs a new snapshot under its temporary name.
     SnapshotContents(u64, File),
     OwnSnapshot(u64),
@@ -70,9 +73,22 @@ impl Storage {
         !self.records.is_empty() || self.rewrite.is_some()
     }
 
-    /// Makes the next write replace the journal with one that starts at the latest snapshot.
+    /// Asks to replace the journal with one that starts at the latest snapshot.
     pub(super) fn request_rewrite(&mut self, snapshot: u64) {
         self.rewrite = self.rewrite.max(Some(snapshot));
+    }
+
+    pub(super) fn is_rewriting(&self) -> bool {
+        let is_last_part = |job: &Purpose| {
+            matches!(
+                job,
+                Purpose::Journal {
+                    rewrite: Some(_),
+                    ..
+                }
+            )
+        };
+        self.rewrite.is_some() || self.jobs.values().any(is_last_part)
     }
 
     pub(super) fn temporary_file(&mut self) -> File {
@@ -110,6 +126,7 @@ impl Node {
     /// writes it, so a journal that was only continued would have a hole after the next power failure.
     pub(super) fn open_files(&mut self) {
         let journal = self.encode_journal(0);
+        self.storage.journal_bytes = journal.len() as u64;
         let mut operations = self.replace_file(File::Journal, journal);
         self.seal_journal(&mut operations);
         // `node.json` comes second, because without a journal it means that the journal was lost.
@@ -123,20 +140,39 @@ impl Node {
     /// Starts to write the pending records, unless a write is in flight. Records that arrive meanwhile share the next.
     pub(super) fn flush_journal(&mut self) {
         let storage = &mut self.storage;
-        if storage.is_writing || !storage.has_records() {
+        if storage.is_writing {
             return;
         }
-        storage.is_writing = true;
-        let (file, io, rewrite) = (File::Journal, storage.io, storage.rewrite.take());
-        let bytes = core::mem::take(&mut storage.records);
-        let mut operations = if rewrite.is_some() {
-            self.replace_file(file, self.encode_journal(u64::MAX))
-        } else if self.options.keeps(Rule::SyncsBeforeReporting) {
-            vec![Operation::Append { file, bytes }, Operation::Sync(file)]
-        } else {
-            vec![Operation::Append { file, bytes }]
-        };
+        let file = File::Journal;
+        if self.options.laboratory.is_some() && storage.rewrite.is_some() {
+            let journal = self.encode_journal(u64::MAX);
+            let size = journal.len() as u64;
+            let operations = self.replace_file(file, journal);
+            self.replace_journal(operations, size);
+        } else if !storage.records.is_empty() {
+            let bytes = core::mem::take(&mut storage.records);
+            let operations = if self.options.keeps(Rule::SyncsBeforeReporting) {
+                vec![Operation::Append { file, bytes }, Operation::Sync(file)]
+            } else {
+                vec![Operation::Append { file, bytes }]
+            };
+            self.write_journal(operations, None);
+        }
+    }
+
+    /// Starts the operations that install a new journal of `size` bytes, which includes the pending records.
+    pub(super) fn replace_journal(&mut self, operations: Vec<Operation>, size: u64) {
+        let storage = &mut self.storage;
+        storage.records = Vec::new();
+        (storage.journal_bytes, storage.largest_write) = (size, 0);
+        let rewrite = storage.rewrite.take();
+        self.write_journal(operations, rewrite);
+    }
+
+    fn write_journal(&mut self, mut operations: Vec<Operation>, rewrite: Option<u64>) {
+        self.storage.is_writing = true;
         self.seal_journal(&mut operations);
+        let io = self.storage.io;
         self.start_job(Purpose::Journal { io, rewrite }, operations);
     }
 
@@ -154,19 +190,22 @@ impl Node {
         operations.push(Operation::Append { file, bytes });
         let storage = &mut self.storage;
         for operation in operations {
-            match operation {
-                Operation::Write { bytes, .. } => {
-                    (storage.journal_bytes, storage.largest_write) = (bytes.len() as u64, 0);
-                }
-                Operation::Append { bytes, .. } => {
-                    let size = bytes.len() as u64;
-                    storage.journal_bytes += size;
-                    storage.tail_bytes += size;
-                    storage.largest_write = storage.largest_write.max(size);
-                }
-                _ => {}
+            if let Operation::Append {
+                file: File::Journal,
+                bytes,
+            } = operation
+            {
+                let size = bytes.len() as u64;
+                storage.journal_bytes += size;
+                storage.tail_bytes += size;
+                storage.largest_write = storage.largest_write.max(size);
             }
         }
+    }
+
+    /// Returns whether the disks and the IDs in the roster are durable. Addresses and versions can be learned again.
+    pub(super) fn may_talk(&self) -> bool {
+        self.roster.is_saved() && !self.group.has_new_id
     }
 
     pub(super) fn is_roster_saved(&self) -> bool {
@@ -179,6 +218,7 @@ impl Node {
             return;
         }
         self.storage.is_saving_roster = true;
+        self.stalls.roster.start(self.now, &self.options);
         let roster = self.roster_file();
         let operations = self.replace_file(File::Roster, roster.encode());
         self.start_job(Purpose::Roster(roster), operations);
@@ -226,19 +266,29 @@ impl Node {
         match self.storage.jobs.remove(&job) {
             Some(Purpose::Open(saved) | Purpose::Roster(saved)) => {
                 (self.storage.is_open, self.storage.is_saving_roster) = (true, false);
+                self.stalls.roster.finish();
                 if saved == self.roster_file() {
                     self.roster.saved();
-                    self.group.has_changed = false;
+                    (self.group.has_changed, self.group.has_new_id) = (false, false);
                     self.resume_links();
                 }
             }
             Some(Purpose::Journal { io, rewrite }) => {
                 self.storage.is_writing = false;
                 self.storage.syncs += 1;
+                self.stalls.journal.finish();
+                if self.applier.awaited_write.take_if(|it| *it <= io).is_some() {
+                    self.load_snapshot();
+                }
                 // A rewrite may contain no new write.
                 self.tell(raft::Input::Persisted { io });
                 if let Some(index) = rewrite {
                     self.finish_compaction(index);
+                }
+            }
+            Some(Purpose::JournalPart) => {
+                if let Some(copy) = &mut self.storage.copy {
+                    copy.is_writing = false;
                 }
             }
             Some(Purpose::SnapshotContents(index, file)) => {
@@ -274,6 +324,7 @@ impl Node {
             removed: self.roster.removed().to_vec(),
             has_log: true,
             commits_version: !self.version.is_derived,
+            has_durable_state: self.durable.is_enabled,
         }
     }
 }

@@ -68,7 +68,11 @@ fn older_code_refuses_newer_data_until_the_version_is_lowered() {
 
     let mut undeclared = restore(&new, release(0), None, TODAY).unwrap();
     write(&mut undeclared);
-    assert_eq!(undeclared.node.status().version, 2);
+    for version in [0, 2] {
+        let mut restarted = open(&undeclared.files, version).unwrap();
+        write(&mut restarted);
+        assert_eq!(restarted.node.status().version, version);
+    }
 
     write(&mut new);
     new.node.lower_version(RequestId(99), 1, Micros::MAX);
@@ -91,6 +95,8 @@ fn a_damaged_journal_is_restored_up_to_an_index() {
     (0..3).for_each(|_| write(&mut old));
     // A restart writes the whole journal again.
     let mut old = open(&old.files, 0).unwrap();
+    // It then does not lead, and so appends nothing.
+    old.is_stuck = true;
     old.settle();
     let journal = old.files.get_mut(&File::Journal).unwrap();
     assert_eq!(old.node.status().log_bytes, journal.len() as u64);
@@ -123,7 +129,7 @@ fn every_restore_has_higher_indexes_and_resets_the_time_only_on_request() {
     for (time, resets_time) in [
         (Micros::ZERO, false),
         (TODAY, false),
-        (TODAY + TIMEOUT, true),
+        (TODAY + Micros::from_secs(60), true),
     ] {
         let mut options = options(1);
         options.resets_time = resets_time;
@@ -137,6 +143,7 @@ fn every_restore_has_higher_indexes_and_resets_the_time_only_on_request() {
         assert_eq!((new.time < old.time, warns), (resets_time, !resets_time));
         assert!(new.node.status().snapshot_index > used + 1_000_000);
         used = new.node.raft().last_index();
+        assert!(used * 1_000 < 1 << 53);
     }
 }
 

@@ -120,19 +120,35 @@ test("a node warns before its certificate expires", LIMIT, async (t) => {
 
 test("a second parameter of `apply` keeps its default, unless it is the context", LIMIT, async (t) => {
   const state = { count: 7 };
+  const destructuring = (_, c = {}) => {
+    const { position } = c;
+    c.log?.();
+    return position;
+  };
   for (const [apply, expected] of [
     [(_, s = state) => s.count, 7],
     [({ a = 1, b = 2 }, factor = 2) => (a + b) * factor, 6],
     [(_, context = state) => context.position, 0],
     [(_, context = {}) => context["position"], 0],
     [(_, { position } = {}) => position, 0],
-    [(...all) => all[1].position, 0],
+    [destructuring, 0],
   ]) {
-    const { all } = await Nodes.start(t, 1, { machine: { ...counter(), apply } });
+    const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply } });
+    assert.equal(await nodes.all[0].propose({}), expected);
+    await nodes.warning(/second parameter.*usesContext/);
+  }
+});
+
+test("`usesContext` decides whatever the source of `apply` says", LIMIT, async (t) => {
+  const state = { position: 7, count: 7 };
+  for (const [usesContext, apply, expected] of [
+    [false, (_, player = state) => player.position, 7],
+    [true, (_, s = state) => s.count ?? 0, 0],
+    [undefined, (...all) => all[1].position, 0],
+  ]) {
+    const { all } = await Nodes.start(t, 1, { machine: { ...counter(), apply, usesContext }, warn: assert.fail });
     assert.equal(await all[0].propose({}), expected);
   }
-  const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply: (_, s = state) => String(s) } });
-  await nodes.warning(/second parameter/);
 });
 
 test("the file mode applies to old files, new files and backups", LIMIT, async (t) => {

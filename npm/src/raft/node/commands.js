@@ -1,7 +1,7 @@
 // What `RaftNode` and `checkMachine` ask of a state machine, and how both execute a command.
 
 import { QuorateError } from "../../error.js";
-import { secondParameter } from "./second-parameter.js";
+import { getsContext } from "./second-parameter.js";
 
 /**
  * Where and when a command is executed. It is the same on every node, also after a restart.
@@ -19,6 +19,8 @@ import { secondParameter } from "./second-parameter.js";
  * @typedef {object} StateMachine
  * @property {Apply<Command, Result>} apply Executes a command. Commands and results are JSON values. To reject
  *   a command, throw deterministically before you change the state.
+ * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. Without it, the node
+ *   guesses from the source of an `apply` whose second parameter has a default.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
  * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot.
  */
@@ -28,6 +30,7 @@ import { secondParameter } from "./second-parameter.js";
  * @template Command, Result
  * @typedef {object} StreamingStateMachine
  * @property {Apply<Command, Result>} apply As in `StateMachine`.
+ * @property {boolean} [usesContext] As in `StateMachine`.
  * @property {() => Iterable<Uint8Array | string> | AsyncIterable<Uint8Array | string>} snapshotStream Yields the
  *   whole state. Strings are encoded as UTF-8.
  * @property {(stream: import("node:stream").Readable) => Promise<unknown>} restoreStream Replaces the state with a
@@ -55,7 +58,7 @@ export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 export function execute(machine, command, context) {
   let executed;
   try {
-    const value = secondParameter(machine.apply) === "own" ? machine.apply(command) : machine.apply(command, context);
+    const value = getsContext(machine) ? machine.apply(command, context) : machine.apply(command);
     executed = true;
     if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
     return JSON.stringify({ value });

@@ -22,12 +22,17 @@ import { Transport } from "./transport.js";
 /** @typedef {import("./options.js").Options} Options */
 /** @typedef {ReturnType<typeof import("./options.js").checkedSource>} Source */
 
+/** For how many milliseconds a write may keep a node from closing. */
+const DISK_PATIENCE = 10_000;
+
 export class Driver {
   #storage;
   #peers;
   #transport;
   #outputs;
   #isScheduled = false;
+  /** The number of storage jobs in flight. */
+  #jobs = 0;
   /** @type {NodeJS.Timeout | undefined} */
   #timer;
   /** When the timer fires, in microseconds. */
@@ -126,11 +131,14 @@ export class Driver {
 
   /** @param {number} job @param {import("./storage.js").Operation[]} operations */
   async #store(job, operations) {
+    this.#jobs += 1;
     try {
       await this.#storage.run(operations);
       this.host.stored(job);
     } catch (error) {
       if (!this.host.storageFailed(job, String(error))) throw error;
+    } finally {
+      this.#jobs -= 1;
     }
   }
 
@@ -187,16 +195,24 @@ export class Driver {
     this.host.haltMachine();
     // This may have been called during a turn, which must end first.
     await undefined;
+    const hung = deferred();
+    const giveUp = () => {
+      if (this.#jobs === 0) return;
+      error ??= new QuorateError("storage-failed", "the disk hangs, and the directory stays locked until it answers");
+      hung.resolve();
+    };
+    const timer = setTimeout(giveUp, Math.max(0, DISK_PATIENCE - this.host.diskStall / 1000));
     try {
       // A clean stop completes the journal, so that the next start finds the latest snapshot and commit index.
-      if (!error) await this.#storage.drain(() => this.#takeOutputs());
+      if (!error) await Promise.race([this.#storage.drain(() => this.#takeOutputs()), hung.promise]);
       this.host.stop();
       this.#takeOutputs();
     } catch (failure) {
       error ??= failure;
     }
     await this.#transport.close();
-    await this.#storage.close();
+    await Promise.race([this.#storage.close(), hung.promise]);
+    clearTimeout(timer);
     if (error) this.#stopped.reject(error);
     else this.#stopped.resolve();
   }

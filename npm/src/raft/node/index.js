@@ -57,6 +57,7 @@ const TIMEOUTS = {
  * @property {string} [group] The random ID of the group. It is missing at the first start, and while a member has
  *   version 0.2.0 or earlier.
  * @property {number} version The application version that the group has committed.
+ * @property {Micros} [diskStall] How long the disk has kept a write waiting. It is 0 on a healthy disk.
  * @property {{ node: number, lag: number, applyLag?: number }[]} followers On the leader, the committed entries that
  *   each other member has not stored, and has not applied.
  */
@@ -150,7 +151,8 @@ export class RaftNode {
     const followers = status.progress.map(({ node, matchIndex }) => {
       return { node, lag: Math.max(0, status.commitIndex - matchIndex), applyLag: host.applyLag(node) };
     });
-    return { ...status, group: host.group?.toString(16).padStart(16, "0"), version: host.version, followers };
+    const { version, diskStall } = host;
+    return { ...status, group: host.group?.toString(16).padStart(16, "0"), version, diskStall, followers };
   }
 
   /**

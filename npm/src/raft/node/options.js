@@ -2,7 +2,7 @@
 
 import { QuorateError } from "../../error.js";
 import { requireMethods } from "./commands.js";
-import { secondParameter } from "./second-parameter.js";
+import { warningAboutGuess } from "./second-parameter.js";
 
 /**
  * @template Command, Result
@@ -100,9 +100,8 @@ export function checked(options) {
   const isMode = isWhole(fileMode) && fileMode >= 0o600 && fileMode <= 0o777;
   refuse(!isMode, "options.fileMode must let the owner read and write, as 0o640 does");
   requireMethods(machine, "options.machine");
-  if (secondParameter(machine.apply) === "unclear") {
-    all.warn("`apply` gets the context in place of the default of its second parameter: remove that default");
-  }
+  const warning = warningAboutGuess(machine);
+  if (warning) all.warn(warning);
   for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
     if (key === "timeout" && all.timeout === Infinity) continue;
     refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);

@@ -79,7 +79,7 @@ export class Storage {
       case "rename":
         return this.#rename(operation.file, operation.to);
       case "remove":
-        return rm(this.path(operation.file), { force: true });
+        return this.#release(operation.file).then(() => rm(this.path(operation.file), { force: true }));
       case "syncDirectory":
         return sync(this.#directory.path, "r");
     }
@@ -106,9 +106,14 @@ export class Storage {
   /** @param {string} from @param {string} to */
   async #rename(from, to) {
     renameSync(this.path(from), this.path(to));
-    const replaced = this.#appending.get(to);
-    this.#appending.delete(to);
-    if (replaced !== undefined) await closeDescriptor(replaced);
+    await Promise.all([this.#release(from), this.#release(to)]);
+  }
+
+  /** Closes a file that was appended to. @param {string} file */
+  async #release(file) {
+    const descriptor = this.#appending.get(file);
+    this.#appending.delete(file);
+    if (descriptor !== undefined) await closeDescriptor(descriptor);
   }
 
   /** Keeps the directory locked until some work has ended. @param {Promise<unknown>} work */

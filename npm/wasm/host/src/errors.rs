@@ -30,7 +30,7 @@ pub(crate) fn of_request(error: &RequestError) -> (&'static str, String) {
         RequestError::Refused(refusal) => match refusal {
             Refusal::NoLeader => "no-leader",
             Refusal::NotLeader(_) => "not-leader",
-            Refusal::TimedOut { .. } | Refusal::QueueFull => "busy",
+            Refusal::TimedOut { .. } | Refusal::QueueFull | Refusal::DiskHangs => "busy",
             Refusal::SnapshotFailed(_) => "snapshot-failed",
             Refusal::Stopped => "closed",
             Refusal::UnsafeChange { .. } => "unsafe-change",

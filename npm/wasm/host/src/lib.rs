@@ -106,6 +106,12 @@ impl Host {
         number(self.node.borrow().disk_reserve())
     }
 
+    /// The microseconds for which the disk has kept a write waiting.
+    #[wasm_bindgen(getter, js_name = diskStall)]
+    pub fn disk_stall(&self) -> f64 {
+        number(self.node.borrow().status().disk_stall.0)
+    }
+
     /// The application version that the group has committed.
     #[wasm_bindgen(getter)]
     pub fn version(&self) -> u32 {

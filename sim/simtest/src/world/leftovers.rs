@@ -1,9 +1,7 @@
 //! The remains of an earlier group: its nodes, its clients and its backup.
 
 use quorate_base::NodeId;
-use quorate_host::{
-    Backup, File, Frame, Identity, Input, OpenError, Operation, Options, Request, Stored,
-};
+use quorate_host::{Backup, File, Frame, Identity, Input, OpenError, Operation, Request, Stored};
 use quorate_raft::roster::{Disk, DiskId};
 
 use super::ambush::Action;
@@ -26,11 +24,7 @@ pub(super) struct Source {
 
 impl Source {
     /// Empties a directory, and copies the snapshot into it.
-    pub(super) fn restore(
-        &self,
-        disk: &mut crate::disk::Disk,
-        options: &Options,
-    ) -> Result<Stored, OpenError> {
+    pub(super) fn read(&self, disk: &mut crate::disk::Disk) -> Result<Stored, OpenError> {
         let Backup {
             snapshot_index,
             journal,
@@ -47,8 +41,16 @@ impl Source {
                 disk.perform(operation).expect("a new disk works");
             }
         }
-        Stored::read_source(None, Some(journal), [*snapshot_index], self.up_to)?
-            .into_new_group(options)
+        if self.snapshot.is_none() && *snapshot_index > 0 {
+            // This stands for the directory of a member with a durable state, whose journal has no hash at its end.
+            return Stored::read_source(
+                Some(&journal[..journal.len() - 8]),
+                None,
+                None,
+                self.up_to,
+            );
+        }
+        Stored::read_source(None, Some(journal), Some(*snapshot_index), self.up_to)
     }
 }
 
@@ -120,6 +122,9 @@ impl World {
 
         let founder = self.add_server();
         self.server_mut(founder).release = Release::New;
+        if snapshot.is_none() {
+            self.server_mut(founder).database = self.server(survivor).database.clone();
+        }
         let up_to = self.random.chance(500).then_some(commit_index);
         self.server_mut(founder).source = Some(Source {
             backup,

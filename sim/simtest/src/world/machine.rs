@@ -4,22 +4,29 @@ use std::collections::VecDeque;
 
 use quorate_base::Micros;
 use quorate_base::codec::{DecodeError, Reader, hash, put_varint};
-use quorate_host::{Batch, Execution, File, Framing, Input, Operation, Replicated, Report, Task};
+use quorate_host::{
+    Batch, Commit, Execution, File, Framing, Input, Operation, Replicated, Report, Task,
+};
 
 use super::clients::Outcome;
 use super::drawn::op;
 use super::process::Life;
-use super::{Checked, Event, World};
+use super::{Checked, Event, FAULTS_END, World};
 use crate::disk::FULL;
 use crate::run::Instance;
 
 pub(super) struct Machine {
-    instance: Instance,
+    pub(super) instance: Instance,
     /// The whole state: the number of executed commands.
     pub(super) executed: usize,
-    sessions: Replicated,
-    tasks: VecDeque<Task>,
+    pub(super) sessions: Replicated,
+    tasks: VecDeque<Work>,
     pub(super) stalled_until: Micros,
+}
+
+pub(super) enum Work {
+    Task(Task),
+    Commit(Commit),
 }
 
 impl Machine {
@@ -94,7 +101,12 @@ impl World {
                 open.and_modify(|(_, deadline)| *deadline = Micros::MAX);
             }
         }
-        process.machine.tasks.push_back(task);
+        self.queue_work(life, Work::Task(task));
+    }
+
+    pub(super) fn queue_work(&mut self, life: Life, work: Work) {
+        let process = self.process(life).expect("a running node gives tasks");
+        process.machine.tasks.push_back(work);
         let stalled_until = process.machine.stalled_until;
         let at = self.now.max(stalled_until) + self.delay(self.task_delay);
         self.at(at, Event::Task(life));
@@ -104,7 +116,11 @@ impl World {
         let Some(machine) = self.process(life).map(|process| &mut process.machine) else {
             return Ok(());
         };
-        match machine.tasks.pop_front().expect("each event has its task") {
+        let task = match machine.tasks.pop_front().expect("each event has its task") {
+            Work::Task(task) => task,
+            Work::Commit(commit) => return self.commit(life, commit),
+        };
+        match task {
             Task::Apply(batch) => self.apply(life, &batch)?,
             Task::Restore { index } => self.restore(life, index)?,
             Task::Read(requests) => {
@@ -116,7 +132,9 @@ impl World {
             }
             Task::Snapshot { file, .. } => {
                 let bytes = machine.snapshot();
-                if self.random.chance(500) {
+                if let Some(time) = self.nemesis.snapshot_time.filter(|_| self.now < FAULTS_END) {
+                    self.at(self.now + time, Event::FrozenSnapshot(life, file, bytes));
+                } else if self.random.chance(500) {
                     self.write_snapshot(life, file, bytes);
                 } else {
                     let event = Event::FrozenSnapshot(life, file, bytes);
@@ -212,6 +230,7 @@ impl World {
         let (node, file) = (life.node, File::Snapshot(index));
         let contents = self.server(node).disk.read(file).map(<[u8]>::to_vec);
         let contents = contents.ok_or_else(|| format!("{node} has removed {file} too early"))?;
+        self.server_mut(node).database.bookmark.clear();
         let process = self.process(life).expect("it runs");
         let from = process.machine.restore(&contents);
         let from = from.ok_or_else(|| format!("{file} of {node} is damaged"))?;

@@ -2,6 +2,7 @@
 
 mod ambush;
 mod clients;
+mod database;
 mod drawn;
 mod leftovers;
 mod machine;
@@ -11,6 +12,8 @@ mod network;
 mod operator;
 mod oracle;
 mod process;
+#[cfg(test)]
+mod progress;
 
 use std::collections::BTreeMap;
 
@@ -132,10 +135,10 @@ impl World {
         world
     }
 
-    fn run(&mut self) -> Checked {
-        while let Some(((at, _), event)) = self.events.pop_first()
-            && at < RECOVERY_END
-        {
+    /// Processes the events before `end`, and returns whether the run is over.
+    fn run_until(&mut self, end: Micros) -> Result<bool, String> {
+        while let Some(next) = self.events.first_entry().filter(|it| it.key().0 < end) {
+            let ((at, _), event) = next.remove_entry();
             self.now = at;
             match event {
                 Event::Wake(life) => self.wake(life)?,
@@ -151,13 +154,20 @@ impl World {
                 Event::Repair(repair) => self.repair(repair),
                 Event::Operator if self.has_recovered() => {
                     if !std::mem::take(&mut self.nemesis.restores) {
-                        return Ok(());
+                        return Ok(true);
                     }
                     self.restore_group()?;
                     self.operate();
                 }
                 Event::Operator => self.operate(),
             }
+        }
+        Ok(false)
+    }
+
+    fn run(&mut self) -> Checked {
+        if self.run_until(RECOVERY_END)? {
+            return Ok(());
         }
         let running = self.servers.iter().filter_map(|it| it.process.as_ref());
         let states = running.map(|process| {

@@ -21,6 +21,13 @@ pub(super) struct Nemesis {
     faults: Vec<Fault>,
     interval: Micros,
     pub(super) snapshot_bytes: u64,
+    pub(super) max_log_bytes: u64,
+    /// Each process has one of these limits.
+    pub(super) backlog_bytes: [u64; 2],
+    /// How long a snapshot takes, if snapshots are slow.
+    pub(super) snapshot_time: Option<Micros>,
+    /// How many of a thousand servers have a durable state.
+    pub(super) durable_permille: u32,
     /// The longest time between two requests of a client.
     pub(super) think_time: Micros,
     /// The voters, as of the changes that have succeeded.
@@ -120,6 +127,15 @@ impl Nemesis {
             faults,
             interval: Micros::from_millis([250, 550, 1_200][random.index(3)]),
             snapshot_bytes: [300, 1_500, 6_000][random.index(3)],
+            max_log_bytes: if allowed.pauses && random.chance(300) {
+                1_000
+            } else {
+                u64::MAX
+            },
+            backlog_bytes: [500, 64 << 20],
+            snapshot_time: (allowed.pauses && random.chance(200))
+                .then_some(ELECTION_TIMEOUT.times(5)),
+            durable_permille: [0, 500, 1_000][random.index(3)],
             think_time: Micros::from_millis([100, 400][random.index(2)]),
             members: (1..=setup.nodes as u64).map(NodeId).collect(),
             changes: VecDeque::new(),
@@ -179,7 +195,10 @@ impl World {
                 self.read_locally(node, floor);
             }
             (Fault::Pause | Fault::SlowMachine | Fault::LocalRead, None) => {}
-            (Fault::SlowDisk, _) => server.disk_stalled_until = until,
+            (Fault::SlowDisk, _) => {
+                let hang = ELECTION_TIMEOUT.times(if self.random.chance(300) { 18 } else { 0 });
+                self.server_mut(node).disk_stalled_until = until + hang;
+            }
             (Fault::FullDisk, _) => {
                 server.disk.is_full = true;
                 self.at(until, Event::Repair(Repair::FreeSpace(node)));
@@ -234,6 +253,7 @@ impl World {
                 }
                 self.kill(node, ELECTION_TIMEOUT);
                 self.server_mut(node).disk = Disk::default();
+                self.server_mut(node).database.bookmark.clear();
                 self.coverage.lost_disks += 1;
                 self.nemesis.is_changing = false;
             }
@@ -307,7 +327,7 @@ impl World {
         node
     }
 
-    fn replace(&mut self, node: NodeId) {
+    pub(super) fn replace(&mut self, node: NodeId) {
         if self.nemesis.is_idle() && self.nemesis.members.contains(&node) {
             self.server_mut(node).is_doomed = true;
             let successor = self.add_successor();
@@ -371,7 +391,7 @@ impl World {
         active.map(|(node, _)| node).collect()
     }
 
-    fn leader(&self) -> Option<NodeId> {
+    pub(super) fn leader(&self) -> Option<NodeId> {
         let rafts = self
             .servers
             .iter()

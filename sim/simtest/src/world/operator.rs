@@ -30,6 +30,12 @@ pub(super) enum Order {
 
 impl World {
     pub(super) fn checkpoint(&mut self, node: NodeId) {
+        if self.server(node).database.is_durable() && self.random.chance(500) {
+            let caller = Caller::Order(Order::Checkpoint { floor: 0 });
+            return self.call(node, caller, |process, id, deadline| {
+                op!(process.node, prepare_backup(id, deadline));
+            });
+        }
         let order = Order::Checkpoint {
             floor: self.oracle.floor,
         };
@@ -117,7 +123,7 @@ impl World {
             Order::Checkpoint { floor } if is_done => {
                 let index = process.node.raft().snapshot().position.index;
                 self.oracle.executed_at(index) >= floor
-                    && server.disk.read_durable(File::Snapshot(index)).is_some()
+                    && (index == 0 || server.disk.read_durable(File::Snapshot(index)).is_some())
             }
             Order::Transfer { to: Some(to), term } if is_done => {
                 process.node.raft().leader() == Some(to) || self.oracle.has_led(to, term)

@@ -10,6 +10,7 @@ use quorate_host::{
 use quorate_raft::{Role, StepError};
 
 use super::clients::{Caller, Outcome};
+use super::database::Database;
 use super::drawn::{note_variant, op};
 use super::leftovers::Source;
 use super::machine::Machine;
@@ -30,6 +31,7 @@ pub(super) struct Life {
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Server {
     pub(super) disk: Disk,
+    pub(super) database: Database,
     pub(super) release: Release,
     /// The oracle's floor when it was set up.
     pub(super) floor: usize,
@@ -66,6 +68,13 @@ pub(super) struct Process {
 }
 
 impl Process {
+    pub(super) fn handle_inbox(&mut self, now: Micros) {
+        for input in self.inbox.drain(..) {
+            note_variant(&input);
+            op!(self.node, handle(now, input));
+        }
+    }
+
     pub(super) fn has_handled(&self, request: RequestId) -> bool {
         let mut waiting = self.inbox.iter();
         !waiting.any(|input| matches!(input, Input::Request { id, .. } if *id == request))
@@ -75,6 +84,7 @@ impl Process {
 impl World {
     pub(super) fn add_server(&mut self) -> NodeId {
         self.servers.push(Server {
+            database: Database::new(self.random.chance(self.nemesis.durable_permille)),
             floor: self.oracle.floor,
             is_after_founding: self.oracle.is_founded,
             ..Server::default()
@@ -110,13 +120,22 @@ impl World {
             &[]
         };
         let server = self.server_mut(id);
-        let stored = match &server.source {
-            // A restore that was interrupted has left no journal behind, and is repeated.
-            Some(source) if server.disk.read(File::Journal).is_none() => {
-                source.restore(&mut server.disk, &options)
-            }
-            _ => read(&mut server.disk),
+        // A restore that was interrupted has left no journal behind, and is repeated.
+        let source = server
+            .source
+            .as_ref()
+            .filter(|_| server.disk.read(File::Journal).is_none());
+        let mut stored = match source {
+            Some(source) => source.read(&mut server.disk),
+            None => read(&mut server.disk),
         };
+        let sessions = stored
+            .as_mut()
+            .ok()
+            .and_then(|it| server.database.attach(it));
+        if source.is_some() {
+            stored = stored.and_then(|it| it.into_new_group(&options));
+        }
         let commit_index = stored
             .as_ref()
             .map_or(0, |it| it.raft().hard_state.commit_index);
@@ -135,7 +154,7 @@ impl World {
         // Each process has another clock, and sometimes another address.
         op!(node, set_clock(now, self.correct_clock()));
         op!(node, advertise(self.random.below(2).to_string()));
-        let mut machine = Machine::new(self.oracle.start(id));
+        let mut machine = self.open_machine(id, sessions);
         if voters.is_empty() && self.setup.faults.pauses {
             machine.stalled_until = now + self.delay(ELECTION_TIMEOUT.times(5));
         }
@@ -190,14 +209,12 @@ impl World {
             self.wake_at(life, now);
             return Ok(());
         }
-        for input in process.inbox.drain(..) {
-            note_variant(&input);
-            op!(process.node, handle(now, input));
-        }
+        process.handle_inbox(now);
         while let Some(output) = self.process(life).and_then(|it| op!(it.node, poll(now))) {
             self.carry_out(life, output)?;
             self.count_output(life.node);
         }
+        self.poll_commit(life);
         let Some(process) = self.process(life) else {
             return Ok(());
         };
@@ -268,6 +285,9 @@ impl World {
             }
             Output::Warning(Warning::SnapshotFailed(_)) => self.coverage.failed_snapshots += 1,
             Output::Warning(Warning::Backlog(_)) => self.coverage.backlogs += 1,
+            Output::Warning(Warning::DiskHangs) => self.coverage.hung_disks += 1,
+            Output::Warning(Warning::Throttled) => self.coverage.throttles += 1,
+            Output::Warning(Warning::SlowMember(_)) => self.coverage.repeated_transfers += 1,
             Output::Warning(Warning::OtherGroup(_)) if self.coverage.restores > 0 => {}
             Output::Warning(Warning::TimeAhead(_)) if self.nemesis.has_slow_clock => {}
             Output::Warning(warning) if is_expected(&warning) => {}
@@ -327,7 +347,8 @@ impl World {
         options.snapshot_bytes = self.nemesis.snapshot_bytes;
         options.version = self.server(id).release.version();
         options.piece_bytes = [48, 8 << 10][self.random.index(2)];
-        options.max_backlog_bytes = [500, 64 << 20][self.random.index(2)];
+        options.max_backlog_bytes = self.nemesis.backlog_bytes[self.random.index(2)];
+        options.max_log_bytes = self.nemesis.max_log_bytes;
         if self.server(id).is_after_founding {
             options.legacy_command = Some(|_| Err("the group has the current formats".into()));
         }

@@ -17,7 +17,10 @@ fn no_seed_breaks_a_guarantee_and_every_situation_occurs() {
         Ok(run) => run.coverage,
         Err(violation) => panic!("{violation}"),
     });
-    let situations: [(&str, Count); 16] = [
+    let situations: [(&str, Count); 19] = [
+        ("resumed states", |it| it.resumed_states),
+        ("hung disks", |it| it.hung_disks),
+        ("throttles", |it| it.throttles),
         ("commands", |it| it.commands),
         ("reads", |it| it.reads),
         ("refusals", |it| it.refusals),
@@ -74,10 +77,12 @@ fn every_broken_rule_is_caught() {
         let mut setup = Setup::new(3);
         setup.broken_rule = Some(*rule);
         let recorded = match rule {
-            Rule::UniqueReadIds | Rule::RetriesInSession => 1,
-            Rule::ExcludesLostDisks | Rule::IgnoresStrangers | Rule::PromotesAfterLoading => 2,
-            Rule::SyncsBeforeReporting => 3,
-            Rule::RefusesNewerVersions | Rule::SkipsIndexes | Rule::ReservesDiskSpace => 5,
+            Rule::UniqueReadIds | Rule::RetriesInSession | Rule::ExcludesLostDisks => 1,
+            Rule::IgnoresStrangers | Rule::PromotesAfterLoading => 2,
+            Rule::StopsOnFailure => 5,
+            Rule::StampsMajorityTime => 6,
+            Rule::ClearsAfterJournal => 10,
+            Rule::ReservesDiskSpace => 11,
             Rule::AbandonsCommands => 12,
             Rule::RaisesVersionWithAll => 13,
             _ => 0,

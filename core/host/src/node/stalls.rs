@@ -1,0 +1,87 @@
+//! Notices a disk that hangs. The node then gives up the lead, and takes no entries and no commands until it recovers.
+
+use quorate_base::Micros;
+
+use super::Node;
+use crate::error::Warning;
+use crate::events::Output;
+use crate::options::Options;
+
+/// A write is checked once in each election timeout, but not more often than this.
+const SHORTEST_INTERVAL: Micros = Micros::from_millis(500);
+/// The number of checks after which a write hangs.
+const PATIENCE: u64 = 6;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Stalls {
+    pub(super) journal: Write,
+    pub(super) roster: Write,
+    pub(super) commit: Write,
+}
+
+/// The age of a write in flight. It counts checks and not time, so that a paused process does not blame its disk.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Write {
+    next_check: Option<Micros>,
+    checks: u64,
+}
+
+impl Write {
+    pub(super) fn start(&mut self, now: Micros, options: &Options) {
+        self.next_check.get_or_insert(now + interval(options));
+    }
+
+    pub(super) fn finish(&mut self) {
+        *self = Self::default();
+    }
+}
+
+impl Stalls {
+    pub(super) fn deadline(&self) -> Option<Micros> {
+        let writes = [self.journal, self.roster, self.commit];
+        writes.iter().filter_map(|it| it.next_check).min()
+    }
+
+    pub(super) fn is_hung(&self) -> bool {
+        self.checks() >= PATIENCE
+    }
+
+    pub(super) fn duration(&self, options: &Options) -> Micros {
+        interval(options).times(self.checks())
+    }
+
+    fn checks(&self) -> u64 {
+        self.journal
+            .checks
+            .max(self.roster.checks)
+            .max(self.commit.checks)
+    }
+}
+
+impl Node {
+    pub(super) fn watch_disk(&mut self) {
+        let was_hung = self.stalls.is_hung();
+        let Stalls {
+            journal,
+            roster,
+            commit,
+        } = &mut self.stalls;
+        for write in [journal, roster, commit] {
+            if write.next_check.take_if(|at| *at <= self.now).is_some() {
+                write.checks += 1;
+                write.start(self.now, &self.options);
+            }
+        }
+        if !self.stalls.is_hung() {
+            return;
+        }
+        if !was_hung {
+            self.outputs.push_back(Output::Warning(Warning::DiskHangs));
+        }
+        self.give_up_lead();
+    }
+}
+
+fn interval(options: &Options) -> Micros {
+    options.raft.election_timeout.max(SHORTEST_INTERVAL)
+}
