@@ -26,6 +26,8 @@ const TURN_REQUESTS: usize = 1024;
 const LONGEST_SLEEP: Duration = Duration::from_secs(3600);
 /// For how long a write may keep a node from closing.
 const DISK_PATIENCE: Duration = Duration::from_secs(10);
+/// The same for a durable store that is writing or loading a snapshot.
+const STORE_PATIENCE: Duration = Duration::from_secs(60);
 
 /// Everything that reaches the driver, apart from requests.
 #[derive(Debug)]
@@ -322,14 +324,17 @@ impl<M> Driver<M> {
             tracing::error!("the node has stopped: {reason}");
         }
         let stall = Duration::from_micros(self.host.status().disk_stall.0);
+        let patience = match (stall.is_zero(), self.machine.is_durable) {
+            (false, _) => Duration::ZERO,
+            (true, true) => STORE_PATIENCE,
+            // Programs of version 0.4.0 rely on their store being dropped, however long its snapshot takes.
+            (true, false) => Duration::MAX,
+        };
         let (mut machine, storage) = (self.machine.close(), self.storage);
         self.network.close().await;
-        // On a healthy disk, the store may take any time to finish its snapshot.
-        if stall.is_zero() {
-            machine.as_mut().await;
-        }
+        let is_in_use = time::timeout(patience, &mut machine).await.is_err();
         let released = tokio::spawn(async move {
-            if !stall.is_zero() {
+            if is_in_use {
                 machine.await;
             }
             storage.close().await;

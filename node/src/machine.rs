@@ -27,6 +27,7 @@ pub(crate) struct Machine<M> {
     pub(crate) work: mpsc::Sender<Work<M>>,
     /// For the application's own store, a channel of which each thread holds a receiver.
     users: Option<watch::Sender<()>>,
+    pub(crate) is_durable: bool,
 }
 
 impl<M> Machine<M> {
@@ -82,6 +83,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
     let (work, queue) = mpsc::channel();
     let (users, in_use) = watch::channel(());
     let users = matches!(initial, Initial::Store(_) | Initial::Durable(_)).then_some(users);
+    let is_durable = matches!(initial, Initial::Durable(_));
     let run = move || {
         let result = guarded(|| {
             let executor = match initial {
@@ -120,7 +122,11 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
         .name("quorate-machine".into())
         .stack_size(STACK_BYTES)
         .spawn(run)?;
-    Ok(Machine { work, users })
+    Ok(Machine {
+        work,
+        users,
+        is_durable,
+    })
 }
 
 impl<M: StateStore + Send + 'static> Worker<M> {

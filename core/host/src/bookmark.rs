@@ -52,18 +52,20 @@ impl Stored {
     /// you poll it, commit an empty bookmark and clear the state. Do the same before each
     /// [`Task::Restore`](crate::Task::Restore).
     pub fn attach_state(&mut self, bookmark: &[u8]) -> Option<Replicated> {
-        // A program without a durable state may have rebuilt the database since, and left the bookmark in it.
-        let is_abandoned = self.roster.as_ref().is_some_and(|it| !it.has_durable_state);
+        // A program without a durable state may have rebuilt the database since, and left the bookmark in it. The
+        // source of a restore has no roster that would show it, but such a program always leaves a snapshot.
+        let is_trusted = self.has_durable_state() || self.missing_snapshot().is_some();
         self.state = State::Rebuilt;
-        if bookmark.is_empty() || is_abandoned {
+        if bookmark.is_empty() {
             return None;
         }
         match decode(bookmark) {
-            Some((commit, sessions)) if commit.is_in(&self.restored) => {
+            Some((commit, sessions)) if is_trusted && commit.is_in(&self.restored) => {
                 (self.state, self.restored.applied_index) = (State::Resumed, commit.index);
                 return Some(sessions);
             }
-            Some((commit, sessions)) if self.supersedes(commit, sessions.group()) => {}
+            Some((commit, sessions))
+                if commit.is_in(&self.restored) || self.supersedes(commit, sessions.group()) => {}
             // It may be the only copy of other data, so it must not be cleared.
             _ => self.state = State::Foreign,
         }

@@ -96,13 +96,13 @@ pub enum OpenError {
     },
     /// The log continues from this index, and neither a snapshot nor the durable state has reached it.
     #[error(
-        "the store lacks the state at index {0}: pass the store that was used with this directory; \
-         if it is lost, {REPLACE}"
+        "the store lacks the state at index {0}: pass the durable store of this directory, or use another node"
     )]
     MissingState(u64),
     /// The durable state was not written from this log. It is unchanged.
     #[error(
-        "the store does not match this log: pass the store that was used with this directory, or an empty one"
+        "the store does not match this log: pass the store of this directory, or an empty one for a new node or a \
+         backup"
     )]
     OtherState,
 }
@@ -208,7 +208,7 @@ pub enum Warning {
     TimeAhead(Micros),
     /// A write has taken six election timeouts, and at least three seconds.
     #[error(
-        "the disk hangs; this node gives up the lead, and accepts no entries until it recovers"
+        "the disk or the store hangs; this node gives up the lead, and accepts no entries until it recovers"
     )]
     DiskHangs,
     /// Commands are delayed, because snapshots cannot keep the log within its limit. It repeats at most once a minute.
@@ -219,4 +219,7 @@ pub enum Warning {
     /// A member needs another snapshot before it has caught up with the last.
     #[error("node {} has not caught up, and needs another snapshot: if this repeats, reduce the writes", .0.0)]
     SlowMember(NodeId),
+    /// A member has waited for half a minute while its snapshot is written. It repeats at most once a minute.
+    #[error("node {} is still waiting for a snapshot to be written", .0.0)]
+    SlowSnapshot(NodeId),
 }

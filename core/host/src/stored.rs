@@ -94,12 +94,12 @@ impl Stored {
         }
     }
 
-    fn missing_snapshot(&self) -> Option<u64> {
+    pub(crate) fn missing_snapshot(&self) -> Option<u64> {
         let index = self.restored.snapshot.position.index;
         (index > 0 && !self.snapshots.contains(&index)).then_some(index)
     }
 
-    fn has_durable_state(&self) -> bool {
+    pub(crate) fn has_durable_state(&self) -> bool {
         self.roster.as_ref().is_some_and(|it| it.has_durable_state)
     }
 

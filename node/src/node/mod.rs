@@ -317,7 +317,7 @@ impl<M> Node<M> {
     /// # Errors
     ///
     /// If the node had already stopped because of a failure, or a write has hung for ten seconds. The directory then
-    /// stays locked until that write ends.
+    /// stays locked until that write ends. The snapshot of a durable store gets a minute more.
     pub async fn close(&self) -> Result<(), Stop> {
         let _ = self
             .with_timeout(4 * self.shared.election_timeout)

@@ -100,6 +100,28 @@ async fn a_wrong_database_is_refused_and_the_right_one_founds_a_new_group() {
 }
 
 #[tokio::test]
+async fn a_bookmark_that_a_rollback_has_left_behind_is_ignored() {
+    let group = Group::empty();
+    let node = filled(&group).await;
+    node.checkpoint().await.unwrap();
+    node.close().await.unwrap();
+    // Version 0.4.0 knows neither the bookmark nor this field.
+    let bookmark = store(&group, 1).state_bookmark().unwrap().unwrap();
+    let roster = group.directory(1).join("node.json");
+    let fields = std::fs::read_to_string(&roster).unwrap();
+    std::fs::write(roster, fields.replace("durableState", "unknown")).unwrap();
+    let cleared = |number| {
+        let mut store = store(&group, number);
+        store.commit_state(&bookmark).unwrap();
+        store
+    };
+    let restored = Node::restore_with(group.config(3), group.directory(1), cleared(8)).await;
+    assert_eq!(keys(&restored.unwrap()).await, "ab");
+    let opened = Node::open_with(group.config(1), cleared(9)).await;
+    assert_eq!(keys(&opened.unwrap()).await, "ab");
+}
+
+#[tokio::test]
 async fn a_database_writes_a_snapshot_for_a_backup() {
     let group = Group::empty();
     filled(&group)

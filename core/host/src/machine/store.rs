@@ -35,7 +35,7 @@ pub trait StateStore: Sized {
         context: Context,
     ) -> io::Result<Self::Reply>;
 
-    /// Resets the store to the state before the first command.
+    /// Resets the store to the state before the first command. It need not touch the bookmark.
     ///
     /// # Errors
     ///

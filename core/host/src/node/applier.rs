@@ -119,11 +119,12 @@ impl Node {
                 check_version(required, &self.options)?;
             }
             entries.push((index, Arc::clone(entry.payload())));
-            self.durable.growth += entry.payload_bytes() + ENTRY_OVERHEAD;
+            let is_full = self.durable.count(entry.payload_bytes() + ENTRY_OVERHEAD);
             // The batch ends at a snapshot, so that the state and its index are taken in one step.
             if self
                 .snapshots
                 .count(index, entry.payload(), &self.options, is_routine)
+                || is_full
             {
                 last_index = index;
                 break;
@@ -140,6 +141,7 @@ impl Node {
     }
 
     pub(super) fn take_report(&mut self, report: Report) {
+        self.stalls.store.finish();
         match report {
             Report::Applied {
                 last_index,

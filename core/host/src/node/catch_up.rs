@@ -1,6 +1,6 @@
 //! What a leader does for members that are behind: it sends snapshots, and keeps the log that follows them.
 
-use quorate_base::NodeId;
+use quorate_base::{Micros, NodeId};
 use quorate_raft::{Message, ProgressState};
 
 use super::Node;
@@ -10,6 +10,7 @@ use crate::events::{LinkId, Output};
 /// Each repeated transfer multiplies a member's allowance by `GROWTH`, at most `MAX_REPEATS` times.
 const GROWTH: u64 = 4;
 const MAX_REPEATS: u32 = 2;
+const SLOW_SNAPSHOT: Micros = Micros::from_secs(30);
 
 /// The latest snapshot for a member that has not caught up since, and the number of those before it.
 #[derive(Clone, Copy, Debug)]
@@ -33,6 +34,11 @@ impl Node {
         // A failed snapshot is retried by its own timer.
         if self.snapshots.failures == 0 && index == self.raft.snapshot().position.index {
             self.demand_snapshot();
+        }
+        if self.snapshots.saving.is_some()
+            && self.now.since(self.throttle.snapshot_started) > SLOW_SNAPSHOT
+        {
+            self.warn_of_snapshot(Warning::SlowSnapshot(message.to));
         }
         self.snapshot_failed(message.to);
     }

@@ -27,6 +27,12 @@ pub(super) struct Durable {
 }
 
 impl Durable {
+    /// Accounts for an entry that is about to be applied, and returns whether its batch must end for a commit.
+    pub(super) fn count(&mut self, bytes: u64) -> bool {
+        self.growth += bytes;
+        self.is_enabled && self.growth > COMMIT_BYTES
+    }
+
     /// Returns whether the state is durable, but has not been committed up to `index`.
     pub(super) fn is_behind(&self, index: u64) -> bool {
         self.is_enabled && self.index < index
@@ -45,15 +51,13 @@ impl Node {
         // The state must not get ahead of the journal, or keep a snapshot that this version may have misread.
         let is_safe = self.storage.is_open && !self.applier.is_restoring() && !self.is_stopped();
         let is_next = self.outputs.is_empty() && !self.durable.is_committing;
-        if !(is_wanted && is_safe && is_next && self.durable.is_behind(index)) {
+        let starts = is_wanted && is_safe && is_next && self.durable.is_behind(index);
+        self.watch_store(starts || self.durable.is_committing);
+        if !starts {
             return None;
         }
         let prefix_hash = self.raft.log().position(index)?.prefix_hash;
         (self.durable.is_committing, self.durable.growth) = (true, 0);
-        // The first commit after a snapshot writes the whole state, which takes long on a healthy disk too.
-        if !self.durable.is_behind(self.applier.restoring) {
-            self.stalls.commit.start(self.now, &self.options);
-        }
         Some(Commit { index, prefix_hash })
     }
 
@@ -62,7 +66,7 @@ impl Node {
         self.now = self.now.max(now);
         self.needs_turn = true;
         (self.durable.is_committing, self.durable.index) = (false, commit.index);
-        self.stalls.commit.finish();
+        self.stalls.store.finish();
         // A snapshot in progress can be sent only if the log still continues from it.
         let is_free = !self.snapshots.is_saving()
             && !self.storage.is_rewriting()
@@ -102,6 +106,17 @@ impl Node {
     pub(super) fn keep_snapshot_file(&mut self) {
         self.durable.keeps_file_until =
             self.now + self.options.raft.election_timeout.times(KEPT_TIMEOUTS);
+    }
+
+    /// The store may be on a disk of its own, on which commands can hang as well as commits.
+    fn watch_store(&mut self, is_committing: bool) {
+        // Loading a snapshot takes long on a healthy disk too, and so does writing one without a frozen view.
+        let is_loading =
+            self.applier.is_restoring() || self.durable.is_behind(self.applier.restoring);
+        let is_applying = !self.applier.is_idle() && self.snapshots.saving.is_none();
+        if self.durable.is_enabled && !is_loading && (is_committing || is_applying) {
+            self.stalls.store.start(self.now, &self.options);
+        }
     }
 
     fn compaction_bytes(&self) -> u64 {

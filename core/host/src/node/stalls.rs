@@ -16,7 +16,7 @@ const PATIENCE: u64 = 6;
 pub(super) struct Stalls {
     pub(super) journal: Write,
     pub(super) roster: Write,
-    pub(super) commit: Write,
+    pub(super) store: Write,
 }
 
 /// The age of a write in flight. It counts checks and not time, so that a paused process does not blame its disk.
@@ -38,7 +38,7 @@ impl Write {
 
 impl Stalls {
     pub(super) fn deadline(&self) -> Option<Micros> {
-        let writes = [self.journal, self.roster, self.commit];
+        let writes = [self.journal, self.roster, self.store];
         writes.iter().filter_map(|it| it.next_check).min()
     }
 
@@ -54,7 +54,7 @@ impl Stalls {
         self.journal
             .checks
             .max(self.roster.checks)
-            .max(self.commit.checks)
+            .max(self.store.checks)
     }
 }
 
@@ -64,9 +64,9 @@ impl Node {
         let Stalls {
             journal,
             roster,
-            commit,
+            store,
         } = &mut self.stalls;
-        for write in [journal, roster, commit] {
+        for write in [journal, roster, store] {
             if write.next_check.take_if(|at| *at <= self.now).is_some() {
                 write.checks += 1;
                 write.start(self.now, &self.options);

@@ -50,9 +50,14 @@ impl Node {
             return;
         }
         throttle.until = Some(self.now + time_for(unpaid).clamp(Micros(1), LONGEST_PAUSE));
-        if throttle.warns_after <= self.now {
-            throttle.warns_after = self.now + Micros::from_secs(60);
-            self.outputs.push_back(Output::Warning(Warning::Throttled));
+        self.warn_of_snapshot(Warning::Throttled);
+    }
+
+    /// Warns at most once a minute.
+    pub(super) fn warn_of_snapshot(&mut self, warning: Warning) {
+        if self.throttle.warns_after <= self.now {
+            self.throttle.warns_after = self.now + Micros::from_secs(60);
+            self.outputs.push_back(Output::Warning(warning));
         }
     }
 }

@@ -75,6 +75,21 @@ fn a_leader_whose_disk_hangs_hands_over_and_its_log_stops_growing() {
     });
 }
 
+#[cfg(feature = "machine")]
+#[test]
+fn a_leader_whose_database_hangs_hands_over() {
+    sweep(SEEDS, |seed| {
+        let mut world = calm(seed, true);
+        world.run_to(2);
+        let hung = world.leader().unwrap();
+        let process = world.server_mut(hung).process.as_mut().unwrap();
+        process.machine.stalled_until = Micros::from_secs(9);
+        world.run_to(7);
+        assert_ne!(world.leader().unwrap(), hung);
+        world.run().unwrap();
+    });
+}
+
 #[test]
 fn slow_snapshots_slow_commands_down_and_never_stop_them() {
     sweep(SEEDS, |seed| {
