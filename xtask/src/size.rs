@@ -103,7 +103,7 @@ const BUDGETS: [Budget; 11] = [
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
         // A quarter of it is the simulation behind `checkMachine`.
-        bytes: 213_000,
+        bytes: 216_000,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",

@@ -72,8 +72,17 @@ impl Stored {
         snapshots: impl IntoIterator<Item = u64>,
         up_to: Option<u64>,
     ) -> Result<Self, OpenError> {
+        Self::read_part(journal, backup, &Vec::from_iter(snapshots), up_to)
+    }
+
+    /// It is not generic, so that the WebAssembly module has one copy.
+    fn read_part(
+        journal: Option<&[u8]>,
+        backup: Option<&[u8]>,
+        snapshots: &[u64],
+        up_to: Option<u64>,
+    ) -> Result<Self, OpenError> {
         let contents = backup.or(journal).unwrap_or_default();
-        let snapshots = Vec::from_iter(snapshots);
         let whole = match backup {
             Some(_) => Self::read_backup(contents, snapshots.iter().copied()),
             // A durable state can take the place of the snapshot. `into_new_group` checks that one of them exists.
@@ -83,7 +92,7 @@ impl Stored {
             Ok(stored) => stored,
             Err(error @ OpenError::DamagedBackup) if up_to.is_none() => return Err(error),
             Err(error) => {
-                let intact = Self::read_intact(contents, &snapshots).ok_or(error)?;
+                let intact = Self::read_intact(contents, snapshots).ok_or(error)?;
                 if up_to.is_none() {
                     return Err(OpenError::DamagedSource(last_index(&intact.restored)));
                 }

@@ -123,7 +123,8 @@ impl<M: StateStore + Send + 'static> Node<M> {
 
     async fn start(config: Config, mode: Mode, initial: Initial<M>) -> Result<Self, StartError> {
         let timeout = config.request_timeout;
-        let shared = Arc::new(start(config, mode, initial).await?);
+        // The future holds the store and the whole node, and would enlarge those of all callers.
+        let shared = Arc::new(Box::pin(start(config, mode, initial)).await?);
         Ok(Self { shared, timeout })
     }
 }

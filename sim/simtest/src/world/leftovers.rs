@@ -41,16 +41,11 @@ impl Source {
                 disk.perform(operation).expect("a new disk works");
             }
         }
-        if self.snapshot.is_none() && *snapshot_index > 0 {
-            // This stands for the directory of a member with a durable state, whose journal has no hash at its end.
-            return Stored::read_source(
-                Some(&journal[..journal.len() - 8]),
-                None,
-                None,
-                self.up_to,
-            );
-        }
-        Stored::read_source(None, Some(journal), Some(*snapshot_index), self.up_to)
+        let index = self.snapshot.as_ref().map(|_| *snapshot_index);
+        let is_backup = index.is_some() || *snapshot_index == 0;
+        // Otherwise it stands for the directory of a member with a durable state, whose journal ends without a hash.
+        let directory = journal.split_last_chunk::<8>().map(|(records, _)| records);
+        Stored::read_source(directory, is_backup.then_some(journal), index, self.up_to)
     }
 }
 
@@ -122,7 +117,7 @@ impl World {
 
         let founder = self.add_server();
         self.server_mut(founder).release = Release::New;
-        if snapshot.is_none() {
+        if self.server(survivor).database.is_durable() && snapshot.is_none() {
             self.server_mut(founder).database = self.server(survivor).database.clone();
         }
         let up_to = self.random.chance(500).then_some(commit_index);
