@@ -1,4 +1,4 @@
-//! What a leader does for members that are behind: it sends snapshots, and keeps the log that follows them.
+//! Sends snapshots to members that are behind, and keeps the log that follows those snapshots.
 
 use quorate_base::{Micros, NodeId};
 use quorate_raft::{Message, ProgressState};
