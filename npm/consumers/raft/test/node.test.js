@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import { cp, mkdtemp, readFile, readdir, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -188,7 +189,8 @@ test("what a disk has lost is an error, and is not written over", LIMIT, async (
 test("a node whose disk fails stops, and says why", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1, { snapshotBytes: 300 });
   const [node] = nodes.all;
-  await rm(nodes.path(1), { recursive: true });
+  // The only voter is already writing, and would add files during an asynchronous removal.
+  rmSync(nodes.path(1), { recursive: true });
   const stopped = assert.rejects(node.closed, { code: "ENOENT" });
   const proposeOn = async () => {
     for (;;) await node.propose(1);
