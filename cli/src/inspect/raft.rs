@@ -251,7 +251,7 @@ fn print(report: &Report, (commands, characters): (usize, usize)) {
             println!("  snapshot   at index {index}, {bytes} bytes, {condition}");
         }
         None if report.first_index > 1 => {
-            println!("  snapshot   none; the log continues from the node's database")
+            println!("  snapshot   none; the log continues from the node's database");
         }
         None => println!("  snapshot   none"),
     }
