@@ -8,7 +8,7 @@ use quorate_crdt::inspect::{self, CompareError};
 use quorate_crdt::sync::{
     Event, HistoryId, HistoryOptions, LinkId, LinkOptions, Origin, Role, SyncedDoc,
 };
-use quorate_crdt::{ReplicaId, Replicated, VersionVector};
+use quorate_crdt::{PruneOptions, ReplicaId, Replicated, VersionVector};
 
 use super::browser::Browser;
 use super::network::{Caption, Network, Packet};
@@ -289,8 +289,12 @@ impl Session {
         let before = self.replicas[device].saved_bytes();
         let pruned = self.doc(device).store().journal_len();
         let is_online = [0, 1, 2].map(|it| self.network.is_online(it));
+        let all = PruneOptions {
+            stability_threshold: Micros::ZERO,
+            ..PruneOptions::default()
+        };
         for other in (0..3).filter(|it| *it == device || is_online[device] && is_online[*it]) {
-            self.replicas[other].synced.prune_all();
+            self.replicas[other].synced.prune_with(Micros::ZERO, &all);
         }
         let after = self.replicas[device].saved_bytes();
         self.pruned = Some(format!(

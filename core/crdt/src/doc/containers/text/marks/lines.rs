@@ -17,6 +17,15 @@ use crate::{Micros, Path};
 
 const FENCE: &str = "$fence";
 
+/// The functions that find blocks. Only `configure_blocks` names them, so a program without an editor does not link
+/// them.
+#[derive(Debug)]
+pub(super) struct BlockRules {
+    follows_boundary: fn(&Doc, &Path, usize) -> bool,
+    list_new: fn(&Doc, &[Note], &mut Vec<Cursor>),
+    keep_used: fn(&Doc, &[Note], &[Cursor], &mut Sequence) -> Sequence,
+}
+
 /// A boundary that a step has inserted.
 struct Boundary {
     index: usize,
@@ -30,14 +39,20 @@ impl Doc {
     /// For editor bindings: treats the lines of a text as blocks in this replica's later edits. This is not saved.
     #[doc(hidden)]
     pub fn configure_blocks(&mut self, text: &Place) {
-        if !self.has_blocks(&text.path) {
+        if self.block_rules(&text.path).is_none() {
             self.marks.block_texts.push(text.path.clone());
         }
+        self.marks.block_rules = Some(&BlockRules {
+            follows_boundary: |doc, text, index| doc.view(text).follows_boundary(index),
+            list_new: Self::list_unoccupied,
+            keep_used: Self::keep_used_blocks,
+        });
     }
 
     /// Whether an index is at the start of a block, or between two.
     pub(in crate::doc) fn starts_block(&self, text: &Path, index: usize) -> bool {
-        self.has_blocks(text) && self.view(text).follows_boundary(index)
+        self.block_rules(text)
+            .is_some_and(|rules| (rules.follows_boundary)(self, text, index))
     }
 
     /// Where the insertions go with which `ops` start.
@@ -60,11 +75,8 @@ impl Doc {
 
     /// Lists the boundaries of the blocks that a step has just added to a text, without those that split a block.
     pub(in crate::doc) fn list_new_blocks(&self, notes: &[Note], ends: &mut Vec<Cursor>) {
-        let text = &notes[0].event.path;
-        for boundary in self.boundaries(notes) {
-            if !boundary.is_occupied {
-                ends.push(self.view(text).cursor(boundary.index, Stick::Right));
-            }
+        if let Some(rules) = self.block_rules(&notes[0].event.path) {
+            (rules.list_new)(self, notes, ends);
         }
     }
 
@@ -78,27 +90,11 @@ impl Doc {
         new_blocks: &[Cursor],
     ) -> Result<(), DocError> {
         let text = &notes[0].event.path;
-        let view = self.view(text);
-        let is_in_use = |boundary: &Boundary| {
-            let is_same = |end: &Cursor| {
-                let own = view.cursor(boundary.index, Stick::Right);
-                own.compare(end).is_eq()
-            };
-            boundary.is_occupied && new_blocks.iter().any(is_same)
-        };
-        let boundaries = self.boundaries(notes);
-        // With only some of its cells, a row or a column would shift the others.
-        let keeps_fenced = boundaries.iter().any(|it| it.is_fenced && is_in_use(it));
         let mut added = TextDiff::of(&mut notes.iter()).added;
-        let mut kept = Sequence::default();
-        for boundary in &boundaries {
-            if boundary.is_fenced && keeps_fenced || is_in_use(boundary) {
-                for piece in &view.pieces(&(boundary.index..boundary.index + 1)) {
-                    added.erase(&piece.run, &piece.text, &mut Vec::new());
-                    kept.insert(kept.find(piece.run.at(0)), piece.run.clone(), &piece.text);
-                }
-            }
-        }
+        let kept = match self.block_rules(text) {
+            Some(rules) => (rules.keep_used)(self, notes, new_blocks, &mut added),
+            None => Sequence::default(),
+        };
         self.erase_text(now, text, &added.pieces())?;
         for note in notes.iter().filter(|note| note.is_added && note.is_mark()) {
             let mark = Mark::decode(text, (&note.event).into());
@@ -109,16 +105,54 @@ impl Doc {
         Ok(())
     }
 
-    fn has_blocks(&self, text: &Path) -> bool {
-        self.marks.block_texts.contains(text)
+    fn block_rules(&self, text: &Path) -> Option<&'static BlockRules> {
+        self.marks
+            .block_rules
+            .filter(|_| self.marks.block_texts.contains(text))
+    }
+
+    fn list_unoccupied(&self, notes: &[Note], ends: &mut Vec<Cursor>) {
+        let text = &notes[0].event.path;
+        for boundary in self.boundaries(notes) {
+            if !boundary.is_occupied {
+                ends.push(self.view(text).cursor(boundary.index, Stick::Right));
+            }
+        }
+    }
+
+    /// Moves the boundaries of the new blocks that have other text out of `added`, and returns them.
+    fn keep_used_blocks(
+        &self,
+        notes: &[Note],
+        new_blocks: &[Cursor],
+        added: &mut Sequence,
+    ) -> Sequence {
+        let view = self.view(&notes[0].event.path);
+        let is_in_use = |boundary: &Boundary| {
+            let is_same = |end: &Cursor| {
+                let own = view.cursor(boundary.index, Stick::Right);
+                own.compare(end).is_eq()
+            };
+            boundary.is_occupied && new_blocks.iter().any(is_same)
+        };
+        let boundaries = self.boundaries(notes);
+        // With only some of its cells, a row or a column would shift the others.
+        let keeps_fenced = boundaries.iter().any(|it| it.is_fenced && is_in_use(it));
+        let mut kept = Sequence::default();
+        for boundary in &boundaries {
+            if boundary.is_fenced && keeps_fenced || is_in_use(boundary) {
+                for piece in &view.pieces(&(boundary.index..boundary.index + 1)) {
+                    added.erase(&piece.run, &piece.text, &mut Vec::new());
+                    kept.insert(kept.find(piece.run.at(0)), piece.run.clone(), &piece.text);
+                }
+            }
+        }
+        kept
     }
 
     /// The boundaries that the notes of one text have inserted and that are still there, in order.
     fn boundaries(&self, notes: &[Note]) -> Vec<Boundary> {
         let mut boundaries = Vec::new();
-        if !self.has_blocks(&notes[0].event.path) {
-            return boundaries;
-        }
         let view = self.view(&notes[0].event.path);
         let (mut index, mut depth, mut is_occupied) = (0, 0, false);
         for (run, bytes) in TextDiff::of(&mut notes.iter()).added.iter() {

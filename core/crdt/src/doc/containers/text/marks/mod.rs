@@ -44,6 +44,7 @@ pub(in crate::doc) struct Marks {
     is_indexed_by_name: bool,
     /// The texts whose lines are blocks.
     block_texts: Vec<Path>,
+    block_rules: Option<&'static lines::BlockRules>,
     configured: Vec<(String, Expand)>,
     /// The marks that the last keystroke wrote.
     typed: Vec<MarkId>,
