@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use web_sys::{KeyboardEvent, SubmitEvent};
 
 use super::client::{State, act, edit, with_field};
-use super::{COLOURS, button, colour, label_if, text};
+use super::{COLOURS, button, colour, item, keyed, label_if, text};
 use crate::protocol::{Action, Control, DEVICES, Device, Edit, Row, Screen};
 
 pub(super) fn view(state: State, device: Device) -> AnyView {
@@ -128,14 +128,16 @@ fn list(screen: Memo<Screen>, device: Device) -> AnyView {
         let label = text(move || label_if(screen.read().pages[side].is_some(), label));
         button("btn small", label, Box::new(turn))
     };
+    let entry = move |it: Row| {
+        item([it.id, it.control as usize], move || {
+            row(screen, device, &it)
+        })
+    };
+    let rows = move || screen.read().rows.iter().cloned().map(entry).collect();
     view! {
         <div class="list">
             <ul>
-                <For
-                    each=move || screen.read().rows.clone()
-                    key=|row| (row.id, row.control)
-                    children=move |first| row(screen, device, &first)
-                />
+                {keyed(Box::new(rows))}
             </ul>
             <form hidden=move || placeholder.read().is_empty() on:submit=add>
                 <input node_ref=input placeholder=placeholder aria-label=placeholder enterkeyhint="done" />

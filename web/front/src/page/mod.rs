@@ -79,6 +79,18 @@ fn shared_text(read: Box<dyn Fn() -> String + Send + Sync>) -> Memo<String> {
     Memo::new(move |_| read())
 }
 
+/// The key of a list item, and the function that builds it when it is new.
+type Item = ([usize; 2], Box<dyn FnOnce() -> AnyView + Send>);
+
+fn item(key: [usize; 2], build: impl FnOnce() -> AnyView + Send + 'static) -> Item {
+    (key, Box::new(build))
+}
+
+/// A list whose items keep their elements. One copy of its code serves all lists.
+fn keyed(items: Box<dyn Fn() -> Vec<Item> + Send>) -> AnyView {
+    view! { <For each=items key=|it| it.0 children=|it| it.1() /> }.into_any()
+}
+
 fn sentence(read: impl Fn() -> Sentence + Copy + Send + Sync + 'static) -> AnyView {
     let (lead, rest) = (text(move || read().lead), text(move || read().rest));
     view! { <b>{lead}</b>" "<span>{rest}</span> }.into_any()

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::client::{State, act};
-use super::{COLOURS, button, label_if, sentence, start_over, text};
+use super::{COLOURS, button, item, keyed, label_if, sentence, start_over, text};
 use crate::protocol::{Action, DEVICES, Device, MOST_CONFLICTS, Message};
 
 /// The device that the main button disconnects.
@@ -32,10 +32,11 @@ pub(super) fn view(state: State) -> AnyView {
     };
     let news = move |index: usize| state.view.read().news.get(index).cloned();
     let paragraph = |index| view! { <p>{sentence(move || news(index).unwrap_or_default())}</p> };
+    let entry = |it: Message| item([it.id, 0], move || message(it));
     view! {
         <div class="network" aria-hidden="true">
             {(0..3).map(|device| wire(state, device)).collect::<Vec<_>>()}
-            <For each=move || state.view.read().messages.clone() key=|it| it.id children=message />
+            {keyed(Box::new(move || state.view.read().messages.iter().cloned().map(entry).collect()))}
         </div>
         <div class="hint">
             <div role="status">{(0..MOST_CONFLICTS).map(paragraph).collect::<Vec<_>>()}</div>

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::client::{State, send};
-use super::{button, label_if, sentence, text};
+use super::{button, item, keyed, label_if, sentence, text};
 use crate::protocol::{Branch, Request, Table};
 
 pub(super) fn view(state: State) -> AnyView {
@@ -18,6 +18,7 @@ pub(super) fn view(state: State) -> AnyView {
         .into()
     });
     let warnings = text(move || report.read().warnings.join("\n"));
+    let entry = move |it: Branch| item([it.id, 0], move || branch(state, it));
     view! {
         <p class="notice" role="status">{text(move || state.notice.get())}</p>
         <div class="verdict">
@@ -33,7 +34,7 @@ pub(super) fn view(state: State) -> AnyView {
             <section class="tree">
                 <h3>{text(move || format!("Contents{}", label_if(report.read().is_merge, " of the merge")))}</h3>
                 <ul>
-                    <For each=move || report.read().tree.clone() key=|it| it.id children=move |it| branch(state, it) />
+                    {keyed(Box::new(move || report.read().tree.iter().cloned().map(entry).collect()))}
                 </ul>
             </section>
             {move || report.read().tables.iter().map(table).collect::<Vec<_>>()}
