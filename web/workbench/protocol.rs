@@ -212,6 +212,7 @@ pub struct Tuned {
 pub struct Advice {
     /// States the budget of a saving, and the range to expect.
     pub method: String,
+    pub caveats: Vec<String>,
     /// The heading of the table, which gives the length of the recording.
     pub period: String,
     pub today: Outcome,

@@ -35,6 +35,14 @@ pub(super) fn last_change(matrix: &Matrix, tolerance: f64) -> Option<i64> {
     times().filter(|&time| time > before).min().copied()
 }
 
+/// Whether a series keeps returning to values that it had before, as under a schedule.
+pub(super) fn is_recurring(series: &Series) -> bool {
+    let mut values: Vec<_> = series.values().collect();
+    values.dedup();
+    let returns = (1..values.len()).filter(|&index| values[..index].contains(&values[index]));
+    returns.count() >= 2
+}
+
 /// Replaces the template's resources by the latest recorded ones. `running` names the containers that used CPU.
 pub(super) fn set_resources(workload: &mut Workload, resources: &Matrix, running: &[&str]) {
     let last = resources.values().flat_map(Series::keys).max();
@@ -73,7 +81,9 @@ pub(super) fn full_at(workload: &Workload, usage: &Containers, load: &Series) ->
         };
         (slope > share / 10.0).then(|| whole(1e3 * (line.x + (limit - line.y) / slope)).max(1))
     });
-    limits.min().unwrap_or(NEVER_FULL)
+    // The user can declare a ceiling that only the program has.
+    let declared = workload.full_at.filter(|&it| it != NEVER_FULL);
+    limits.chain(declared).min().unwrap_or(NEVER_FULL)
 }
 
 /// The bytes that an idle pod uses, and those that each core of its `load` adds.
@@ -171,5 +181,7 @@ mod tests {
         let matrix = [([].into(), series(|x| if x < 0.2 { 48.0 } else { 50.0 }))].into();
         assert_eq!(last_change(&matrix, 0.0), Some(200));
         assert_eq!(last_change(&matrix, 0.1), None);
+        assert!(is_recurring(&series(|x| (x * 20.0).floor() % 2.0)));
+        assert!(!is_recurring(&series(|x| (x * 20.0).floor())));
     }
 }

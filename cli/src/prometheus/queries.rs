@@ -100,7 +100,7 @@ fn literal(text: &str) -> String {
 }
 
 /// The inside of a string. It can neither end the string nor contain a placeholder.
-fn escaped(text: &str) -> String {
+pub(super) fn escaped(text: &str) -> String {
     let mut inside = String::new();
     for character in text.chars() {
         let _ = match character {

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
+use quorate_advisor::Model;
 use quorate_advisor::study::Inputs;
 use quorate_manifests::Found;
 use quorate_manifests::workload::{Workload, measured_container};
@@ -17,6 +18,13 @@ pub(crate) const STEP: i64 = 60;
 /// The step for values that rarely change.
 const COARSE: i64 = 900;
 const HOUR: i64 = 3_600;
+/// The seconds for which a ready pod may still use CPU to warm up. That must not pass for usage that it can sustain.
+const WARM_UP: u64 = 600;
+
+const SCHEDULED: &str = "its settings change regularly, so no one manifest explains its replicas. A schedule can be \
+    replayed as a KEDA cron trigger";
+const NO_THROTTLING: &str = "Throttling is assumed absent: container_cpu_cfs_throttled_periods_total is missing. A \
+    relabelling rule probably drops it.";
 
 pub(crate) struct Recorder<'a> {
     pub(crate) client: &'a Client,
@@ -33,6 +41,7 @@ pub(crate) struct Recorder<'a> {
 struct Usage {
     cores: Containers,
     pods: Series,
+    has_readiness: bool,
 }
 
 impl Recorder<'_> {
@@ -53,9 +62,10 @@ impl Recorder<'_> {
         let windows = windows(&samples);
         let replicas = self.series(&with_window(&self.source.replicas_query, windows[0]))?;
         let mut usage = Usage::default();
-        for window in windows {
+        for &window in &windows {
             let finer = self.usage(window, &replicas)?;
             usage.pods.extend(finer.pods);
+            usage.has_readiness |= finer.has_readiness;
             for (name, series) in finer.cores {
                 usage.cores.entry(name).or_default().extend(series);
             }
@@ -63,10 +73,45 @@ impl Recorder<'_> {
         if is_one_cluster {
             self.measure(workload, &usage, &resources)?;
         }
-        self.csv(
-            &pods::total(&usage.cores, self.measured(workload, "cpu")),
-            &replicas,
-        )
+        let [mut busiest, mut throttled] = [Series::new(), Series::new()];
+        // The user's own query may measure other pods.
+        if self.source.cpu_query.is_none() {
+            for window in windows {
+                let [cores, percent] = self.extremes(workload, window, usage.has_readiness)?;
+                busiest.extend(cores);
+                throttled.extend(percent);
+            }
+            self.note_missing(&[
+                (
+                    "kube_horizontalpodautoscaler_status_current_replicas",
+                    replicas.is_empty(),
+                ),
+                ("kube_pod_status_ready", !usage.has_readiness),
+                ("kube_pod_container_resource_requests", resources.is_empty()),
+            ]);
+            if throttled.is_empty() && workload.containers.iter().any(|it| it.cpu_limit.is_some()) {
+                self.notes.push(NO_THROTTLING.to_owned());
+            }
+        }
+        let cores = pods::total(&usage.cores, self.measured(workload, "cpu"));
+        self.csv(&cores, &replicas, [&usage.pods, &busiest, &throttled])
+    }
+
+    fn note_missing(&mut self, series: &[(&str, bool)]) {
+        let missing: Vec<_> = series.iter().filter(|it| it.1).map(|it| it.0).collect();
+        let reason = match missing.len() {
+            0 => return,
+            count if count < series.len() => {
+                "An allow list or a relabelling rule probably drops them"
+            }
+            _ => {
+                "Either kube-state-metrics is not scraped, or its job lacks `honor_labels: true`, so that `namespace` \
+                 became `exported_namespace`"
+            }
+        };
+        let names = missing.join(", ");
+        self.notes
+            .push(format!("Series are missing: {names}. {reason}."));
     }
 
     /// Asks which cluster is meant, unless the user's own queries choose it. Returns whether there is only one.
@@ -105,7 +150,12 @@ impl Recorder<'_> {
         if let Some(time) = change.and_then(|it| jiff::Timestamp::from_second(it).ok()) {
             let event = format!("its settings or CPU requests changed at {time}");
             self.times = time.as_second()..=*self.times.end();
-            if self.times.end() - self.times.start() < 12 * HOUR {
+            let length = self.times.end() - self.times.start();
+            // The hours since the last change of a schedule are only its day or its night.
+            if length < 96 * HOUR && settings.values().any(pods::is_recurring) {
+                return Err(SCHEDULED.to_owned());
+            }
+            if length < 12 * HOUR {
                 return Err(format!("{event}, and advice needs 12 h after that"));
             }
             self.notes.push(format!("Recorded since {event}."));
@@ -116,16 +166,12 @@ impl Recorder<'_> {
     /// The mean usage of settled pods times the ready pods. A plain sum would count the CPU that pods need to start as
     /// load, and lack the pods that were not scraped.
     fn usage(&self, window: u32, replicas: &Series) -> Result<Usage, String> {
-        let summed = |mut cores: Containers| {
-            drop_partial_windows(&mut cores, window, *self.times.start());
-            Usage {
-                cores,
-                pods: replicas.clone(),
-            }
-        };
         if let Some(query) = &self.source.cpu_query {
+            let mut usage = Usage::default();
             let cores = self.series(&with_window(query, window))?;
-            return Ok(summed([(String::new(), cores)].into()));
+            (usage.cores, usage.pods) = ([(String::new(), cores)].into(), replicas.clone());
+            drop_partial_windows(&mut usage.cores, window, *self.times.start());
+            return Ok(usage);
         }
         // Each pod gets the load divided by the count, so the harmonic mean is exact while the fleet changes.
         let mean = |count: String| {
@@ -134,35 +180,67 @@ impl Recorder<'_> {
             ))
         };
         let mut ready = mean(format!("sum(max by (pod) ({READY}))"))?;
-        let counter = format!("container_cpu_usage_seconds_total{{{PODS}, $level}}");
-        let rate = format!("rate({counter}[{window}s])");
-        // A pod warms up for a while after it is ready. The offset also excludes rates over part of a window.
-        let age = u64::from(window) + 60;
-        let settled = if ready.is_empty() {
+        let has_readiness = !ready.is_empty();
+        if ready.is_empty() {
             ready = mean(format!(
                 "max(kube_$kind_status_replicas_ready{{{WORKLOAD}}})"
             ))?;
-            let start_up = self
-                .inputs
-                .start_up
-                .unwrap_or(quorate_advisor::Model::default().start_up);
-            format!(
-                "{counter} offset {}s and {counter}",
-                age + start_up.as_secs()
-            )
-        } else {
-            format!(
-                "{counter} offset {age}s and on (pod) (min_over_time({READY}[{age}s]) == 1 and {READY})"
-            )
-        };
-        if ready.is_empty() {
-            return self.containers("sum", &rate, STEP).map(summed);
         }
-        let mut cores = self.containers("avg", &format!("{rate} and {settled}"), STEP)?;
+        if ready.is_empty() {
+            let started = self.settled(0, false).replace(", $level", "");
+            ready = mean(format!("count(max by (pod) ({started}))"))?;
+        }
+        // A pod warms up for a while after it is ready. The offset also excludes rates over part of a window.
+        let settled = self.settled(u64::from(window) + 60, has_readiness);
+        let query = format!("{} and {settled}", rate("usage_seconds", window));
+        let mut cores = self.containers(&query, STEP)?;
         for series in cores.values_mut() {
             *series = joined(series, &ready, |each, count| each * count);
         }
-        Ok(Usage { cores, pods: ready })
+        Ok(Usage {
+            cores,
+            pods: ready,
+            has_readiness,
+        })
+    }
+
+    /// Selects the containers of the pods that have been ready for `age` seconds.
+    fn settled(&self, age: u64, has_readiness: bool) -> String {
+        let counter = format!("container_cpu_usage_seconds_total{{{PODS}, $level}}");
+        if has_readiness {
+            return format!(
+                "{counter} offset {age}s and on (pod) (min_over_time({READY}[{age}s]) == 1 and {READY})"
+            );
+        }
+        let start_up = self.inputs.start_up.unwrap_or(Model::default().start_up);
+        let offset = age + start_up.as_secs().max(1);
+        format!("{counter} offset {offset}s and {counter}")
+    }
+
+    /// The cores of the busiest settled pod, and the highest percentage of periods in which one was throttled.
+    fn extremes(
+        &self,
+        workload: &Workload,
+        window: u32,
+        has_readiness: bool,
+    ) -> Result<[Series; 2], String> {
+        let level = match self.measured(workload, "cpu") {
+            Some(name) => format!(r#"container="{}""#, queries::escaped(name)),
+            None => LEVELS[usize::from(!workload.is_by_container)].to_owned(),
+        };
+        let settled = self.settled(u64::from(window) + WARM_UP, has_readiness);
+        let [usage, throttled, periods] =
+            ["usage_seconds", "cfs_throttled_periods", "cfs_periods"].map(|it| rate(it, window));
+        let highest =
+            |query: String| self.series(&format!("max({query})").replace("$level", &level));
+        Ok([
+            highest(format!(
+                "sum by (pod) (max by (pod, container) ({usage} and {settled}))"
+            ))?,
+            highest(format!(
+                "100 * {throttled} / ({periods} > 0) and on (pod) ({settled})"
+            ))?,
+        ])
     }
 
     /// Sets the resources of the containers, the load that fills a pod, its memory and its start-up time.
@@ -211,7 +289,7 @@ impl Recorder<'_> {
             let query = format!(
                 "container_memory_working_set_bytes{{{PODS}, $level}} unless on (pod) {READY} == 0"
             );
-            let bytes = self.containers("avg", &query, 2 * STEP)?;
+            let bytes = self.containers(&query, 2 * STEP)?;
             workload.memory = pods::memory(
                 &pods::total(&bytes, self.measured(workload, "memory")),
                 &load,
@@ -228,7 +306,12 @@ impl Recorder<'_> {
         measured_container(&self.autoscaler.sources, resource).filter(|_| workload.is_by_container)
     }
 
-    fn csv(&mut self, cores: &Series, replicas: &Series) -> Result<String, String> {
+    fn csv(
+        &mut self,
+        cores: &Series,
+        replicas: &Series,
+        others: [&Series; 3],
+    ) -> Result<String, String> {
         if cores.len() < 2 {
             return Err(
                 "Prometheus has no CPU usage for its pods; check the queries with --show-queries"
@@ -236,9 +319,6 @@ impl Recorder<'_> {
             );
         }
         let notes = &mut *self.notes;
-        if replicas.is_empty() {
-            notes.push("Prometheus has no replica counts, so the replay is unchecked.".to_owned());
-        }
         let rows = self.times.end().abs_diff(*self.times.start()) / STEP.unsigned_abs() + 1;
         if let percent @ ..95 = cores.len() as u64 * 100 / rows {
             notes.push(format!(
@@ -250,17 +330,18 @@ impl Recorder<'_> {
         if cores.range(..first).count() > 60 {
             notes.push("The CPU usage before the first replica count was left out.".to_owned());
         }
-        let mut csv = "time,cpu_cores,replicas\n".to_owned();
+        let mut csv = "time,cpu_cores,replicas,ready,busiest_cores,throttled_percent\n".to_owned();
         for (time, cores) in cores.range(first..) {
             let count = replicas.get(time).map(f64::to_string).unwrap_or_default();
-            let _ = writeln!(csv, "{time},{cores:.3},{count}");
+            let cells = others.map(|it| format!("{:.3}", it.get(time).unwrap_or(&0.0)));
+            let _ = writeln!(csv, "{time},{cores:.3},{count},{}", cells.join(","));
         }
         Ok(csv)
     }
 
-    /// Aggregates `query` over the pods. `max` counts a container once, although two jobs scrape it.
-    fn containers(&self, aggregation: &str, query: &str, step: i64) -> Result<Containers, String> {
-        let query = format!("{aggregation} by (container) (max by (pod, container) ({query}))");
+    /// Averages `query` over the pods. `max` counts a container once, although two jobs scrape it.
+    fn containers(&self, query: &str, step: i64) -> Result<Containers, String> {
+        let query = format!("avg by (container) (max by (pod, container) ({query}))");
         let mut containers = Containers::new();
         for level in LEVELS {
             if containers.is_empty() {
@@ -293,6 +374,10 @@ impl Recorder<'_> {
         }
         self.client.range(&query, &self.times, step)
     }
+}
+
+fn rate(counter: &str, window: u32) -> String {
+    format!("rate(container_cpu_{counter}_total{{{PODS}, $level}}[{window}s])")
 }
 
 fn with_window(template: &str, seconds: u32) -> String {

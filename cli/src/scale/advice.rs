@@ -137,6 +137,9 @@ impl fmt::Display for Text<'_> {
         if findings.fit.as_ref().is_none_or(study::Fit::is_close) {
             proposals(f, advice)?;
         }
+        if !advice.caveats.is_empty() {
+            writeln!(f, "{}\n", advice.caveats.join("\n"))?;
+        }
         if let Some(fit) = &findings.fit {
             words::fit(f, fit)?;
         }

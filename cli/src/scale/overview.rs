@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::Path;
 
-use quorate_advisor::study::{Advice, Basis, Findings, Fit, Outcome, Topic};
+use quorate_advisor::study::{Advice, Basis, Findings, Fit, Outcome, Topic, WarningKind};
 use serde::Serialize;
 
 use super::table::Table;
@@ -72,9 +72,9 @@ impl Judged {
     }
 
     /// The row ends with the remarks that are not `shared` by all autoscalers.
-    fn row(&self, shared: &[Remark]) -> [String; 6] {
-        let mut row = [&self.name, "-", "-", "-", "-", ""].map(str::to_owned);
-        let [_, cost, saving, overload, error, change] = &mut row;
+    fn row(&self, shared: &[Remark]) -> [String; 8] {
+        let mut row = [&self.name, "-", "-", "-", "-", "-", "-", ""].map(str::to_owned);
+        let [_, cost, saving, possible, overload, busiest, error, change] = &mut row;
         let Some((findings, advice)) = self.findings.as_ref().zip(self.advice()) else {
             *change = format!("not judged: {}", self.error.as_deref().unwrap_or_default());
             return row;
@@ -82,9 +82,17 @@ impl Judged {
         *error = findings.fit.as_ref().map_or("unchecked".to_owned(), |fit| {
             format!("{:.1}%", fit.error_percent)
         });
+        if let Some(ratio) = advice.busiest_ratio {
+            *busiest = format!("{ratio:.1}×");
+        }
+        if let Some(it) = &advice.possibility {
+            let left = it.outcome.billed_node_hours / advice.today.billed_node_hours;
+            *possible = format!("{:.0}%", 100.0 - 100.0 * left);
+        }
         let reason = advice.reason.as_deref().unwrap_or_default();
         *change = match advice.proposals().next() {
-            Some((_, proposal)) => proposal.summary.clone(),
+            Some((_, it)) if it.is_untested => format!("{}, untested", it.summary),
+            Some((_, it)) => it.summary.clone(),
             None if advice.is_kept => format!("keep: {reason}"),
             None => format!("no advice: {reason}"),
         };
@@ -107,15 +115,32 @@ impl Judged {
         row
     }
 
+    /// The remarks that are too important to appear only in brief.
+    fn caveats(&self) -> impl Iterator<Item = String> {
+        let warnings = self.findings.iter().flat_map(|it| &it.warnings);
+        let texts = warnings
+            .filter(|it| it.kind != WarningKind::Possibility)
+            .map(|it| &it.text);
+        let caveats =
+            texts.filter(|text| self.advice().is_some_and(|it| it.caveats.contains(text)));
+        let missing = self.notes.iter().filter(|it| it.contains(": "));
+        missing.chain(caveats).map(|text| format!("warning {text}"))
+    }
+
     fn remarks(&self) -> Vec<Remark> {
         let Some(findings) = &self.findings else {
             return Vec::new();
         };
         let notes = self.notes.iter().map(|text| Remark {
             line: format!("warning {text}"),
-            brief: text.trim_end_matches('.').to_owned(),
+            brief: text
+                .split_once(": ")
+                .map_or(text.trim_end_matches('.'), |it| it.0)
+                .to_owned(),
         });
-        let warnings = findings.warnings.iter().map(|it| Remark {
+        let is_in_row = |kind| matches!(kind, WarningKind::Possibility | WarningKind::Untested);
+        let others = findings.warnings.iter().filter(|it| !is_in_row(it.kind));
+        let warnings = others.map(|it| Remark {
             line: format!("warning {}", it.text),
             brief: in_words(it.kind),
         });
@@ -198,7 +223,9 @@ impl fmt::Display for Overview<'_> {
             "HPA",
             "replica-h/day",
             "saving",
+            "possible",
             "overload min/day",
+            "busiest pod",
             "replay error",
             "change",
         ]);
@@ -213,16 +240,20 @@ impl fmt::Display for Overview<'_> {
         };
         let cost = self.total.replica_hours_per_day;
         let saving = share(self.total.saving_per_day, cost);
-        table
-            .0
-            .push(["total", &format!("{cost:.0}"), &saving, "-", "-", ""].map(str::to_owned));
+        let cost = format!("{cost:.0}");
+        let total = ["total", &cost, &saving, "-", "-", "-", "-", ""];
+        table.0.push(total.map(str::to_owned));
         writeln!(f, "{table}")?;
-        for remark in shared {
-            writeln!(f, "{}", remark.line)?;
+        let mut lines: Vec<_> = shared.into_iter().map(|it| it.line).collect();
+        lines.extend(judged().flat_map(Judged::caveats));
+        for (index, line) in lines.iter().enumerate() {
+            if !lines[..index].contains(line) {
+                writeln!(f, "{line}")?;
+            }
         }
         writeln!(
             f,
-            "By default, overload is usage above 80% of a pod's request or of a container's limit. (--slo)"
+            "By default, overload is the busiest pod above 80% of its request or of a container's limit. (--slo)"
         )?;
         writeln!(f, "{} (--overload-budget)", advice.method())?;
         match self.saved_in {

@@ -59,9 +59,8 @@ impl Prepared {
                 .is_some();
         match prepare(false) {
             Err(
-                question @ (Failure::Load(_, OpenError::Unclear(_))
-                | Failure::Study(StudyError::NoCpuRequest)),
-            ) if !needs_size => prepare(true).map_err(|_| question),
+                Failure::Load(_, OpenError::Unclear(_)) | Failure::Study(StudyError::NoCpuRequest),
+            ) if !needs_size => prepare(true),
             result => result,
         }
     }

@@ -125,6 +125,7 @@ pub(super) fn assumption(it: &Assumption) -> String {
         Topic::Metric => "--metric",
         Topic::StartUp => "--start-up",
         Topic::ServiceLevel => "--slo",
+        Topic::BusiestPod => return format!("derived {}", it.text),
         _ => "--interval",
     };
     match it.basis {
@@ -158,7 +159,12 @@ pub(super) fn caveats(f: &mut fmt::Formatter<'_>, findings: &Findings) -> fmt::R
     for it in &findings.assumptions {
         writeln!(f, "{}", assumption(it))?;
     }
-    for warning in &findings.warnings {
+    let shown = findings.advice.as_ref().map_or(&[][..], |it| &it.caveats);
+    for warning in findings
+        .warnings
+        .iter()
+        .filter(|it| !shown.contains(&it.text))
+    {
         writeln!(f, "warning {}", warning.text)?;
     }
     for unscored in &findings.unscored {

@@ -187,6 +187,9 @@ fn only_a_comparison_of_strategies_replays_cpu_of_unknown_size() {
         assert_eq!(quorate(&["scale", &load, "--policy", &own]).code, Some(2));
         assert_eq!(quorate(&["advise", &load]).code, Some(2));
     }
+    let text = "time,cpu_requests,cpu_usage\n08:00,4,3\n08:01,4,2\n";
+    let ran = quorate(&["scale", &file("reserved.csv", text)]);
+    assert!(ran.stderr.contains("--column cpu_usage"), "{ran:?}");
 }
 
 #[test]

@@ -20,6 +20,8 @@ pub(crate) struct Workload {
     pub(crate) target: u32,
     /// Whether the pods differ from their template, and the store has the series that show it.
     pub(crate) is_meshed: bool,
+    /// The first pod gets this many times the load of another.
+    pub(crate) hot: f64,
 }
 
 impl Workload {
@@ -111,8 +113,10 @@ container_cpu_usage_seconds_total{{{pod},container="proxy"}} {used} {time}"#
             if minute % 1_440 == 700 {
                 pods[0].1 = 0.0;
             }
+            let each = 60.0 * cores / (f64::from(replicas) + self.hot - 1.0);
+            pods[0].1 += each * (self.hot - 1.0);
             for (_, seconds) in &mut pods {
-                *seconds += 60.0 * cores / f64::from(replicas);
+                *seconds += each;
             }
             if (300..330).contains(&minute) {
                 continue;

@@ -21,6 +21,7 @@ fn workload(name: &str, kind: &'static str, cores: f64, target: u32) -> Workload
         cores,
         target,
         is_meshed: false,
+        hot: 1.0,
     }
 }
 
@@ -40,6 +41,7 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
         workload("db", "StatefulSet", 3.0, 30),
     ];
     workloads[0].is_meshed = true;
+    workloads[1].hot = 1.5;
     let server = Prometheus::start(Path::new(&folder("prometheus")), &workloads, 1, END).unwrap();
     // This HPA has changed since the recording, and the other names must match no pod.
     workloads[2].target = 70;
@@ -85,7 +87,10 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
             .contains("500m of CPU. At 306m"),
         "{web}"
     );
-    assert!(web["headline"].to_string().contains("30% to 40%"), "{web}");
+    assert!(web["headline"].to_string().contains("30% to 35%"), "{web}");
+    assert!(api["notes"].to_string().contains("kube_pod_status_ready"));
+    let ratio = api["advice"]["busiest_ratio"].as_f64().unwrap();
+    assert!((1.4..1.6).contains(&ratio), "{api}");
     assert!(!fs::read_to_string(&yaml).unwrap().contains("s3cret"));
     assert_eq!(
         json(&["advise", &csv, "--policy", &yaml, "--json"])["headline"],

@@ -43,6 +43,8 @@ export interface Offer {
   text: string;
   proposal: {
     summary: string;
+    /** Whether this is a small step to a usage that no pod in the recording has sustained. */
+    is_untested?: boolean;
     changes: { setting: string; from: string; to: string }[];
     tested: Outcome;
     whole: Outcome;
@@ -79,5 +81,15 @@ export interface Findings {
     reason: string | null;
     /** Whether the advice is to keep today's settings. */
     is_kept: boolean;
+    /** The busiest pod's usual usage as a multiple of the mean, if the recording has `busiest_cores`. */
+    busiest_ratio?: number | null;
+    /** A larger saving that the recording does not support. It has no diff. */
+    possibility?: {
+      summary: string;
+      changes: { setting: string; from: string; to: string }[];
+      outcome: Outcome;
+    } | null;
+    /** The texts of the warnings to show beside a diff. */
+    caveats?: string[];
   };
 }

@@ -24,10 +24,11 @@ pub(crate) struct Feed {
     pub(crate) ceiling: u32,
     /// The CPU request in millicores, if the policy compares the usage with an `averageValue`.
     pub(crate) millicores: Option<u64>,
-    /// The replicas at the start of the recording, or 0 if they are unknown.
-    pub(crate) first_fleet: u32,
+    /// The fewest and the most replicas at the start of the recording.
+    pub(crate) first_fleet: [u32; 2],
     /// Present if a formula reads a column, or the policy follows a schedule.
     pub(crate) rows: Option<Rows>,
+    pub(crate) skew: Skew,
 }
 
 impl Default for Feed {
@@ -37,9 +38,24 @@ impl Default for Feed {
             request_duration: DEFAULT_REQUEST_DURATION,
             ceiling: 1_000,
             millicores: None,
-            first_fleet: 0,
+            first_fleet: [0, u32::MAX],
             rows: None,
+            skew: Skew(None),
         }
+    }
+}
+
+/// The busiest replica's usage in each row, in thousandths of the mean.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Skew(pub(crate) Option<Arc<(Rows, Vec<u64>)>>);
+
+impl Skew {
+    /// The total load at the replay's time `played`, if every replica had as much as the busiest.
+    #[inline]
+    pub(crate) fn apply(&self, load: u64, played: Micros) -> u64 {
+        let skewed =
+            |(rows, ratios): &(Rows, Vec<u64>)| scaled(load, ratios[rows.row(played)], 1_000);
+        self.0.as_deref().map_or(load, skewed)
     }
 }
 

@@ -3,6 +3,7 @@
 use quorate_base::Micros;
 use quorate_traces::arithmetic::{product, scaled};
 
+use super::feed::{Feed, Skew};
 use super::fleet::Fleet;
 use super::oracle::Oracle;
 use super::tally::{Sizes, Tally};
@@ -36,6 +37,7 @@ pub struct Replay {
     capacity: u64,
     /// What one node does in a tick at its CPU limit.
     limit: u64,
+    pub(crate) skew: Skew,
     smallest_first_fleet: u32,
     largest_first_fleet: u32,
     /// When the next tick begins.
@@ -73,6 +75,7 @@ impl Replay {
             interval,
             capacity: peak_milli.max(1),
             limit: peak_milli.max(1),
+            skew: Skew(None),
             smallest_first_fleet: 0,
             largest_first_fleet: u32::MAX,
             at: Micros::ZERO,
@@ -82,12 +85,13 @@ impl Replay {
         })
     }
 
-    /// Lets nodes work up to a utilization of `ceiling` per mille, and starts with `min_nodes` to `max_nodes`.
-    pub(crate) fn within(self, ceiling: u32, min_nodes: u32, max_nodes: u32) -> Self {
+    /// Gives the nodes the limit and the shares of `feed`, and starts with at most `max_nodes`.
+    pub(crate) fn within(self, feed: &Feed, max_nodes: u32) -> Self {
         Self {
-            limit: scaled(self.capacity, ceiling.into(), 1_000),
-            smallest_first_fleet: min_nodes,
-            largest_first_fleet: self.model.bounds.clamp(max_nodes),
+            limit: scaled(self.capacity, feed.ceiling.into(), 1_000),
+            skew: feed.skew.clone(),
+            smallest_first_fleet: feed.first_fleet[0],
+            largest_first_fleet: self.model.bounds.clamp(max_nodes.min(feed.first_fleet[1])),
             ..self
         }
     }
@@ -97,7 +101,7 @@ impl Replay {
     pub fn step(&mut self, count_milli: u64, scaler: &mut (impl Scaler + ?Sized)) {
         let model = &self.model;
         let load = product(count_milli, model.peak_nodes);
-        let demanded = model.demanded(load, self.capacity);
+        let demanded = model.demanded(self.skew.apply(load, self.at), self.capacity);
         let Running { fleet, oracle } = self.running.get_or_insert_with(|| Running {
             // Kubernetes does not scale a workload that starts without replicas.
             fleet: Fleet::ready_with(
@@ -169,6 +173,12 @@ impl Replay {
         let fleet = &mut self.running.as_mut()?.fleet;
         fleet.advance(self.at);
         Some(fleet.ready())
+    }
+
+    /// The load of the next tick if every node had as much as the busiest.
+    pub(crate) fn skewed(&self, count_milli: u64) -> u64 {
+        self.skew
+            .apply(product(count_milli, self.model.peak_nodes), self.at)
     }
 
     pub(crate) const fn overload(&self) -> Micros {

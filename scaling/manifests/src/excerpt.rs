@@ -66,7 +66,9 @@ pub fn excerpts(text: &str) -> Result<Vec<Excerpt>, CloudError> {
             workload: referenced(object, "scaleTargetRef", &objects)
                 .map_or_else(String::new, |index| format!("---\n{}", texts[index])),
             template: Workload::of(object, &objects),
-            obstacle: obstacle_of(object).or_else(|| owned.find_map(failure)),
+            obstacle: copied(object, &objects)
+                .or_else(|| obstacle_of(object))
+                .or_else(|| owned.find_map(failure)),
         })
     };
     let found: Vec<_> = objects.iter().zip(&texts).filter_map(excerpt).collect();
@@ -86,9 +88,30 @@ pub fn obstacle(text: &str, name: Option<&str>) -> Option<String> {
     obstacle_of(&Selected::of(text, name).ok()?.candidate.node)
 }
 
+/// Returns the autoscaler that Flagger copies to the one called `name`.
+#[doc(hidden)]
+pub fn copied_from(text: &str, name: Option<&str>) -> Option<String> {
+    source(&Selected::of(text, name).ok()?.candidate.node).map(str::to_owned)
+}
+
+fn source(copy: &Node) -> Option<&str> {
+    let mut owners = copy.items_at(&["metadata", "ownerReferences"]).iter();
+    owners.find(|it| it.text_at(&["kind"]) == Some("Canary"))?;
+    copy.text_at(&["metadata", "name"])?
+        .strip_suffix("-primary")
+}
+
+/// Flagger runs the source only during a release, so its own pods say nothing about the load.
+fn copied(autoscaler: &Node, objects: &[Node]) -> Option<String> {
+    let copy = Candidate::of(autoscaler)?.name + "-primary";
+    let mut copies = objects.iter().filter(|it| source(it).is_some());
+    copies.find(|it| Candidate::of(it).is_some_and(|it| it.name == copy))?;
+    Some(format!("Flagger runs it as {copy}; make that change here"))
+}
+
 fn obstacle_of(autoscaler: &Node) -> Option<String> {
     failure(autoscaler).or_else(|| {
-        let (kind, name) = owner(autoscaler)?;
+        let (kind, name) = owner(autoscaler).filter(|_| source(autoscaler).is_none())?;
         let remedy = if kind == "ScaledObject" {
             "; add it to the input"
         } else {

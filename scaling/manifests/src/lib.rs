@@ -31,7 +31,7 @@ mod sketch;
 mod yaml;
 
 pub use error::{CloudError, CloudFault};
-pub use excerpt::{Excerpt, excerpts, obstacle};
+pub use excerpt::{Excerpt, copied_from, excerpts, obstacle};
 pub use import::{Found, is_manifest, is_policy, names, read, recognize};
 pub use note::Note;
 pub use pod::Pod;

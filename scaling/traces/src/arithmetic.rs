@@ -1,5 +1,7 @@
 //! Products of counts and sizes, exact and saturating.
 
+use std::cmp::Ordering;
+
 /// `value · numerator / denominator`, rounded down, the product exact. `denominator` is not zero.
 #[inline]
 pub fn scaled(value: u64, numerator: u64, denominator: u64) -> u64 {
@@ -17,6 +19,20 @@ pub fn scaled_up(value: u64, numerator: u64, denominator: u64) -> u64 {
     }
     let product = u128::from(value) * u128::from(numerator);
     narrow(product.div_ceil(u128::from(denominator)))
+}
+
+/// A stable sort. All types share one copy of the algorithm, because each adds 2 kB to a download.
+pub fn sort_by<T>(items: &mut Vec<T>, compare: impl Fn(&T, &T) -> Ordering) {
+    let order = order(items.len(), &|a, b| compare(&items[a], &items[b]));
+    let mut unsorted: Vec<_> = items.drain(..).map(Some).collect();
+    items.extend(order.into_iter().filter_map(|it| unsorted[it].take()));
+}
+
+/// The indices below `length`, in the order of `compare`.
+pub fn order(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+    let mut order: Vec<_> = (0..length).collect();
+    order.sort_by(|&a, &b| compare(a, b));
+    order
 }
 
 /// `value · factor`, or the largest number there is.

@@ -8,7 +8,7 @@ use quorate_web::download;
 use quorate_web::icon::IconName;
 use web_sys::Blob;
 
-use super::controls::{button, live, row, table};
+use super::controls::{button, live, row, table, with_code};
 use super::state::State;
 use super::tuning::Phase;
 use crate::protocol::{Advice, Suggestion};
@@ -24,6 +24,7 @@ pub fn card(state: State) -> AnyView {
             <h2>"What to change"</h2>
             {listing(&first.diff)}
             {download_button(first, "Download the new")}
+            {advice.caveats.iter().map(|it| view! { <p>{with_code(it)}</p> }).collect_view()}
             <p class="sub">{advice.method.clone()}</p>
         };
         Some(view.into_any())

@@ -12,7 +12,10 @@ use crate::settings::{Entry, Origin};
 pub fn list(state: State) -> impl IntoView {
     let entries = move || {
         let mut entries = state.settings.read().policies.clone();
-        entries.sort_by_key(|it| it.origin == Origin::BuiltIn);
+        let is_built_in = |it: &Entry| it.origin == Origin::BuiltIn;
+        quorate_traces::arithmetic::sort_by(&mut entries, |a, b| {
+            is_built_in(a).cmp(&is_built_in(b))
+        });
         entries
     };
     view! {

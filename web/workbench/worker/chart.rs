@@ -152,7 +152,7 @@ fn column(results: &Results, bucket: &Bucket) -> Column {
         tick,
         time: recording.time(tick),
         rate: recording.rate(rows[tick].count_milli),
-        needed: results.needed(rows[tick].count_milli),
+        needed: results.needed(tick),
         ready: results
             .runs
             .iter()

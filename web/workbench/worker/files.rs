@@ -132,7 +132,9 @@ impl Files {
         self.group.clear();
         self.kept.set_recording(None);
         let csv = sample.csv();
-        if let Some(reading) = self.adopt_generated(&generated(sample.file(), &csv), &csv) {
+        let mut attempt = generated(sample.file(), &csv);
+        attempt.is_sample = true;
+        if let Some(reading) = self.adopt_generated(&attempt, &csv) {
             send(&Reply::Recording(Reading {
                 sample: Some(sample),
                 ..reading

@@ -108,6 +108,7 @@ pub struct Attempt {
     pub file: File,
     pub choices: Vec<Choice>,
     pub bad_rows: BadRows,
+    pub is_sample: bool,
 }
 
 impl Attempt {
@@ -116,6 +117,7 @@ impl Attempt {
             file,
             choices: Vec::new(),
             bad_rows: BadRows::Refuse,
+            is_sample: false,
         }
     }
 

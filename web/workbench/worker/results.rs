@@ -97,11 +97,9 @@ impl Results {
         self.run(&self.setup.members[0].entry.name)
     }
 
-    pub fn needed(&self, count_milli: u64) -> u32 {
+    pub fn needed(&self, tick: usize) -> u32 {
         let run = self.runs.first();
-        run.map_or(0, |it| {
-            it.timeline.needed(self.recording.trace(), count_milli)
-        })
+        run.map_or(0, |it| it.timeline.needed_in(self.recording.trace(), tick))
     }
 
     /// The requests per second that one node serves at full utilization.
@@ -181,7 +179,7 @@ impl Results {
             at: row.offset + Micros(trace.step().0 / 2),
             time: self.recording.time(tick),
             rate: self.recording.rate(row.count_milli),
-            needed: self.needed(row.count_milli),
+            needed: self.needed(tick),
             decisions: decisions.collect(),
             laboratory: self
                 .run(policy)

@@ -245,6 +245,14 @@ impl Columns for ColumnsOf<'_> {
     fn read(&mut self, name: &str) -> Result<Vec<Option<u64>>, String> {
         self.0.column(name)
     }
+
+    fn has_zone(&self) -> bool {
+        self.0.opened.form.zone == "UTC"
+    }
+
+    fn is_invented(&self) -> bool {
+        self.0.attempt.is_sample
+    }
 }
 
 /// Makes a study. First removes the mappings that the settings keep for other policies and other recordings.

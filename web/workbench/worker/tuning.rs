@@ -45,7 +45,12 @@ pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
 
 fn display(results: &Results, findings: &Findings) -> Tuned {
     let known = &results.setup.study.findings().warnings;
-    let warnings = findings.warnings.iter().filter(|it| !known.contains(it));
+    let proposing = findings.advice.as_ref().filter(|it| it.reason.is_none());
+    let beside_diff = proposing.map_or(&[][..], |it| &it.caveats);
+    let warnings = findings
+        .warnings
+        .iter()
+        .filter(|it| !known.contains(it) && !beside_diff.contains(&it.text));
     let frontiers = findings.frontiers.iter().map(|frontier| Frontier {
         name: frontier.policy.clone(),
         points: frontier.points.iter().map(|it| it.outcome.into()).collect(),
@@ -66,8 +71,13 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
         } else if own.entry.is_from_manifest() && own.file.is_none() {
             method.push_str(" A link does not contain the manifest. Drop it to get a diff.");
         }
+        let busiest = results
+            .setup
+            .fact(study::Topic::BusiestPod)
+            .map(|it| it.text);
         Advice {
             method,
+            caveats: busiest.into_iter().chain(beside_diff.to_vec()).collect(),
             period: format!("In {:.0} h", advice.tested_on.hours),
             today: advice.today,
             suggestions: advice

@@ -200,7 +200,7 @@ impl<T> Largest<T> {
 
     fn in_order(self, tick: impl Fn(&T) -> u64) -> Vec<T> {
         let mut items: Vec<T> = self.items.into_values().collect();
-        items.sort_by_key(tick);
+        quorate_traces::arithmetic::sort_by(&mut items, |a, b| tick(a).cmp(&tick(b)));
         items
     }
 }

@@ -68,9 +68,7 @@ impl<'a> Recording<'a> {
     pub(crate) fn replay(&self, model: Model, policy: &Policy) -> Result<Replay, ModelError> {
         let replay = Replay::new(model, self.full_milli, self.interval())?;
         Ok(match self.feeds.first() {
-            Some((_, feed)) => {
-                replay.within(feed.ceiling, feed.first_fleet, policy.bounds().max_nodes())
-            }
+            Some((_, feed)) => replay.within(feed, policy.bounds().max_nodes()),
             None => replay,
         })
     }

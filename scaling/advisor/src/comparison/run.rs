@@ -186,6 +186,7 @@ impl<'a> Comparing<'a> {
             } in &mut self.runs
             {
                 watched.ready_at_start = replay.ready_at_start();
+                watched.skewed_load = replay.skewed(count);
                 replay.step(count, watched);
             }
             if let Some(Run { watched, .. }) = self.runs.first() {
@@ -295,6 +296,7 @@ struct Watched {
     demanded: u32,
     /// The fewest ready nodes of the next tick, unless it is the first.
     ready_at_start: Option<u32>,
+    skewed_load: u64,
     largest_fleet: u32,
 }
 
@@ -309,6 +311,7 @@ impl Watched {
             index: 0,
             demanded: 0,
             ready_at_start: None,
+            skewed_load: 0,
             largest_fleet: 0,
         }
     }
@@ -318,7 +321,7 @@ impl Scaler for Watched {
     fn decide(&mut self, tick: &Tick) -> u32 {
         let target = self.scaler.decide(tick);
         let to = self.model.bounds.clamp(target);
-        let demanded = self.model.demanded(tick.load, tick.node_capacity);
+        let demanded = self.model.demanded(self.skewed_load, tick.node_capacity);
         let ready = self.ready_at_start.unwrap_or(tick.ready);
         let flips = self.tally.flips;
         self.tally

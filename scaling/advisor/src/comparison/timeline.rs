@@ -193,6 +193,17 @@ impl Timeline {
         self.model.demanded(load, self.full_milli)
     }
 
+    /// Returns the fewest nodes that keep the busiest one within the service level in the row with this index.
+    pub fn needed_in(&self, trace: &Trace, row: usize) -> u32 {
+        let played = Micros(trace.step().0.saturating_mul(row as u64));
+        self.needed(
+            trace,
+            self.replay
+                .skew
+                .apply(trace.rows()[row].count_milli, played),
+        )
+    }
+
     /// Returns the autoscaling policy's score, such as its under-provisioned time and node-hours, for the load replayed
     /// so far.
     pub fn score(&self) -> ScoreRow {

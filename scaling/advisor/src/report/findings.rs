@@ -43,11 +43,12 @@ pub(super) fn summary(findings: &Findings, out: &mut Markup) {
 }
 
 fn advice(advice: &Advice, out: &mut Markup) {
-    let method = advice.method();
+    let method = [advice.caveats.join(" "), advice.method()].join(" ");
     out.put(format_args!(
         "<section class=\"pane\" aria-labelledby=\"advice\"><h2 id=\"advice\">Advice for {}</h2>\
-         <p>{method}</p><div class=\"columns\">",
-        Escaped(&advice.policy)
+         <p>{}</p><div class=\"columns\">",
+        Escaped(&advice.policy),
+        Escaped(method.trim_start())
     ));
     offer("Cheapest within the overload budget", &advice.cheapest, out);
     offer("Safest with no more cost", &advice.safest, out);

@@ -4,32 +4,27 @@ use quorate_base::Micros;
 use quorate_manifests::edit;
 
 use super::dials::Dials;
-use super::metrics::MEMORY;
 use super::player::{Bill, Player};
 use super::scope::Scope;
-use super::selection::{
-    Candidate, HEAVY_OVERLOAD_PERCENT, MAX_PRICE_PERCENT, MIN_SAVING_PERCENT, Selection,
-};
-use super::tuning::follows_load;
+use super::selection::{Candidate, MIN_SAVING_PERCENT, Selection};
 use super::verdict::minutes;
 use super::{
-    Advice, Findings, Offer, Period, Proposal, Study, Subject, Warning, WarningKind, headline,
+    Advice, Findings, Offer, Period, Point, Proposal, Study, Subject, WarningKind, headline,
 };
-use crate::Source;
-use crate::feed::{Feed, Formula};
+use crate::feed::Feed;
 use crate::number::Span;
 
 /// The shortest recording that gets advice.
 const MIN_DURATION: Micros = Micros::from_secs(12 * 3_600);
 const MIN_ROWS: usize = 96;
 
-/// Below this, a recording says little about the next week.
-const FOUR_DAYS: Micros = Micros::from_secs(96 * 3_600);
+/// Below this, a recording says little about the next week. A few rows may be missing.
+const FOUR_DAYS: Micros = Micros::from_secs(95 * 3_600);
 
 /// The advice for one policy, in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Advising<'a> {
-    scope: Scope<'a>,
+    pub(super) scope: Scope<'a>,
     pub(super) today: Bill,
     /// The search, or the reason why there can be no advice.
     pub(super) selection: Result<Selection<'a>, String>,
@@ -62,9 +57,8 @@ impl<'a> Advising<'a> {
         let answer = match &self.selection {
             Ok(selection) => {
                 let answer = self.propose(player, selection, &mut advice);
-                findings
-                    .warnings
-                    .extend(self.warnings(player, &selection.dials, &advice));
+                let warnings = self.warnings(player, &selection.dials, &advice);
+                findings.warnings.extend(warnings);
                 answer.ok_or_else(|| self.explain(player, selection, &mut advice))
             }
             Err(reason) => {
@@ -81,14 +75,17 @@ impl<'a> Advising<'a> {
             Err(reason) => format!("No advice for {}: {reason}.", subject.title()),
         });
         advice.reason = answer.err();
+        for caveat in self.caveats(&advice) {
+            advice.caveats.push(caveat.text.clone());
+            findings.warnings.push(caveat);
+        }
         // Someone who has to record again after a mismatch needs to know this too.
         if (MIN_DURATION..FOUR_DAYS).contains(&player.duration()) {
-            findings.warnings.push(Warning {
-                kind: WarningKind::ShortRecording,
-                policy: Some(subject.name.clone()),
-                text: "The recording has less than four days of load. Record two weeks if you can."
-                    .to_owned(),
-            });
+            let text =
+                "The recording has less than four days of load. Record two weeks if you can.";
+            findings
+                .warnings
+                .push(self.warning(WarningKind::ShortRecording, text));
         }
         findings.advice = Some(advice);
     }
@@ -119,6 +116,14 @@ impl<'a> Advising<'a> {
             expected_min_per_day: 2.0 * (budget + 1.5),
             reason: None,
             is_kept: false,
+            busiest_ratio: self
+                .scope
+                .study
+                .evidence
+                .usual_ratio
+                .map(|it| (it / 10) as f64 / 1e2),
+            possibility: None,
+            caveats: Vec::new(),
         }
     }
 
@@ -140,24 +145,35 @@ impl<'a> Advising<'a> {
                 headline::relief(it.bill.outcome(), today)
             )
         };
+        // An unchecked replay can show overload that never happened, which must not cost anything.
+        let may_spend = self.scope.is_checked();
         if let Some(candidate) = selection.higher_maximum(player) {
             // Measured against a fleet that cannot grow, other settings would look better than they are.
-            advice.cheapest =
-                refusal("Raise the maximum first, and then record the load again.".to_owned());
+            advice.cheapest = refusal(
+                "The maximum is too low for the replayed peak. Settle that first.".to_owned(),
+            );
             advice.safest = advice.cheapest.clone();
-            advice.trade_off = Some(self.offer(dials, &candidate));
-            return Some(relief(&candidate));
+            advice.trade_off = may_spend.then(|| self.offer(dials, &candidate));
+            return may_spend.then(|| relief(&candidate));
         }
         let mut first = None;
-        if let Some(candidate) = selection.cheapest() {
+        let cheapest = selection.cheapest();
+        let is_larger = |it: &&Candidate| {
+            cheapest.is_none_or(|own| it.bill.node_seconds < own.bill.node_seconds)
+        };
+        advice.possibility = selection
+            .possible()
+            .filter(is_larger)
+            .map(|it| Point::new(dials, &it.values, it.bill));
+        if let Some(candidate) = cheapest {
             advice.cheapest = self.offer(dials, candidate);
-            let saving = headline::saving(candidate.bill.outcome(), advice);
+            let saving = headline::saving(candidate, advice);
             first = Some(format!("{} {saving}", instruction(candidate)));
         }
         if let Some(candidate) = selection.safest(0) {
             advice.safest = self.offer(dials, candidate);
             first.get_or_insert(relief(candidate));
-        } else if let Some(candidate) = selection.safest(MAX_PRICE_PERCENT) {
+        } else if may_spend && let Some(candidate) = selection.safest(selection.max_price()) {
             advice.trade_off = Some(self.offer(dials, candidate));
             first.get_or_insert(relief(candidate));
         }
@@ -172,6 +188,7 @@ impl<'a> Advising<'a> {
         advice: &mut Advice,
     ) -> String {
         let policy = &self.scope.subject.policy;
+        let is_overloaded = player.percent(self.today.overload) >= 1;
         if let Some(percent @ MIN_SAVING_PERCENT..) = selection.cost_of_memory(player) {
             format!(
                 "memory decides its size, and causes {percent}% of its cost; check the memory request and target"
@@ -179,11 +196,21 @@ impl<'a> Advising<'a> {
         } else if !self.scope.is_safe(policy) {
             "its CPU target is too close to its CPU limit. Lower the target, or raise the limit"
                 .to_owned()
-        } else if player.percent(self.today.overload) >= 1 {
+        } else if !self.scope.is_checked()
+            && (is_overloaded || selection.higher_maximum(player).is_some())
+        {
+            "the replay shows overload, but it is unchecked, which does not justify a higher cost"
+                .to_owned()
+        } else if is_overloaded {
             format!(
-                "it is often overloaded ({:.0} min a day), and nothing halves that for {MAX_PRICE_PERCENT}% more cost",
-                advice.today.under_provisioned_min * 24.0 / advice.tested_on.hours
+                "it is often overloaded ({:.0} min a day), and nothing halves that for {}% more cost",
+                advice.today.under_provisioned_min * 24.0 / advice.tested_on.hours,
+                selection.max_price()
             )
+        } else if advice.possibility.is_some() {
+            advice.is_kept = true;
+            "a saving needs more usage than its pods have sustained, so test them under load first"
+                .to_owned()
         } else {
             advice.is_kept = true;
             let bounds = if self.scope.is_within_bounds(policy) {
@@ -200,6 +227,7 @@ impl<'a> Advising<'a> {
             values,
             edited,
             bill,
+            is_untested,
         } = candidate;
         let manifest = self.scope.subject.manifest.as_ref();
         let files = manifest.zip(edited.manifest.as_ref());
@@ -207,6 +235,7 @@ impl<'a> Advising<'a> {
             text: format!("On the recording: {}.", comparison(*bill, self.today)),
             proposal: Some(Proposal {
                 summary: headline::summary(dials, values),
+                is_untested: *is_untested,
                 changes: dials.changes(values),
                 tested: bill.outcome(),
                 whole: bill.outcome(),
@@ -215,66 +244,6 @@ impl<'a> Advising<'a> {
                 policy: edited.policy.clone(),
             }),
         }
-    }
-
-    fn warnings(&self, player: &Player<'_>, dials: &Dials, advice: &Advice) -> Vec<Warning> {
-        let subject = self.scope.subject;
-        let mut warnings = Vec::new();
-        let mut warn = |kind, text: &str| {
-            warnings.push(Warning {
-                kind,
-                policy: Some(subject.name.clone()),
-                text: text.to_owned(),
-            });
-        };
-        if let percent @ HEAVY_OVERLOAD_PERCENT.. = player.percent(self.today.overload) {
-            let text = format!(
-                "With today's settings, {} is overloaded for {percent}% of the recording.",
-                subject.title()
-            );
-            warn(WarningKind::Overloaded, &text);
-        }
-        for dial in dials
-            .all
-            .iter()
-            .filter(|dial| follows_load(dial, self.scope.feed))
-        {
-            if let Some(reason) = self.scope.holds_target(dial) {
-                warn(
-                    WarningKind::FixedTarget,
-                    &format!("The advice keeps the {}, because {reason}.", dial.noun()),
-                );
-            }
-        }
-        if let Some(reason) = self.scope.holds_bounds(dials) {
-            warn(
-                WarningKind::FixedBounds,
-                &format!("The advice keeps the minimum and the maximum, because {reason}."),
-            );
-        }
-        let minimum = subject.policy.bounds().min_nodes();
-        if advice
-            .proposals()
-            .any(|(_, it)| it.policy.bounds().min_nodes() < minimum)
-        {
-            warn(
-                WarningKind::LowerMinimum,
-                "A proposal lowers the minimum. The replay has no failures, so keep the replicas that you need for \
-                 availability.",
-            );
-        }
-        let is_constant =
-            |it: &Formula| it.mapping.metric == MEMORY && it.mapping.source == Source::Constant;
-        if advice.cheapest.proposal.is_some()
-            && subject.pod.memory_usage.is_none()
-            && self.scope.feed.formulas.iter().any(is_constant)
-        {
-            warn(
-                WarningKind::ConstantMemory,
-                "Memory is replayed as a constant. If it grows with the load, the saving is smaller.",
-            );
-        }
-        warnings
     }
 }
 

@@ -6,6 +6,7 @@ use quorate_manifests::edit::Unit;
 use quorate_traces::arithmetic::scaled;
 
 use super::dials::{Dial, Dials};
+use super::evidence::Evidence;
 use super::{Assumption, Basis, Inputs, StudyError, Subject, Topic};
 use crate::Model;
 use crate::model::MAX_UTILIZATION;
@@ -19,11 +20,19 @@ pub(super) struct Levels {
     pub(super) overload: u32,
     /// Whether either was guessed from the target.
     pub(super) follows_target: bool,
+    /// Whether the recording shows a lower ceiling than the manifest.
+    pub(super) is_cut_off: bool,
+    sustained: u32,
 }
 
 impl Levels {
     /// `target` is the autoscaler's CPU target, in thousandths of a percent.
-    pub(super) fn of(pod: Pod, target: Option<u64>, inputs: &Inputs) -> Result<Self, StudyError> {
+    pub(super) fn of(
+        pod: Pod,
+        target: Option<u64>,
+        evidence: &Evidence,
+        inputs: &Inputs,
+    ) -> Result<Self, StudyError> {
         let level = |value: u64| {
             u32::try_from(value)
                 .unwrap_or(u32::MAX)
@@ -31,8 +40,7 @@ impl Levels {
         };
         // A pod with a sidecar can be full below its request. In other pods, the user replaced only one value.
         let is_half_given = inputs.cpu_request_milli.is_some() != inputs.cpu_limit_milli.is_some();
-        let limit = match (pod.cpu_request_milli, pod.cpu_limit_milli) {
-            (Some(0), _) => return Err(StudyError::Cpu("the CPU request must be above zero")),
+        let declared = match (pod.cpu_request_milli, pod.cpu_limit_milli) {
             (Some(request), Some(limit))
                 if limit < request && is_half_given && pod.containers < 2 =>
             {
@@ -43,6 +51,11 @@ impl Levels {
             (Some(request), Some(limit)) => Some(level(scaled(limit, 1_000, request))),
             _ => None,
         };
+        let is_new = |it: &u32| {
+            inputs.cpu_limit_milli.is_none() && declared.is_none_or(|limit| *it < limit / 20 * 19)
+        };
+        let seen = evidence.ceiling.map(level).filter(is_new);
+        let limit = seen.or(declared);
         // Only the request is reserved. CPU beyond it counts as available only if the user already relies on it.
         let bursting = target.map(|it| level(it / 100)).filter(|&it| it >= 1_000);
         let usual = Model::default().slo_utilization;
@@ -55,7 +68,7 @@ impl Levels {
         };
         let can_burst = pod.is_unlimited || bursting.is_some() || overload > 1_000;
         let ceiling = limit.unwrap_or(if can_burst { MAX_UTILIZATION } else { 1_000 });
-        if overload > ceiling {
+        if overload > ceiling && seen.is_none() {
             return Err(StudyError::Cpu(
                 "the overload level is above the CPU limit; lower it",
             ));
@@ -63,22 +76,25 @@ impl Levels {
         let is_guess = !pod.is_unlimited || inputs.slo_utilization.is_none();
         Ok(Self {
             ceiling,
-            overload,
+            overload: overload.min(evidence.throttled_at.map_or(ceiling, level)),
+            is_cut_off: seen.is_some(),
+            sustained: level(evidence.sustained),
             follows_target: limit.is_none() && (bursting.is_some() || overload > 1_000) && is_guess,
         })
     }
 
-    /// The usage that a replica can count on, and its full capacity. Without a limit, they are the same.
-    pub(super) fn capacities(self) -> [u32; 2] {
+    /// The usage that a replica can count on, its full capacity, and what one has sustained. Without a limit, the
+    /// first two are the same.
+    pub(super) fn capacities(self) -> [u32; 3] {
         let reserved = self.overload.max(1_000).min(self.ceiling);
-        [
-            reserved,
-            if self.ceiling == MAX_UTILIZATION {
-                reserved
-            } else {
-                self.ceiling
-            },
-        ]
+        let limit = (self.ceiling != MAX_UTILIZATION).then_some(self.ceiling);
+        [reserved, limit.unwrap_or(reserved), self.sustained]
+    }
+
+    /// Like [`Self::can_exceed`], for replicas that can use no more than one has sustained.
+    pub(super) fn has_exceeded(mut self, target: u64, policy: &Policy) -> bool {
+        self.ceiling = self.sustained;
+        self.can_exceed(target, policy)
     }
 
     /// Whether replicas at their limit exceed `target` by more than the tolerance. If not, the policy never scales up.

@@ -5,8 +5,10 @@
 use quorate_autoscale::Policy;
 use serde::{Deserialize, Serialize};
 
-use super::Fit;
+use super::dials::Dials;
+use super::player::Bill;
 use super::verdict::minutes;
+use super::{Fit, headline};
 
 /// Everything that a study has to say, besides the scores of a [comparison](crate::comparison).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -74,6 +76,8 @@ pub enum Topic {
     Interval,
     /// The most CPU that a replica can use.
     CpuLimit,
+    /// The usage of the busiest replica.
+    BusiestPod,
 }
 
 /// The origin of an [`Assumption`].
@@ -149,12 +153,26 @@ pub enum WarningKind {
     ReplayMismatch,
     /// The search left the minimum and the maximum alone, because the number of replicas rests on an assumption.
     FixedBounds,
-    /// Only version 0.3.0 reports this.
+    /// A saving needs a usage that no replica in the recording has sustained.
     Untested,
     /// A saving assumes that memory does not grow with the load.
     ConstantMemory,
     /// The load may be CPU usage, but was replayed as requests.
     UnknownUnit,
+    /// The recording has no data on single replicas, so the advice assumes that they share the load evenly.
+    EvenLoadAssumed,
+    /// A proposal assumes that more replicas relieve the busiest one.
+    UnevenLoad,
+    /// The replay was not compared with recorded replicas.
+    UncheckedReplay,
+    /// The usage stops at a level that the manifest does not declare.
+    CpuCeiling,
+    /// A larger saving is possible at a usage that no replica has sustained.
+    Possibility,
+    /// Replicas were throttled.
+    Throttled,
+    /// The autoscaler is a copy, and the change belongs in its source.
+    CopiedAutoscaler,
 }
 
 /// A policy that gets no score, because the replay lacks one of its metrics.
@@ -202,6 +220,13 @@ pub struct Advice {
     /// Whether the advice is to keep today's settings.
     #[serde(default)]
     pub is_kept: bool,
+    /// The busiest replica's usual usage as a multiple of the mean, if the recording has it.
+    pub busiest_ratio: Option<f64>,
+    /// Settings that save more than `cheapest` in the replay, at a usage that no replica has sustained.
+    pub possibility: Option<Point>,
+    /// The [warnings](Findings::warnings) that belong beside the diff.
+    #[serde(default)]
+    pub caveats: Vec<String>,
 }
 
 impl Advice {
@@ -209,7 +234,8 @@ impl Advice {
     pub fn method(&self) -> String {
         let [budget, most] = [self.budget_min_per_day, self.expected_min_per_day].map(minutes);
         format!(
-            "A saving may add {budget} of overload a day to the replay. On later load, expect 0 to {most} a day."
+            "A saving may add {budget} of overload a day to the replay. On later load, expect 0 to {most} a day, unless \
+             it is untested."
         )
     }
 
@@ -252,6 +278,9 @@ pub struct Proposal {
     /// The changes in brief, such as `CPU target 50% → 58%`.
     #[serde(default)]
     pub summary: String,
+    /// Whether this is a small step to a usage that no replica has sustained. No range is promised for it.
+    #[serde(default)]
+    pub is_untested: bool,
     /// The values to change.
     pub changes: Vec<Change>,
     /// The same as `whole`.
@@ -332,6 +361,14 @@ impl std::fmt::Display for Change {
 }
 
 impl Point {
+    pub(super) fn new(dials: &Dials, values: &[u64], bill: Bill) -> Self {
+        Self {
+            changes: dials.changes(values),
+            summary: headline::summary(dials, values),
+            outcome: bill.outcome(),
+        }
+    }
+
     /// Returns the changed settings as a short list, or `unchanged`.
     pub fn settings(&self) -> String {
         if self.changes.is_empty() {

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use quorate_manifests::edit::Role;
 
 use super::dials::Dials;
+use super::selection::Candidate;
 use super::verdict::{minutes, percent_less};
 use super::{Advice, Outcome};
 
@@ -57,8 +58,14 @@ pub(super) fn summary(dials: &Dials, values: &[u64]) -> String {
         .join(", ")
 }
 
-pub(super) fn saving(new: Outcome, advice: &Advice) -> String {
+pub(super) fn saving(candidate: &Candidate, advice: &Advice) -> String {
+    let new = candidate.bill.outcome();
     let percent = percent_less(new.billed_node_hours, advice.today.billed_node_hours);
+    if candidate.is_untested {
+        return format!(
+            "That saves {percent} of its replica-hours, but is untested; run this again in a week."
+        );
+    }
     let most = minutes(advice.expected_min_per_day);
     format!("That saves {percent} of its replica-hours; expect 0 to {most} more overload a day.")
 }

@@ -222,6 +222,17 @@ pub trait Columns {
     ///
     /// Returns a message if the column cannot be read.
     fn read(&mut self, name: &str) -> Result<Vec<Option<u64>>, String>;
+
+    /// Returns whether the times are Unix times, or name their zone.
+    fn has_zone(&self) -> bool {
+        false
+    }
+
+    /// Returns whether this is a sample with no service behind it, so that the replay needs no evidence.
+    #[doc(hidden)]
+    fn is_invented(&self) -> bool {
+        false
+    }
 }
 
 /// The [`Columns`] of a recording that has only its load.
@@ -242,6 +253,10 @@ impl Columns for NoColumns {
 impl<S: Read + Seek> Columns for (&Opened, S, &Choices) {
     fn names(&self) -> &[String] {
         self.0.columns()
+    }
+
+    fn has_zone(&self) -> bool {
+        self.0.form.zone == "UTC"
     }
 
     fn read(&mut self, name: &str) -> Result<Vec<Option<u64>>, String> {

@@ -53,7 +53,7 @@ pub(super) fn resolve(
         .iter()
         .flat_map(|it| mappable(&it.policy))
         .collect();
-    known.sort();
+    quorate_traces::arithmetic::sort_by(&mut known, Ord::cmp);
     known.dedup();
     if let Some(unknown) = given.iter().find(|it| !known.contains(&it.metric)) {
         let name = unknown.metric.clone();

@@ -24,9 +24,11 @@
 //! ```
 
 mod advice;
+mod caveats;
 mod cpu;
 mod dials;
 mod error;
+mod evidence;
 mod findings;
 mod fit;
 mod headline;
@@ -56,11 +58,12 @@ use quorate_manifests::Pod;
 use quorate_traces::{Interpolation, LoadUnit, MAX_PARTS, Refinement, Trace, counts_replicas};
 
 use self::cpu::Levels;
+use self::evidence::Evidence;
 use self::metrics::Resolved;
 use self::player::Player;
 use self::sizing::Sizing;
 use crate::comparison::{Contender, Recording};
-use crate::feed::{Feed, Rows};
+use crate::feed::{Feed, Rows, Skew};
 use crate::model::MAX_NODES;
 use crate::{Model, Source};
 
@@ -78,6 +81,8 @@ pub struct Study {
     overload_budget: Micros,
     sizing: Sizing,
     levels: Levels,
+    evidence: Evidence,
+    is_invented: bool,
     /// The replicas that the peak needs.
     needed: u32,
     /// The subjects that have all their metrics.
@@ -110,30 +115,32 @@ impl Study {
         let own = resolved.iter().find(|it| it.subject.manifest.is_some());
         let first = own.or(resolved.first());
         let pod = first.map(|it| it.subject.pod).unwrap_or_default();
-        let levels = Levels::of(pod, first.and_then(Resolved::cpu_target), inputs)?;
         let sizing = Sizing::of(&recording, columns, own, pod, inputs)?;
-        let free = model(&recording, &sizing, levels, pod, &subjects, inputs)?;
+        let evidence = Evidence::of(trace, columns, pod, sizing.rate_milli)?;
+        let levels = Levels::of(pod, first.and_then(Resolved::cpu_target), &evidence, inputs)?;
+        let peak = evidence.busiest(recording.peak_milli());
+        let free = model(peak, &sizing, levels, pod, &subjects, inputs)?;
         let model = bounded(free, inputs)?;
         let mut findings = Findings::default();
-        findings
-            .assumptions
-            .push(sizing.capacity_assumption.clone());
+        let facts = &mut findings.assumptions;
+        facts.push(sizing.capacity_assumption.clone());
         if resolved.iter().any(Resolved::needs_duration) {
-            findings
-                .assumptions
-                .push(sizing.duration_assumption.clone());
+            facts.push(sizing.duration_assumption.clone());
         }
-        findings.assumptions.extend(levels.assumption(pod, inputs));
+        facts.extend(levels.assumption(pod, inputs));
+        facts.extend(evidence.assumption());
         let mut scored = Vec::new();
         let rows = Rows::of(trace, refinement.gaps);
-        let needed = needed(&recording, &sizing, &model);
+        let needed = needed(peak, &sizing, &model);
+        let skew = evidence
+            .usual_ratio
+            .map(|_| (rows.clone(), evidence.ratios.clone()).into());
         let room = model.bounds.max_nodes().max(Bounds::default().max_nodes());
         let max_nodes = own.map_or(room, |own| own.subject.policy.bounds().max_nodes());
         for mut it in resolved {
             it.subject.limit_to(max_nodes);
-            findings
-                .warnings
-                .extend(warnings::of_policy(&it, &model, levels, needed));
+            let warnings = warnings::of_policy(&it, &model, levels, needed, columns.has_zone());
+            findings.warnings.extend(warnings);
             findings.assumptions.extend(it.assumptions);
             if let Some(unscored) = it.unscored {
                 findings.unscored.push(unscored);
@@ -144,19 +151,16 @@ impl Study {
             let feed = Feed {
                 rows: (has_column || it.subject.policy.reads_clock()).then(|| rows.clone()),
                 formulas: it.formulas,
-                first_fleet: 0,
+                first_fleet: [0, u32::MAX],
+                skew: Skew(skew.clone()),
                 ceiling: levels.ceiling,
                 millicores: cpu::request_for_average_value(&it.subject),
                 request_duration: sizing.request_duration,
             };
             scored.push((it.subject, feed));
         }
-        findings.assumptions.extend(sizing::fleet_assumptions(
-            &model,
-            recording.interval(),
-            pod,
-            inputs,
-        ));
+        let fleet = sizing::fleet_assumptions(&model, recording.interval(), pod, inputs);
+        findings.assumptions.extend(fleet);
         findings.warnings.extend(warnings::of_model(&model, needed));
         let mut study = Self {
             refinement,
@@ -169,6 +173,8 @@ impl Study {
             overload_budget: inputs.overload_budget.unwrap_or(Inputs::OVERLOAD_BUDGET),
             sizing,
             levels,
+            evidence,
+            is_invented: columns.is_invented(),
             needed,
             scored,
             findings,
@@ -194,8 +200,11 @@ impl Study {
             let recorded = metrics::read(columns, &column)?;
             // A smaller start would show overload that never happened. With requests, replicas may have another size.
             if is_cpu && let Some(Some(first)) = recorded.first() {
+                let first = u32::try_from(first / 1_000).unwrap_or(MAX_NODES);
+                // Saturated replicas are stuck at their number, which a larger start would hide.
+                let is_stuck = self.levels.is_cut_off;
                 for (_, feed) in &mut self.scored {
-                    feed.first_fleet = u32::try_from(first / 1_000).unwrap_or(MAX_NODES);
+                    feed.first_fleet = [first, if is_stuck { first } else { u32::MAX }];
                 }
             }
             let (subject, _) = &self.scored[own];
@@ -301,18 +310,18 @@ pub fn own_period(trace: &Trace, policy: &Policy) -> Refinement {
 }
 
 /// The replicas that the peak needs within the service level, regardless of any bounds.
-fn needed(recording: &Recording<'_>, sizing: &Sizing, model: &Model) -> u32 {
+fn needed(peak_milli: u64, sizing: &Sizing, model: &Model) -> u32 {
     let unbounded = Model {
         bounds: Bounds::new(0, MAX_NODES).expect("the bounds are in order"),
         ..*model
     };
-    let load = quorate_traces::arithmetic::product(recording.peak_milli(), model.peak_nodes);
+    let load = quorate_traces::arithmetic::product(peak_milli, model.peak_nodes);
     unbounded.demanded(load, sizing.full_milli)
 }
 
 /// The fleet, whose bounds restrict neither a policy nor the demand.
 fn model(
-    recording: &Recording<'_>,
+    peak_milli: u64,
     sizing: &Sizing,
     levels: Levels,
     pod: Pod,
@@ -333,7 +342,7 @@ fn model(
     model.check()?;
     let bounds = || subjects.iter().map(|subject| subject.policy.bounds());
     let lowest = bounds().map(Bounds::min_nodes).fold(1, u32::min);
-    let least_room = needed(recording, sizing, &model).max(default.bounds.max_nodes());
+    let least_room = needed(peak_milli, sizing, &model).max(default.bounds.max_nodes());
     let highest = bounds().map(Bounds::max_nodes).fold(least_room, u32::max);
     Ok(Model {
         bounds: Bounds::new(lowest, highest.min(MAX_NODES))?,

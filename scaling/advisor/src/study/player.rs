@@ -10,6 +10,8 @@ use crate::comparison::Recording;
 use crate::scaler::FromFn;
 use crate::{Model, Scaler, Tick};
 
+const MAX_PEAK: usize = 20_000;
+
 /// The cost and the overload of a replay.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Bill {
@@ -21,17 +23,34 @@ pub(super) struct Bill {
     flips: u64,
     work: u128,
     /// The work above each of the [`Levels::capacities`].
-    excess: [u128; 2],
+    excess: [u128; 3],
+    /// The time in which the busiest replica used more than any has sustained.
+    untested: Micros,
+    /// The mean utilization that is exceeded for 1% of the time, per mille.
+    pub(super) peak: u64,
 }
 
 impl Bill {
     /// Whether this adds at most `budget` to the overload of `today`, in a recording of length `duration`.
     pub(super) fn is_within(self, budget: Micros, today: Self, duration: Micros) -> bool {
-        // Minutes that are overloaded already must not turn into an outage for free.
-        let work = self.work.saturating_mul(budget.0.into()) / u128::from(duration.0.max(1));
         self.overload.since(today.overload) <= budget
             && self.saturated.since(today.saturated) <= budget
-            && self.excess[1].saturating_sub(today.excess[1]) <= work
+            && self.added_work(1, today, duration) <= budget.0.into()
+    }
+
+    /// Whether this would keep the budget even if no replica could use more than one has sustained.
+    pub(super) fn is_supported(self, budget: Micros, today: Self, duration: Micros) -> bool {
+        self.untested.since(today.untested) <= budget
+            && self.added_work(2, today, duration) <= budget.0.into()
+    }
+
+    /// The added work above a capacity, in microseconds of the mean load. Without this measure, minutes that are
+    /// overloaded already could turn into an outage for free.
+    fn added_work(self, capacity: usize, today: Self, duration: Micros) -> u128 {
+        let added = self.excess[capacity].saturating_sub(today.excess[capacity]);
+        added
+            .saturating_mul(duration.0.into())
+            .div_ceil(self.work.max(1))
     }
 
     /// Overload counts 81% and 300% alike. This keeps a search from trading mild minutes for an outage.
@@ -101,28 +120,50 @@ impl Player<'_> {
             .capacities()
             .map(|level| scaled(self.recording.full_milli(), level.into(), 1_000));
         let mut bill = Bill::default();
+        let mut ticks_by_level = vec![0_u64; MAX_PEAK + 1];
         for count in self.recording.counts() {
-            let ready = replay.ready_at_start();
+            let (ready, load) = (replay.ready_at_start(), replay.skewed(count));
             let mut meter = FromFn(|tick: &Tick| {
                 let ready = ready.unwrap_or(tick.ready);
                 let excess =
-                    capacities.map(|capacity| tick.load.saturating_sub(product(capacity, ready)));
-                bill.work += u128::from(tick.load);
+                    capacities.map(|capacity| load.saturating_sub(product(capacity, ready)));
+                bill.work += u128::from(load);
                 bill.excess[0] += u128::from(excess[0]);
                 if excess[1] > 0 {
                     bill.excess[1] += u128::from(excess[1]);
                     bill.saturated = bill.saturated + tick.interval;
                 }
+                if excess[2] > 0 {
+                    bill.excess[2] += u128::from(excess[2]);
+                    bill.untested = bill.untested + tick.interval;
+                }
+                let level = scaled(tick.load, 1_000, product(tick.node_capacity, ready.max(1)));
+                ticks_by_level[usize::try_from(level).map_or(MAX_PEAK, |it| it.min(MAX_PEAK))] += 1;
                 bill.largest_fleet = bill.largest_fleet.max(tick.nodes);
                 observer(tick);
                 scaler.decide(tick)
             });
             replay.step(count, &mut meter);
         }
+        bill.peak = percentile(&ticks_by_level, 99).into();
         let score = replay.score();
         bill.node_seconds = narrow(score.billed_time / 1_000_000);
         bill.overload = score.under_provisioned;
         bill.flips = score.flips;
         bill
     }
+}
+
+/// The first index at which `counts` add up to `percent` of their total.
+pub(super) fn percentile(counts: &[u64], percent: u64) -> u32 {
+    let total: u64 = counts.iter().sum();
+    let mut below = 0;
+    let reaches = |&(_, &count): &(u32, &u64)| {
+        below += count;
+        below * 100 >= total * percent
+    };
+    (0..)
+        .zip(counts)
+        .find(reaches)
+        .map_or(0, |(index, _)| index)
 }

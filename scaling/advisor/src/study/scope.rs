@@ -78,14 +78,30 @@ impl Scope<'_> {
         own.min_nodes() >= given.min_nodes() && own.max_nodes() <= given.max_nodes()
     }
 
-    /// Whether a changed policy can scale up, and has not raised its CPU target above 7/8 of the overload level.
+    /// Whether the replay was compared with the replicas that this autoscaler really had.
+    pub(super) fn is_checked(&self) -> bool {
+        let fit = self.study.findings.fit.as_ref();
+        self.study.is_invented || fit.is_some_and(|it| it.policy == self.subject.name)
+    }
+
+    /// The highest CPU target, in thousandths of a percent.
+    pub(super) fn cpu_target(&self, policy: &Policy) -> Option<u64> {
+        highest_cpu_level(policy, &self.feed.formulas)
+    }
+
+    /// Whether a changed policy can scale up, and has not raised the busiest pod above 7/8 of the overload level.
     /// That is 70% by default, which stays below the level even at the edge of the HPA's tolerance.
     pub(super) fn is_safe(&self, policy: &Policy) -> bool {
         let levels = self.study.levels;
-        let today = highest_cpu_level(&self.subject.policy, &self.feed.formulas);
-        highest_cpu_level(policy, &self.feed.formulas).is_none_or(|target| {
+        // A ceiling hides the demand above it, so the replay cannot vouch for a target near today's.
+        let today = self
+            .cpu_target(&self.subject.policy)
+            .filter(|_| !levels.is_cut_off);
+        self.cpu_target(policy).is_none_or(|target| {
             levels.can_exceed(target, policy)
-                && (Some(target) <= today || target <= u64::from(levels.overload) * 100 * 7 / 8)
+                && (Some(target) <= today
+                    || self.study.evidence.busiest(target)
+                        <= u64::from(levels.overload) * 100 * 7 / 8)
         })
     }
 }

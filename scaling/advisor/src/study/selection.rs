@@ -6,8 +6,9 @@ use std::iter::successors;
 
 use quorate_base::Micros;
 use quorate_manifests::edit::{Role, Unit};
-use quorate_traces::arithmetic::scaled;
+use quorate_traces::arithmetic::{scaled, scaled_up};
 
+use super::Study;
 use super::dials::{Dial, Dials, Edited};
 use super::metrics::MEMORY;
 use super::player::{Bill, Player};
@@ -23,6 +24,9 @@ pub(super) const MAX_PRICE_PERCENT: u64 = 50;
 /// Settings that are overloaded for this share of the time are not recommended, or made cheaper.
 pub(super) const HEAVY_OVERLOAD_PERCENT: u64 = 10;
 
+/// The most that an untested proposal may add to the mean utilization, per mille.
+const UNTESTED_STEP: u64 = 50;
+
 const MAX_STEPS: usize = 16;
 /// The scale-down delay that is tried against recurring bursts.
 const LONG_DELAY: Micros = Micros::from_secs(1_800);
@@ -33,6 +37,8 @@ pub(super) struct Candidate {
     pub(super) values: Vec<u64>,
     pub(super) edited: Edited,
     pub(super) bill: Bill,
+    /// Whether this saves by taking replicas to a usage that none has sustained.
+    pub(super) is_untested: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +92,13 @@ impl<'a> Selection<'a> {
             for minimum in successors(Some(own), |&it| (it > 2).then(|| it - it.div_ceil(3))) {
                 walk(Direction::Cheaper, minimum, None);
             }
+            // If the minimum sets the size of the fleet, a third less can be too much for an untested step.
+            let nearest = scaled_up(own.into(), today.peak + 1, today.peak + UNTESTED_STEP);
+            if let Ok(minimum @ 2..) = u32::try_from(nearest)
+                && minimum < own
+            {
+                walk(Direction::Cheaper, minimum, None);
+            }
         }
         if overload_percent >= 1 {
             for minimum in minimums(player, scope.subject) {
@@ -123,9 +136,12 @@ impl<'a> Selection<'a> {
             duration.0,
             DAY.0,
         ));
-        let dearest = scaled(today.node_seconds, 100 + MAX_PRICE_PERCENT, 100);
+        let dearest = scaled(today.node_seconds, 100 + self.max_price(), 100);
         let goes_on = match (direction, steps.pop().and_then(|it| self.play(player, it))) {
-            (Direction::Cheaper, Some(it)) if it.bill.is_within(budget, today, duration) => {
+            (Direction::Cheaper, Some(mut it)) if it.bill.is_within(budget, today, duration) => {
+                let is_supported =
+                    it.bill.is_supported(budget, today, duration) && self.was_seen_to_scale(&it);
+                it.is_untested = !is_supported && !self.scope.study.is_invented;
                 self.cheaper.push(it);
                 true
             }
@@ -144,17 +160,66 @@ impl<'a> Selection<'a> {
         true
     }
 
-    /// The cheapest settings within the overload budget.
+    /// The most that a trade-off may add to the cost. Replicas at a ceiling drop load, which is worth more to fix.
+    pub(super) const fn max_price(&self) -> u64 {
+        if self.scope.study.levels.is_cut_off {
+            1_000
+        } else {
+            MAX_PRICE_PERCENT
+        }
+    }
+
+    /// The cheapest settings within the overload budget, whatever the evidence.
+    pub(super) fn possible(&self) -> Option<&Candidate> {
+        self.best(&self.cheaper, &|it| self.saves(it, MIN_SAVING_PERCENT))
+    }
+
+    /// The cheapest settings that the recording supports, or else a small step toward the possible ones.
     pub(super) fn cheapest(&self) -> Option<&Candidate> {
-        let most = scaled(self.today.node_seconds, 100 - MIN_SAVING_PERCENT, 100);
-        self.best(&self.cheaper, |it| it.bill.node_seconds < most)
+        self.possible()?;
+        let supported = self.best(&self.cheaper, &|it| {
+            !it.is_untested && self.saves(it, MIN_SAVING_PERCENT)
+        });
+        supported.or_else(|| {
+            self.best(&self.cheaper, &|it| {
+                self.is_small_step(it) && self.saves(it, 1)
+            })
+        })
+    }
+
+    fn saves(&self, candidate: &Candidate, percent: u64) -> bool {
+        candidate.bill.node_seconds < scaled(self.today.node_seconds, 100 - percent, 100)
+    }
+
+    fn cpu_targets(&self, candidate: &Candidate) -> [u64; 2] {
+        [&self.scope.subject.policy, &candidate.edited.policy]
+            .map(|it| self.scope.cpu_target(it).unwrap_or(u64::MAX))
+    }
+
+    /// A target that pods cannot exceed shrinks the fleet at night, and never grows it again.
+    fn was_seen_to_scale(&self, candidate: &Candidate) -> bool {
+        let Study {
+            levels, evidence, ..
+        } = self.scope.study;
+        let [old, new] = self.cpu_targets(candidate);
+        evidence.sustained > 0
+            && (new <= old || levels.has_exceeded(evidence.busiest(new), &candidate.edited.policy))
+    }
+
+    fn is_small_step(&self, candidate: &Candidate) -> bool {
+        let study = self.scope.study;
+        let [old, new] = self.cpu_targets(candidate).map(|it| it / 100);
+        // Pods that struggle already have failed the test. A lower minimum can raise the usage as a target does.
+        !(study.evidence.is_throttled || study.levels.is_cut_off)
+            && new <= old + UNTESTED_STEP
+            && new.min(candidate.bill.peak) <= old.min(self.today.peak) + UNTESTED_STEP
     }
 
     /// The cheapest settings with a tenth of the overload, or else with half, for at most `price_percent` more.
     pub(super) fn safest(&self, price_percent: u64) -> Option<&Candidate> {
         let most = scaled(self.today.node_seconds, 100 + price_percent, 100);
         [10, 2].into_iter().find_map(|divisor| {
-            self.best(&self.safer, |it| {
+            self.best(&self.safer, &|it| {
                 it.bill.node_seconds <= most && self.divides_overload(it, divisor)
             })
         })
@@ -169,7 +234,7 @@ impl<'a> Selection<'a> {
     fn best<'c>(
         &self,
         all: &'c [Candidate],
-        is_wanted: impl Fn(&Candidate) -> bool,
+        is_wanted: &dyn Fn(&Candidate) -> bool,
     ) -> Option<&'c Candidate> {
         let qualified = || all.iter().filter(|it| is_wanted(it));
         let least = qualified().map(|it| it.bill.node_seconds).min()?;
@@ -236,6 +301,7 @@ impl<'a> Selection<'a> {
             values,
             edited,
             bill,
+            is_untested: false,
         })
     }
 }
@@ -246,6 +312,9 @@ fn factors(target: Option<&Dial>, direction: Direction) -> Vec<u64> {
     let today = percent.map_or(ONE, |it| it.value_milli.max(1));
     let step = today.div_ceil(100_000) * 5_000;
     let next = |&value: &u64| match (percent, direction) {
+        // The first step is small enough to go untested.
+        (Some(_), Direction::Cheaper) if value == today => value.checked_add(5_000),
+        (None, Direction::Cheaper) if value == today => Some(value * 21 / 20),
         (Some(_), Direction::Cheaper) => (value / step + 1).checked_mul(step),
         (Some(_), Direction::Safer) => Some(value.saturating_sub(1) / step * step),
         (None, Direction::Cheaper) => Some(value * 11 / 10),

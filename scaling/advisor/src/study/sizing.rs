@@ -50,6 +50,9 @@ impl Sizing {
         if inputs.request_duration == Some(Micros::ZERO) {
             return Err(StudyError::NoDuration);
         }
+        if pod.cpu_request_milli == Some(0) {
+            return Err(StudyError::Cpu("the CPU request must be above zero"));
+        }
         let mut duration = inputs.request_duration.unwrap_or(DEFAULT_REQUEST_DURATION);
         let target = own.and_then(LoadTarget::of);
         let mut follows_target = false;

@@ -6,10 +6,10 @@ use quorate_traces::arithmetic::product;
 use super::advice::Advising;
 use super::dials::{Dial, Dials};
 use super::metrics::MEMORY;
-use super::player::{Bill, Player};
+use super::player::{Bill, Player, percentile};
 use super::search::Search;
 use super::selection::Selection;
-use super::{Findings, Frontier, Point, Study, StudyError, Subject, headline, verdict};
+use super::{Findings, Frontier, Point, Study, StudyError, Subject, verdict};
 use crate::Source;
 use crate::comparison::Progress;
 use crate::feed::Feed;
@@ -161,11 +161,7 @@ impl<'a> Tuning<'a> {
 fn frontier(player: &Player<'_>, subject: &Subject, search: &mut Search) -> Frontier {
     search.try_values(player, search.dials.values());
     let current = player.play(&subject.name, &subject.policy);
-    let point = |(values, bill): (&[u64], Bill)| Point {
-        changes: search.dials.changes(values),
-        summary: headline::summary(&search.dials, values),
-        outcome: bill.outcome(),
-    };
+    let point = |(values, bill)| Point::new(&search.dials, values, bill);
     let trials: Vec<_> = search.trials().collect();
     let axes = trials
         .iter()
@@ -197,28 +193,17 @@ pub(super) fn follows_load(dial: &Dial, feed: &Feed) -> bool {
 ///
 /// A minimum is lowered to no less than two, because the replay knows nothing of failures.
 pub(super) fn minimums(player: &Player<'_>, subject: &Subject) -> Vec<u32> {
-    let ticks = player.recording.length();
     let (model, bounds) = (&player.model, subject.policy.bounds());
     let mut ticks_by_demand = vec![0_u64; model.bounds.max_nodes() as usize + 1];
     for count in player.recording.counts() {
         let load = product(count, model.peak_nodes);
         ticks_by_demand[model.demanded(load, player.recording.full_milli()) as usize] += 1;
     }
-    let quantile = |percent: u64| {
-        let mut below = 0;
-        let reaches = |&(_, &count): &(u32, &u64)| {
-            below += count;
-            below * 100 >= ticks * percent
-        };
-        (0..)
-            .zip(&ticks_by_demand)
-            .find(reaches)
-            .map_or(0, |(demand, _)| demand)
-    };
     let floor = bounds.min_nodes().min(2);
-    let quantiles = [30, 80].map(|percent| quantile(percent).clamp(floor, bounds.max_nodes()));
-    let mut minimums = [[bounds.min_nodes(), floor], quantiles].concat();
-    minimums.sort_unstable();
+    let [low, high] =
+        [30, 80].map(|it| percentile(&ticks_by_demand, it).clamp(floor, bounds.max_nodes()));
+    let own = bounds.min_nodes();
+    let mut minimums = vec![floor, own.min(low), own.clamp(low, high), own.max(high)];
     minimums.dedup();
     minimums
 }

@@ -11,6 +11,7 @@ pub(super) fn of_policy(
     model: &Model,
     levels: Levels,
     needed: u32,
+    has_zone: bool,
 ) -> Vec<Warning> {
     let name = resolved.subject.title();
     let policy = &resolved.subject.policy;
@@ -88,9 +89,9 @@ pub(super) fn of_policy(
         );
         warn(WarningKind::RequestsPerTick, text);
     }
-    if policy.reads_clock() {
+    if policy.reads_clock() && !has_zone {
         let text = format!(
-            "{name} follows a schedule. Times in the recording count as UTC unless they name a zone."
+            "{name} follows a schedule. The times in the recording name no zone, and count as UTC."
         );
         warn(WarningKind::Schedule, text);
     }

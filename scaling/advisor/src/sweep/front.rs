@@ -5,9 +5,8 @@
 ///
 /// The result is sorted by the first axis, then by the second, and so on. It takes O(n log n + n · front) time.
 pub fn pareto_front<const AXES: usize>(points: &[[u64; AXES]]) -> Vec<usize> {
-    let mut order: Vec<usize> = (0..points.len()).collect();
     // A point that dominates another comes before it in this order.
-    order.sort_by_key(|&place| (points[place], place));
+    let order = quorate_traces::arithmetic::order(points.len(), &|a, b| points[a].cmp(&points[b]));
     let mut front: Vec<usize> = Vec::new();
     for place in order {
         let point = &points[place];

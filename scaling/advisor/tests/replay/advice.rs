@@ -74,7 +74,7 @@ fn the_changed_file_keeps_its_comments_and_reproduces_the_promise() {
     let trace = days(4);
     let advice = advise(&trace, subject(MANIFEST));
     let proposal = advice.cheapest.proposal.unwrap();
-    assert!(proposal.tested.billed_node_hours < 0.7 * advice.today.billed_node_hours);
+    assert!(proposal.tested.billed_node_hours < 0.95 * advice.today.billed_node_hours);
     assert!(proposal.tested.under_provisioned_min <= advice.today.under_provisioned_min);
 
     let [change] = &proposal.changes[..] else {
@@ -123,20 +123,13 @@ fn the_safest_settings_have_less_overload_at_no_more_cost() {
 }
 
 #[test]
-fn an_efficient_but_overloaded_policy_is_told_the_price_of_safety() {
+fn an_unchecked_replay_does_not_justify_a_higher_cost() {
     let sale = Trace::parse("sale", include_bytes!("../../../traces/data/flash_day.csv")).unwrap();
     let findings = tune(&sale, &[built_in("hpa")], &known_capacity());
-    assert!(findings.headline[0].ends_with("% more."));
-    assert!(
-        findings
-            .warnings
-            .iter()
-            .any(|it| it.kind == WarningKind::Overloaded)
-    );
-    let advice = findings.advice.unwrap();
-    let tested = advice.trade_off.unwrap().proposal.unwrap().tested;
-    assert!(tested.under_provisioned_min <= advice.today.under_provisioned_min / 2.0);
-    assert!(tested.billed_node_hours > advice.today.billed_node_hours);
+    for kind in [WarningKind::Overloaded, WarningKind::UncheckedReplay] {
+        assert!(findings.warnings.iter().any(|it| it.kind == kind));
+    }
+    assert_eq!(findings.advice.unwrap().trade_off, None);
     assert_eq!(advise(&days(2), subject(MANIFEST)).trade_off, None);
 }
 

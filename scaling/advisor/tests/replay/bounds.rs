@@ -34,7 +34,7 @@ fn checked<'a>(csv: &str, findings: &'a Findings) -> &'a Proposal {
 
 #[test]
 fn a_minimum_is_lowered_no_further_than_the_given_one() {
-    let csv = table("cpu_cores", |_| "0.1".into());
+    let csv = table("cpu_cores", |_| "0.05".into());
     let findings = advise_within(&csv, &manifest("50", 400, [8, 20]), Some(4), None);
     assert_eq!(checked(&csv, &findings).summary, "minimum 8 → 4");
 }
@@ -49,7 +49,7 @@ fn a_proposal_moves_todays_bounds_into_the_given_ones() {
 
 #[test]
 fn a_maximum_is_raised_no_further_than_the_given_one() {
-    let csv = table("cpu_cores", |_| "2".into());
+    let csv = table("cpu_cores,replicas", |_| "2,8".into());
     let findings = advise_within(&csv, &manifest("50", 400, [2, 8]), None, Some(15));
     assert_eq!(checked(&csv, &findings).summary, "maximum 8 → 15");
     assert!(

@@ -112,27 +112,36 @@ fn proposals_can_scale_up_keep_their_budget_and_need_every_change() {
 
 #[test]
 fn the_headline_names_only_what_hurts() {
-    for (cores, bounds, headline) in [
-        (
-            "0.03",
-            [6, 60],
-            "Lower the minimum of shop/web from 6 to 2 replicas. That saves 67%",
-        ),
-        (
-            "2",
-            [2, 11],
-            "Raise the maximum of shop/web from 11 to 20 replicas.",
-        ),
+    for (cells, bounds, headline) in [
+        ("0.03,6", [6, 60], "minimum of shop/web from 6 to 2 "),
+        // The usage rises from 25% to 29%.
+        ("1,20", [20, 60], "minimum of shop/web from 20 to 17 "),
+        ("2,11", [2, 11], "maximum of shop/web from 11 to 20 "),
     ] {
-        let findings = advise(
-            &table("cores", |_| cores.into()),
-            &manifest("50", 200, bounds),
-        );
+        let csv = table("cores,replicas", |_| cells.into());
+        let said = &advise(&csv, &manifest("50", 200, bounds)).headline[0];
         assert!(
-            findings.headline[0].starts_with(headline),
-            "{:?}",
-            findings.headline
+            said.contains(headline) && !said.contains("target"),
+            "{said}"
         );
+    }
+}
+
+#[test]
+fn only_usage_that_was_sustained_without_throttling_supports_a_target() {
+    for (rows, throttled, expected) in [(3, 0, "to 60%"), (2, 0, "to 35%"), (3, 40, "Keep")] {
+        let csv = table(
+            "cores,replicas,ready,busiest_cores,throttled_percent",
+            |row| {
+                if row < rows {
+                    format!("2,33,14,0.143,{throttled}")
+                } else {
+                    "2,33,33,0.061,0".into()
+                }
+            },
+        );
+        let said = &advise(&csv, &manifest("30", 200, [2, 60])).headline[0];
+        assert!(said.contains(expected), "{said}");
     }
 }
 
@@ -140,12 +149,14 @@ fn the_headline_names_only_what_hurts() {
 fn the_budget_decides_how_far_a_burst_holds_the_target_down() {
     let csv = table("cores", |row| if row == 135 { "3.4" } else { "2" }.into());
     let text = manifest("25", 400, [2, 90]);
-    for (seconds, target, range) in [(60, "to 45%", "0 to 5 min"), (600, "to 70%", "0 to 23 min")] {
+    for (seconds, target, range) in [(60, "→ 45%", "0 to 5 min"), (600, "→ 70%", "0 to 23 min")]
+    {
         let mut inputs = Inputs::default();
         inputs.overload_budget = Some(Micros::from_secs(seconds));
         let (trace, study) = open(&csv, &Choices::default(), &text, &inputs).unwrap();
         let tuning = Tuning::new(&study, &trace, Some("web")).unwrap();
-        let said = &tuning.advice_only().finish().headline[0];
+        let advice = tuning.advice_only().finish().advice.unwrap();
+        let said = advice.method() + &advice.possibility.unwrap().summary;
         assert!(said.contains(target) && said.contains(range), "{said}");
     }
 }
@@ -156,7 +167,7 @@ fn what_no_affordable_change_can_fix_gets_a_reason() {
     let owner = "shop, ownerReferences: [{kind: ScaledObject, name: web, controller: true}]";
     let inactive = "status: {conditions: [{type: ScalingActive, status: 'False'}]}";
     for (text, burst, reason) in [
-        (manifest("70", 4_000, [2, 200]), "9", "often overloaded"),
+        (manifest("70", 4_000, [2, 200]), "9", "unchecked"),
         (text.replace("shop", owner), "1", "ScaledObject web owns it"),
         (text + inactive, "1", "ScalingActive=False"),
     ] {

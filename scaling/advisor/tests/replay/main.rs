@@ -14,6 +14,7 @@ mod pods;
 #[cfg(feature = "traces")]
 mod published;
 #[cfg(feature = "traces")]
+mod rounds;
 mod seasons;
 mod study;
 mod timing;

@@ -258,10 +258,23 @@ fn an_excerpt_follows_owners_and_workload_references() {
 }
 
 #[test]
+fn flaggers_copy_is_judged_and_its_source_is_named() {
+    let source = manifest("30", 400, [2, 90]);
+    let owner = "shop, ownerReferences: [{kind: Canary, name: web, controller: true}]";
+    let copy = source.replace("web", "web-primary").replace("shop", owner);
+    let excerpts = quorate_manifests::excerpts(&format!("{source}---\n{copy}")).unwrap();
+    assert!(excerpts[0].obstacle.is_some() && excerpts[1].obstacle.is_none());
+    let advice = advise(&table("cores", |_| "2".into()), &copy)
+        .advice
+        .unwrap();
+    assert!(advice.reason.is_none() && advice.caveats.concat().contains("Change web,"));
+}
+
+#[test]
 fn recorded_memory_limits_a_saving_or_decides_the_size() {
     let memory = "metrics: [{type: Resource, resource: {name: memory, \
         target: {type: Utilization, averageUtilization: 70}}},";
-    for (base, expected) in [(200, "from 30% to 55%"), (500, "memory decides")] {
+    for (base, expected) in [(200, "30% → 55%"), (500, "memory decides")] {
         let recorded = format!(
             "{{name: web, annotations: {{quorate/memory-base-bytes: {base}, quorate/memory-bytes-per-core: 5000}}}}"
         );
@@ -269,7 +282,8 @@ fn recorded_memory_limits_a_saving_or_decides_the_size() {
             .replace("{name: web}", &recorded)
             .replace("cpu: 200m", "cpu: 200m, memory: 1000")
             .replace("metrics: [", memory);
-        let said = &advise(&table("cores", |_| "2".into()), &text).headline[0];
+        let findings = advise(&table("cores", |_| "2".into()), &text);
+        let said = findings.headline.concat() + &findings.advice.unwrap().caveats.concat();
         assert!(said.contains(expected), "{said}");
     }
 }

@@ -93,7 +93,7 @@ impl Series<'_> {
                 Err(fault) => content.bad(self.error(fault))?,
             }
         }
-        points.sort_by_key(|&((_, time), _)| time);
+        crate::arithmetic::sort_by(&mut points, |((_, a), _), ((_, b), _)| a.cmp(b));
         for (time, milli) in points {
             if content.is_full() {
                 let limit = choices.limits.rows;
@@ -162,7 +162,7 @@ fn labels(value: Option<&Value>) -> Labels {
 
 /// `requests{job="web"}`, or the labels alone, which are put in order.
 fn named(name: &str, labels: &mut Labels) -> String {
-    labels.sort();
+    crate::arithmetic::sort_by(labels, Ord::cmp);
     let pairs: Vec<String> = labels
         .iter()
         .map(|(name, value)| format!("{name}={value:?}"))

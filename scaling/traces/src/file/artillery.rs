@@ -25,10 +25,11 @@ pub(super) fn read(report: &Value, choices: &Choices) -> Option<Result<Found, Op
     let has = |name: &&str| periods.iter().any(|period| count(period, name).is_some());
     let load = COUNTERS.into_iter().chain([VERSION_1]).find(has)?;
     // Version 2 writes the start of a period in milliseconds, as a number or as a string.
-    periods.sort_by_key(|period| {
+    let start = |period: &Value| {
         let start = &period["period"];
         start.as_u64().or_else(|| start.as_str()?.parse().ok())
-    });
+    };
+    crate::arithmetic::sort_by(&mut periods, |a, b| start(a).cmp(&start(b)));
     let mut objects = Objects::default();
     for period in periods {
         let mut row: Map<String, Value> = period.as_object()?.clone();
