@@ -76,46 +76,49 @@ function split(rows) {
 
 const saving = (before, after) => 100 - (100 * after.billed_node_hours) / before.billed_node_hours;
 
-/** Advises one HPA, and replays each proposal on the later week. Logs the details to standard error. */
+/** Advises one HPA, and replays the step and the possible settings on the later week. Logs the details. */
 function trial(trace, [recording, later], hpa) {
   const replay = (file) => JSON.parse(quorate("scale", later, "--policy", file, "--json")).policies[0];
   const today = write("hpa.yaml", manifest(hpa));
-  const folder = mkdtempSync(join(scratch, "proposals-"));
-  const outputs = ["cheapest", "safest", "trade-off"].flatMap((kind) => [`--write-${kind}`, join(folder, kind)]);
+  const proposal = join(mkdtempSync(join(scratch, "proposal-")), "cheapest");
   // With `--json`, the command would also search for a frontier, which takes several times as long.
-  const printed = quorate("advise", recording, "--policy", today, ...outputs);
+  const printed = quorate("advise", recording, "--policy", today, "--write-cheapest", proposal);
   const range = Number(/expect 0 to ([\d.]+) min/.exec(printed)[1]);
   const before = replay(today);
-  const judge = (kind) => {
-    if (!existsSync(join(folder, kind))) return undefined;
-    const after = replay(join(folder, kind));
+  const judge = (file) => {
+    const after = replay(file);
     const added = (after.under_provisioned_min - before.under_provisioned_min) / 7;
-    const isHalved = after.under_provisioned_min <= before.under_provisioned_min / 2;
-    return { saved: saving(before, after), added, isInRange: added <= range, isHalved };
+    return { saved: saving(before, after), added, isInRange: added <= range };
   };
-  const [headline] = printed.split("\n\n");
-  const result = { trace, hpa, headline, cheapest: judge("cheapest"), relief: judge("safest") ?? judge("trade-off") };
+  const changes = /could be saved in the end \((.*)\)/.exec(printed)?.[1] ?? "";
+  const target = /target \d+% → (\d+)/.exec(changes)?.[1] ?? hpa.target;
+  const min = /minimum \d+ → (\d+)/.exec(changes)?.[1] ?? hpa.min;
+  const step = existsSync(proposal) ? judge(proposal) : undefined;
+  const possible = changes ? judge(write("possible.yaml", manifest({ ...hpa, target, min }))) : step;
+  const result = { trace, hpa, headline: printed.split("\n\n")[0], step, possible };
   console.error(JSON.stringify(result));
   return result;
 }
 
 function printRow(name, trials) {
-  const modest = trials.filter((it) => it.hpa.target <= 60);
-  const mean = modest.reduce((sum, it) => sum + (it.cheapest?.saved ?? 0), 0) / modest.length;
-  const savings = trials.flatMap((it) => it.cheapest ?? []);
-  const reliefs = trials.flatMap((it) => it.relief ?? []);
+  const spread = (kind) => {
+    const all = trials.filter((it) => it.hpa.target <= 60).map((it) => it[kind]?.saved ?? 0);
+    const mean = all.reduce((sum, it) => sum + it) / all.length;
+    return `${mean.toFixed(1)}% (${Math.round(Math.min(...all))} to ${Math.round(Math.max(...all))})`;
+  };
+  const savings = [...new Set(trials.flatMap((it) => [it.step, it.possible]))].filter(Boolean);
   const cells = [
     name,
     trials.length / HPAS.length,
-    `${mean.toFixed(1)}%`,
+    spread("step"),
+    spread("possible"),
     `${savings.filter((it) => it.isInRange).length} of ${savings.length}`,
     Math.max(0, ...savings.map((it) => it.added)).toFixed(1),
-    `${reliefs.filter((it) => it.isHalved).length} of ${reliefs.length}`,
   ];
   console.log(`| ${cells.join(" | ")} |`);
 }
 
-console.log("| trace | periods | mean saving | savings within their range | most added, min a day | overload halved |");
+console.log("| trace | periods | first step | possible saving | within the range | most added, min a day |");
 console.log("|---|---:|---:|---:|---:|---:|");
 const all = [];
 for (const file of traces) {

@@ -145,8 +145,7 @@ impl<'a> Advising<'a> {
                 headline::relief(it.bill.outcome(), today)
             )
         };
-        // An unchecked replay can show overload that never happened, which must not cost anything.
-        let may_spend = self.scope.is_checked();
+        let may_spend = self.scope.holds_cost().is_none();
         if let Some(candidate) = selection.higher_maximum(player) {
             // Measured against a fleet that cannot grow, other settings would look better than they are.
             advice.cheapest = refusal(
@@ -196,11 +195,10 @@ impl<'a> Advising<'a> {
         } else if !self.scope.is_safe(policy) {
             "its CPU target is too close to its CPU limit. Lower the target, or raise the limit"
                 .to_owned()
-        } else if !self.scope.is_checked()
+        } else if let Some(reason) = self.scope.holds_cost()
             && (is_overloaded || selection.higher_maximum(player).is_some())
         {
-            "the replay shows overload, but it is unchecked, which does not justify a higher cost"
-                .to_owned()
+            reason.to_owned()
         } else if is_overloaded {
             format!(
                 "it is often overloaded ({:.0} min a day), and nothing halves that for {}% more cost",

@@ -11,8 +11,8 @@ use super::{Advice, Warning, WarningKind};
 use crate::Source;
 use crate::feed::Formula;
 
-const UNTESTED: &str = "No pod has used as much CPU as an untested step needs, and one that has a single thread stops \
-    at one core. Undo the step if latency rises, or else run this again in a week.";
+const UNTESTED: &str = "No pod has used as much CPU as an untested step needs. Undo the step if latency rises, or \
+    else run this again in a week.";
 const EVEN: &str =
     "The recording has no data on single pods, so this assumes that they share the load evenly.";
 const UNEVEN: &str =
@@ -50,7 +50,8 @@ impl Advising<'_> {
         if study.levels.is_cut_off {
             let text = format!(
                 "The usage of {} stops at {}% of the CPU request, so its pods seem to be saturated there. Keep the \
-                 CPU target at {}% or less.",
+                 CPU target at {}% or less. The demand above that level is unknown, so the cost can rise further. \
+                 If it is only the load that is capped, give the real CPU limit.",
                 subject.title(),
                 study.levels.ceiling / 10,
                 u64::from(study.levels.overload) * 100 * 7 / 8 / study.evidence.busiest(1_000)

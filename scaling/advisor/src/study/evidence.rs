@@ -27,6 +27,11 @@ pub(super) struct Evidence {
     pub(super) is_throttled: bool,
     /// The level at which that begins, if it depends on the usage.
     pub(super) throttled_at: Option<u64>,
+    /// The level of one core, unless pods were seen to use more.
+    pub(super) one_core: Option<u64>,
+    /// The mean level in each row, and that of the busiest pod. A missing one is 0.
+    means: Vec<u64>,
+    peaks: Vec<u64>,
 }
 
 impl Evidence {
@@ -65,10 +70,15 @@ impl Evidence {
         let usual_ratio = quantile(&ratios, 500).map(|it| it.max(1_000));
         let filled =
             |&it: &u64| usual_ratio.map(|usual| if it == 0 { usual } else { it.max(1_000) });
-        let mut levels = if usual_ratio.is_some() { peaks } else { means };
+        // One pod that exceeds its usual share may be running a job on other threads, which proves nothing.
+        let proven = |(&mean, &peak): (&u64, &u64)| {
+            usual_ratio.map_or(mean, |it| scaled(mean, it, 1_000).min(peak))
+        };
+        let mut levels: Vec<_> = means.iter().zip(&peaks).map(proven).collect();
         let is_cpu =
             usual_ratio.is_some() || trace.unit().is_some_and(|it| it != LoadUnit::Requests);
-        let ceiling = plateau(&levels, request, usual_ratio.is_some()).filter(|_| is_cpu);
+        let ceiling = plateau(&peaks, request, true)
+            .or_else(|| plateau(&means, request, false).filter(|_| is_cpu));
         let mut throttled = Vec::new();
         for (index, level) in levels.iter_mut().enumerate() {
             if cell(&throttling, index) > Some(THROTTLED) {
@@ -87,6 +97,11 @@ impl Evidence {
             ceiling,
             is_throttled,
             throttled_at: quantile(&throttled, 100).filter(|it| is_throttled && is_high(it)),
+            one_core: request
+                .map(|it| 1_000_000 / it)
+                .filter(|core| quantile(&levels, 998) <= Some(core * 21 / 20)),
+            means,
+            peaks,
         })
     }
 
@@ -95,10 +110,21 @@ impl Evidence {
         scaled(mean, self.usual_ratio.unwrap_or(1_000), 1_000)
     }
 
+    /// Whether the overload is mostly that of one pod, which still keeps up. It may have work of its own, such as a
+    /// leader's, that no number of replicas takes away.
+    pub(super) fn is_one_pod_busy(&self, overload: u32, ceiling: u32) -> bool {
+        let above =
+            |levels: &[u64], level: u32| levels.iter().filter(|&&it| it > level.into()).count();
+        self.usual_ratio.is_some()
+            && 2 * above(&self.means, overload) <= above(&self.peaks, overload)
+            && above(&self.peaks, ceiling / 20 * 19) <= self.peaks.len() / 100
+            && self.throttled_at.is_none()
+    }
+
     pub(super) fn assumption(&self) -> Option<Assumption> {
         let tenths = self.usual_ratio?.saturating_add(50) / 100;
         let text = format!(
-            "The busiest pod usually uses {}.{} times the mean. It has sustained {}% of its CPU request.",
+            "The busiest pod usually uses {}.{} times the mean. It has sustained {}% of its request unthrottled.",
             tenths / 10,
             tenths % 10,
             self.sustained / 10
@@ -133,8 +159,8 @@ fn plateau(levels: &[u64], request: Option<u64>, is_of_one_pod: bool) -> Option<
             .map(|pair| 1 + scaled(pair[0].abs_diff(pair[1]), 10_000, pair[0]))
             .collect()
     };
-    // A single thread can be saturated for the whole recording, which leaves nothing to compare with.
-    let is_one_core = request.is_some_and(|it| (980..=1_060).contains(&scaled(top, it, 1_000)));
+    // Load climbs to a ceiling. A short job of a fixed size jumps to its level.
+    let is_approached = changes(top / 5 * 4, top - top / 16).len() >= 10;
     let is_cut_off = |width: u64| {
         let next = *levels
             .iter()
@@ -147,14 +173,18 @@ fn plateau(levels: &[u64], request: Option<u64>, is_of_one_pod: bool) -> Option<
         );
         // A steady load also piles up, but it is no quieter there than elsewhere.
         let is_quiet = quantile(&at_top, 500).map(|it| it * 3) < quantile(&changes(0, next), 500);
+        // Hours at one core are a single thread, even if the measurements are noisy.
+        let millicores = scaled(top - width / 2, request.unwrap_or(0), 1_000);
+        let is_long = at_top.len() > levels.len() / 4;
+        let is_one_core = is_long && (975..=1_050).contains(&millicores);
         at_top.len() > 4 * below.len() + 8
-            && (is_quiet || is_one_core && at_top.len() > levels.len() / 10 * 9)
+            && (is_quiet && (is_long || is_approached) || is_one_core)
     };
     // A pod that is saturated for seconds at a time has no flat rows, but its peaks vary far less than its noise.
     let spread = scaled((top - quantile(levels, 985)?).max(1), 10_000, top);
     let is_clipped = is_of_one_pod
         && levels.len() >= 1_000
         && Some(3 * spread) < quantile(&changes(top / 10 * 8, top), 500);
-    let widths = [top / 400, top / 100, top / 25];
-    (is_clipped || widths.into_iter().any(is_cut_off)).then_some(top)
+    let widths = [top / 400, top / 100, top / 25, top / 12];
+    (is_clipped && is_approached || widths.into_iter().any(is_cut_off)).then_some(top)
 }

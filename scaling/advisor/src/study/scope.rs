@@ -84,6 +84,20 @@ impl Scope<'_> {
         self.study.is_invented || fit.is_some_and(|it| it.policy == self.subject.name)
     }
 
+    /// The reason why the replayed overload does not justify a higher cost.
+    pub(super) fn holds_cost(&self) -> Option<&'static str> {
+        let Study {
+            levels, evidence, ..
+        } = self.study;
+        if !self.is_checked() {
+            return Some(
+                "the replay shows overload, but it is unchecked, which does not justify a higher cost",
+            );
+        }
+        evidence.is_one_pod_busy(levels.overload, levels.ceiling)
+            .then_some("at most its busiest pod was overloaded, and more replicas may not help it; balance the load")
+    }
+
     /// The highest CPU target, in thousandths of a percent.
     pub(super) fn cpu_target(&self, policy: &Policy) -> Option<u64> {
         highest_cpu_level(policy, &self.feed.formulas)

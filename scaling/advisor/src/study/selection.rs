@@ -72,7 +72,8 @@ impl<'a> Selection<'a> {
         let holds_bounds = scope.holds_bounds(&dials).is_some();
         let mut walks = Vec::new();
         let mut walk = |direction, minimum: u32, delay_milli| {
-            if holds_bounds && minimum != own {
+            // The minimum may be all that keeps saturated replicas from shrinking further.
+            if holds_bounds && minimum != own || scope.study.levels.is_cut_off && minimum < own {
                 return;
             }
             let minimum_milli = (minimum != own).then_some(u64::from(minimum) * 1_000);
@@ -209,8 +210,11 @@ impl<'a> Selection<'a> {
     fn is_small_step(&self, candidate: &Candidate) -> bool {
         let study = self.scope.study;
         let [old, new] = self.cpu_targets(candidate).map(|it| it / 100);
+        // A single thread could never trigger a scale-up at such a target, so this one step would be an outage.
+        let needs_threads = |core| old * 11 / 10 < core && core <= new * 11 / 10;
         // Pods that struggle already have failed the test. A lower minimum can raise the usage as a target does.
         !(study.evidence.is_throttled || study.levels.is_cut_off)
+            && !study.evidence.one_core.is_some_and(needs_threads)
             && new <= old + UNTESTED_STEP
             && new.min(candidate.bill.peak) <= old.min(self.today.peak) + UNTESTED_STEP
     }

@@ -129,19 +129,30 @@ fn the_headline_names_only_what_hurts() {
 
 #[test]
 fn only_usage_that_was_sustained_without_throttling_supports_a_target() {
-    for (rows, throttled, expected) in [(3, 0, "to 60%"), (2, 0, "to 35%"), (3, 40, "Keep")] {
+    for (rows, cells, expected) in [
+        (3, "14,0.143,0", "to 60%"),
+        (2, "14,0.143,0", "to 35%"),
+        (3, "14,0.143,40", "Keep"),
+        // A job in one pod is neither evidence, nor a reason to pay for more pods.
+        (8, "33,0.12,0", "to 35%"),
+        (144, "33,0.18,0", "its busiest pod"),
+    ] {
+        let cells = |row| format!("2,33,{}", if row < rows { cells } else { "33,0.061,0" });
         let csv = table(
             "cores,replicas,ready,busiest_cores,throttled_percent",
-            |row| {
-                if row < rows {
-                    format!("2,33,14,0.143,{throttled}")
-                } else {
-                    "2,33,33,0.061,0".into()
-                }
-            },
+            cells,
         );
         let said = &advise(&csv, &manifest("30", 200, [2, 60])).headline[0];
         assert!(said.contains(expected), "{said}");
+    }
+}
+
+#[test]
+fn no_untested_step_needs_a_second_core() {
+    let csv = table("cores", |row| (5 + row / 8).to_string());
+    for (target, expected) in [("40", "to 45%"), ("45", "test them under load")] {
+        let text = manifest(target, 4_000, [2, 60]).replace("200m", "2");
+        assert!(advise(&csv, &text).headline[0].contains(expected));
     }
 }
 

@@ -94,7 +94,7 @@ impl Service {
             day.minutes[1] += f64::from(each * hot > self.ceiling) / 4.0;
             sums = [sums[0] + total, sums[1] + usage(each * hot)];
             if tick % 4 == 3 {
-                let [cores, busiest] = std::mem::take(&mut sums).map(|it| it / 4.0 * 2.0);
+                let [cores, busiest] = std::mem::take(&mut sums).map(|it| it / 4.0);
                 let time = 1_740_960_000 + tick * 15;
                 writeln!(day.csv, "{time},{cores:.3},{size},{ready},{busiest:.3}").unwrap();
             }
@@ -118,7 +118,7 @@ fn supported_advice_keeps_its_range_and_a_harmful_step_is_taken_back() {
                 random.below(1 << 32),
                 service.drained * f64::from(round == 0),
             );
-            let text = manifest(&target.to_string(), 4_000, [2, 500]).replace("200m", "2");
+            let text = manifest(&target.to_string(), 4_000, [2, 500]).replace("200m", "1");
             let findings = advise(&recording.csv, &text);
             let context = format!("seed {seed}, {service:?}: {:?}", findings.headline);
             let advice = findings.advice.unwrap();
