@@ -439,14 +439,27 @@ fn copy_entries(source: &Path, dist: &Path) -> Result<(), Error> {
 fn stage(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
     empty_directory(directory)?;
     copy_directory(&workspace.path("npm/dist"), &directory.join("dist"))?;
-    copy_directory(&workspace.path("docs"), &directory.join("docs"))?;
+    // These keep their paths in the repository, so that the manual's links work in both.
+    for folder in [
+        "docs",
+        "client/examples",
+        "core/examples",
+        "node/examples",
+        "npm/examples",
+    ] {
+        copy_directory(&workspace.path(folder), &directory.join(folder))?;
+    }
+    empty_directory(&directory.join("tags"))?;
+    for file in ["CHANGELOG.md", "tags/openapi.json"] {
+        copy(&workspace.path(file), &directory.join(file))?;
+    }
     copy(
         &workspace.path("npm/package.json"),
         &directory.join("package.json"),
     )?;
     let (source, staged) = (workspace.path("npm/README.md"), directory.join("README.md"));
     let readme = fs::read_to_string(&source).map_err(Error::file(&source))?;
-    fs::write(&staged, readme.replace("](../docs/", "](docs/")).map_err(Error::file(&staged))
+    fs::write(&staged, readme.replace("](../", "](")).map_err(Error::file(&staged))
 }
 
 /// Packs `npm/dist` as it is, and returns the tarball.
