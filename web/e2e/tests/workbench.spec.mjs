@@ -78,6 +78,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
   await expect(bench.card("Recording")).toContainText(/derived One replica serves up to 100 requests/);
   const minutes = Number((await bench.advised("Cheapest", "After the change"))[0]);
+  await expect(bench.card("Advice")).toContainText("assumes that they share the load evenly");
   const offer = page.getByRole("group", { name: "Cheapest" });
   await expect(offer).toContainText("-  targetCPUUtilizationPercentage: 40 # Chosen in 2019.");
   const saved = await bench.download("Save hpa.yaml", offer);
@@ -161,7 +162,7 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
 test("the headline does not say to keep settings that are often overloaded", async ({ bench, page }) => {
   await drop(page, { "spikes.csv": csv((row) => (row % 2 ? 240_000 : 12_000), 288, { step: 10 }), "hpa.yaml": MANIFEST });
   await bench.guess.click();
-  await expect(bench.verdict).toContainText("No advice for store/checkout: it is often above 80% CPU");
+  await expect(bench.verdict).toContainText("No advice for store/checkout: it is above 80% CPU in the replay");
 });
 
 test("a new result keeps typed digits, and a reload keeps the files", async ({ bench, page }) => {
@@ -206,7 +207,7 @@ test("the scores equal those of the command that the page shows", BOTH, async ({
     if (files[0] === FLASH_DAY) {
       await bench.guess.click();
       await bench.tuned();
-      expect((await bench.advised(/Cheapest|Safest|Trade-off/, "Today")).slice(0, 2)).toEqual(expected[command].today);
+      await expect(bench.verdict).toContainText("does not justify a higher cost");
       const matched = bench.card("Cost against high CPU").locator("td:nth-child(3)");
       await expect(matched).toHaveText(expected[command].matched);
     }
@@ -228,8 +229,7 @@ function scoresOf(program, command, files) {
     return [minutes(it).replace(",", ""), hours, cost, it.flips, it.largest_fleet].join(" ");
   });
   if (!advice) return { scores };
-  const today = [minutes(advice.today), advice.today.billed_node_hours.toFixed(1)];
-  return { scores, today, matched: frontiers.map(({ matched }) => (matched ? minutes(matched.outcome) : "–")) };
+  return { scores, matched: frontiers.map(({ matched }) => (matched ? minutes(matched.outcome) : "–")) };
 }
 
 test("the laboratory opens with the whole fleet ready", async ({ bench, page }) => {

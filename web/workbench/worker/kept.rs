@@ -44,6 +44,7 @@ impl Kept {
                 .map(JsCast::unchecked_into)
                 .collect(),
             recording: field("recording").dyn_into().ok().map(|file| Attempt {
+                is_sample: false,
                 file,
                 choices: choices.iter().filter_map(|words| parsed(words)).collect(),
                 bad_rows: if field("skips").is_truthy() {

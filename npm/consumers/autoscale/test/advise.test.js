@@ -37,10 +37,13 @@ test("what is unclear or missing is an error that names it", async () => {
   assert.throws(() => advise(recording("cpu_cores"), "kind: Pod"), { code: "bad-manifest" });
 });
 
-test("the overload budget is an option, and the headline gives the range to expect", async () => {
+test("the overload budget is an option, and a step beyond the evidence is small and says so", async () => {
   await init();
   const options = { cpu_request: "200m", overload_budget_micros: 120e6 };
   const { headline, advice } = advise(recording("cpu_cores"), MANIFEST, options);
   assert.equal(advice.budget_min_per_day, 2);
-  assert.ok(headline[0].includes(`0 to ${advice.expected_min_per_day} min`), headline[0]);
+  assert.match(headline[0], /from 40% to 45%.*untested/);
+  assert.ok(advice.cheapest.proposal.is_untested);
+  assert.equal(advice.possibility.summary, "CPU target 40% → 70%");
+  assert.match(advice.caveats.join(" "), /share the load evenly/);
 });

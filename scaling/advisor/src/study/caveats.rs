@@ -63,7 +63,7 @@ impl Advising<'_> {
         }
         match study.evidence.usual_ratio {
             None if !study.is_invented && self.selection.is_ok() => {
-                warn(WarningKind::EvenLoadAssumed, EVEN)
+                warn(WarningKind::EvenLoadAssumed, EVEN);
             }
             Some(1_250..) if advice.trade_off.is_some() => warn(WarningKind::UnevenLoad, UNEVEN),
             _ => {}

@@ -234,8 +234,8 @@ impl Advice {
     pub fn method(&self) -> String {
         let [budget, most] = [self.budget_min_per_day, self.expected_min_per_day].map(minutes);
         format!(
-            "A saving may add {budget} of overload a day to the replay. On later load, expect 0 to {most} a day, unless \
-             it is untested."
+            "A saving may add {budget} of overload a day to the replay. On later load, expect 0 to {most} a day, \
+             unless it is untested."
         )
     }
 

@@ -91,11 +91,11 @@ impl Scope<'_> {
         } = self.study;
         if !self.is_checked() {
             return Some(
-                "the replay shows overload, but it is unchecked, which does not justify a higher cost",
+                "it is overloaded in the replay, but that is unchecked, and does not justify a higher cost",
             );
         }
         evidence.is_one_pod_busy(levels.overload, levels.ceiling)
-            .then_some("at most its busiest pod was overloaded, and more replicas may not help it; balance the load")
+            .then_some("at most its busiest pod is overloaded, and more replicas may not help it; balance the load")
     }
 
     /// The highest CPU target, in thousandths of a percent.

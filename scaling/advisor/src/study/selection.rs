@@ -213,7 +213,8 @@ impl<'a> Selection<'a> {
         // A single thread could never trigger a scale-up at such a target, so this one step would be an outage.
         let needs_threads = |core| old * 11 / 10 < core && core <= new * 11 / 10;
         // Pods that struggle already have failed the test. A lower minimum can raise the usage as a target does.
-        !(study.evidence.is_throttled || study.levels.is_cut_off)
+        !study.evidence.is_throttled
+            && !study.levels.is_cut_off
             && !study.evidence.one_core.is_some_and(needs_threads)
             && new <= old + UNTESTED_STEP
             && new.min(candidate.bill.peak) <= old.min(self.today.peak) + UNTESTED_STEP
