@@ -173,7 +173,10 @@ mod tests {
         workload.container("agent").cpu_limit = Some(60);
         let app = ("app".into(), series(|x| x - 0.05));
         let agent = ("agent".into(), series(|_| 0.05));
-        assert_eq!(full_at(&workload, &[app, agent].into(), &load), 550);
+        let usage = [app, agent].into();
+        assert_eq!(full_at(&workload, &usage, &load), 550);
+        workload.full_at = Some(400);
+        assert_eq!(full_at(&workload, &usage, &load), 400);
     }
 
     #[test]

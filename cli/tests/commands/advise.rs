@@ -199,3 +199,26 @@ fn without_interpolation_a_manifest_runs_on_whole_rows() {
     let result = json(&["scale", &load, &policy, "--interpolate=none", "--json"]);
     assert_eq!(result["replay"]["interval_s"], 450.0);
 }
+
+#[test]
+fn a_schedule_warns_only_about_times_without_a_zone() {
+    let cron = "  - {type: cron, metadata: {timezone: UTC, start: 0 8 * * *, end: 0 9 * * *, desiredReplicas: '5'}}";
+    let policy = file("cron.yaml", &format!("{SCALED_OBJECT}{cron}"));
+    let local = file("local.csv", "time,rps\n08:00,4\n08:01,5\n");
+    for (load, warns) in [(recording(), false), (local, true)] {
+        let warnings = &json(&["scale", &load, "--policy", &policy, "--json"])["warnings"];
+        assert_eq!(warnings.to_string().contains("as UTC"), warns);
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_proposal_is_written_through_a_symbolic_link() {
+    let target = file("linked.yaml", SCALED_OBJECT);
+    let link = format!("{target}.link");
+    let _ = fs::remove_file(&link);
+    std::os::unix::fs::symlink(&target, &link).unwrap();
+    let write = format!("--write-cheapest={link}");
+    quorate(&["advise", &recording(), "--policy", &target, &write]);
+    assert_ne!(fs::read_to_string(target).unwrap(), SCALED_OBJECT);
+}
