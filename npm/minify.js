@@ -12,7 +12,7 @@ const LOADER = 'const form = "embedded";';
 const CALLED = "[__wbg_get_imports, __wbg_finalize_init]";
 
 // Node prints the source line of an uncaught error, so lines stay short.
-const OPTIONS = { minifyWhitespace: true, minifySyntax: true, lineLimit: 200, charset: "utf8" };
+const OPTIONS = { minifyWhitespace: true, minifySyntax: true, lineLimit: 300, charset: "utf8" };
 
 const dist = new URL("dist/", import.meta.url);
 

@@ -13,7 +13,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{glue, laboratory, page, process, workbench};
+use crate::{comments, glue, laboratory, page, process, workbench};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
@@ -45,13 +45,15 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
     }
     let staged = trunk_directory("TRUNK_STAGING_DIR")?;
     let page = staged.join("index.html");
-    let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
+    let mut html = fs::read_to_string(&page).map_err(Error::file(&page))?;
     if let Some(address) = repository()? {
-        fs::write(&page, with_repository(&html, &address)).map_err(Error::file(&page))?;
+        html = with_repository(&html, &address);
     }
     if profile == Profile::Release {
+        html = comments::remove(&html);
         glue::shrink(workspace, &staged.join("quorate-front_bg.wasm"))?;
     }
+    fs::write(&page, &html).map_err(Error::file(&page))?;
     let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
     if !html.contains(SERVED) && !is_alone {
         return build(workspace, profile, &staged);
