@@ -72,8 +72,10 @@ fn proposals_can_scale_up_keep_their_budget_and_need_every_change() {
                 .map(|(tick, ready)| load[tick / 20].saturating_sub(ready * limit))
                 .sum()
         };
-        let csv = table("millicores", |row| {
-            load[usize::try_from(row).unwrap()].to_string()
+        let recorded = fleet(&load, &today);
+        let csv = table("millicores,replicas", |row| {
+            let row = usize::try_from(row).unwrap();
+            format!("{},{}", load[row], recorded[row * 20 + row.min(1) * 10])
         });
         for (kind, proposal) in advise(&csv, &today).advice.unwrap().proposals() {
             proposals += 1;
@@ -82,10 +84,7 @@ fn proposals_can_scale_up_keep_their_budget_and_need_every_change() {
             let replicas = fleet(&load, changed);
             // A saving may leave one minute's work a day unserved.
             let budget = u64::from(kind == "cheapest") * load.iter().sum::<u64>() * 20 / 1_440;
-            assert!(
-                excess(&replicas) <= excess(&fleet(&load, &today)) + budget,
-                "{context}"
-            );
+            assert!(excess(&replicas) <= excess(&recorded) + budget, "{context}");
             let [old, new] = [&today, changed].map(|text| edit::settings(text, None).unwrap());
             for (old, new) in old.into_iter().zip(new) {
                 if new.role == Role::Target {
