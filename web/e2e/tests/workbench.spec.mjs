@@ -305,6 +305,18 @@ test("doubtful and invalid files are not used until the user decides", async ({ 
   await expect(bench.card("Recording")).toContainText("6,000 requests/s");
 });
 
+test("the summary shows the start-up time that a saved manifest records", async ({ bench, page }) => {
+  const workload = `---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: checkout, namespace: store, annotations: {quorate/start-up-seconds: "45"}}
+spec: {template: {spec: {containers: [{name: app, resources: {requests: {cpu: 500m}}}]}}}
+`;
+  await drop(page, { "week.csv": traffic(), "hpa.yaml": MANIFEST + workload });
+  await bench.settled("week.csv");
+  await expect(bench.card("Recording").locator("summary").first()).toContainText("45 s to start");
+});
+
 test("the result follows the settings, and a link restores them", async ({ bench, page }) => {
   const before = await bench.scores();
   await page.getByRole("slider", { name: "Start-up time" }).hover();

@@ -56,15 +56,16 @@ fn summary(state: State) -> AnyView {
         return "No recording yet".into_any();
     };
     let kind = reading.sample.map_or("", |_| "synthetic, ");
-    let start_up = settings
-        .inputs
-        .start_up
-        .unwrap_or(Model::default().start_up);
+    // A saved manifest can record the start-up time.
+    let start_up = match (settings.inputs.start_up, &*state.scores.read()) {
+        (None, Some(scores)) => scores.sizes.start_up_seconds,
+        (given, _) => given.unwrap_or(Model::default().start_up).as_secs(),
+    };
     let price = crate::text::decimal(settings.price, if settings.price < 0.1 { 3 } else { 2 });
     view! {
         <span><b>{reading.name}</b>" "{kind}{duration_text(reading.duration)}</span>
         <b>{settings.own.clone()}</b>
-        <span><span class="badge warn">"assumed"</span>" "{start_up.as_secs()}" s to start, $"{price}" an hour"</span>
+        <span><span class="badge warn">"assumed"</span>" "{start_up}" s to start, $"{price}" an hour"</span>
     }
     .into_any()
 }
