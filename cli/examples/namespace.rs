@@ -22,6 +22,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         cores: 0.5 + f64::from(index % 7) / 2.0,
         target: 35 + index,
         is_meshed: false,
+        throttled: None,
+        has_replicas: true,
         hot: 1.0,
     };
     let workloads: Vec<_> = (0..50).map(workload).collect();

@@ -22,6 +22,10 @@ pub(crate) struct Workload {
     pub(crate) is_meshed: bool,
     /// The first pod gets this many times the load of another.
     pub(crate) hot: f64,
+    /// The percentage of periods in which the first pod is throttled, if the store has that series.
+    pub(crate) throttled: Option<u32>,
+    /// Whether the store has the number of replicas from kube-state-metrics.
+    pub(crate) has_replicas: bool,
 }
 
 impl Workload {
@@ -131,6 +135,19 @@ container_cpu_usage_seconds_total{{{pod},container="proxy"}} {used} {time}"#
                         "container_cpu_usage_seconds_total{{{labels}}} {seconds:.2} {time}"
                     )?;
                 }
+            }
+            if let Some(percent) = self.throttled {
+                let labels = format!(r#"namespace="shop",pod={:?},container="app""#, pods[0].0);
+                for (metric, share) in [("periods", 100), ("throttled_periods", percent)] {
+                    let count = minute * 6 * share;
+                    writeln!(
+                        out,
+                        "container_cpu_cfs_{metric}_total{{{labels}}} {count} {time}"
+                    )?;
+                }
+            }
+            if !self.has_replicas {
+                continue;
             }
             let (metric, label) = match self.kind {
                 "StatefulSet" => ("status_replicas", "statefulset"),

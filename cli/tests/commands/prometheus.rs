@@ -1,5 +1,6 @@
 //! `quorate advise --prometheus`, against a real server and against mocks that misbehave.
 
+use std::collections::HashMap;
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
@@ -22,6 +23,8 @@ fn workload(name: &str, kind: &'static str, cores: f64, target: u32) -> Workload
         target,
         is_meshed: false,
         hot: 1.0,
+        throttled: None,
+        has_replicas: true,
     }
 }
 
@@ -112,6 +115,31 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
             "{ran:?}"
         );
     }
+}
+
+#[test]
+fn throttling_and_pods_are_recorded_without_kube_state_metrics() {
+    if Command::new("promtool").arg("--version").output().is_err() {
+        return quorate_testing::skip("it needs Prometheus; run `cargo xtask test native`");
+    }
+    let workloads = [Workload {
+        throttled: Some(25),
+        has_replicas: false,
+        ..workload("web", "Deployment", 2.1, 40)
+    }];
+    let directory = folder("prometheus-cadvisor");
+    let server = Prometheus::start(Path::new(&directory), &workloads, 1, END).unwrap();
+    let saved = folder("cadvisor");
+    let ran = advise(&server.url, &workloads, &["--json", "--save", &saved]);
+    assert!(ran.stdout.contains("Pods were throttled"), "{ran:?}");
+
+    let rows = fs::read_to_string(format!("{saved}/shop_web.csv")).unwrap();
+    let header = rows.lines().next().unwrap().split(',');
+    let noon = rows.lines().nth(720).unwrap().split(',');
+    let cells: HashMap<_, _> = header.zip(noon).collect();
+    // The peak is 3.15 cores, at 200m for each pod.
+    assert_eq!(cells["ready"].parse(), Ok(16.0), "{cells:?}");
+    assert_eq!(cells["throttled_percent"].parse(), Ok(25.0), "{cells:?}");
 }
 
 #[test]
