@@ -30,6 +30,7 @@ export class Nodes {
     if (urls.length === 0 || !urls.every((url) => /^https?:\/\/./.test(url))) {
       throw new TagError("invalid", "pass the nodes' addresses, each starting with http:// or https://");
     }
+    checkNames(options, ["accessToken", "timeoutMs", "copies", "contact", "repeatWrites", "fetch"]);
     this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
     this.#options = options;
   }
@@ -42,6 +43,7 @@ export class Nodes {
    * @returns {Promise<any>}
    */
   async post(path, body, options) {
+    checkNames(options, ["timeoutMs", "copies", "signal"]);
     const { timeoutMs = this.#options.timeoutMs ?? 10_000, copies = this.#options.copies, signal } = options ?? {};
     const [text, isWrite, deadline] = [encode(body), path === "/batch", performance.now() + timeoutMs];
     /** @type {Map<string, TagError>} */
@@ -180,4 +182,14 @@ function timedOut(failures, isWrite, timeoutMs) {
   const code = [...(isWrite ? ["unknown_outcome"] : []), "behind"].find((it) => codes.includes(it)) ?? "unavailable";
   const reasons = [...failures].map(([url, error]) => `\n  ${url}: ${error.message}`);
   return new TagError(code, `the request timed out after ${timeoutMs} ms:${reasons.join("")}`);
+}
+
+/**
+ * A misspelled `copies` would silently leave writes on a single disk.
+ * @param {object | undefined} options
+ * @param {string[]} names
+ */
+function checkNames(options, names) {
+  const unknown = Object.keys(options ?? {}).find((name) => !names.includes(name));
+  if (unknown) throw new TagError("invalid", `unknown option "${unknown}"; the options are ${names.join(", ")}`);
 }

@@ -9,6 +9,14 @@ import { cluster } from "../support.js";
 const urls = (nodes) => nodes.map((node) => node.url);
 const LABEL = { addLabels: ["x"] };
 
+test("a misspelled option is refused before anything is sent", async (t) => {
+  const [url, fetch] = ["http://127.0.0.1:1", t.mock.fn()];
+  const refusal = { code: "invalid", message: /unknown option "copy".* copies/ };
+  assert.throws(() => new TagClient(url, { copy: 2, fetch }), refusal);
+  await assert.rejects(new TagClient(url, { fetch }).update("a", LABEL, { copy: 2 }), refusal);
+  assert.equal(fetch.mock.callCount(), 0);
+});
+
 test("values return without rounding, and none is lost silently", async (t) => {
   const [node] = await cluster(t, 1, { TOKEN });
   const client = new TagClient(node.url, { accessToken: TOKEN });
