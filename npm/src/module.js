@@ -54,7 +54,7 @@ export class Module {
    */
   require(what) {
     if (!this.#isLoaded) {
-      throw new QuorateError("not-initialized", `${what}: call \`await init()\` first`);
+      throw new QuorateError("not-initialized", `${what}: call \`await init()\` first; each module has its own`);
     }
   }
 

@@ -105,7 +105,7 @@ impl Server {
                 Error::new(
                     StatusCode::METHOD_NOT_ALLOWED,
                     "no_route",
-                    "this path has no such method; see /openapi.json",
+                    "this path has no such method; the header Allow lists those it has",
                 )
             })
             .layer(axum::middleware::from_fn_with_state(

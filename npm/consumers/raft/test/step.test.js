@@ -122,6 +122,7 @@ test("a refused input has a code and changes nothing", () => {
   for (const config of [undefined, {}, { id: -1 }, twice, { id: 1, heartbeatInterval: 0 }, { id: 1, x: 1 }]) {
     assert.throws(() => new Raft(config), { name: "QuorateError", code: "bad-argument" }, JSON.stringify(config));
   }
+  assert.throws(() => new Raft({ id: 1, electionTimeout: 300 }), /in microseconds/);
 });
 
 test("a command that is sent twice is executed once, also after a snapshot", () => {

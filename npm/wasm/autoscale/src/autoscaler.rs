@@ -56,10 +56,18 @@ impl Autoscaler {
         let mut memory = self.saved.memory.clone();
         let decision = decide(&self.policy, &mut memory, &seen, now);
         let answer = plain(&decision)?;
+        let lines = explanation(&decision);
+        if let seconds @ 1.. = latest_time(&self.saved.memory).since(now).as_secs() {
+            // The decision counts the time left from the latest time, and so understates the wait.
+            let headline = format!(
+                "{decision} The clock has gone back {seconds} s, which prolongs cooldowns and windows. \
+                 Use one clock for all calls, also across restarts."
+            );
+            lines.set(0, headline.into());
+        }
         // A decision that cannot be shown was not made.
         self.saved.memory = memory;
-        self.words
-            .set(answer.unchecked_ref(), &explanation(&decision));
+        self.words.set(answer.unchecked_ref(), &lines);
         Ok(answer)
     }
 
@@ -98,10 +106,9 @@ impl Autoscaler {
         let words = decision.dyn_ref().map(|object| self.words.get(object));
         match words.as_ref().and_then(JsCast::dyn_ref::<Array>) {
             Some(words) => Ok(words.iter().filter_map(|line| line.as_string()).collect()),
-            None => Err(QuorateError::bad_argument(format!(
-                "decision must be an object returned by this autoscaler's `decide`, not {}",
-                argument::shown(decision)
-            ))),
+            None => Err(QuorateError::bad_argument(
+                "decision must be an object returned by this autoscaler's `decide`, and not a copy of it",
+            )),
         }
     }
 
@@ -110,6 +117,12 @@ impl Autoscaler {
     pub fn save(&self) -> String {
         self.saved.write()
     }
+}
+
+/// The time of the last evaluation or reported change, whichever is later.
+fn latest_time(state: &State) -> Micros {
+    let changed = state.last_action().map(|change| change.at);
+    changed.max(state.last_evaluation()).unwrap_or_default()
 }
 
 /// Explains a decision in lines of text.

@@ -7,8 +7,10 @@ use crate::error::{Code, QuorateError};
 impl From<ConfigError> for QuorateError {
     fn from(error: ConfigError) -> Self {
         let code = match error {
-            ConfigError::HeartbeatInterval { .. }
-            | ConfigError::AppendEntries { .. }
+            ConfigError::HeartbeatInterval { .. } => {
+                return Self::bad_argument(format!("{error}; pass times in microseconds"));
+            }
+            ConfigError::AppendEntries { .. }
             | ConfigError::NothingInFlight
             | ConfigError::Lease { .. } => Code::BadArgument,
             ConfigError::BrokenChange { .. }
