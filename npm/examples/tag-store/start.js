@@ -1,4 +1,4 @@
-// Runs the example of docs/guides/tags-on-postgresql.md.
+// Runs the example of docs/guides/tags-on-postgresql.md in a checkout. In an installed package, run main.js.
 // Without DATABASE_URL, it starts a temporary PostgreSQL server.
 
 import { Postgres } from "../../consumers/documents/postgres.js";

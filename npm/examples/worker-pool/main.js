@@ -1,5 +1,6 @@
 // Grows a pool of processes under a burst of jobs, and shrinks it afterwards.
-// Run `cargo xtask pack`, and then `npm install` and `node main.js` in this folder.
+// In an installed package, run this file with `node`. In a checkout, first run `cargo xtask pack`, and then
+// `npm install` in this folder.
 
 import { EventEmitter, once } from "node:events";
 import { Controller, init } from "quorate/autoscale";
