@@ -190,6 +190,7 @@ impl Ledger {
                     || matches!(write.content, Content::Position | Content::Mark)
             } else {
                 copies(id).any(|copy| is_own(copy.change))
+                    || self.records[id].repeated_by.iter().copied().any(is_own)
             };
             Property::OwnUndo.require(is_right, || {
                 format!("change {own} undid {:?}", self.write(id))

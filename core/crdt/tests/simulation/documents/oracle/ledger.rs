@@ -53,6 +53,8 @@ pub(super) struct Record {
     pub(super) removed_by: Vec<ChangeId>,
     /// The other changes that have its dot.
     pub(super) rivals: Vec<ChangeId>,
+    /// The rivals that made this very event again, with the same path, payload and time.
+    pub(super) repeated_by: Vec<ChangeId>,
     /// The copies that a reconciliation kept in its place. An older deletion of one of them wins over it.
     pub(super) replaced_by: Vec<WriteId>,
     /// Its index in [`Ledger::copies`].
@@ -272,11 +274,13 @@ impl Ledger {
             let write = self.write(id);
             write.time == time && write.path.as_ref() == path && write.payload == payload
         };
+        let own = own.filter(|&own| self.changes[own].has(dot));
         if let Some(&id) = self
             .by_dot
             .get(&dot)
             .and_then(|ids| ids.iter().find(is_same))
         {
+            self.records[id].repeated_by.extend(own);
             return Ok(id);
         }
         let unknown = || Violation {
@@ -285,7 +289,6 @@ impl Ledger {
         };
         let write = Write::parse((dot, time, path.to_path(), payload), &mut self.entries)
             .ok_or_else(unknown)?;
-        let own = own.filter(|&own| self.changes[own].has(dot));
         let change = own
             .or_else(|| self.unobserved_author(&write))
             .ok_or_else(unknown)?;
@@ -381,6 +384,7 @@ impl Ledger {
             change,
             removed_by: Vec::new(),
             rivals,
+            repeated_by: Vec::new(),
             replaced_by: Vec::new(),
             original,
             has_lost_tombstone: false,
