@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use crate::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
-use crate::{Delta, Dot, FullState, LiveEvent, News, VersionVector};
+use crate::{Delta, Dot, FullState, LiveEvent, News, Record, VersionVector};
 
 impl Store {
     /// A dot that is live both here and in a message, as different events or characters.
@@ -85,7 +85,16 @@ impl Store {
     /// with this one on which of the `shared` dots are live.
     ///
     /// Under a reused ID it may not, because a tombstone removes characters only from its own text.
-    pub(crate) fn agrees_on(&self, shared: &Spans, news: &News, known: &VersionVector) -> bool {
+    ///
+    /// `unexplained` has the dots that were live in earlier messages, but are dead here without a tombstone. It is
+    /// updated for the next message.
+    pub(crate) fn agrees_on(
+        &self,
+        shared: &Spans,
+        news: &News,
+        known: &VersionVector,
+        unexplained: &mut Spans,
+    ) -> bool {
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
         let (mut own, mut listed, mut removed, mut deletions) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
@@ -97,17 +106,30 @@ impl Store {
         for path in self.texts.candidates(shared) {
             own.extend_from_slice(&spans_of(&self.texts.select(&path, shared)));
         }
-        for record in self.records_beyond(known) {
+        let mut note = |record: &Record| {
             for &dot in record.kills.iter() {
                 removed.push(Span::of(dot));
             }
             deletions.extend(Deletion::of(record));
+        };
+        self.records_beyond(known).for_each(&mut note);
+        match news {
+            // The tombstones below the pruning horizon were not kept in the merge.
+            News::Delta(delta) => delta.records.iter().for_each(note),
+            // Its sender may have pruned the same tombstones.
+            News::Full(_) => *unexplained = Spans::default(),
         }
         let (dead, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
-        let (deletions, mut is_explained) = (Deletion::by_text(deletions), true);
+        let deletions = Deletion::by_text(deletions);
+        for deletion in &deletions {
+            *unexplained = unexplained.minus(&deletion.spans);
+        }
+        let mut lacking = unexplained.minus(&removed).to_vec();
         for event in live {
             listed.push(Span::of(event.dot));
-            is_explained &= event.is_text() || !dead.has(event.dot) || removed.has(event.dot);
+            if !event.is_text() && dead.has(event.dot) && !removed.has(event.dot) {
+                lacking.push(Span::of(event.dot));
+            }
         }
         for fragment in &Fragments::of(live).unwrap_or_default().all {
             listed.extend_from_slice(&fragment.spans);
@@ -115,12 +137,13 @@ impl Store {
             if let Ok(index) = deletions.binary_search_by(|one| one.path.cmp(&fragment.path)) {
                 missing = missing.minus(&deletions[index].spans);
             }
-            is_explained &= missing.is_empty();
+            lacking.extend_from_slice(&missing);
         }
+        *unexplained = Spans::new(&lacking);
         // A pruned tombstone may have removed a listed event, but not one that the message's sender has seen.
         let mut seen = known.clone();
         seen.join(news.context());
-        (is_explained || !seen.covers(&self.floor))
+        (lacking.is_empty() || !seen.covers(&self.floor))
             && shared.minus(&dead).minus(&Spans::new(&listed)).is_empty()
     }
 

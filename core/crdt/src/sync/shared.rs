@@ -125,6 +125,9 @@ pub struct SharedLog {
     cursor: Cursor,
     /// The events in the rows up to the cursor.
     version: VersionVector,
+    /// The events that are live in those rows, and that only a pruned tombstone can have removed here. If the log never
+    /// gets that tombstone, a replica ID was reused, and appending the full state would remove them from the log.
+    unexplained: Spans,
     state: State,
     wants_refresh: bool,
     slack: usize,
@@ -169,6 +172,7 @@ impl SharedLog {
             store: doc.attach_shared_store(),
             cursor: Cursor::default(),
             version: VersionVector::new(),
+            unexplained: Spans::default(),
             state: State::Behind,
             wants_refresh: false,
             peak: 0,
@@ -278,6 +282,8 @@ impl SharedLog {
                 self.advance_purge(doc, is_next);
                 if is_next || !doc.doc.keeps(DocRule::NoRowIsSkipped) {
                     (self.cursor, self.version) = (Cursor { number, stamp }, version);
+                    // The new row has the removals, and this process does not read it.
+                    self.unexplained = Spans::default();
                     self.state = State::Current;
                 }
             }
@@ -385,10 +391,12 @@ impl SharedLog {
         doc.check_tombstones(&update)?;
         doc.join(&update)?;
         if !shared.is_empty()
-            && !doc
-                .doc
-                .store()
-                .agrees_on(&shared, update.news(), &self.version)
+            && !doc.doc.store().agrees_on(
+                &shared,
+                update.news(),
+                &self.version,
+                &mut self.unexplained,
+            )
         {
             return Err(AnswerError::Clash { dot: None }.into());
         }

@@ -57,11 +57,11 @@ impl Process {
     }
 
     /// Takes a client's state, loses the race to append it, and reads the row that won.
-    fn race(mut self, client: &SyncedDoc, winner: &[u8]) -> Result<(), SyncError> {
+    fn race(&mut self, client: &SyncedDoc, winner: &[u8]) -> Result<(), SyncError> {
         merge(&mut self.doc, &client.full_update());
         self.append();
         self.finish(Reply::Retry)?;
-        self.read(Reply::Tail(vec![row(2, winner)]))
+        self.read(Reply::Tail(vec![row(self.log.cursor().number + 1, winner)]))
     }
 }
 
@@ -221,6 +221,50 @@ fn a_dot_that_is_a_character_at_one_server_and_something_else_at_another_is_a_re
             "case {case}"
         );
     }
+}
+
+#[test]
+fn a_later_row_must_have_the_pruned_tombstone_of_an_event_in_an_earlier_row() {
+    let character: [Edit; 2] = [|doc| doc.splice(0, 0, "a"), |doc| doc.splice(0, 1, "")];
+    let value: [Edit; 2] = [|doc| doc.set(1, "a", "1"), |doc| doc.delete(2, "a")];
+    let delete_other: Edit = |doc| doc.delete(2, "b");
+    let mut base = SyncedDoc::new(1);
+    base.set(1, "b", "1");
+    for [write, delete] in [character, value] {
+        for (second, is_pruned, expected) in [
+            (delete, false, Ok(())),
+            (delete, true, Ok(())),
+            (delete_other, false, Err(true)),
+        ] {
+            let [mut client, mut twin] = [2, 2].map(|seed| copy(&base, seed));
+            write(&mut client);
+            delete(&mut client);
+            client.prune_all();
+            let mut rows = [write, second].map(|edit| update(&mut twin, edit));
+            if is_pruned {
+                twin.prune_all();
+                rows[1] = twin.full_update();
+            }
+            let mut process = Process::open(&base);
+            process.race(&client, &rows[0]).unwrap();
+            let outcome = process.race(&client, &rows[1]);
+            assert_eq!(outcome.map_err(|error| error.is_reused_id()), expected);
+        }
+    }
+}
+
+#[test]
+fn an_append_accounts_for_the_pruned_tombstones_in_it() {
+    let mut client = SyncedDoc::new(2);
+    let written = update(&mut client, |doc| doc.set(1, "a", "1"));
+    client.delete(2, "a");
+    client.prune_all();
+    let mut process = Process::open(&SyncedDoc::new(1));
+    process.race(&client, &written).unwrap();
+    process.append();
+    process.finish(Reply::Appended(3)).unwrap();
+    let later = update(&mut client, |doc| doc.set(3, "b", "1"));
+    process.race(&client, &later).unwrap();
 }
 
 #[test]

@@ -117,6 +117,16 @@ fn undo_keeps_the_marker_with_which_another_replica_shows_a_container() {
     one_server(17_359, None).0.unwrap();
 }
 
+#[test]
+fn a_server_that_has_pruned_removes_no_stored_event_under_a_reused_id() {
+    many_servers(3_360, None).0.unwrap();
+}
+
+#[test]
+fn two_sessions_with_one_id_can_make_the_same_event() {
+    many_servers(2_897, None).0.unwrap();
+}
+
 #[cfg(feature = "serde")]
 #[test]
 fn no_seed_loses_an_edit_beside_a_restore_a_sweep_or_a_struct() {
