@@ -96,3 +96,5 @@ for (const [title, kind] of Object.entries(KINDS)) {
     });
   }
 }
+
+test("an edit beside a deleted row that holds typing and a new cell adds no column", () => run(27, KINDS.undo, true));

@@ -51,6 +51,8 @@ export function reviveColumns(rows) {
       .sort((one, other) => one.start - other.start)
       .map(({ cell }) => (isStray(cell) || cell.node === blank ? cell.fitted({ isRevived: true }) : cell));
     const widened = row.withChildren(all);
+    // If an edit stored a deleted row without its stray cell, that cell would then revive a column.
+    if (!row.hasOpeningFence && strays.length > 0) widened.isRevived = true;
     return row.node.type.validContent(widened.node.content) ? widened : row;
   });
 }
