@@ -22,7 +22,8 @@ fn one_seed_in_sixteen_is_a_long_valid_scenario() {
 #[test]
 fn long_runs_are_clean_and_reach_the_rare_situations() {
     let mut coverage = Coverage::default();
-    for seed in 0..scaled(16) {
+    // Few runs reopen a replica. Seed 303 does.
+    for seed in (0..scaled(16)).chain(is_full().then_some(303)) {
         let (outcome, situations) =
             explore(&long_swarm(Model::Inside, seed), Mutant::NONE).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
