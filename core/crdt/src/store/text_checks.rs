@@ -113,11 +113,9 @@ impl Store {
             deletions.extend(Deletion::of(record));
         };
         self.records_beyond(known).for_each(&mut note);
-        match news {
+        if let News::Delta(delta) = news {
             // The tombstones below the pruning horizon were not kept in the merge.
-            News::Delta(delta) => delta.records.iter().for_each(note),
-            // Its sender may have pruned the same tombstones.
-            News::Full(_) => *unexplained = Spans::default(),
+            delta.records.iter().for_each(note);
         }
         let (dead, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
         let deletions = Deletion::by_text(deletions);
@@ -139,12 +137,17 @@ impl Store {
             }
             lacking.extend_from_slice(&missing);
         }
+        let listed = Spans::new(&listed);
         *unexplained = Spans::new(&lacking);
+        if matches!(news, News::Full(_)) {
+            // Its sender may have pruned the same tombstones. It has removed whatever it does not list.
+            *unexplained = unexplained.minus(&unexplained.minus(&listed));
+        }
         // A pruned tombstone may have removed a listed event, but not one that the message's sender has seen.
         let mut seen = known.clone();
         seen.join(news.context());
-        (lacking.is_empty() || !seen.covers(&self.floor))
-            && shared.minus(&dead).minus(&Spans::new(&listed)).is_empty()
+        (unexplained.is_empty() || !seen.covers(&self.floor))
+            && shared.minus(&dead).minus(&listed).is_empty()
     }
 
     /// The size of the texts after merging an update. O(size), because it merges into a copy.

@@ -360,7 +360,10 @@ impl SharedLog {
         rows: &[Row],
         origin: Origin,
     ) -> Result<(), SyncError> {
-        let mut merged = rows.iter().try_for_each(|row| self.merge(doc, row));
+        let is_opening = doc.doc.context().is_empty();
+        let mut merged = rows
+            .iter()
+            .try_for_each(|row| self.merge(doc, row, is_opening));
         self.peak = self.peak.max(doc.doc.store().size().total());
         if self.cursor.number == 0 {
             merged = merged.and(Err(SyncError::MissingRow));
@@ -376,7 +379,7 @@ impl SharedLog {
         Ok(())
     }
 
-    fn merge(&mut self, doc: &mut SyncedDoc, row: &Row) -> Result<(), SyncError> {
+    fn merge(&mut self, doc: &mut SyncedDoc, row: &Row, is_opening: bool) -> Result<(), SyncError> {
         let news = Update::decode(&row.bytes)?.into_news();
         let is_next = self.cursor.number == 0 || row.cursor.number == self.cursor.number + 1;
         if !is_next || matches!(&news, News::Delta(delta) if !self.version.covers(&delta.since)) {
@@ -388,7 +391,10 @@ impl SharedLog {
         // The events that arrived both from a client and in this row.
         let shared = Spans::between(&self.version, &news.context().meet(doc.doc.context()));
         let update = Update::Plain(news);
-        doc.check_tombstones(&update)?;
+        // A refusal makes the process open the document again. Refusing then too would keep it closed for ever.
+        if !is_opening {
+            doc.check_tombstones(&update)?;
+        }
         doc.join(&update)?;
         if !shared.is_empty()
             && !doc.doc.store().agrees_on(

@@ -235,6 +235,7 @@ fn a_later_row_must_have_the_pruned_tombstone_of_an_event_in_an_earlier_row() {
             (delete, false, Ok(())),
             (delete, true, Ok(())),
             (delete_other, false, Err(true)),
+            (delete_other, true, Err(true)),
         ] {
             let [mut client, mut twin] = [2, 2].map(|seed| copy(&base, seed));
             write(&mut client);
@@ -251,6 +252,24 @@ fn a_later_row_must_have_the_pruned_tombstone_of_an_event_in_an_earlier_row() {
             assert_eq!(outcome.map_err(|error| error.is_reused_id()), expected);
         }
     }
+}
+
+#[test]
+fn a_log_opens_although_a_row_removes_an_event_without_a_tombstone() {
+    let [mut one, mut twin] = [1, 1].map(SyncedDoc::new);
+    for (doc, deleted) in [(&mut one, "a"), (&mut twin, "b")] {
+        for key in ["a", "b", "c"] {
+            doc.set(1, key, "1");
+        }
+        doc.delete(2, deleted);
+        doc.prune_all();
+    }
+    let rows = vec![row(1, &one.full_update()), row(2, &twin.full_update())];
+    let refused = Process::open(&one).read(Reply::Tail(rows[1..].to_vec()));
+    assert!(refused.unwrap_err().is_reused_id());
+    let mut process = Process::open(&SyncedDoc::new(2));
+    process.read(Reply::Whole(rows)).unwrap();
+    assert!(process.doc.doc().to_json().text.contains(r#""c":1"#));
 }
 
 #[test]

@@ -120,6 +120,7 @@ fn undo_keeps_the_marker_with_which_another_replica_shows_a_container() {
 #[test]
 fn a_server_that_has_pruned_removes_no_stored_event_under_a_reused_id() {
     many_servers(3_360, None).0.unwrap();
+    many_servers(12_955, None).0.unwrap();
 }
 
 #[test]
@@ -138,6 +139,12 @@ fn no_seed_loses_an_edit_beside_a_restore_a_sweep_or_a_struct() {
 fn a_restore_can_replace_a_list_item_by_an_equal_one() {
     pairs::run(560);
     pairs::run(1_295);
+}
+
+#[cfg(feature = "serde")]
+#[test]
+fn a_restore_that_changes_only_bytes_is_a_change() {
+    [11_705, 12_240, 13_523].into_iter().for_each(pairs::run);
 }
 
 #[cfg(feature = "serde")]

@@ -201,6 +201,9 @@ fn identify(value: &mut Value, item: &Item<'_>) {
         identify_in_map(value, &map);
     } else if let Some(list) = item.as_list() {
         identify_in_list(value, &list);
+    } else if let Some(bytes) = item.as_bytes() {
+        // The JSON text has `null` in place of any bytes.
+        *value = json!(bytes);
     }
 }
 
