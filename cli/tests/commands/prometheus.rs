@@ -1,6 +1,6 @@
 //! `quorate advise --prometheus`, against a real server and against mocks that misbehave.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
@@ -136,7 +136,7 @@ fn throttling_and_pods_are_recorded_without_kube_state_metrics() {
     let rows = fs::read_to_string(format!("{saved}/shop_web.csv")).unwrap();
     let header = rows.lines().next().unwrap().split(',');
     let noon = rows.lines().nth(720).unwrap().split(',');
-    let cells: HashMap<_, _> = header.zip(noon).collect();
+    let cells: BTreeMap<_, _> = header.zip(noon).collect();
     // The peak is 3.15 cores, at 200m for each pod.
     assert_eq!(cells["ready"].parse(), Ok(16.0), "{cells:?}");
     assert_eq!(cells["throttled_percent"].parse(), Ok(25.0), "{cells:?}");
