@@ -57,13 +57,13 @@ const MODULES: [Module; 8] = [
         optimised: &["-O1"],
     },
     // Optimized for size, with the smallest functions inlined. At `s` it is a seventh larger and hardly faster.
-    // A second round of `wasm-opt` saves almost a kilobyte after gzip.
+    // A second round of `wasm-opt` saves almost a kilobyte after gzip, and a third a few hundred bytes.
     Module {
         name: "quorate",
         directory: "crdt",
         compiled: "'z'",
         linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
-        optimised: &["-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
+        optimised: &["-O3", "-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
     Module {
         name: "quorate_autoscale",
