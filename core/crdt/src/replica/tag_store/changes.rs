@@ -48,7 +48,7 @@ impl Changes {
         match change {
             Change::Event(event) => self.note_path(event.path.as_ref()),
             Change::Delta(delta) => self.note_delta(delta),
-            Change::Full(_) | Change::Readmitted { .. } => self.grow(usize::MAX),
+            Change::Full(_) | Change::Readmitted { .. } => self.note_everything(),
             Change::Floor(_) | Change::Entered { .. } | Change::Superseded => {}
         }
     }
@@ -71,8 +71,12 @@ impl Changes {
                 self.grow(key.len() + OVERHEAD);
             }
             // A merge mode can change what any object shows.
-            None => self.grow(usize::MAX),
+            None => self.note_everything(),
         }
+    }
+
+    pub(super) fn note_everything(&mut self) {
+        self.grow(usize::MAX);
     }
 
     pub(super) fn append(&mut self, mut other: Self) {

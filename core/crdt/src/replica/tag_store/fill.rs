@@ -276,8 +276,17 @@ impl Staging {
         let report = match change {
             // As a delta, because the snapshot may have added siblings, or removed what the event removes.
             Change::Event(event) => store.replaying(|store| store.apply(&delta_of(event)))?,
-            Change::Delta(delta) => store.replaying(|store| store.apply(&delta))?,
+            Change::Delta(delta) => {
+                let report = store.replaying(|store| store.apply(&delta))?;
+                // The original shows these events. If the snapshot has removed one, it vanishes when the copy takes
+                // over, and no piece has named its key.
+                for event in delta.live.iter().filter(|it| store.get(it.dot).is_none()) {
+                    self.changes.note_path(event.path.as_ref());
+                }
+                report
+            }
             Change::Full(mut state) => {
+                self.changes.note_everything();
                 let omissions = state.take_omissions();
                 store.apply_state(&state, omissions.as_ref())?
             }

@@ -75,6 +75,9 @@ impl TagStore {
             if let Part::Heartbeat(beat) = part {
                 if peer.receive_heartbeat(&beat, own_session, uptime) {
                     self.fill.take_if(|fill| fill.source == from);
+                    // Before this process, the node may have filled a peer that had reported no data, and lost its
+                    // disk. The two reports together would pass for an empty cluster.
+                    self.peers.values_mut().for_each(Peer::outdate_goal);
                 }
             } else if peer
                 .session()

@@ -65,6 +65,8 @@ pub(super) struct Goal {
     pub(super) version: VersionVector,
     /// Whether the peer is ready and has data. An empty one may once have been started without its peers.
     pub(super) is_ready: bool,
+    /// Whether the peer has reported since the last new connection to any peer.
+    pub(super) is_current: bool,
 }
 
 impl Peer {
@@ -198,7 +200,14 @@ impl Peer {
             self.goal = Some(Goal {
                 version: version.clone(),
                 is_ready,
+                is_current: true,
             });
+        }
+    }
+
+    pub(super) fn outdate_goal(&mut self) {
+        if let Some(goal) = &mut self.goal {
+            goal.is_current = false;
         }
     }
 

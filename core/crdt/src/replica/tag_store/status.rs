@@ -105,6 +105,7 @@ impl TagStore {
             match peer.goal() {
                 Some(goal) if self.store().context().covers(&goal.version) => {
                     has_source |= goal.is_ready;
+                    has_all &= goal.is_current;
                 }
                 // The ready peer that it has caught up with may come from an old backup.
                 Some(_) if peer.silence(self.uptime) < self.config.peer_timeout => return,

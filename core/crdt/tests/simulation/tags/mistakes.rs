@@ -29,6 +29,28 @@ fn two_empty_nodes_wait_for_the_one_with_the_data_until_it_is_removed() {
 }
 
 #[test]
+fn peers_that_were_empty_at_different_times_do_not_pass_for_an_empty_cluster() {
+    let mut cluster = Cluster::new(0, 3);
+    cluster.load(10);
+    cluster.nodes[0].is_down = true;
+    cluster.wipe(1);
+    cluster.wipe(2);
+    cluster.run(2);
+    cluster.nodes[2].is_down = true;
+    cluster.restart(0);
+    cluster.converge();
+    cluster.nodes[1].is_down = true;
+    cluster.wipe(0);
+    cluster.links.clear();
+    cluster.nodes[2].is_down = false;
+    cluster.run(20);
+    assert!(!cluster.nodes[2].store.status().is_ready);
+    cluster.restart(1);
+    cluster.converge();
+    assert_eq!(cluster.nodes[2].store.keyspace().keys().count(), 10);
+}
+
+#[test]
 fn a_new_member_is_filled_and_counted_without_a_restart() {
     let mut cluster = Cluster::new(0, 3);
     cluster.load(500);

@@ -27,6 +27,12 @@ fn no_seed_loses_an_accepted_write_unless_its_only_copy_is_destroyed() {
     sweep(400, world::run);
 }
 
+/// In this seed, a late delta adds an event during a transfer whose snapshot has removed it.
+#[test]
+fn an_event_that_vanishes_at_the_end_of_a_transfer_is_reported_as_a_change() {
+    world::run(4_713);
+}
+
 #[test]
 fn every_public_operation_is_drawn_and_a_fault_strikes_at_every_kind_of_message() {
     let mut expected = operations_of(&[
