@@ -116,6 +116,27 @@ for (const file of [...early, ...later]) {
     for (const doc of docs) assert.equal(votes(doc).value, 102);
   });
 
+  test(`${file} stops sending after one of two deletions of a counter is undone`, async (t) => {
+    const release = await unpack(t, file);
+    const docs = [new Doc(), new Doc(), new Doc(), new release.Doc()];
+    const [adder, early, late, older] = docs;
+    const history = early.keepHistory();
+    const votes = (doc) => doc.map("card").counter("votes");
+    for (const [index, deleter] of [early, late].entries()) {
+      votes(adder).add(10 ** index);
+      send(adder, deleter);
+      deleter.map("card").delete("votes");
+    }
+    votes(adder).add(100);
+    history.undo();
+    for (let round = 0; round < 3; round++) for (const from of docs) for (const to of docs) send(from, to);
+    for (const doc of docs) assert.deepEqual(doc.version(), adder.version());
+    assert.equal(votes(adder).value, 101);
+    const upgraded = new Doc();
+    send(older, upgraded);
+    assert.equal(votes(upgraded).value, 101);
+  });
+
   test(`${file} reads the update since the sender's own version, after pruning`, async (t) => {
     const release = await unpack(t, file);
     const [sender, receiver] = [new Doc(), new release.Doc()];

@@ -141,6 +141,7 @@ impl Doc {
         let (Label::First {
             name,
             is_copy: false,
+            ..
         }
         | Label::Rest {
             name,
@@ -210,6 +211,12 @@ impl Doc {
             let label = Label::from_time(row.at);
             !label.is_legacy() && !label.is_repair()
         });
+        // Release 0.4.0 writes supplements too, and knows no limit on a restored sum.
+        for row in &mut rows {
+            if let Label::First { is_copy: true, .. } = Label::from_time(row.at) {
+                row.at = Label::of_copy(*row).to_time();
+            }
+        }
         let value = total(counter, &rows).unwrap_or(0);
         // Release 0.3.0 writes corrections too. It has to arrive at the same amount, or the two would take turns.
         let mut known = Vec::new();

@@ -139,7 +139,7 @@ impl Doc {
             let revision = self.revision;
             let mut blocked = Vec::new();
             for &notes in &waiting {
-                if !self.restore_events(now, notes, &undo.bystanders, &marked, &superseded)? {
+                if !self.restore_events(now, notes, undo, &marked, &superseded)? {
                     blocked.push(notes);
                 }
             }
@@ -322,13 +322,13 @@ impl Doc {
         &mut self,
         now: Micros,
         notes: &[Note],
-        bystanders: &[Dot],
+        undo: &Undo,
         marked: &[Dot],
         superseded: &[Dot],
     ) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         if is_row(path.as_ref()) {
-            return self.restore_rows(now, notes);
+            return self.restore_rows(now, notes, &undo.notes);
         }
         if !Place::around(path.as_ref()).is_some_and(|place| self.can_show(&place)) {
             return Ok(false);
@@ -345,7 +345,7 @@ impl Doc {
         } else if self
             .store
             .live_under(path)
-            .all(|live| is_stand_in(live) || bystanders.contains(&live.dot))
+            .all(|live| is_stand_in(live) || undo.bystanders.contains(&live.dot))
         {
             let was_undone = notes.iter().any(|note| !note.is_added && note.is_reversal);
             for event in events(notes, false) {

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 use crate::doc::compat::repair::is_repair;
-use crate::doc::containers::counter::label::{Label, is_row};
+use crate::doc::containers::counter::label::{Label, WHOLE, is_row};
 use crate::doc::notes::NONE;
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::paths::register::check_times;
@@ -54,6 +54,7 @@ impl Doc {
                     Label::First {
                         name,
                         is_copy: true,
+                        upto: WHOLE,
                     },
                     0,
                 )?;

@@ -8,6 +8,7 @@ mod anchors;
 mod bare;
 #[cfg(not(target_family = "wasm"))]
 mod cost;
+mod counter_deletions;
 mod counter_histories;
 mod counters;
 mod histories;

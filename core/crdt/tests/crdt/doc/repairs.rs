@@ -266,8 +266,8 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (672_986, 0x6f2c_d0f6_32df_aaa9),
-            (9_514, 0x9c65_a766_26dc_3301)
+            (673_568, 0x1aee_7e62_a6db_de26),
+            (9_515, 0x29fb_90f7_5417_71a7)
         ]
     );
 }

@@ -11,6 +11,8 @@ use crate::{Live, Micros, PathRef};
 
 /// The number of different names of sums.
 pub(in crate::doc) const NAMES: u64 = 1 << 40;
+/// The `upto` of a first addition that stands for every version of its sum.
+pub(in crate::doc) const WHOLE: u16 = u16::MAX;
 /// The number of different session tags.
 const TAGS: u64 = 128;
 
@@ -35,8 +37,9 @@ pub(crate) enum Label {
     Unnamed,
     /// An unnamed sum that undo restored. The number is a hash of the original's dot.
     Restored(u64),
-    /// The first addition to a sum. It never changes.
-    First { name: u64, is_copy: bool },
+    /// The first addition to a sum. It never changes. A copy restores the versions `upto` this one, despite other
+    /// deletions. Releases up to 0.4.0 ignore that limit.
+    First { name: u64, is_copy: bool, upto: u16 },
     /// The total of the `version` additions after the first. `session` is the writer's tag, or `None` in a copy.
     Rest {
         name: u64,
@@ -92,6 +95,7 @@ impl Label {
             (FIRST | FIRST_COPY, _) => Self::First {
                 name,
                 is_copy: kind == FIRST_COPY,
+                upto: WHOLE - version,
             },
             (REST_COPY | REST.., _) => Self::Rest {
                 name,
@@ -125,7 +129,11 @@ impl Label {
         let (kind, name, low) = match self {
             Self::Unnamed => (0, 0, 0),
             Self::Restored(bits) => return Micros(bits),
-            Self::First { name, is_copy } => (FIRST + u8::from(is_copy), name, 0),
+            Self::First {
+                name,
+                is_copy,
+                upto,
+            } => (FIRST + u8::from(is_copy), name, WHOLE - upto),
             Self::Rest {
                 name,
                 version,
@@ -163,6 +171,7 @@ impl Label {
             Self::First { name, .. } => Self::First {
                 name,
                 is_copy: true,
+                upto: WHOLE,
             },
             Self::Rest { name, version, .. } => Self::Rest {
                 name,

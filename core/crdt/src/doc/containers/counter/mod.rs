@@ -10,7 +10,7 @@ mod undo_rows;
 
 use alloc::vec::Vec;
 
-use self::label::{Label, NAMES, session_tag};
+use self::label::{Label, NAMES, WHOLE, session_tag};
 use self::sums::{
     Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums,
 };
@@ -68,6 +68,7 @@ impl Doc {
             let label = Label::First {
                 name,
                 is_copy: true,
+                upto: WHOLE,
             };
             self.keep(counter)?;
             self.write_row(&counter.path, label, amount)?;
@@ -120,6 +121,7 @@ impl Doc {
             Label::First {
                 name,
                 is_copy: false,
+                upto: WHOLE,
             },
             by,
         )
@@ -362,6 +364,7 @@ fn has_begun(store: &Store, event: Live<'_>, name: u64) -> bool {
     let first = Label::First {
         name,
         is_copy: false,
+        upto: WHOLE,
     };
     store
         .live_under(&event.path.to_path())

@@ -3,7 +3,8 @@
 //! A counter is a set of named sums. Only the replica that began a sum adds to it, and each addition makes a new
 //! version. Clearing writes a baseline, and undo writes copies. However many of these there are, a sum counts once: its
 //! newest version, less its newest baseline, and less the versions after that baseline that undo has retracted.
-//! While its first addition is deleted, its newest cutoff acts as a baseline.
+//! While its first addition is deleted, its newest cutoff acts as a baseline. Once undo has restored that addition,
+//! the cutoff removes only the versions that the undo did not restore.
 
 use alloc::vec::Vec;
 
@@ -39,6 +40,8 @@ pub(in crate::doc) struct Sum {
     /// The most that a deletion has seen, and the first addition within that.
     pub(super) cutoff: Option<Versioned>,
     deleted_first: Option<i64>,
+    /// The newest version that no cutoff can remove. `None` while the first addition is deleted.
+    pub(super) restored: Option<u16>,
     /// The total of the retracted additions that still count towards `rest`.
     retracted: i64,
     /// The amount of `rest` up to which `retracted` is complete, and whether a range starts there.
@@ -78,7 +81,64 @@ impl Sum {
         }
     }
 
+    /// Reads the events of one sum, as if they included this baseline.
+    fn read(rows: &[Live<'_>], ranks: &[u128], baseline: Option<Versioned>) -> Self {
+        let mut sum = Self {
+            name: narrow(ranks[0] >> 64),
+            baseline,
+            ..Self::default()
+        };
+        for equal in ranks.chunk_by(|one, next| one >> 32 == next >> 32) {
+            let equal = || equal.iter().map(|&rank| row_of(rows, rank));
+            // Under a reused ID, equal ends of ranges can differ in amount. The order of the events must not decide.
+            let greatest = equal().map(amount_of).max();
+            for row in equal() {
+                let label = Label::from_time(row.at);
+                let amount = greatest.filter(|_| matches!(label, Label::Retraction { .. }));
+                sum.include(label, amount.unwrap_or(amount_of(row)));
+            }
+        }
+        sum.apply_cutoff();
+        sum
+    }
+
+    /// Takes out the additions that one deletion has seen, and that the undo of another has not.
+    fn retract_unrestored(&mut self, rows: &[Live<'_>], ranks: &[u128]) {
+        let (Some(restored), Some(cutoff)) = (self.restored, self.cutoff) else {
+            return;
+        };
+        // The restored version has the amount at which they start. If an undo has removed it, the next one stands in.
+        let mut start = if restored == 0 {
+            Versioned::default()
+        } else {
+            self.rest
+        };
+        for &rank in ranks {
+            let row = row_of(rows, rank);
+            if let Label::Rest { version, .. } = Label::from_time(row.at)
+                && version >= restored
+            {
+                let amount = amount_of(row);
+                start = start.min(Versioned { version, amount });
+            }
+        }
+        if start.version < cutoff.version {
+            // Like the cutoff, a baseline includes the first addition.
+            start.amount = start.amount.wrapping_add(self.deleted_first.unwrap_or(0));
+            let after = |baseline| {
+                Self::read(rows, ranks, Some(baseline))
+                    .value(&Path::root())
+                    .unwrap_or(0)
+            };
+            let deleted = i64::try_from(after(start) - after(cutoff)).unwrap_or(0);
+            self.retracted = self.retracted.wrapping_add(deleted);
+        }
+    }
+
     fn include(&mut self, label: Label, amount: i64) {
+        if let Label::First { upto, .. } = label {
+            self.restored = self.restored.max(Some(upto));
+        }
         match label {
             // Two originals are two additions, even if their names collide.
             Label::Unnamed | Label::First { is_copy: false, .. } => {
@@ -129,7 +189,7 @@ impl Sum {
         }
     }
 
-    /// Treats a deleted sum as a cleared one. A sum that undo has restored counts in full, despite other deletions.
+    /// Treats a deleted sum as a cleared one.
     fn apply_cutoff(&mut self) {
         if self.first.is_none() && self.cutoff.is_some() {
             self.first = Some(self.deleted_first.unwrap_or(0).into());
@@ -194,24 +254,15 @@ pub(in crate::doc) fn sums(rows: &[Live<'_>]) -> Vec<Sum> {
     sort(&mut ranks);
     let mut sums = Vec::new();
     for same in ranks.chunk_by(|one, next| one >> 64 == next >> 64) {
-        let mut sum = Sum {
-            name: narrow(same[0] >> 64),
-            ..Sum::default()
-        };
-        let row_of = |rank: &u128| rows[narrow::<_, usize>(rank & u128::from(u32::MAX))];
-        for equal in same.chunk_by(|one, next| one >> 32 == next >> 32) {
-            // Under a reused ID, equal ends of ranges can differ in amount. The order of the events must not decide.
-            let greatest = equal.iter().map(|rank| amount_of(row_of(rank))).max();
-            for row in equal.iter().map(row_of) {
-                let label = Label::from_time(row.at);
-                let amount = greatest.filter(|_| matches!(label, Label::Retraction { .. }));
-                sum.include(label, amount.unwrap_or(amount_of(row)));
-            }
-        }
-        sum.apply_cutoff();
+        let mut sum = Sum::read(rows, same, None);
+        sum.retract_unrestored(rows, same);
         sums.push(sum);
     }
     sums
+}
+
+fn row_of<'a>(rows: &[Live<'a>], rank: u128) -> Live<'a> {
+    rows[narrow::<_, usize>(rank & u128::from(u32::MAX))]
 }
 
 /// Whether another row knows a later version of a sum than its `own` row does, which a reconciliation can cause. The

@@ -5,10 +5,10 @@
 
 use alloc::vec::Vec;
 
-use super::label::Label;
-use super::sums::{Versioned, amount_of, is_in_counter};
+use super::label::{Label, WHOLE};
+use super::sums::{Sum, Versioned, amount_of, find, is_in_counter, sums};
 use crate::doc::notes::{Note, events};
-use crate::doc::paths::layout::parent;
+use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::{Doc, DocError, Place, Shape};
 use crate::encoding::sorted;
 use crate::numbers::sort;
@@ -154,9 +154,18 @@ impl Doc {
         is_own: bool,
     ) -> Result<(), DocError> {
         let sum = self.sum(counter, name);
-        if is_own && sum.rest == written {
+        // A deletion has taken the version that undo had put back. The redo is a new write on top of its cutoff.
+        let is_cut_off = sum.rest < written
+            && written < replaced
+            && sum
+                .cutoff
+                .is_some_and(|cutoff| cutoff.version == written.version);
+        if is_own && (sum.rest == written || is_cut_off) {
             self.remove_rows(now, counter, &|label| {
-                matches!(label, Label::Rest { .. }) && label.sum() == Some(name)
+                // A restored version stays, because it says where another deletion's cutoff begins to apply.
+                matches!(label, Label::Rest { version, .. }
+                    if version > replaced.version || Some(version) != sum.restored)
+                    && label.sum() == Some(name)
             })?;
             if sum.first.is_some() {
                 let label = Label::Rest {
@@ -194,6 +203,7 @@ impl Doc {
         &mut self,
         now: Micros,
         notes: &[Note],
+        step: &[Note],
     ) -> Result<bool, DocError> {
         let counter = Place {
             path: counter_of(notes),
@@ -202,11 +212,18 @@ impl Doc {
         // A marker stands in for the value of its entry, so it needs only the container around that.
         let outer = Place::around(parent(counter.path.as_ref(), 1));
         let takes_markers = outer.is_some_and(|outer| self.can_show(&outer));
-        let takes_amounts = self.can_show(&counter);
+        // In a counter that someone else has deleted, `retract_rows` has done its half of the undo. Without this half,
+        // the counter would be wrong if it shows again.
+        let takes_amounts = self.can_show(&counter) || !is_deletion(&counter.path, notes, step);
+        let mut all_removed = Vec::new();
+        for removed in events(notes, false) {
+            all_removed.push(removed);
+        }
+        let seen = sums(&all_removed);
         let mut copies = Vec::new();
         let mut is_complete = true;
         let has_added = events(notes, true).next().is_some();
-        for removed in events(notes, false) {
+        for &removed in &all_removed {
             let label = Label::from_time(removed.at);
             let is_retracted = has_added
                 && matches!(label, Label::Rest { name, .. } if versions(notes, true, name).next().is_some());
@@ -220,7 +237,8 @@ impl Doc {
                 copies.push(removed);
             } else if !is_retracted {
                 // Even if another replica has restored it, so that each can take back its own copy of the whole sum.
-                self.write_row(&counter.path, Label::of_copy(removed), amount_of(removed))?;
+                let copy = self.restored_label(&counter.path, removed, &seen);
+                self.write_row(&counter.path, copy, amount_of(removed))?;
             }
         }
         self.copy_rows(&counter.path, &copies)?;
@@ -230,6 +248,41 @@ impl Doc {
         }
         Ok(is_complete)
     }
+
+    /// The label for the copy of a part of a sum. `seen` are the sums that the step removed.
+    fn restored_label(&self, counter: &Path, removed: Live<'_>, seen: &[Sum]) -> Label {
+        match Label::from_time(removed.at) {
+            // No deletion can have seen more of a sum than its owner has.
+            Label::First { name, upto, .. }
+                if upto < WHOLE || removed.dot.replica != self.store.replica() =>
+            {
+                let newest = find(seen, name).rest.version;
+                // The user did not see the additions that such a cutoff had removed.
+                let is_between = |row: &Live<'_>| {
+                    matches!(Label::from_time(row.at), Label::Cutoff { version, .. }
+                        if upto < version && version < newest)
+                };
+                let has_gap = upto < newest && self.group(counter, name).iter().any(is_between);
+                Label::First {
+                    name,
+                    is_copy: true,
+                    upto: if has_gap { upto } else { newest },
+                }
+            }
+            _ => Label::of_copy(removed),
+        }
+    }
+}
+
+/// Whether a step deleted a counter itself, by removing its marker or its register. Undoing a creation does not count.
+fn is_deletion(counter: &Path, rows: &[Note], step: &[Note]) -> bool {
+    let register = register_path(parent(counter.as_ref(), 1));
+    let start = step.partition_point(|note| note.event.path < register);
+    events(rows, false).any(|row| Label::from_time(row.at).is_marker())
+        || step[start..]
+            .iter()
+            .take_while(|note| note.event.path == register)
+            .any(|note| !note.is_added && !note.is_reversal)
 }
 
 fn counter_of(notes: &[Note]) -> Path {
@@ -242,6 +295,7 @@ fn restored_sum(notes: &[Note], added: Live<'_>) -> Option<u64> {
         Label::First {
             name,
             is_copy: true,
+            ..
         } => Some(name),
         Label::Rest {
             name,

@@ -1,0 +1,131 @@
+//! Undo in a counter that another user deletes.
+
+use quorate::crdt::doc::Undo;
+
+use super::{test, *};
+
+const NOW: Micros = Micros(1);
+
+fn card() -> Place {
+    place("card", Shape::Map)
+}
+
+fn votes() -> Place {
+    within(&card(), "votes", Shape::Counter)
+}
+
+fn users() -> [Doc; 3] {
+    [1, 2, 3].map(|node| {
+        let mut doc = doc(node);
+        doc.watch(true);
+        doc
+    })
+}
+
+fn add(doc: &mut Doc, amount: i64) -> Undo {
+    doc.increment(NOW, &votes(), amount).unwrap();
+    doc.changes().1
+}
+
+fn clear(doc: &mut Doc) -> Undo {
+    doc.clear(NOW, &votes()).unwrap();
+    doc.changes().1
+}
+
+fn delete(doc: &mut Doc) -> Undo {
+    doc.remove(NOW, &card(), Key::Name("votes")).unwrap();
+    doc.changes().1
+}
+
+fn undo(doc: &mut Doc, step: &Undo) -> Undo {
+    doc.undo(NOW, step).unwrap();
+    doc.changes().1
+}
+
+/// Returns what the receiver then shows.
+fn send(from: &Doc, to: &mut Doc) -> i128 {
+    to.merge(from).unwrap();
+    to.check_invariants();
+    to.count(&votes())
+}
+
+#[test]
+fn undoing_a_deletion_does_not_restore_what_only_another_deletion_has_seen() {
+    for first in [&[3][..], &[1, 2], &[1, 1, 1]] {
+        let [mut adder, mut early, mut late] = users();
+        for &amount in first {
+            add(&mut adder, amount);
+        }
+        send(&adder, &mut early);
+        add(&mut adder, 10);
+        send(&adder, &mut late);
+        add(&mut adder, 100);
+        let last_addition = add(&mut adder, 1_000);
+        let [early_deletion, late_deletion] = [&mut early, &mut late].map(delete);
+        undo(&mut early, &early_deletion);
+        assert_eq!(send(&early, &mut adder), 1_113);
+        assert_eq!(send(&late, &mut adder), 1_103);
+
+        undo(&mut adder, &last_addition);
+        assert_eq!(send(&adder, &mut early), 103);
+        let second_deletion = delete(&mut early);
+        undo(&mut early, &second_deletion);
+        assert_eq!(send(&early, &mut late), 103);
+        undo(&mut late, &late_deletion);
+        assert_eq!(send(&late, &mut adder), 113);
+    }
+}
+
+#[test]
+fn a_redo_counts_whether_a_deletion_arrives_before_it_or_after_it() {
+    for earlier in [&[][..], &[1], &[1, 2]] {
+        for deletion_is_first in [false, true] {
+            let [mut adder, mut deleter, mut creator] = users();
+            add(&mut deleter, 4);
+            send(&deleter, &mut adder);
+            for &amount in earlier {
+                add(&mut adder, amount);
+            }
+            let addition = add(&mut adder, 10);
+            let redo = undo(&mut adder, &addition);
+            send(&adder, &mut deleter);
+            delete(&mut deleter);
+            if deletion_is_first {
+                send(&deleter, &mut adder);
+            }
+            undo(&mut adder, &redo);
+            send(&deleter, &mut adder);
+            assert!(!adder.exists(&votes()));
+            add(&mut creator, 100);
+            assert_eq!(send(&creator, &mut adder), 110, "after {earlier:?}");
+        }
+    }
+}
+
+#[test]
+fn undoing_a_clearing_in_a_deleted_counter_keeps_the_clearing_before_it() {
+    let [mut adder, mut deleter, _] = users();
+    add(&mut deleter, 1);
+    send(&deleter, &mut adder);
+    add(&mut adder, 10);
+    clear(&mut adder);
+    add(&mut adder, 100);
+    let clearing = clear(&mut adder);
+    delete(&mut deleter);
+    send(&deleter, &mut adder);
+    undo(&mut adder, &clearing);
+    add(&mut deleter, 1_000);
+    assert_eq!(send(&deleter, &mut adder), 1_100);
+}
+
+#[test]
+fn undoing_a_deletion_writes_nothing_if_the_key_was_overwritten() {
+    let [mut deleter, mut writer, _] = users();
+    add(&mut deleter, 1);
+    let deletion = delete(&mut deleter);
+    writer
+        .put(NOW, &card(), Key::Name("votes"), Held::Json("0"))
+        .unwrap();
+    send(&writer, &mut deleter);
+    assert!(undo(&mut deleter, &deletion).is_empty());
+}
