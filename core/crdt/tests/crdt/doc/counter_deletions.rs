@@ -1,4 +1,4 @@
-//! Undo in a counter that another user deletes.
+//! Undo in a counter that another user deletes or clears.
 
 use quorate::crdt::doc::Undo;
 
@@ -128,4 +128,18 @@ fn undoing_a_deletion_writes_nothing_if_the_key_was_overwritten() {
         .unwrap();
     send(&writer, &mut deleter);
     assert!(undo(&mut deleter, &deletion).is_empty());
+}
+
+#[test]
+fn undoing_two_clearings_keeps_the_equal_clearing_of_another_user() {
+    let [mut adder, mut clearer, _] = users();
+    add(&mut adder, 1);
+    send(&adder, &mut clearer);
+    let [_, first] = [&mut adder, &mut clearer].map(clear);
+    add(&mut adder, 10);
+    send(&adder, &mut clearer);
+    let second = clear(&mut clearer);
+    undo(&mut clearer, &second);
+    undo(&mut clearer, &first);
+    assert_eq!(send(&clearer, &mut adder), 10);
 }

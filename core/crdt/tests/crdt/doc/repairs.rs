@@ -266,7 +266,7 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (673_568, 0x1aee_7e62_a6db_de26),
+            (673_509, 0x0b01_f80f_302c_3e43),
             (9_515, 0x29fb_90f7_5417_71a7)
         ]
     );

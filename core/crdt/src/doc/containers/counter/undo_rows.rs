@@ -6,13 +6,13 @@
 use alloc::vec::Vec;
 
 use super::label::{Label, WHOLE};
-use super::sums::{Sum, Versioned, amount_of, find, is_in_counter, sums};
+use super::sums::{Sum, Versioned, amount_of, find, rows, sums};
 use crate::doc::notes::{Note, events};
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::{Doc, DocError, Place, Shape};
 use crate::encoding::sorted;
 use crate::numbers::sort;
-use crate::{Live, Micros, Path};
+use crate::{Dot, Live, Micros, Path};
 
 impl Doc {
     /// Reverts the events that a step added.
@@ -129,20 +129,37 @@ impl Doc {
                 labels.push(u128::from(added.at.0));
             }
         }
-        if dots.is_empty() && labels.is_empty() {
+        if !labels.is_empty() {
+            self.find_copies(counter, labels, &mut dots);
+        }
+        if dots.is_empty() {
             return Ok(());
         }
         let dots = sorted(dots);
-        sort(&mut labels);
-        let own = self.store.replica();
         self.record(now, counter, None, &|live| {
-            // All markers of a kind are equal, and another replica's may be the last that shows its container.
-            let is_foreign = live.dot.replica != own && Label::from_time(live.at).is_marker();
             dots.binary_search(&live.dot).is_ok()
-                || !is_foreign
-                    && is_in_counter(live, counter)
-                    && labels.binary_search(&live.at.0.into()).is_ok()
         })
+    }
+
+    /// Lists one event in each row for each label. A further one is the copy of another user's equal event.
+    fn find_copies(&self, counter: &Path, mut labels: Vec<u128>, copies: &mut Vec<Dot>) {
+        sort(&mut labels);
+        let mut found_in = alloc::vec![None; labels.len()];
+        for event in rows(&self.store, counter) {
+            let (row, label) = (event.dot.replica, u128::from(event.at.0));
+            // All markers of a kind are equal, and another replica's may be the last that shows its container.
+            if row != self.store.replica() && Label::from_time(event.at).is_marker() {
+                continue;
+            }
+            let mut index = labels.partition_point(|&other| other < label);
+            while labels.get(index) == Some(&label) {
+                if found_in[index].replace(row) != Some(row) {
+                    copies.push(event.dot);
+                    break;
+                }
+                index += 1;
+            }
+        }
     }
 
     fn retract_rest(
@@ -275,10 +292,10 @@ impl Doc {
 }
 
 /// Whether a step deleted a counter itself, by removing its marker or its register. Undoing a creation does not count.
-fn is_deletion(counter: &Path, rows: &[Note], step: &[Note]) -> bool {
+fn is_deletion(counter: &Path, notes: &[Note], step: &[Note]) -> bool {
     let register = register_path(parent(counter.as_ref(), 1));
     let start = step.partition_point(|note| note.event.path < register);
-    events(rows, false).any(|row| Label::from_time(row.at).is_marker())
+    events(notes, false).any(|row| Label::from_time(row.at).is_marker())
         || step[start..]
             .iter()
             .take_while(|note| note.event.path == register)
