@@ -125,6 +125,20 @@ test("offline moves, typing and votes merge into one card", async (t) => {
   await show(pages, "stove,lamp||big tent ⛺");
 });
 
+test("tabs that each create a user at the same time end up with one", async (t) => {
+  const board = await start(t, ["tent"]);
+  const context = await browser.newContext();
+  const early = await board.open(context);
+  await show([early], "tent||");
+  // The second tab does not see what the first has stored.
+  await early.evaluate(() => localStorage.clear());
+  const late = await board.open(context);
+  const stored = await (await late.waitForFunction(() => localStorage.kanbanUser)).jsonValue();
+  await early.waitForFunction((user) => localStorage.kanbanUser === user, stored);
+  await first(late, "Vote").click();
+  await early.getByRole("button", { name: "Vote (1)", pressed: true }).waitFor();
+});
+
 test("cards move by keyboard and by touch, and typing goes on in a card that someone moves", async (t) => {
   const board = await start(t, ["ad", "x"]);
   const page = await board.open(await browser.newContext({ hasTouch: true, viewport: { width: 390, height: 844 } }));

@@ -11,6 +11,10 @@ const NAMES = ["Badger", "Crane", "Falcon", "Gecko", "Heron", "Koala", "Lynx", "
 
 export const me: User = JSON.parse((localStorage.kanbanUser ??= JSON.stringify(randomUser())));
 doc.presence.set(me);
+// Tabs that open together can each create a user, who would vote twice. They all take the one that was stored last.
+addEventListener("storage", ({ key }) => {
+  if (key === "kanbanUser") doc.presence.set(Object.assign(me, JSON.parse(localStorage.kanbanUser ?? "{}")));
+});
 
 await storeInBrowser(doc, "kanban");
 connectTabs(doc, "kanban");
