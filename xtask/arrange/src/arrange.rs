@@ -1,9 +1,9 @@
-//! Renumbers the functions and locals of a module so that it compresses better. The instructions stay the same.
+//! Renumbers the functions and locals of a module so that it compresses better. The operations stay the same.
 
 use std::convert::Infallible;
 
-use wasm_encoder::reencode::{self, Reencode, RoundtripReencoder};
-use wasm_encoder::{CodeSection, FunctionSection, Module};
+use wasm_encoder::reencode::{self, Reencode};
+use wasm_encoder::{CodeSection, FunctionSection, MemArg, Module};
 use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Validator};
 
 use crate::error::Error;
@@ -13,22 +13,22 @@ use crate::{locals, order};
 /// Returns an equivalent module. The input must have no debug information.
 pub(crate) fn arrange(module: &[u8]) -> Result<Vec<u8>, Error> {
     let survey = Survey::of(module)?;
+    let mut arrangement = Arrangement {
+        survey: &survey,
+        order: &[],
+        indices: (0..survey.type_of.len() as u32).collect(),
+    };
     let mut bodies = Vec::new();
     for (function, body) in survey.defined() {
-        let body = locals::renumber(body, survey.parameters(function), &mut RoundtripReencoder)?;
+        let body = locals::renumber(body, survey.parameters(function), &mut arrangement)?;
         bodies.push(body.into_raw_body());
     }
     let order = order::by_similarity(&bodies);
-    let mut indices: Vec<u32> = (0..survey.type_of.len() as u32).collect();
     for (new, old) in (survey.imported..).zip(&order) {
-        indices[survey.imported as usize + old] = new;
+        arrangement.indices[survey.imported as usize + old] = new;
     }
+    arrangement.order = &order;
     let mut arranged = Module::new();
-    let mut arrangement = Arrangement {
-        survey: &survey,
-        order: &order,
-        indices,
-    };
     arrangement.parse_core_module(&mut arranged, Parser::new(0), module)?;
     let arranged = arranged.finish();
     Validator::new().validate_all(&arranged)?;
@@ -48,6 +48,13 @@ impl Reencode for Arrangement<'_> {
 
     fn function_index(&mut self, function: u32) -> Result<u32, reencode::Error> {
         Ok(self.indices[function as usize])
+    }
+
+    /// Gives every access its natural alignment, so that equal code has equal bytes. This is a hint that cannot change
+    /// a result. It costs time only on a processor that traps on unaligned accesses.
+    fn mem_arg(&mut self, mut access: wasmparser::MemArg) -> Result<MemArg, reencode::Error> {
+        access.align = access.max_align;
+        reencode::utils::mem_arg(self, access)
     }
 
     fn parse_function_section(
