@@ -116,11 +116,11 @@ for (const file of [...early, ...later]) {
     for (const doc of docs) assert.equal(votes(doc).value, 102);
   });
 
-  test(`${file} stops sending after one of two deletions of a counter is undone`, async (t) => {
+  test(`${file} agrees while two deletions of a counter are undone in turn`, async (t) => {
     const release = await unpack(t, file);
     const docs = [new Doc(), new Doc(), new Doc(), new release.Doc()];
-    const [adder, early, late, older] = docs;
-    const history = early.keepHistory();
+    const [adder, early, late] = docs;
+    const histories = [early, late].map((doc) => doc.keepHistory());
     const votes = (doc) => doc.map("card").counter("votes");
     for (const [index, deleter] of [early, late].entries()) {
       votes(adder).add(10 ** index);
@@ -128,15 +128,14 @@ for (const file of [...early, ...later]) {
       deleter.map("card").delete("votes");
     }
     votes(adder).add(100);
-    history.undo();
-    for (let round = 0; round < 3; round++) for (const from of docs) for (const to of docs) send(from, to);
-    const settled = adder.version();
-    for (const from of docs) for (const to of docs) send(from, to);
-    assert.deepEqual(adder.version(), settled);
-    assert.equal(votes(adder).value, 101);
-    const upgraded = new Doc();
-    send(older, upgraded);
-    assert.equal(votes(upgraded).value, 101);
+    for (const expected of [101, 111]) {
+      histories.shift().undo();
+      for (let round = 0; round < 3; round++) for (const from of docs) for (const to of docs) send(from, to);
+      const settled = adder.version();
+      for (const from of docs) for (const to of docs) send(from, to);
+      assert.deepEqual(adder.version(), settled);
+      for (const doc of docs) assert.equal(votes(doc).value, expected);
+    }
   });
 
   test(`${file} reads the update since the sender's own version, after pruning`, async (t) => {

@@ -5,7 +5,8 @@
 //! *stand-in* for the container, or a *correction* to the counter. This release ignores both, so it does not matter to
 //! it who writes them, when, or whether anyone does.
 //!
-//! Release 0.3.0 does not know the cutoffs of deleted sums. It gets a *supplement* in the same way.
+//! Release 0.3.0 does not know the cutoffs of deleted sums. It gets a *supplement* in the same way. Release 0.4.0
+//! does not know how much of a sum an undo has restored, and gets an *adjustment*.
 
 use alloc::vec::Vec;
 
@@ -211,13 +212,20 @@ impl Doc {
             let label = Label::from_time(row.at);
             !label.is_legacy() && !label.is_repair()
         });
+        let value = total(counter, &rows).unwrap_or(0);
+        let mut has_copies = false;
         // Release 0.4.0 writes supplements too, and knows no limit on a restored sum.
         for row in &mut rows {
             if let Label::First { is_copy: true, .. } = Label::from_time(row.at) {
                 row.at = Label::of_copy(*row).to_time();
+                has_copies = true;
             }
         }
-        let value = total(counter, &rows).unwrap_or(0);
+        let without_limits = if has_copies {
+            total(counter, &rows).unwrap_or(0)
+        } else {
+            value
+        };
         // Release 0.3.0 writes corrections too. It has to arrive at the same amount, or the two would take turns.
         let mut known = Vec::new();
         let mut plain_total = 0;
@@ -229,7 +237,8 @@ impl Doc {
             plain_total += i128::from(amount_of(row));
         }
         let without_cutoffs = total(counter, &known).unwrap_or(0);
-        self.keep_one(counter, Label::Supplement, value - without_cutoffs)?;
+        self.keep_one(counter, Label::Adjustment, value - without_limits)?;
+        self.keep_one(counter, Label::Supplement, without_limits - without_cutoffs)?;
         self.keep_one(counter, Label::Correction, without_cutoffs - plain_total)
     }
 
@@ -246,7 +255,13 @@ impl Doc {
             }
         }
         if has_wrong {
-            self.record(REPAIR_TIME, counter, None, &|live| {
+            // Release 0.4.0 would not let a repair's tombstone remove what it takes for a sum.
+            let at = if label == Label::Adjustment {
+                Micros::ZERO
+            } else {
+                REPAIR_TIME
+            };
+            self.record(at, counter, None, &|live| {
                 is_in_counter(live, counter)
                     && Label::from_time(live.at) == label
                     && Some(live.dot) != right

@@ -11,6 +11,8 @@ use crate::{Live, Micros, PathRef};
 
 /// The number of different names of sums.
 pub(in crate::doc) const NAMES: u64 = 1 << 40;
+/// The name that is reserved for an [adjustment](Label::Adjustment).
+pub(super) const LAST_NAME: u64 = NAMES - 1;
 /// The `upto` of a first addition that stands for every version of its sum.
 pub(in crate::doc) const WHOLE: u16 = u16::MAX;
 /// The number of different session tags.
@@ -69,6 +71,8 @@ pub(crate) enum Label {
     Correction,
     /// The same for release 0.3.0, which takes it for the sum with the name zero.
     Supplement,
+    /// The same for release 0.4.0, which takes it for the sum with the last name.
+    Adjustment,
 }
 
 /// Releases up to 0.3.0 take each part for an unnamed sum, so the parts of a cutoff add up to zero.
@@ -92,6 +96,7 @@ impl Label {
         let version = u16::from_be_bytes([high, low]);
         match (kind, Shape::of_letter(low)) {
             (FIRST_COPY | BASELINE, _) if name == 0 => Self::Supplement,
+            (FIRST_COPY | BASELINE, _) if name == LAST_NAME => Self::Adjustment,
             (FIRST | FIRST_COPY, _) => Self::First {
                 name,
                 is_copy: kind == FIRST_COPY,
@@ -154,6 +159,7 @@ impl Label {
             Self::Kept(shape) => (KEPT, 0, shape.letter().into()),
             Self::Correction => (CORRECTION, 0, 0),
             Self::Supplement => (FIRST_COPY, 0, 0),
+            Self::Adjustment => (FIRST_COPY, LAST_NAME, 0),
         };
         Micros(u64::from(kind) << 56 | name << 16 | u64::from(low))
     }
@@ -200,7 +206,11 @@ impl Label {
             | Self::Baseline { name, .. }
             | Self::Retraction { name, .. }
             | Self::Cutoff { name, .. } => Some(name),
-            Self::Undone(_) | Self::Kept(_) | Self::Correction | Self::Supplement => None,
+            Self::Undone(_)
+            | Self::Kept(_)
+            | Self::Correction
+            | Self::Supplement
+            | Self::Adjustment => None,
         }
     }
 
@@ -210,7 +220,7 @@ impl Label {
 
     /// Whether the event exists only for older releases.
     pub(in crate::doc) fn is_repair(self) -> bool {
-        matches!(self, Self::Correction | Self::Supplement)
+        matches!(self, Self::Correction | Self::Supplement | Self::Adjustment)
     }
 
     /// Whether the event is about a container, and no part of a counter.

@@ -10,7 +10,7 @@ mod undo_rows;
 
 use alloc::vec::Vec;
 
-use self::label::{Label, NAMES, WHOLE, session_tag};
+use self::label::{LAST_NAME, Label, NAMES, WHOLE, session_tag};
 use self::sums::{
     Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums,
 };
@@ -62,7 +62,7 @@ impl Doc {
             let amount: i64 = narrow(missing.clamp((-i64::MAX).into(), i64::MAX.into()));
             // Equal replicas derive the same name, so the sum counts once however many of them restore.
             let mut name = hash(&amount.to_le_bytes()) % NAMES;
-            while name == 0 || !self.group(&counter.path, name).is_empty() {
+            while name == 0 || name == LAST_NAME || !self.group(&counter.path, name).is_empty() {
                 name = (name + 1) % NAMES;
             }
             let label = Label::First {
@@ -114,8 +114,9 @@ impl Doc {
                 return Ok(());
             }
         }
-        // The name zero is that of a supplement.
-        let name = (self.session_number(now).wrapping_add(by.cast_unsigned()) % NAMES).max(1);
+        // The first and the last name are those of repairs.
+        let name = (self.session_number(now).wrapping_add(by.cast_unsigned()) % NAMES)
+            .clamp(1, LAST_NAME - 1);
         self.write_row(
             counter,
             Label::First {

@@ -185,7 +185,8 @@ impl Sum {
             | Label::Undone(_)
             | Label::Kept(_)
             | Label::Correction
-            | Label::Supplement => {}
+            | Label::Supplement
+            | Label::Adjustment => {}
         }
     }
 
