@@ -20,6 +20,7 @@ const KEPT: u8 = 0x25;
 const CORRECTION: u8 = 0x26;
 const CUTOFFS: std::ops::RangeInclusive<u8> = 0x29..=0x2b;
 const SUPPLEMENT: Micros = Micros(0x21 << 56);
+const ADJUSTMENT: Micros = Micros(0x21ff_ffff_ffff_0000);
 
 /// The number of a map key or a list item, by its path.
 pub(super) type EntryId = usize;
@@ -196,6 +197,7 @@ pub(super) fn is_repair(live: Live<'_>) -> bool {
     live.at == Micros::ZERO && matches!(live.payload, [0, 0x80..=0xff, ..])
         || live.at.0.to_be_bytes()[0] == CORRECTION
         || live.at == SUPPLEMENT
+        || live.at == ADJUSTMENT
 }
 
 /// The token of a value that has `#` and a number in it.
