@@ -274,7 +274,7 @@ pub(super) fn push_key(pointer: &mut String, key: &str) {
 
 /// The time of an event, unless it is a placeholder: that of a repair, of `onCreate`, or of an event in a counter.
 pub(super) fn time(at: Micros) -> Option<Micros> {
-    ((2..=1 << 56).contains(&at.0) && at != crate::doc::REPAIR_TIME).then_some(at)
+    ((2..=1 << 56).contains(&at.0) && !crate::doc::is_repair_time(at)).then_some(at)
 }
 
 pub(super) fn preview(text: &[u8]) -> String {

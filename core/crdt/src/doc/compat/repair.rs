@@ -25,7 +25,9 @@ const MOST_IN_A_ROW: u8 = 16;
 
 /// The time of a tombstone that removes only a counter's repairs. It lies in 1975, too early for a wall clock and too
 /// late for a clock that starts at zero.
-pub(crate) const REPAIR_TIME: Micros = Micros(0xAAAA_AAAA_AAAB);
+const REPAIR_TIME: Micros = Micros(0xAAAA_AAAA_AAAB);
+/// The same for adjustments. Release 0.4.0 takes them for sums, so it would refuse a tombstone with `REPAIR_TIME`.
+const ADJUSTMENT_TIME: Micros = Micros(0xAAAA_AAAA_AAAA);
 
 /// The state of [`Doc::repair`].
 #[derive(Clone, Debug, Default)]
@@ -255,9 +257,8 @@ impl Doc {
             }
         }
         if has_wrong {
-            // Release 0.4.0 would not let a repair's tombstone remove what it takes for a sum.
             let at = if label == Label::Adjustment {
-                Micros::ZERO
+                ADJUSTMENT_TIME
             } else {
                 REPAIR_TIME
             };
@@ -279,10 +280,15 @@ pub(crate) fn is_repair(event: Live<'_>) -> bool {
     is_stand_in(event) || Label::of(event).is_some_and(Label::is_repair)
 }
 
+/// Whether a tombstone with this time removes only repairs.
+pub(crate) fn is_repair_time(at: Micros) -> bool {
+    matches!(at, REPAIR_TIME | ADJUSTMENT_TIME)
+}
+
 /// Whether the author of a tombstone can have meant this event. Under a reused ID, its dot may name another one.
 pub(crate) fn can_mean(record: &Record, event: Live<'_>) -> bool {
     // Repairs share their rows with real sums, so the path alone would let a repair's tombstone remove one.
-    event.path.is_under(record.path.as_ref()) && (record.at != REPAIR_TIME || is_repair(event))
+    event.path.is_under(record.path.as_ref()) && (!is_repair_time(record.at) || is_repair(event))
 }
 
 /// Whether an event is a stand-in, or has a label that older releases do not know.
