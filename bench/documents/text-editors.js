@@ -1,7 +1,6 @@
 // A document with one text in every library. A process loads only the library that it measures.
 
 import { importQuorate } from "./package-under-test.js";
-import { shallowSnapshot } from "./shallow.js";
 
 /**
  * @typedef {object} TextEditor
@@ -70,21 +69,8 @@ export const textEditors = {
       onUpdate: (holder, listener) => (holder.subscription = holder.doc.subscribeLocalUpdates(listener)),
       read: ({ text }) => text.toString(),
       save: ({ doc }) => doc.export({ mode: "snapshot" }),
-      smallest: ({ doc }) => shallowSnapshot(doc),
+      smallest: ({ doc }) => doc.export({ mode: "shallow-snapshot", frontiers: doc.oplogFrontiers() }),
       free: ({ doc, text }) => [text, doc].forEach((each) => each.free()),
-    };
-  },
-
-  async Automerge() {
-    const A = await import("@automerge/automerge");
-    return {
-      open: (bytes) => ({ doc: bytes ? A.load(bytes) : A.from({ text: "" }) }),
-      splice(holder, index, length, string) {
-        holder.doc = A.change(holder.doc, { time: 0 }, (doc) => A.splice(doc, ["text"], index, length, string));
-      },
-      read: ({ doc }) => doc.text,
-      save: ({ doc }) => A.save(doc),
-      free: ({ doc }) => A.free(doc),
     };
   },
 };

@@ -1,4 +1,4 @@
-// Replays a sequential editing trace in Quorate, Yjs, Loro and Automerge, and prints a Markdown table.
+// Replays a sequential editing trace in Quorate, Yjs and Loro, and prints a Markdown table.
 //
 //   node text.js TRACE.json.gz [LIBRARY...]
 //

@@ -1,7 +1,6 @@
-// Clients for JSON over HTTP/1.1, which both systems serve, and for gRPC, which is etcd's native protocol.
+// Clients for the HTTP API of `server.js`.
 
 import { Agent, request } from "node:http";
-import { connect } from "node:http2";
 
 /**
  * Posts JSON and resolves with the JSON answer.
@@ -23,7 +22,7 @@ export function post(port, path, body, agent = false) {
 }
 
 /**
- * Keeps one connection for each concurrent request. etcd expects bytes as base64.
+ * Keeps one connection for each concurrent request.
  *
  * @param {number} port
  */
@@ -33,41 +32,4 @@ export function jsonClient(port) {
     put: (key, value) => post(port, "/v3/kv/put", { key: btoa(key), value: value.toString("base64") }, agent),
     close: () => agent.destroy(),
   };
-}
-
-/**
- * Shares one connection, as etcd's own client does.
- *
- * @param {number} port
- */
-export function grpcClient(port) {
-  const session = connect(`http://127.0.0.1:${port}`);
-  const headers = {
-    ":method": "POST",
-    ":path": "/etcdserverpb.KV/Put",
-    "content-type": "application/grpc",
-    te: "trailers",
-  };
-  const put = (key, value) =>
-    new Promise((resolve, reject) => {
-      const frame = Buffer.concat([Buffer.alloc(5), ...field(1, Buffer.from(key)), ...field(2, value)]);
-      frame.writeUInt32BE(frame.length - 5, 1);
-      const settle = ({ "grpc-status": status, "grpc-message": message }) => {
-        if (status === "0") resolve();
-        else if (status) reject(new Error(message));
-      };
-      session.request(headers).on("response", settle).on("trailers", settle).on("error", reject).resume().end(frame);
-    });
-  return { put, close: () => session.close() };
-}
-
-/**
- * A Protocol Buffers field of less than 16 KiB.
- *
- * @param {number} number
- * @param {Buffer} bytes
- */
-function field(number, bytes) {
-  const length = bytes.length < 128 ? [bytes.length] : [bytes.length | 128, bytes.length >> 7];
-  return [Buffer.of((number << 3) | 2, ...length), bytes];
 }

@@ -1,6 +1,6 @@
-// Starts RaftNode or etcd processes on loopback, and reads their resource use from /proc.
+// Starts RaftNode processes on loopback, and reads their memory use from /proc.
 
-import { fork, spawn } from "node:child_process";
+import { fork } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -14,7 +14,6 @@ import { post } from "./clients.js";
 export const FOUNDERS = [1, 2, 3];
 /** Not the temporary directory, which may be in memory, where fsync does nothing. */
 const ROOT = fileURLToPath(new URL("../target", import.meta.url));
-const MICROS_PER_TICK = 10_000;
 
 export class Cluster {
   #processes = new Map();
@@ -83,27 +82,14 @@ export class Cluster {
     }
   }
 
-  /** The user and system time of all nodes, in microseconds. */
-  cpu() {
-    const ticks = FOUNDERS.flatMap((id) => this.#proc(id, "stat").split(") ")[1].split(" ").slice(11, 13));
-    return ticks.reduce((sum, count) => sum + count * MICROS_PER_TICK, 0);
-  }
-
   /**
    * The largest resident size that a node's process has had, in bytes.
    *
    * @param {number} id
    */
   peakMemory(id) {
-    return this.#proc(id, "status").match(/VmHWM:\s*(\d+)/)[1] * 1024;
-  }
-
-  /**
-   * @param {number} id
-   * @param {string} file
-   */
-  #proc(id, file) {
-    return readFileSync(`/proc/${this.#processes.get(id).pid}/${file}`, "utf8");
+    const status = readFileSync(`/proc/${this.#processes.get(id).pid}/status`, "utf8");
+    return status.match(/VmHWM:\s*(\d+)/)[1] * 1024;
   }
 
   stop() {
@@ -117,7 +103,7 @@ export class Cluster {
  * @param {number} id
  * @param {boolean} streams
  */
-export function raftNode(cluster, id, streams = true) {
+export function raftNode(cluster, id, streams) {
   const others = FOUNDERS.filter((peer) => peer !== id);
   const peers = others.map((peer) => [peer, `ws://127.0.0.1:${cluster.peerPort(peer)}`]);
   const options = {
@@ -133,29 +119,6 @@ export function raftNode(cluster, id, streams = true) {
     timeout: 60_000_000,
   };
   return fork(new URL("server.js", import.meta.url), [JSON.stringify(options)]);
-}
-
-/**
- * @param {Cluster} cluster
- * @param {number} id
- */
-export function etcd(cluster, id) {
-  const peer = (node) => `http://127.0.0.1:${cluster.peerPort(node)}`;
-  const client = `http://127.0.0.1:${cluster.clientPort(id)}`;
-  const flags = {
-    name: `n${id}`,
-    "data-dir": join(cluster.directory, `${id}`),
-    "listen-peer-urls": peer(id),
-    "initial-advertise-peer-urls": peer(id),
-    "listen-client-urls": client,
-    "advertise-client-urls": client,
-    "initial-cluster": FOUNDERS.map((node) => `n${node}=${peer(node)}`).join(),
-  };
-  return spawn(
-    "etcd",
-    Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
-    { stdio: "ignore" },
-  );
 }
 
 /** @param {number} count */

@@ -11,15 +11,15 @@ const KEYS = 10_000;
 const VALUE_BYTES = 7_500;
 const CLIENTS = 16;
 
-/** Yields the rows of a table. */
-export async function* memory() {
-  yield ["peak resident MB", "largest founding node", "joining node", "restarted node"];
-  for (const streams of [true, false]) {
-    const cluster = await Cluster.start((cluster, id) => raftNode(cluster, id, streams));
-    const peaks = await measure(cluster);
-    yield [streams ? "`snapshotStream`" : "`snapshot`", ...peaks.map((bytes) => Math.round(bytes / 1e6))];
-    cluster.stop();
-  }
+// Exit handlers stop the servers.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
+
+console.log("| peak resident MB | largest founding node | joining node | restarted node |\n|---|---:|---:|---:|");
+for (const streams of [true, false]) {
+  const cluster = await Cluster.start((cluster, id) => raftNode(cluster, id, streams));
+  const peaks = (await measure(cluster)).map((bytes) => Math.round(bytes / 1e6));
+  console.log(`| \`${streams ? "snapshotStream" : "snapshot"}\` | ${peaks.join(" | ")} |`);
+  cluster.stop();
 }
 
 /** @param {Cluster} cluster */

@@ -73,7 +73,7 @@ fn output_file(path: &str) -> Result<PathBuf, &'static str> {
 
 fn main() -> ExitCode {
     let all = ["churn", "add", "merge", "begin", "prune", "memory"];
-    cli::main(&all, &Name::USUAL, measure)
+    cli::main(&all, measure)
 }
 
 fn measure(workload: &Workload, plan: &Plan, report: &mut Report) -> Result<(), String> {

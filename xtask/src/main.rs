@@ -77,8 +77,9 @@ enum Command {
     Schema,
     /// Measure what a browser downloads and compare it with the budgets
     Size,
-    /// Measure our own sets beside those of other libraries
-    Bench(bench::Options),
+    /// Run a benchmark
+    #[command(subcommand)]
+    Bench(bench::Benchmark),
     /// Compare the CPU times of a cold CI run with their budgets
     Times(times::Options),
     /// Run many seeds of a simulation on all cores
@@ -126,7 +127,7 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Pack(options) => pack::pack_alone(workspace, options),
         Command::Schema => schema::write(workspace),
         Command::Size => size::run(workspace),
-        Command::Bench(options) => bench::run(workspace, options),
+        Command::Bench(benchmark) => bench::run(workspace, benchmark),
         Command::Times(options) => times::run(options),
         Command::Sweep(options) => sweep::run(workspace, options),
         Command::Mutants(options) => mutants::run(workspace, options),

@@ -11,9 +11,9 @@ use std::process::ExitCode;
 use quorate::autoscale::{Guards, Policy, Strategy};
 use quorate::crdt::{Delta, FullState, OrSet, ReplicaId, Replicated, Session};
 use quorate::{Micros, NodeId, Random};
+use quorate_advisor::{Model, PolicyScaler, replay};
 use quorate_bench_measure::sample::{Samples, timed};
 use quorate_bench_raft::subject::{Group, elected};
-use quorate_advisor::{Model, PolicyScaler, replay};
 use quorate_sim::{Recording, Scenario, World, presets};
 
 /// A workload, which takes its size.

@@ -29,7 +29,7 @@ struct Arguments<W: Subcommand, N: ValueEnum + Send + Sync + 'static> {
     /// Stop sampling a figure after this many seconds
     #[arg(long, global = true, default_value_t = 10.0)]
     patience: f64,
-    /// Libraries to measure [default: all except `crdt-kit`]
+    /// Libraries to measure [default: all]
     #[arg(long, global = true, value_enum, value_delimiter = ',')]
     subjects: Vec<N>,
     /// Print JSON instead of tables
@@ -51,7 +51,6 @@ enum Choice<W: Subcommand> {
 /// Parses the command line, measures and prints. `all` names the workloads of the subcommand `all`.
 pub fn main<W: Subcommand, N: ValueEnum + Send + Sync + 'static>(
     all: &[&str],
-    default_subjects: &[N],
     measure: fn(&W, &Plan<N>, &mut Report) -> Result<(), String>,
 ) -> ExitCode {
     let arguments = Arguments::<W, N>::parse();
@@ -63,7 +62,7 @@ pub fn main<W: Subcommand, N: ValueEnum + Send + Sync + 'static>(
         subjects: arguments.subjects,
     };
     if plan.subjects.is_empty() {
-        plan.subjects = default_subjects.to_vec();
+        plan.subjects = N::value_variants().to_vec();
     }
     let defaults = |name: &&str| Arguments::<W, N>::parse_from(["", name]).choice;
     let choices = match arguments.choice {

@@ -19,8 +19,6 @@ pub enum Unit {
     Elements,
     /// How often in a second: more is better.
     PerSecond,
-    /// Requests to the allocator.
-    Allocations,
 }
 
 /// A measured value of one subject.

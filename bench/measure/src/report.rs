@@ -125,7 +125,6 @@ fn shown(value: f64, unit: Unit) -> String {
         Unit::Bytes if value.fract() == 0.0 => format!("{value:.0} B"),
         Unit::Bytes => format!("{value:.1} B"),
         Unit::Elements => format!("{value:.0}"),
-        Unit::Allocations => format!("{value:.2}"),
         Unit::PerSecond => rate(value),
     }
 }

@@ -31,19 +31,6 @@ impl Table {
         let rows: String = self.lines[1..].iter().map(line).collect();
         format!("\n{}|---|{rule}\n{rows}", line(&self.lines[0]))
     }
-
-    /// Formats a table of numbers as `{ row: { column: number } }`. `key` maps a label to its JSON key.
-    pub fn json(&self, key: fn(&str) -> &str) -> String {
-        let rows = self.lines[1..].iter().map(|row| {
-            let cells = self.lines[0].iter().zip(row).skip(1);
-            let cells: Vec<String> = cells
-                .filter(|(_, cell)| !cell.is_empty())
-                .map(|(column, cell)| format!("{:?}: {cell}", key(column)))
-                .collect();
-            format!("  {:?}: {{ {} }}", key(&row[0]), cells.join(", "))
-        });
-        format!("{{\n{}\n}}", rows.collect::<Vec<_>>().join(",\n"))
-    }
 }
 
 #[cfg(test)]
@@ -51,17 +38,13 @@ mod tests {
     use super::Table;
 
     #[test]
-    fn both_formats_leave_out_what_was_not_measured() {
+    fn a_cell_that_was_not_measured_stays_empty() {
         let mut table = Table::new("work", ["a", "b"]);
         table.row("x", [1, 2]);
         table.row("y", ["", "3"]);
         assert_eq!(
             table.markdown(),
             "\n| work | a | b |\n|---|---:|---:|\n| x | 1 | 2 |\n| y |  | 3 |\n"
-        );
-        assert_eq!(
-            table.json(|label| if label == "y" { "z" } else { label }),
-            "{\n  \"x\": { \"a\": 1, \"b\": 2 },\n  \"z\": { \"b\": 3 }\n}"
         );
     }
 }

@@ -3,12 +3,9 @@
 //! A disk or a socket would hide the cost of the library. So a whole group runs in one thread and in
 //! memory: messages arrive immediately and in order, and writes are durable immediately.
 //!
-//! [`command`] is the state machine, [`subject`] adapts each library, [`workload`] measures, and
-//! [`counted`] counts allocations.
+//! [`command`] is the state machine, [`subject`] adapts each library, and [`workload`] measures.
 
 pub mod command;
-#[cfg(feature = "peers")]
-pub mod counted;
 pub mod subject;
 #[cfg(feature = "peers")]
 pub mod workload;

@@ -4,8 +4,6 @@
 //! only exchange bytes. The interface has both ways, and what a library cannot do is a gap in the
 //! table and never a detour that nobody would write.
 
-mod automerge;
-mod crdt_kit;
 mod crdts;
 mod crdts_operations;
 mod loro;
@@ -15,8 +13,6 @@ mod quorate_in_session;
 mod tests;
 mod yrs;
 
-pub use self::automerge::Automerge;
-pub use self::crdt_kit::{CompactedKit, Kit};
 pub use self::crdts::Orswot;
 pub use self::crdts_operations::OrswotOperations;
 pub use self::loro::Loro;
@@ -113,9 +109,6 @@ pub trait Subject: Sized {
         self.catch_up(other);
     }
 
-    /// What the library advises to do after a sync. Part of the time of the sync.
-    fn settle(&mut self) {}
-
     /// The sizes of the state as it would be stored, by form.
     fn state_sizes(&mut self) -> Vec<(&'static str, usize)>;
 }
@@ -131,30 +124,10 @@ pub enum Name {
     Crdts,
     /// crdts `Orswot`, sending operations.
     CrdtsOperations,
-    /// crdt-kit `ORSet` without compaction. One `churn` takes minutes.
-    CrdtKit,
-    /// crdt-kit `ORSet`, its tombstones compacted after every sync.
-    CrdtKitCompacted,
     /// A yrs map.
     Yrs,
     /// A Loro map.
     Loro,
-    /// An Automerge map.
-    Automerge,
-}
-
-impl Name {
-    /// All but the one that takes minutes.
-    pub const USUAL: [Self; 8] = [
-        Self::Quorate,
-        Self::QuorateInSession,
-        Self::Crdts,
-        Self::CrdtsOperations,
-        Self::CrdtKitCompacted,
-        Self::Yrs,
-        Self::Loro,
-        Self::Automerge,
-    ];
 }
 
 /// Something that is done with any subject.
@@ -184,11 +157,8 @@ impl Name {
             Self::QuorateInSession => visitor.visit::<QuorateInSession>(),
             Self::Crdts => visitor.visit::<Orswot>(),
             Self::CrdtsOperations => visitor.visit::<OrswotOperations>(),
-            Self::CrdtKit => visitor.visit::<Kit>(),
-            Self::CrdtKitCompacted => visitor.visit::<CompactedKit>(),
             Self::Yrs => visitor.visit::<Yrs>(),
             Self::Loro => visitor.visit::<Loro>(),
-            Self::Automerge => visitor.visit::<Automerge>(),
         }
     }
 }

@@ -1,5 +1,7 @@
 //! What every subject must do before a figure of it means anything.
 
+use clap::ValueEnum as _;
+
 use super::{Name, Subject, Visitor};
 use crate::elements::{Operation, additions, element};
 
@@ -43,7 +45,7 @@ impl Visitor for Conformance {
 
 #[test]
 fn every_subject_carries_additions_and_removals_over() {
-    for name in Name::USUAL.into_iter().chain([Name::CrdtKit]) {
+    for name in Name::value_variants() {
         name.accept(&mut Conformance);
     }
 }

@@ -97,7 +97,6 @@ fn replay<S: Subject>(
             for other in &mut *others {
                 catch_up(other, first);
             }
-            replicas.iter_mut().for_each(S::settle);
         }
     });
     replicas

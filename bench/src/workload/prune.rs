@@ -1,7 +1,4 @@
-//! Pruning a large journal of removals, and a large set of tombstones.
-//!
-//! Only one peer has tombstones that can be dropped, and dropping them may bring elements back. It
-//! is listed to show the price of the bare work.
+//! Pruning many tombstones. None of the other libraries can do that.
 
 use quorate::Micros;
 use quorate::crdt::{PruneOptions, Replicated};
@@ -9,41 +6,29 @@ use quorate::crdt::{PruneOptions, Replicated};
 use crate::elements::{Operation, elements};
 use crate::figure::{Figures, Sheet, Unit};
 use crate::sample::{Samples, timed_on_processor};
-use crate::subject::{Kit, Name, Quorate, Subject};
+use crate::subject::{Name, Quorate, Subject};
 
-use super::{Plan, progress};
+use super::Plan;
 
 /// Elements that are added and removed at a time.
 const BATCH: usize = 1_000;
 
 /// Prunes so many removals.
 pub fn run(plan: &Plan, removals: usize, figures: &mut Figures) {
-    let bar = progress("prune", 2);
-    let wants = |name: Name| plan.subjects.contains(&name);
-    if wants(Name::Quorate) {
-        bar.set_message(Quorate::NAME);
-        put::<Quorate>(figures, removals, &ours(plan, removals));
+    if !plan.subjects.contains(&Name::Quorate) {
+        return;
     }
-    bar.inc(1);
-    if wants(Name::CrdtKit) || wants(Name::CrdtKitCompacted) {
-        bar.set_message(Kit::NAME);
-        put::<Kit>(figures, removals, &kit(plan, removals));
-    }
-    bar.finish_and_clear();
-}
-
-fn put<S: Subject>(figures: &mut Figures, removals: usize, took: &Samples) {
     let mut sheet = Sheet {
         figures,
         workload: "prune",
         case: format!("{removals} removals"),
-        subject: S::NAME,
+        subject: Quorate::NAME,
     };
-    sheet.put("time", Unit::Nanoseconds, took);
+    sheet.put("time", Unit::Nanoseconds, &measure(plan, removals));
 }
 
-fn ours(plan: &Plan, removals: usize) -> Samples {
-    let full = emptied::<Quorate>(removals);
+fn measure(plan: &Plan, removals: usize) -> Samples {
+    let full = emptied(removals);
     let now = Micros::from_secs(24 * 60 * 60);
     let mut took = Samples::default();
     plan.effort.repeat(|| {
@@ -56,20 +41,9 @@ fn ours(plan: &Plan, removals: usize) -> Samples {
     took
 }
 
-fn kit(plan: &Plan, removals: usize) -> Samples {
-    let full = emptied::<Kit>(removals);
-    let mut took = Samples::default();
-    plan.effort.repeat(|| {
-        let mut replica = full.copy();
-        let removed = timed_on_processor(&mut took, || replica.set.compact_tombstones());
-        assert_eq!(removed, removals, "no tag is live");
-    });
-    took
-}
-
 /// A set to which so many elements were added and from which each was removed.
-fn emptied<S: Subject>(removals: usize) -> S {
-    let mut replica = S::new(1);
+fn emptied(removals: usize) -> Quorate {
+    let mut replica = Quorate::new(1);
     for start in (0..removals).step_by(BATCH) {
         let batch = elements(start..removals.min(start + BATCH));
         replica.operate(&batch.iter().map(Operation::Add).collect::<Vec<_>>());

@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 
 use toml::Table;
 
-use super::instructions::{collected, valgrind};
-use super::slopes;
-use super::subject::{build_package, require_valgrind};
+use super::callgrind::{collected, valgrind};
+use super::{build, slopes};
 use crate::counts::Counts;
 use crate::error::Error;
 use crate::process;
+use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 
 /// The work, as `quorate-bench-kernels` calls it.
@@ -36,7 +36,7 @@ const BASE: &str = "bench/kernels/base.toml";
 pub(super) fn write_base(workspace: &Workspace) -> Result<(), Error> {
     let counts = count(workspace)?;
     let mut text = format!(
-        "# Instructions of `quorate-bench-kernels`, written by `cargo xtask bench --base`.\n\
+        "# Instructions of `quorate-bench-kernels`, written by `cargo xtask bench base`.\n\
          # A commit that changes them must give the reason.\n\
          rustc = \"{}\"\n\n[instructions]\n",
         compiler()?
@@ -69,7 +69,7 @@ pub(crate) fn compare(workspace: &Workspace) -> Result<Counts, Error> {
             "{now:>14} {:>7}  {kernel}{}",
             difference(now, before),
             if is_slower {
-                ": OVER THE LIMIT. If that is intended, run: cargo xtask bench --base"
+                ": OVER THE LIMIT. If that is intended, run: cargo xtask bench base"
             } else {
                 ""
             }
@@ -91,7 +91,7 @@ impl Base {
         let text = fs::read_to_string(path).map_err(Error::file(path))?;
         let wrong = |what: &str| {
             Error::Other(format!(
-                "{}: {what}; to regenerate it, run: cargo xtask bench --base",
+                "{}: {what}; to regenerate it, run: cargo xtask bench base",
                 path.display()
             ))
         };
@@ -124,8 +124,8 @@ fn count(workspace: &Workspace) -> Result<Vec<u64>, Error> {
 
 /// Builds the program that does the work.
 pub(super) fn program(workspace: &Workspace) -> Result<PathBuf, Error> {
-    require_valgrind(workspace)?;
-    build_package(workspace, "quorate-bench-kernels", "release")
+    Toolbox::complete(workspace, &[Tool::Valgrind])?;
+    build::package(workspace, "quorate-bench-kernels", "release")
 }
 
 /// The compiler, as it calls itself.

@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use super::instructions::{collected, valgrind};
+use super::callgrind::{collected, valgrind};
 use super::table::Table;
 use crate::counts::Counts;
 use crate::error::Error;

@@ -11,9 +11,6 @@ pub trait Group: Debug {
     /// none is on its way.
     fn replicate(&mut self, numbers: Range<u64>);
 
-    /// Lets the time pass until the leader speaks, and delivers messages until none is on its way.
-    fn heartbeat(&mut self);
-
     /// The state machine of each node.
     fn machines(&self) -> Vec<Machine>;
 

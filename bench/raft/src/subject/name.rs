@@ -26,16 +26,6 @@ pub enum Name {
 }
 
 impl Name {
-    /// Everybody, ours first.
-    pub const ALL: [Self; 6] = [
-        Self::Quorate,
-        Self::RaftRs,
-        Self::RaftRsBatchAppend,
-        Self::RaftRsOneProposal,
-        Self::Openraft,
-        Self::OpenraftWriteMany,
-    ];
-
     /// The name in tables.
     pub fn title(self) -> &'static str {
         match self {

@@ -84,8 +84,6 @@ struct Cluster {
     wire: Wire,
     /// The buffer for an encoded message.
     frame: RefCell<Vec<u8>>,
-    /// The number of append requests that followers have answered.
-    answered: Cell<usize>,
     /// Wakes the driver, which then checks its condition again.
     progress: Notify,
 }
@@ -114,7 +112,6 @@ impl Openraft {
                 nodes: (0..nodes).map(|_| Node::default()).collect(),
                 wire,
                 frame: RefCell::default(),
-                answered: Cell::new(0),
                 progress: Notify::new(),
             }),
             writes,
@@ -212,16 +209,6 @@ impl Group for Openraft {
             }
             let is_applied = || nodes.iter().all(|node| node.machine.get().applied == end);
             self.cluster.until(is_applied).await;
-        });
-    }
-
-    fn heartbeat(&mut self) {
-        let cluster = &self.cluster;
-        let expected = cluster.answered.get() + cluster.nodes.len() - 1;
-        self.tasks.block_on(&self.runtime, async {
-            let sent = cluster.nodes[0].raft().trigger().heartbeat().await;
-            sent.expect("the leader is running");
-            cluster.until(|| cluster.answered.get() >= expected).await;
         });
     }
 
@@ -393,7 +380,6 @@ impl RaftNetworkV2<Types> for Host {
     ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
         let request = self.cluster.transmit(request);
         let response = self.node().raft().append_entries(request).await;
-        self.cluster.answered.update(|answered| answered + 1);
         self.cluster.progress.notify_one();
         Ok(self
             .cluster

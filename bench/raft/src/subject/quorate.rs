@@ -150,15 +150,6 @@ impl Group for Quorate {
         self.settle();
     }
 
-    fn heartbeat(&mut self) {
-        while self.sent.is_empty() {
-            let deadline = self.nodes[LEADER].raft.next_deadline();
-            self.now = deadline.expect("a leader has a next heartbeat");
-            self.step(LEADER, Input::Tick);
-        }
-        self.settle();
-    }
-
     fn machines(&self) -> Vec<Machine> {
         self.nodes.iter().map(|node| node.machine).collect()
     }

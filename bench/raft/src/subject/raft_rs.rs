@@ -192,15 +192,6 @@ impl Group for RaftRs {
         self.settle();
     }
 
-    fn heartbeat(&mut self) {
-        let leader = &mut self.nodes[LEADER];
-        while self.sent.is_empty() {
-            leader.raw.tick();
-            leader.settle(&mut self.sent);
-        }
-        self.settle();
-    }
-
     fn machines(&self) -> Vec<Machine> {
         self.nodes.iter().map(|node| node.machine).collect()
     }

@@ -40,16 +40,3 @@ fn everybody_commits_the_same_commands_in_the_same_order() {
         }
     }
 }
-
-#[test]
-fn heartbeats_change_nothing_and_end_no_leadership() {
-    for name in Name::ALL {
-        let mut group = name.elected(5, Wire::Direct);
-        for number in 0..100 {
-            group.heartbeat();
-            group.replicate(number..number + 1);
-        }
-        let expected = Machine::after(0..100);
-        assert!(group.machines().iter().all(|&machine| machine == expected));
-    }
-}
