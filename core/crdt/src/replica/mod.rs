@@ -263,7 +263,7 @@ impl Replica {
             pending: Pending::default(),
             peers,
             flow: Flow::default(),
-            protocol: &protocol::Current::PLAIN,
+            protocol: &protocol::Current,
             answered: replay::Answered::new(),
             proposals: Proposals::default(),
             noted: Vec::new(),

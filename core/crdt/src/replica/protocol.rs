@@ -39,17 +39,8 @@ pub(super) trait Protocol: Debug + Sync + RefUnwindSafe {
     fn end_step(&self, _replica: &mut Replica, _now: Micros) {}
 }
 
-/// Sends a peer the events that its version lacks.
-pub(super) type Respond = fn(&mut Replica, ReplicaId, &VersionVector);
-
 #[derive(Debug)]
-pub(super) struct Current(Respond);
-
-impl Current {
-    pub(super) const PLAIN: Self = Self(Replica::respond);
-    /// Only a tag store has envelopes, so other programs need not link their code.
-    pub(super) const WITH_ENVELOPES: Self = Self(Replica::respond_whole);
-}
+pub(super) struct Current;
 
 impl Protocol for Current {
     fn begin_step(&self, replica: &mut Replica, now: Micros) {
@@ -65,7 +56,7 @@ impl Protocol for Current {
     }
 
     fn answer(&self, replica: &mut Replica, from: ReplicaId, durable: &VersionVector) {
-        replica.answer(from, durable, self.0);
+        replica.answer(from, durable);
     }
 
     fn may_admit(&self, replica: &mut Replica, to: ReplicaId) -> bool {

@@ -4,7 +4,6 @@
 //! each event crosses a link once, unless the [`Link`](super::link::Link) finds that it was lost.
 
 use super::flow::BULK_EVENTS;
-use super::protocol::Respond;
 use super::{Replica, Signal, SyncMessage};
 use crate::{Delta, ReplicaId, Store, VersionVector};
 
@@ -98,7 +97,7 @@ impl Replica {
     }
 
     /// Handles an acknowledgement: sends what the peer lacks, and requests what is missing here.
-    pub(super) fn answer(&mut self, from: ReplicaId, durable: &VersionVector, respond: Respond) {
+    pub(super) fn answer(&mut self, from: ReplicaId, durable: &VersionVector) {
         let round = self.flow.round;
         let link = self.flow.link(from);
         link.receive_ack(round, durable);
@@ -106,7 +105,7 @@ impl Replica {
         if durable.covers(self.store.context()) {
             self.finish_transfer(from);
         } else if link.may_respond() {
-            respond(self, from, durable);
+            self.respond(from, durable);
         }
         if requests {
             self.send_ack(from);
@@ -163,7 +162,7 @@ impl Replica {
         fits.then(|| self.store.delta_since(link.expected()))?
     }
 
-    pub(super) fn respond(&mut self, to: ReplicaId, since: &VersionVector) {
+    fn respond(&mut self, to: ReplicaId, since: &VersionVector) {
         let missing = self.store.context().excess_over(since);
         let has_tombstones = self.store.reaches(since);
         let size = if has_tombstones {
@@ -171,6 +170,9 @@ impl Replica {
         } else {
             self.state_len()
         };
+        if self.flow.link(to).is_enveloped() {
+            return self.respond_whole(to, since, missing);
+        }
         // The end of a transfer comes from one sender too.
         let is_bulk = size > BULK_EVENTS || self.flow.link(to).transfer().is_some();
         if is_bulk && !self.may_transfer(to, missing.min(self.state_len())) {
@@ -194,12 +196,8 @@ impl Replica {
         self.push();
     }
 
-    /// Responds to a peer with envelopes with one delta or with an offer. A batch could end in the middle of a write.
-    pub(super) fn respond_whole(&mut self, to: ReplicaId, since: &VersionVector) {
-        if !self.flow.link(to).is_enveloped() {
-            return self.respond(to, since);
-        }
-        let events = self.store.context().excess_over(since);
+    /// Responds with one delta or with an offer. A batch could end in the middle of a write.
+    fn respond_whole(&mut self, to: ReplicaId, since: &VersionVector, events: u64) {
         let bytes = || -> usize {
             self.store
                 .live_beyond(since)

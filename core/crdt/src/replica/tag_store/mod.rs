@@ -222,10 +222,7 @@ impl TagStore {
         Ok(Self {
             index: TagIndex::build(&store),
             settled: [store.context().clone(), store.context().clone()],
-            replica: Replica {
-                protocol: &super::protocol::Current::WITH_ENVELOPES,
-                ..Replica::restart(config.replica.clone(), store, now, random)
-            },
+            replica: Replica::restart(config.replica.clone(), store, now, random),
             config,
             repacker: Repacker::default(),
             log,
