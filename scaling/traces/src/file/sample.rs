@@ -1,7 +1,9 @@
 //! The first records of a table, and what separates their cells.
 
+use csv::ByteRecord;
+
 use super::cell::Cell;
-use super::record::{Record, Records};
+use super::record::{self, Records};
 use super::{names, text};
 
 /// So many records tell what the columns are.
@@ -45,7 +47,7 @@ impl Sample {
     fn split(mut head: &[u8], mut is_whole: bool, separator: u8) -> Self {
         let mut found = Records::of(&mut head, separator);
         let (mut records, mut places) = (Vec::new(), Vec::new());
-        let mut record = Record::default();
+        let mut record = ByteRecord::default();
         while found.read(&mut record).unwrap_or(false) {
             if records.len() == MOST_RECORDS {
                 is_whole = false;
@@ -53,7 +55,7 @@ impl Sample {
             }
             let cells = record.iter().map(|cell| Cell::of(&text::text(cell)));
             records.push(cells.collect());
-            places.push(record.place);
+            places.push(record::place(&record));
         }
         if !is_whole && records.len() < MOST_RECORDS {
             // It may be cut.

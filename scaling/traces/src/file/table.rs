@@ -2,12 +2,14 @@
 
 use std::io::Read;
 
+use csv::ByteRecord;
+
 use super::choices::{Choices, Meaning, OpenError};
 use super::events::Events;
 use super::layout::{Layout, Load};
 use super::names;
 use super::number::{self, is_absent};
-use super::record::{Record, Records};
+use super::record::{self, Records};
 use super::series::{self, Labels};
 use super::text::text;
 use super::time::TimeForm;
@@ -41,7 +43,7 @@ pub(super) fn read(
         report: ReadReport::default(),
     };
     let mut records = Records::of(source, writing.separator);
-    let mut record = Record::default();
+    let mut record = ByteRecord::default();
     let mut place = 0;
     while records.read(&mut record)? {
         place += 1;
@@ -119,7 +121,7 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    fn take(&mut self, record: &Record) -> Result<(), OpenError> {
+    fn take(&mut self, record: &ByteRecord) -> Result<(), OpenError> {
         if record[0].starts_with(b"#") && names::is_directive(&text(&record[0])) {
             return Ok(());
         }
@@ -141,14 +143,14 @@ impl Rows<'_> {
         }
     }
 
-    fn is_header(&self, record: &Record) -> bool {
+    fn is_header(&self, record: &ByteRecord) -> bool {
         let names = self.layout.header.iter().flatten();
         record.iter().map(text).eq(names.map(String::as_str))
     }
 
-    fn row(&mut self, record: &Record) -> Result<(), TraceError> {
+    fn row(&mut self, record: &ByteRecord) -> Result<(), TraceError> {
         let width = self.layout.width;
-        let line = record.place;
+        let line = record::place(record);
         let is_blank = |cell: &[u8]| cell.trim_ascii().is_empty();
         if record.len() != width && !record.iter().skip(width).all(is_blank) || record.len() < width
         {
@@ -247,7 +249,7 @@ impl Rows<'_> {
         }
     }
 
-    fn time(&mut self, record: &Record) -> Option<(Clock, Instant)> {
+    fn time(&mut self, record: &ByteRecord) -> Option<(Clock, Instant)> {
         let cell = record.get(self.layout.time)?;
         if self.layout.clock.is_some() || !matches!(self.writing.form, TimeForm::Text(_)) {
             return self.any_time(record);
@@ -260,7 +262,7 @@ impl Rows<'_> {
         Some(time)
     }
 
-    fn any_time(&self, record: &Record) -> Option<(Clock, Instant)> {
+    fn any_time(&self, record: &ByteRecord) -> Option<(Clock, Instant)> {
         let cell = text(record.get(self.layout.time)?);
         match self.layout.clock {
             None => self.writing.form.read(&cell, None),
@@ -272,7 +274,7 @@ impl Rows<'_> {
     }
 
     /// What the row adds to the load, in thousandths; `None` if nothing was measured.
-    fn value(&mut self, record: &Record) -> Result<Option<u64>, (usize, FieldFault)> {
+    fn value(&mut self, record: &ByteRecord) -> Result<Option<u64>, (usize, FieldFault)> {
         let columns = match &self.layout.load {
             Load::Events(only) => {
                 let counts = |(column, value): (usize, &str)| text(&record[column]) == value;
@@ -317,7 +319,7 @@ impl Rows<'_> {
     }
 
     /// The series of a row.
-    fn series(&mut self, record: &Record) -> &mut Series {
+    fn series(&mut self, record: &ByteRecord) -> &mut Series {
         let labels = &self.layout.labels;
         let is_same = |series: &Series| {
             let mut cells = labels.iter().zip(&series.key);

@@ -2,10 +2,12 @@
 
 use std::borrow::Cow;
 
+use csv::ByteRecord;
+
 use super::choices::{Choices, DecimalSign, OpenError};
 use super::layout::{Layout, Load};
 use super::number::Signs;
-use super::record::{Record, Records};
+use super::record::Records;
 use super::sample::Sample;
 use super::source::Source;
 use super::text::text;
@@ -40,7 +42,7 @@ impl Writing {
         }
         if !evidence.is_clear() && !sample.is_whole {
             let mut records = Records::of(source.rewound()?, sample.separator);
-            let mut record = Record::default();
+            let mut record = ByteRecord::default();
             while !evidence.is_clear() && records.read(&mut record)? {
                 evidence.see(&|column| record.get(column).map(text));
             }
