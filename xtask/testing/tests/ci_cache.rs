@@ -12,6 +12,9 @@ use std::{env, fs};
 const SET_UP: &str = r#"
     cached() { bash "$SCRIPT" "$@"; }
     fails() { ! "$@"; }
+    is_built() { cached cargo check --offline --message-format=json | grep '"fresh":true'; }
+    # Kills the script itself, after a command in the copy.
+    interrupt() { fails bash -c 'export KILLED=$$; exec bash "$SCRIPT" sh -c "$0; kill -KILL \$KILLED"' "$1"; }
     mkdir -p one/src shared/compat/programs
     cd one
     git init --quiet
@@ -52,10 +55,7 @@ fn assert_succeeds(name: &str, script: &str) {
 
 #[test]
 fn another_clone_reuses_the_build() {
-    assert_succeeds(
-        "reuse",
-        r#"cached cargo check --offline --message-format=json | grep '"fresh":true'"#,
-    );
+    assert_succeeds("reuse", "is_built");
 }
 
 #[test]
@@ -84,15 +84,44 @@ fn the_copy_has_exactly_the_files_of_the_checkout() {
 fn a_build_that_is_too_large_or_in_doubt_is_dropped() {
     for cause in [
         "QUORATE_CI_CACHE_MB=0 cached true",
-        "touch -d 2001-01-01 ../shared/compat/programs/new.rs",
-        "touch -d tomorrow ../cache/quorate-ci/stamp",
-        "rm ../cache/quorate-ci/stamp",
+        "touch -d tomorrow ../cache/quorate-ci/toolchain",
+        "echo another >../cache/quorate-ci/toolchain",
     ] {
         assert_succeeds(
             "dropped",
             &format!("cached test -d target; {cause}; cached test ! -d target"),
         );
     }
+}
+
+#[test]
+fn changed_compat_programs_or_an_interruption_drop_only_the_build_of_compat() {
+    for cause in [
+        "touch -d 2001-01-01 ../shared/compat/programs/new.rs",
+        "interrupt 'touch .git/index.lock'",
+        "fails cached sh -c 'kill $$'",
+    ] {
+        assert_succeeds(
+            "compat",
+            &format!(
+                "cached mkdir target/compat; cached test -d target/compat; {cause}
+                cached test -d target -a ! -d target/compat; is_built"
+            ),
+        );
+    }
+}
+
+#[test]
+fn what_an_interrupted_run_wrote_is_dropped_only_after_a_reboot() {
+    assert_succeeds(
+        "reboot",
+        "interrupt 'touch target/whole'
+        cached test -e target/whole
+        interrupt 'touch -d tomorrow target/truncated'
+        echo 'another boot' >../cache/quorate-ci/running
+        cached test -e target/whole -a ! -e target/truncated
+        is_built",
+    );
 }
 
 #[test]
