@@ -29,15 +29,6 @@ export default async function load(instantiate) {
 `;
 
 /**
- * Keeps six digits of the hash in each import's name, which still tell a module of another release apart. The rest
- * becomes zeros, which take no room after compression.
- *
- * @param {string} text
- */
-const withShortHashes = (text) =>
-  text.replace(/(?<=__wbg_)\w+?_([0-9a-f]{6})[0-9a-f]{10}/g, (name, digits) => digits.padStart(name.length, "0"));
-
-/**
  * Calls the exports that return a JavaScript value through proxies, which V8 does not inline. In Node 20 and 22, it
  * aborts the process if it deoptimizes a function during such an inlined call.
  *
@@ -58,13 +49,8 @@ function withProxies(code, declarations) {
 const [generated, module] = [`${name}.js`, `${name}_bg.wasm`].map((file) => new URL(file, dist));
 const [code, replaced] = (await readFile(generated, "utf8")).split(GENERATED);
 if (!replaced) throw new Error(`${generated} has no \`${GENERATED}\``);
-const imports = new Set(code.match(/__wbg_\w+/g));
-if (new Set([...imports].map(withShortHashes)).size < imports.size) {
-  throw new Error(`two imports of ${generated} differ only late in their hashes; keep more digits`);
-}
 const declarations = await readFile(new URL(`${name}_bg.wasm.d.ts`, dist), "utf8");
-await writeFile(generated, withProxies(withShortHashes(code), declarations) + LOADER);
-await writeFile(module, withShortHashes(await readFile(module, "latin1")), "latin1");
+await writeFile(generated, withProxies(code, declarations) + LOADER);
 
 const bytes = gzipSync(await readFile(module), { level: 9 });
 const script = `import { unzip } from "./unzip.js";\n\nexport const read = () => unzip("${bytes.toString("base64")}");\n`;

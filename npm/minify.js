@@ -16,29 +16,12 @@ const OPTIONS = { minifyWhitespace: true, minifySyntax: true, lineLimit: 300, ch
 
 const dist = new URL("dist/", import.meta.url);
 
-/** @type {Map<string, string>} The minified scripts by their URL. */
-const scripts = new Map();
-
 for (const name of await readdir(dist, { recursive: true })) {
   if (!name.endsWith(".js") || name.endsWith(".embedded.js")) continue;
   const file = new URL(name, dist);
   const [script, loader] = (await readFile(file, "utf8")).split(LOADER);
   const code = loader ? (await shortenNames(script)) + LOADER + loader : (await transform(script, OPTIONS)).code;
-  scripts.set(file.href, code);
-}
-
-for (const [file, code] of scripts) await writeFile(new URL(file), withoutTypeModules(file, code));
-
-/**
- * Removes the re-exports of scripts that declare only types. Without a bundler, each would cost a request.
- *
- * @param {string} file
- * @param {string} code
- */
-function withoutTypeModules(file, code) {
-  return code.replaceAll(/export\s*\*\s*from\s*"([^"]+)";/g, (statement, path) =>
-    scripts.get(new URL(path, file).href)?.trim() === "export{};" ? "" : statement,
-  );
+  await writeFile(file, code);
 }
 
 /**

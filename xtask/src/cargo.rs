@@ -45,9 +45,6 @@ pub(crate) const WASM_ONLY: [&str; 6] = [
     "wasm-tests",
 ];
 
-/// With these features, the first screen shares the laboratory's build of the CRDTs.
-pub(crate) const FRONT_FEATURES: &str = "--features=quorate-crdt/serde,quorate-crdt/mutants";
-
 /// The variable that optimizes the CRDTs in a development build, for tests that give them much work.
 pub(crate) const OPTIMIZED_CRDTS: (&str, &str) = ("CARGO_PROFILE_WASM_DEV_OPT_LEVEL", "1");
 
@@ -271,9 +268,11 @@ mod tests {
     }
 
     #[test]
-    fn the_pages_share_one_build_of_leptos_and_leave_out_the_advisor() {
-        let crates = |package| tree(&["--edges=no-dev", "--target", WASM, "--package", package]);
-        let (front, laboratory) = (crates("quorate-front"), crates("quorate-web"));
+    fn the_pages_share_one_build_of_leptos_and_the_crdts_and_leave_out_the_advisor() {
+        let crates =
+            |selected: &[&str]| tree(&[&["--edges=no-dev", "--target", WASM], selected].concat());
+        let front = crates(&["--package=quorate-front"]);
+        let laboratory = crates(&["--package=quorate-web", "--features=mutants"]);
         for unused in ["quorate-advisor ", "quorate-manifests "] {
             assert!(
                 !laboratory.iter().any(|it| it.starts_with(unused)),
@@ -281,7 +280,7 @@ mod tests {
             );
         }
         let is_own = |line: &&String| {
-            ["quorate-", "postcard ", "cobs "]
+            ["quorate-front ", "postcard ", "cobs "]
                 .iter()
                 .any(|it| line.starts_with(it))
         };

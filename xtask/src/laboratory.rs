@@ -7,7 +7,7 @@ use crate::cargo::Profile;
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
-use crate::{comments, glue, page, process};
+use crate::{pack, page, process};
 
 /// The laboratory's page.
 pub(crate) const PAGE: &str = "lab.html";
@@ -56,13 +56,13 @@ pub(crate) fn build(
     fs::write(&list, format!("{modules:?}\n")).map_err(Error::file(&list))
 }
 
-/// Makes the page and its modules smaller to download.
+/// Makes the modules compress better, and gives the page their final sizes.
 fn shrink(workspace: &Workspace, directory: &Path, modules: &[String]) -> Result<(), Error> {
     let page = directory.join(PAGE);
-    let mut html = comments::remove(&fs::read_to_string(&page).map_err(Error::file(&page))?);
+    let mut html = fs::read_to_string(&page).map_err(Error::file(&page))?;
     for name in modules {
         let file = directory.join(name);
-        glue::shrink(workspace, &file)?;
+        pack::arrange(workspace, &file)?;
         // Trunk gives the progress bar the size that the module had before it was optimized.
         if let Some((before, after)) = html.split_once(&format!("{name}', ")) {
             let size = fs::metadata(&file).map_err(Error::file(&file))?.len();
@@ -70,5 +70,5 @@ fn shrink(workspace: &Workspace, directory: &Path, modules: &[String]) -> Result
             html = format!("{before}{name}', {size}{after}");
         }
     }
-    fs::write(&page, glue::without_indentation(&html)).map_err(Error::file(&page))
+    fs::write(&page, html).map_err(Error::file(&page))
 }

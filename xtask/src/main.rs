@@ -6,14 +6,13 @@
 //! One file per command; what they share is [`process`], [`workspace`] and [`tools`].
 
 mod api;
+mod background;
 mod bench;
 mod cargo;
 mod check;
-mod comments;
 mod counts;
 mod documentation;
 mod error;
-mod glue;
 mod laboratory;
 mod lints;
 mod mutants;

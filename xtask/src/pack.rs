@@ -302,11 +302,7 @@ fn compile(
     let mut directory = workspace.target();
     if contents == Contents::MainModule {
         cargo.arg("build").args(cargo::front(profile));
-        cargo.args([
-            cargo::FRONT_FEATURES,
-            "--package=quorate-wasm-crdt",
-            "--lib",
-        ]);
+        cargo.args(["--package=quorate-wasm-crdt", "--lib"]);
     } else if profile == Profile::Development {
         // The first call builds all modules, with the page's features, and so with the page's kernel.
         cargo.arg("build").args(cargo::page(profile));

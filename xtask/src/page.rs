@@ -113,9 +113,8 @@ fn install_while_compiling(workspace: &Workspace, profile: Profile) -> Result<To
             cargo
                 .args(["build", "--locked"])
                 .args(cargo::front(profile));
-            match profile {
-                Profile::Development => _ = cargo.arg(cargo::FRONT_FEATURES),
-                Profile::Release => cargo::release_page(&mut cargo),
+            if profile == Profile::Release {
+                cargo::release_page(&mut cargo);
             }
             // Trunk reports a compile error again, and then waits for the fix.
             let _ = process::run(&mut cargo);
@@ -133,9 +132,6 @@ fn with_preview_at(page: &str, url: &str) -> String {
 fn trunk(workspace: &Workspace, tools: &Toolbox, action: &str, profile: Profile) -> Command {
     let mut trunk = tools.command("trunk");
     configure(trunk.current_dir(workspace.root()), action, profile);
-    if profile == Profile::Development {
-        trunk.arg(cargo::FRONT_FEATURES);
-    }
     trunk
 }
 

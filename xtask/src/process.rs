@@ -6,6 +6,8 @@ use std::ffi::{OsStr, OsString};
 use std::io::{self, BufRead, BufReader, PipeReader, Read as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::mpsc;
+use std::thread;
 use std::time::Duration;
 
 use wait4::Wait4 as _;
@@ -90,6 +92,27 @@ pub(crate) fn run_aside(command: &mut Command) -> Result<(), Error> {
     run(command.stdin(Stdio::null()).stdout(io::stderr()))
 }
 
+/// Like [`run_aside`], but kills a command that is still running after `limit`. Returns whether it ended in time.
+pub(crate) fn run_within(command: &mut Command, limit: Duration) -> Result<bool, Error> {
+    show(command);
+    let (mut child, output) =
+        spawn_piped(command).map_err(|source| not_started(command, source))?;
+    let (ended, end) = mpsc::channel();
+    let prefix = prefix();
+    // This thread is not joined, because a child of the killed command may keep the pipe open.
+    thread::spawn(move || {
+        for_each_line(output, |line| eprintln!("{prefix}{}", line.trim_end()));
+        ended.send(())
+    });
+    if end.recv_timeout(limit).is_err() {
+        // These fail only if it has just ended.
+        let _ = child.kill().and_then(|()| wait(child));
+        return Ok(false);
+    }
+    let status = wait(child).map_err(|source| not_started(command, source))?;
+    succeeded(command, status).map(|()| true)
+}
+
 /// What a command prints on standard output; its standard error goes where ours goes.
 pub(crate) fn capture(command: &mut Command) -> Result<String, Error> {
     let mut output = Vec::new();
@@ -120,18 +143,10 @@ pub(crate) fn observe(
 ) -> Result<ExitStatus, Error> {
     show(command);
     let (child, output) = spawn_piped(command).map_err(|source| not_started(command, source))?;
-    let mut reader = BufReader::new(output);
-    let mut line = Vec::new();
-    // A runner may print bytes that are not UTF-8; they must not end the reading.
-    while reader
-        .read_until(b'\n', &mut line)
-        .is_ok_and(|length| length > 0)
-    {
-        let text = String::from_utf8_lossy(&line);
-        println!("{}{}", prefix(), text.trim_end_matches(['\n', '\r']));
-        observe(&text);
-        line.clear();
-    }
+    for_each_line(output, |line| {
+        println!("{}{}", prefix(), line.trim_end_matches(['\n', '\r']));
+        observe(line);
+    });
     wait(child).map_err(|source| not_started(command, source))
 }
 
@@ -198,6 +213,19 @@ fn spawn_piped(command: &mut Command) -> io::Result<(Child, PipeReader)> {
     Ok((child?, reader))
 }
 
+fn for_each_line(output: PipeReader, mut take: impl FnMut(&str)) {
+    let mut reader = BufReader::new(output);
+    let mut line = Vec::new();
+    // A runner may print bytes that are not UTF-8; they must not end the reading.
+    while reader
+        .read_until(b'\n', &mut line)
+        .is_ok_and(|length| length > 0)
+    {
+        take(&String::from_utf8_lossy(&line));
+        line.clear();
+    }
+}
+
 fn wait(mut child: Child) -> io::Result<ExitStatus> {
     let ended = child.wait4()?;
     add_cpu_time(ended.rusage.utime + ended.rusage.stime);
@@ -215,7 +243,7 @@ fn succeeded(command: &Command, status: ExitStatus) -> Result<(), Error> {
     }
 }
 
-fn not_started(command: &Command, source: io::Error) -> Error {
+pub(crate) fn not_started(command: &Command, source: io::Error) -> Error {
     Error::NotStarted {
         line: line(command),
         source,

@@ -3,7 +3,6 @@
 //! They are not among the programs in `index.html`, because trunk serves nothing until all of those are built.
 
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 use std::time::Duration;
 use std::{env, fs, thread};
 
@@ -13,7 +12,7 @@ use crate::cargo::{self, Profile};
 use crate::error::Error;
 use crate::tools::{Tool, Toolbox};
 use crate::workspace::{Workspace, copy_directory, empty_directory};
-use crate::{comments, glue, laboratory, page, process, workbench};
+use crate::{background, laboratory, pack, page, process, workbench};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
@@ -50,8 +49,7 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         html = with_repository(&html, &address);
     }
     if profile == Profile::Release {
-        html = comments::remove(&html);
-        glue::shrink(workspace, &staged.join("quorate-front_bg.wasm"))?;
+        pack::arrange(workspace, &staged.join("quorate-front_bg.wasm"))?;
     }
     fs::write(&page, &html).map_err(Error::file(&page))?;
     let is_alone = env::var_os(page::FIRST_SCREEN_ONLY).is_some();
@@ -64,13 +62,11 @@ pub(crate) fn run(workspace: &Workspace, options: &Options) -> Result<(), Error>
         return Ok(());
     }
     let program = env::current_exe().map_err(Error::file(workspace.root()))?;
-    process::command(&program)
-        .args(["site", "--into"])
-        .arg(trunk_directory("TRUNK_DIST_DIR")?)
-        .stdin(Stdio::null())
-        .spawn()
-        .map(drop)
-        .map_err(Error::file(&program))
+    let mut rest = process::command(&program);
+    rest.args(["site", "--into"]);
+    rest.arg(trunk_directory("TRUNK_DIST_DIR")?);
+    // On Unix, `cargo run` replaces itself with this program, so trunk is the parent.
+    background::start_for_parent(&mut rest)
 }
 
 fn repository() -> Result<Option<String>, Error> {

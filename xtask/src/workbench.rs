@@ -5,7 +5,6 @@ use std::path::Path;
 
 use crate::cargo::{self, Profile};
 use crate::error::Error;
-use crate::glue;
 use crate::pack;
 use crate::process;
 use crate::tools::{Tool, Toolbox};
@@ -62,7 +61,7 @@ pub(crate) fn build(workspace: &Workspace, profile: Profile, page: &Path) -> Res
                 .arg("--output")
                 .arg(&file),
         )?;
-        glue::shrink(workspace, &file)?;
+        pack::arrange(workspace, &file)?;
     }
     for file in FILES.map(|file| workspace.path("web").join(file)) {
         fs::copy(&file, page.join(file.file_name().unwrap_or_default()))

@@ -167,11 +167,11 @@ fn set_up(context: &Context, from: &Path, to: &Path, tarball: &Path) -> Result<(
     }
     copy_directory(from, to)?;
     context.tools.install_locked(to)?;
-    process::run_aside(
+    tools::npm_install(
         context
             .tools
             .command("npm")
-            .args(["install", "--no-save", "--no-audit", "--no-fund"])
+            .args(["install", "--no-save"])
             .arg(tarball)
             .current_dir(to),
     )

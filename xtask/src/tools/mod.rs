@@ -34,6 +34,7 @@ use crate::process;
 use crate::workspace::Workspace;
 
 pub(crate) use browser::headless_shell;
+pub(crate) use node::npm_install;
 
 /// Something a command needs on the machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,6 +3,8 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
 
 use super::Toolbox;
 use crate::error::Error;
@@ -10,6 +12,9 @@ use crate::process;
 
 /// The oldest version in which the package's entries and the test runners work.
 const OLDEST_MAJOR: u32 = 20;
+
+/// An installation takes seconds. npm can wait much longer than this for a registry or an install script.
+const INSTALL_LIMIT: Duration = Duration::from_secs(5 * 60);
 
 /// Whether Node and npm are there and new enough.
 pub(crate) fn check() -> Result<(), String> {
@@ -23,6 +28,23 @@ pub(crate) fn check() -> Result<(), String> {
         Some(found) => Err(format!("{advice} (found Node {found})")),
         None => Err(advice),
     }
+}
+
+/// Runs `npm install` or `npm ci`, and gives up if it hangs.
+pub(crate) fn npm_install(npm: &mut Command) -> Result<(), Error> {
+    install_within(npm.args(["--no-audit", "--no-fund"]), INSTALL_LIMIT)
+}
+
+fn install_within(npm: &mut Command, limit: Duration) -> Result<(), Error> {
+    if process::run_within(npm, limit)? {
+        return Ok(());
+    }
+    Err(Error::Other(format!(
+        "`{}` was stopped, because it had not finished after {} seconds. Check that `npm ping` reaches the registry, \
+         and run your command again. npm keeps the packages that it has downloaded",
+        process::line(npm),
+        limit.as_secs()
+    )))
 }
 
 impl Toolbox {
@@ -42,9 +64,9 @@ impl Toolbox {
             "installing npm packages into {} (seconds)",
             directory.display()
         );
-        process::run_aside(
+        npm_install(
             self.command("npm")
-                .args(["ci", "--no-audit", "--no-fund"])
+                .arg("ci")
                 // The browser is the system's.
                 .env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")
                 .current_dir(directory),
@@ -56,5 +78,30 @@ impl Toolbox {
             }
             _ => Ok(()),
         }
+    }
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+
+    fn install(script: &str, limit: Duration) -> Result<(), String> {
+        let mut npm = process::command("sh");
+        install_within(npm.args(["-c", script]), limit).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn an_installation_that_hangs_is_stopped_with_advice() {
+        // The shell stops itself, so only a kill ends it.
+        let error = install("kill -STOP $$", Duration::ZERO).unwrap_err();
+        assert!(error.contains("npm ping"), "{error}");
+    }
+
+    #[test]
+    fn an_installation_that_ends_keeps_its_outcome() {
+        assert_eq!(install("echo added", INSTALL_LIMIT), Ok(()));
+        let error = install("exit 3", INSTALL_LIMIT).unwrap_err();
+        assert!(error.contains("exit status: 3"), "{error}");
     }
 }

@@ -39,10 +39,9 @@ fn install(root: &Path, directory: &Path) -> Result<(), String> {
         root.display()
     );
     let mut npm = process::command("npm");
-    npm.args(["install", "--no-audit", "--no-fund", "--global", "--prefix"])
-        .arg(root);
+    npm.args(["install", "--global", "--prefix"]).arg(root);
     let by_hand = format!("wasm-opt {OLDEST} or newer; install it with: npm install -g {package}");
-    process::run_aside(npm.arg(&package)).map_err(|error| format!("{by_hand} ({error})"))?;
+    node::npm_install(npm.arg(&package)).map_err(|error| format!("{by_hand} ({error})"))?;
     if will_do(&directory.join("wasm-opt")) {
         Ok(())
     } else {
