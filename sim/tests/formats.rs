@@ -1,6 +1,7 @@
 //! Checks that the JSON Schema and the tables of the format reference match the scenario types.
 //!
 //! `cargo xtask schema` runs this with `QUORATE_WRITE`, and the files are written in place of being compared.
+#![cfg(feature = "schema")]
 
 use std::fmt::Write as _;
 use std::fs;

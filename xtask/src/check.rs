@@ -9,15 +9,23 @@ use crate::tools::{Tool, Toolbox};
 use crate::workspace::Workspace;
 use crate::{api, cargo, documentation};
 
+/// Which checks to run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    /// Without the optional features in `no_std`, and without the documentation of programs and pages.
+    Ci,
+    All,
+}
+
 /// Runs the checks.
 pub(crate) fn run(workspace: &Workspace) -> Result<(), Error> {
     let mut report = Report::default();
-    run_checks(workspace, &mut report);
+    run_checks(workspace, Scope::All, &mut report);
     report.finish_checks()
 }
 
 /// Runs the checks as part of a longer report.
-pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
+pub(crate) fn run_checks(workspace: &Workspace, scope: Scope, report: &mut Report) {
     let targets = [Tool::WasmTarget, Tool::BareTarget, Tool::Node];
     let tools = Toolbox::prepare(workspace, &targets);
     report.check("format", || {
@@ -26,7 +34,11 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
     report.check("tidy", || tidy::run(workspace));
     report.check("no-std", || {
         tools.require(&[Tool::BareTarget])?;
-        kernel_without_std(workspace)
+        kernel_without_std(workspace, "")?;
+        match scope {
+            Scope::Ci => Ok(()),
+            Scope::All => kernel_without_std(workspace, "serde,hmac"),
+        }
     });
     report.check("lints", || Crates::Native.lint(workspace));
     report.check("lints-wasm", || {
@@ -38,8 +50,9 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
         lint_scripts(workspace, &tools)
     });
     let lints_passed = !report.has_failed("lints") && !report.has_failed("lints-wasm");
-    report.check("documentation", || {
-        documentation::all(workspace, lints_passed)
+    report.check("documentation", || match scope {
+        Scope::Ci => documentation::libraries(workspace, lints_passed),
+        Scope::All => documentation::all(workspace, lints_passed),
     });
     // The listings are read from the documentation.
     if !report.has_failed("documentation") {
@@ -47,8 +60,8 @@ pub(crate) fn run_checks(workspace: &Workspace, report: &mut Report) {
     }
 }
 
-/// The kernel for a target that has no `std`, with and without its optional features.
-fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
+/// The kernel for a target that has no `std`.
+fn kernel_without_std(workspace: &Workspace, features: &str) -> Result<(), Error> {
     let check = [
         "check",
         "--package",
@@ -57,14 +70,11 @@ fn kernel_without_std(workspace: &Workspace) -> Result<(), Error> {
         "--target",
         "x86_64-unknown-none",
     ];
-    for features in ["", "serde,hmac"] {
-        process::run(
-            cargo::command(workspace)
-                .args(check)
-                .args(["--features", features]),
-        )?;
-    }
-    Ok(())
+    process::run(
+        cargo::command(workspace)
+            .args(check)
+            .args(["--features", features]),
+    )
 }
 
 /// The scripts of the npm package, the site, its tests and the benchmarks. The package's build checks its types.

@@ -17,15 +17,14 @@ const PROGRAMS: [&str; 4] = [
 /// Documents the programs, the native libraries and the WebAssembly crates. This is faster if the lints have passed.
 pub(crate) fn all(workspace: &Workspace, lints_passed: bool) -> Result<(), Error> {
     document(workspace, Crates::Native, &PROGRAMS, lints_passed)?;
-    remove_program(workspace)?;
-    document(workspace, Crates::Native, &["--lib"], lints_passed)?;
+    libraries(workspace, lints_passed)?;
     document(workspace, Crates::Wasm, &["--lib"], lints_passed)
 }
 
 /// Documents the native libraries.
-pub(crate) fn libraries(workspace: &Workspace) -> Result<(), Error> {
+pub(crate) fn libraries(workspace: &Workspace, lints_passed: bool) -> Result<(), Error> {
     remove_program(workspace)?;
-    document(workspace, Crates::Native, &["--lib"], false)
+    document(workspace, Crates::Native, &["--lib"], lints_passed)
 }
 
 /// The program `quorate` and the library share a directory. Cargo would take the program's pages for the library's.

@@ -58,7 +58,7 @@ enum Command {
     Test(test::Options),
     /// Check format, lints, tidy, documentation and the listings of the Rust API
     Check,
-    /// `test`, then `check` and further tests: what must pass before a change lands
+    /// `test`, then the lints and further tests: what must pass before a change lands
     Ci(test::CiOptions),
     /// `test --full`, then what only a release needs: optimized builds, bundlers, platforms, budgets
     ReleaseCheck(test::ReleaseOptions),

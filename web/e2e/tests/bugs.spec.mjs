@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { CI } from "./tags.mjs";
+import { BOTH } from "./tags.mjs";
 
 const outcome = (page) => page.getByRole("status", { name: "Outcome" });
 const cells = (page, label) =>
@@ -12,7 +12,7 @@ const cells = (page, label) =>
     .getByRole("cell");
 const findings = async (page) => (await new AxeBuilder({ page }).include("#panel").analyze()).violations;
 
-test("a deleted row comes back with the bug, and stays deleted without it", CI, async ({ lab, page }) => {
+test("a deleted row comes back with the bug, and stays deleted without it", BOTH, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.injectBug("Deleted rows come back");
   await expect(lab.panel).toContainText("Cassandra prunes tombstones");

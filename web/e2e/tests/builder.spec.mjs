@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { Lab, test } from "./lab.mjs";
-import { CI } from "./tags.mjs";
+import { BOTH } from "./tags.mjs";
 
 /** Opens the dialog and types into its fields, by label. */
 async function build(page, entries = {}) {
@@ -46,7 +46,7 @@ test("the form adjusts settings, keeps a wrong entry, and runs a cluster with a 
   await expect(form.dialog.getByRole("combobox", { name: "Read mode" })).toHaveValue("Lease");
 });
 
-test("a sweep links to the worst moment without a leader, and to an expected loss", CI, async ({ lab, page }) => {
+test("a sweep links to the worst moment without a leader, and to an expected loss", BOTH, async ({ lab, page }) => {
   await lab.pause();
   const form = await build(page, { "Crash interval": "2", Seeds: "6", "Time per seed": "10" });
   await form.press("Try 6 seeds");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
 import { Lab } from "./lab.mjs";
-import { CI, RELEASE } from "./tags.mjs";
+import { BOTH, RELEASE } from "./tags.mjs";
 
 test("no program travels twice, although all are kept for when there is no network", RELEASE, async ({ page }) => {
   const server = await serve(DIST, 0);
@@ -22,7 +22,7 @@ test("no program travels twice, although all are kept for when there is no netwo
   }
 });
 
-test("the first screen prefetches the laboratory's modules", CI, async ({ playwright, launchOptions }) => {
+test("the first screen prefetches the laboratory's modules", BOTH, async ({ playwright, launchOptions }) => {
   const server = await serve(DIST, 0);
   // A private window keeps its HTTP cache in memory, where a module does not fit.
   const context = await playwright.chromium.launchPersistentContext("", launchOptions);

@@ -4,7 +4,7 @@ import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { scenario } from "../fleet.mjs";
 import { DIST, serve } from "../serve.mjs";
-import { BOTH, CI, QUICK } from "./tags.mjs";
+import { BOTH, QUICK } from "./tags.mjs";
 
 const NOTE = "Meet at the lake Friday.";
 
@@ -117,7 +117,7 @@ test("an update that arrives during a composition disturbs neither it nor the ca
   await expectEverywhere(page, "OK. Meet日本! at the lake Friday.");
 });
 
-test("two saved copies are compared, edited and saved, and their contents stay text", CI, async ({ page }) => {
+test("two saved copies are compared, edited and saved, and their contents stay text", BOTH, async ({ page }) => {
   const markup = "<img src=x onerror=alert(1)>";
   await openUntouched(page);
   await choose(page, await save(page, "base"));
@@ -180,7 +180,7 @@ test("on a phone, it fits and works by touch", async ({ browser }) => {
   await context.close();
 });
 
-test("the first screen and the manual open without a network", CI, async ({ page }) => {
+test("the first screen and the manual open without a network", BOTH, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
     await page.goto(`http://127.0.0.1:${server.address().port}/#d1.AA`);

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { Lab } from "./lab.mjs";
-import { BOTH, CI, RELEASE } from "./tags.mjs";
+import { BOTH, RELEASE } from "./tags.mjs";
 
 let lab;
 
@@ -14,7 +14,7 @@ test.afterEach(() => {
   expect(lab.complaints).toEqual([]);
 });
 
-test("a leader appears, and another when it crashes", CI, async () => {
+test("a leader appears, and another when it crashes", BOTH, async () => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);
@@ -30,7 +30,7 @@ test("a leader appears, and another when it crashes", CI, async () => {
   await expect(lab.node(first)).not.toHaveAccessibleName(/crashed/i);
 });
 
-test("an element added on each side of a partition survives it", CI, async ({ page }) => {
+test("an element added on each side of a partition survives it", BOTH, async ({ page }) => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);
@@ -110,7 +110,7 @@ test("a file that can be read in more than one way is asked about", async ({ pag
   await expect(lab.panel).toContainText("shops.csv");
 });
 
-test("a link reproduces the run, and a damaged one says so", CI, async ({ page }) => {
+test("a link reproduces the run, and a damaged one says so", BOTH, async ({ page }) => {
   await lab.open();
   await lab.ensureRunning();
   await lab.faster(3);

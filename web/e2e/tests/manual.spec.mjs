@@ -1,7 +1,7 @@
 // The manual's search, page tree, code samples and theme switch.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
-import { CI } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 test.use({ permissions: ["clipboard-read", "clipboard-write"] });
 
@@ -18,7 +18,7 @@ test("a search by keyboard loads the index, forgives a typo and opens the sectio
   await expect(page).toHaveURL(/manual\/guides\/workbench\.html#limits$/);
 });
 
-test("on a phone, the tree, a copy button and the theme switch work and are accessible", CI, async ({ page }) => {
+test("on a phone, the tree, a copy button and the theme switch work and are accessible", BOTH, async ({ page }) => {
   const violations = async () => (await new AxeBuilder({ page }).analyze()).violations;
   await page.setViewportSize({ width: 360, height: 740 });
   await page.goto("/manual/index.html");

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { CI } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 const inspector = (page) => page.getByRole("region", { name: "Merge", exact: true });
 const summary = (page) => page.getByRole("note", { name: "Summary of the stage" });
@@ -53,7 +53,7 @@ test("merges are stepped through until the replicas converge", async ({ lab, pag
   await expect(summary(page)).toContainText(/All 3 replicas converged at 0:20\.\d+/);
 });
 
-test("a conflict made on the cards survives a visit to another subject", CI, async ({ lab, page }) => {
+test("a conflict made on the cards survives a visit to another subject", BOTH, async ({ lab, page }) => {
   await lab.navigation.getByRole("link", { name: "Merges" }).click();
   await lab.follow("Explore freely");
   await lab.faster(3);

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { CI } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
@@ -37,7 +37,7 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await expect(decision).toContainText("keeping 8 nodes");
 });
 
-test("the load slider overloads the fleet, and all policies are scored on that load", CI, async ({ lab, page }) => {
+test("the load slider overloads the fleet, and all policies are scored on that load", BOTH, async ({ lab, page }) => {
   await lab.navigation.getByRole("link", { name: "Scaling" }).click();
   await expect(lab.time).toContainText("0:34.500");
   const slider = page.getByRole("slider", { name: "Load in requests a second" });

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { BOTH, CI } from "./tags.mjs";
+import { BOTH } from "./tags.mjs";
 
 /** Opens a page of another origin that contains this HTML. */
 async function visitArticle(page, html) {
@@ -22,7 +22,7 @@ const OPENINGS = {
   Scaling: "Four fleets serve 300 requests a second.",
 };
 
-test("each subject opens paused at its story, by a click, by Back and on a fresh load", CI, async ({ lab, page }) => {
+test("each subject opens paused at its story, by a click, by Back and on a fresh load", BOTH, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await expect(lab.subject).toHaveText("Elections");
   await lab.tab("Events");

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
 import { Lab } from "./lab.mjs";
-import { CI } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 async function open(page, fragment, width = 1366, height = 650) {
   const lab = new Lab(page, { isAdvanced: false });
@@ -12,7 +12,7 @@ async function open(page, fragment, width = 1366, height = 650) {
   return lab;
 }
 
-test("a story follows its buttons and the stage, and judges the guess after a reload", CI, async ({ page }) => {
+test("a story follows its buttons and the stage, and judges the guess after a reload", BOTH, async ({ page }) => {
   const lab = await open(page, "#merges");
   await lab.follow("Take n3 offline");
   await expect(lab.card("n3")).toContainText("Offline");

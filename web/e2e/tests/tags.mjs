@@ -7,7 +7,7 @@
 export const QUICK = { tag: ["@quick", "@both"] };
 
 /**
- * Runs in CI and the full tier, and on the release build: each page and subject, accessibility and released links.
+ * Runs in CI and the full tier, and on the release build: one test for each page and subject, and released links.
  * @type {import("@playwright/test").TestDetails}
  */
 export const CI = { tag: ["@ci", "@both"] };

@@ -2,7 +2,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
-import { CI } from "./tags.mjs";
+import { BOTH, CI } from "./tags.mjs";
 
 /** Opens the preset and returns a function that shows it, paused, at a number of seconds. */
 async function openPreset(lab) {
@@ -42,7 +42,7 @@ test("a tombstone is created, spreads, becomes safe and is pruned", CI, async ({
   await expect(lab.node("n1")).toHaveAccessibleName(/tombstones: milk$/);
 });
 
-test("pruning anyway brings milk back in the classic set only, also from the link", CI, async ({ lab, page }) => {
+test("pruning anyway brings milk back in the classic set only, also from the link", BOTH, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.navigation.getByRole("link", { name: "Tombstones" }).click();
   await lab.follow("Take n3 offline", "Remove milk on n1");

@@ -48,7 +48,7 @@ const test = base.extend({
   },
 });
 
-base("a phone shows the advice and its download, asks for a capacity, and remembers Advanced", CI, async ({ page }) => {
+base("a phone shows the advice and its download, asks for a capacity, and remembers Advanced", BOTH, async ({ page }) => {
   const bench = new Workbench(page);
   await page.setViewportSize({ width: 390, height: 750 });
   await bench.open();
@@ -97,7 +97,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   await expect(bench.card("How the replay works")).toContainText("--overload-budget 120s");
 });
 
-test("an operator cancels the tuning, inspects an overload and runs it on the cluster", CI, async ({ bench, page }) => {
+test("an operator cancels the tuning, inspects an overload and runs it on the cluster", BOTH, async ({ bench, page }) => {
   // The click comes in the task in which the tuning starts, so the tuning cannot end first.
   await bench.card("Result").evaluate((card) => {
     new MutationObserver((_, observer) => {
@@ -385,7 +385,7 @@ test("a sweep's point joins the policies, and a sweep can be stopped", async ({ 
   await expect(sweep).not.toContainText("Tried");
 });
 
-test("the page is accessible in both themes, and fits a phone", CI, async ({ bench, page }) => {
+test("the page is accessible in both themes, and fits a phone", BOTH, async ({ bench, page }) => {
   await drop(page, { "hpa.yaml": MANIFEST, "empty.csv": "", "day.csv": readFileSync(FLASH_DAY, "utf8") });
   await bench.guess.click();
   await bench.button("Settings", page.getByRole("group", { name: "checkout" })).click();

@@ -57,7 +57,7 @@ type Current = (&'static str, String);
 pub(crate) fn update(workspace: &Workspace, options: &Options) -> Result<(), Error> {
     let mut listings = Vec::new();
     if options.only != Some(Part::Npm) {
-        documentation::libraries(workspace)?;
+        documentation::libraries(workspace, false)?;
         listings.extend(crates(workspace)?);
     }
     if options.only != Some(Part::Rust) {

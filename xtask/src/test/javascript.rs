@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::context::{Context, Ran, before_counting, counted};
 use super::plan::Selection;
-use super::rust;
+use super::{beyond_ci, rust};
 use crate::cargo::Profile;
 use crate::counts::Counts;
 use crate::error::Error;
@@ -55,9 +55,11 @@ fn consumers(workspace: &Workspace) -> Vec<PathBuf> {
 /// The suite `consumers`.
 pub(super) fn run_selected_consumers(context: &Context) -> Ran {
     let mut selected = consumers(context.workspace);
-    if context.selection == Selection::Quick {
-        selected.retain(|path| QUICK.iter().any(|(name, _)| path.ends_with(name)));
-    }
+    selected.retain(|path| match context.selection {
+        Selection::Quick => QUICK.iter().any(|(name, _)| path.ends_with(name)),
+        Selection::Ci => !beyond_ci::CONSUMERS.iter().any(|name| path.ends_with(name)),
+        Selection::All | Selection::ReleaseCheck => true,
+    });
     run_consumers(context, &selected)
 }
 
@@ -83,7 +85,7 @@ pub(super) fn run_with_native_build(context: &Context, consumer: &str) -> Ran {
 
 /// Writes Cargo's JSON messages, which tell a consumer where the libraries and the programs are.
 fn describe_native_build(context: &Context) -> Result<(), Error> {
-    let mut cargo = rust::beyond_the_kernel(context);
+    let mut cargo = rust::programs(context);
     cargo.args(["--no-run", "--message-format=json-render-diagnostics"]);
     let file = context.workspace.target().join(NATIVE_BUILD);
     fs::write(&file, process::capture(&mut cargo)?).map_err(Error::file(&file))
@@ -96,12 +98,10 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
     let mut total = Counts::default();
     for consumer in consumers {
         let name = consumer.file_name().unwrap_or_default();
-        let quick = QUICK
-            .iter()
-            .filter(|it| it.0 == name && context.selection == Selection::Quick);
-        let files: Vec<&str> = quick.flat_map(|it| it.1.split(' ')).collect();
+        let files =
+            test_files(consumer, context.selection).map_err(|error| (total.clone(), error))?;
         let needed: &[Tool] = match name.to_str() {
-            _ if !files.is_empty() => &[],
+            _ if context.selection == Selection::Quick => &[],
             Some("documents") => &[Tool::Postgres],
             Some("editors" | "kanban") => &[Tool::Browser],
             _ => &[],
@@ -114,7 +114,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         set_up(context, consumer, &copy, &tarball).map_err(|error| (total.clone(), error))?;
         let mut node = context.command("node");
         node.args(["--test", "--test-timeout=600000", "--test-reporter=tap"])
-            .args(files.iter().map(|file| format!("test/{file}.test.js")))
+            .args(files)
             // The copy does not know where the project is.
             .env("QUORATE_ROOT", context.workspace.root())
             .env(
@@ -135,6 +135,28 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
         }
     }
     Ok(total)
+}
+
+/// The test files of a consumer that a tier runs. CI does not repeat those of the quick tier.
+fn test_files(consumer: &Path, selection: Selection) -> Result<Vec<PathBuf>, Error> {
+    let is_in = |list: &[(&str, &str)], file: &PathBuf| {
+        let own = list.iter().filter(|(name, _)| consumer.ends_with(name));
+        own.flat_map(|(_, stems)| stems.split(' '))
+            .any(|stem| file.ends_with(format!("{stem}.test.js")))
+    };
+    let directory = consumer.join("test");
+    let mut files = Vec::new();
+    for entry in fs::read_dir(&directory).map_err(Error::file(&directory))? {
+        let name = entry.map_err(Error::file(&directory))?.file_name();
+        files.push(Path::new("test").join(name));
+    }
+    files.retain(|file| match selection {
+        Selection::Quick => is_in(&QUICK, file),
+        Selection::Ci => !is_in(&QUICK, file) && !is_in(&beyond_ci::FILES, file),
+        Selection::All | Selection::ReleaseCheck => true,
+    });
+    files.sort();
+    Ok(files)
 }
 
 /// The Playwright specs against `dist/`, which their own configuration serves.
@@ -190,4 +212,36 @@ pub(super) fn packed(context: &Context) -> Result<PathBuf, Error> {
                 directory.display()
             ))
         })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_test_file_of_a_consumer_belongs_to_one_tier() {
+        let workspace = Workspace::locate().unwrap();
+        for (name, stems) in beyond_ci::FILES {
+            let consumer = workspace.path("npm/consumers").join(name);
+            let files = |selection| test_files(&consumer, selection).unwrap();
+            let mut all = [files(Selection::Quick), files(Selection::Ci)].concat();
+            all.extend(
+                stems
+                    .split(' ')
+                    .map(|stem| format!("test/{stem}.test.js").into()),
+            );
+            all.sort();
+            assert_eq!(all, files(Selection::All), "{name}");
+        }
+    }
+
+    #[test]
+    fn the_quick_tier_finds_each_of_its_files() {
+        let workspace = Workspace::locate().unwrap();
+        for (name, stems) in QUICK {
+            let consumer = workspace.path("npm/consumers").join(name);
+            let files = test_files(&consumer, Selection::Quick).unwrap();
+            assert_eq!(files.len(), stems.split(' ').count(), "{name}");
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! Every test, in one command: native, in Node, in a browser, from the packed npm package, end to
 //! end on the page. A failing suite does not hide the ones after it.
 
+mod beyond_ci;
 mod compat;
 mod context;
 mod install;
@@ -162,11 +163,6 @@ fn run_plan(workspace: &Workspace, plan: &Plan) -> Report {
             scope.spawn(move || {
                 let mut report = Report::default();
                 context.run_lane(lane, suites, &mut report);
-                // In CI, this is the shortest lane.
-                if plan.selection == Selection::Ci && lane == Lane::Native {
-                    process::label_output(Some("check"));
-                    check::run_checks(workspace, &mut report);
-                }
                 report
             })
         });
@@ -203,6 +199,10 @@ impl Context<'_> {
             return report.suite(suite.name(), || Err(before_counting(reason)));
         }
         match suite {
+            Suite::Check if self.selection == Selection::Ci => {
+                check::run_checks(self.workspace, check::Scope::Ci, report);
+            }
+            Suite::Check => check::run_checks(self.workspace, check::Scope::All, report),
             Suite::Package => report.check(suite.name(), || {
                 let contents = if self.is_minimal() {
                     Contents::MainModule
@@ -257,7 +257,7 @@ impl Context<'_> {
             Suite::Size => size::measure(self.workspace).map_err(before_counting),
             Suite::Instructions => bench::compare(self.workspace).map_err(before_counting),
             Suite::Fuzz => rust::fuzz(self).map_err(before_counting),
-            Suite::Package | Suite::Page => Ok(Counts::default()),
+            Suite::Check | Suite::Package | Suite::Page => Ok(Counts::default()),
         }
     }
 }

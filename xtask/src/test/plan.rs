@@ -47,16 +47,14 @@ impl Plan {
             suites: vec![
                 Suite::Native,
                 Suite::Seeds,
-                Suite::Doc,
+                Suite::Check,
                 Suite::Exports,
                 Suite::Consumers,
                 Suite::RustClient,
                 Suite::TagServer,
-                Suite::Compat,
                 Suite::Manual,
                 Suite::E2e,
                 Suite::WasmNode,
-                Suite::WasmChrome,
             ],
             selection: Selection::Ci,
             ..Self::quick()
@@ -130,9 +128,10 @@ mod tests {
     }
 
     #[test]
-    fn ci_runs_every_suite_of_the_full_tier_in_one_browser_engine() {
+    fn ci_runs_all_but_four_suites_of_the_full_tier() {
         let mut full = Plan::full().suites;
-        full.retain(|suite| *suite != Suite::Engines);
+        let left_out = [Suite::Doc, Suite::Compat, Suite::WasmChrome, Suite::Engines];
+        full.retain(|suite| !left_out.contains(suite));
         assert_eq!(steps_of([Plan::quick(), Plan::ci()]), full);
     }
 

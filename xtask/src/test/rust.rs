@@ -6,6 +6,7 @@ use std::process::Command;
 
 use clap::ValueEnum as _;
 
+use super::beyond_ci;
 use super::context::{Context, Ran, before_counting, counted, use_all_seeds};
 use super::plan::Selection;
 use crate::cargo::{self, Profile};
@@ -19,10 +20,13 @@ use crate::workspace::Workspace;
 pub(super) fn native(context: &Context) -> Ran {
     let mut counts = match context.selection {
         Selection::Quick => return counted(cargo_test(context, &cargo::KERNEL).arg("--tests")),
-        Selection::Ci => counted(&mut beyond_the_kernel(context))?,
-        _ => counted(cargo_test(context, &[]).arg("--tests"))?,
+        Selection::Ci => native_in_ci(context)?,
+        _ => {
+            let mut counts = counted(cargo_test(context, &[]).arg("--tests"))?;
+            counts += counted(cargo_test(context, &[cargo::SCHEMA_TESTS]).arg("--tests"))?;
+            counts
+        }
     };
-    counts += counted(cargo_test(context, &[cargo::SCHEMA_TESTS]).arg("--tests"))?;
     if !cargo::has_public_data(context.workspace) {
         counts += Counts::skipped(
             "the tests on public traces and histories",
@@ -32,13 +36,31 @@ pub(super) fn native(context: &Context) -> Ran {
     Ok(counts)
 }
 
-/// The command that tests the default members outside the kernel.
-pub(super) fn beyond_the_kernel(context: &Context) -> Command {
+fn native_in_ci(context: &Context) -> Ran {
+    let skips = beyond_ci::MODULES.map(|module| format!("--skip={module}"));
+    let mut integration = cargo_test(context, &beyond_ci::UNIT_TESTS);
+    let mut counts = counted(integration.args(["--test=*", "--"]).args(&skips))?;
+    counts += counted(programs(context).arg("--").args(&skips))?;
+    Ok(counts)
+}
+
+/// The command that tests the programs, and the other crates outside the kernel of which CI builds every test.
+pub(super) fn programs(context: &Context) -> Command {
     let mut cargo = cargo_test(context, &[]);
-    let others = cargo::KERNEL.iter().chain(&cargo::WASM_ONLY);
-    let others = others.chain(&[cargo::SCHEMA_TESTS, cargo::BINDGEN]);
+    let others = [
+        &cargo::KERNEL[..],
+        &cargo::WASM_ONLY,
+        &[cargo::SCHEMA_TESTS, cargo::BINDGEN],
+        &beyond_ci::CRATES,
+        &beyond_ci::UNIT_TESTS,
+    ];
     cargo.args(["--tests", "--workspace"]);
-    cargo.args(others.map(|name| format!("--exclude={name}")));
+    cargo.args(
+        others
+            .concat()
+            .iter()
+            .map(|name| format!("--exclude={name}")),
+    );
     cargo
 }
 
@@ -144,16 +166,20 @@ fn has_nightly() -> bool {
 
 /// The tests of `wasm-tests`, and the unit tests of the pages and the bindings, in Node.
 pub(super) fn wasm_in_node(context: &Context) -> Ran {
-    counted(wasm_test(context).arg("--tests"))
+    let mut cargo = wasm_test(context);
+    if context.selection == Selection::Ci {
+        // This leaves the digests, the codecs and damaged input, where the width of `usize` matters.
+        cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);
+        // The first screen's tests have its released links.
+        return counted(cargo.args(["--test=shared", "--bin=quorate-front"]));
+    }
+    counted(cargo.arg("--tests"))
 }
 
-/// The tests of `wasm-tests` in headless Chrome. CI only compares the digests of runs there.
+/// The tests of `wasm-tests` in headless Chrome.
 pub(super) fn wasm_in_chrome(context: &Context) -> Ran {
     let mut cargo = wasm_test(context);
     cargo.arg("--test=shared");
-    if context.selection == Selection::Ci {
-        cargo.args(["--", "digest"]);
-    }
     cargo.env("WASM_BINDGEN_USE_BROWSER", "1");
     // The defaults of 20 and 5 seconds are too short for a busy machine.
     cargo.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
@@ -212,10 +238,6 @@ fn wasm_test(context: &Context) -> Command {
         .args(["--profile", Profile::Development.name()])
         .args(cargo::wasm_crates())
         .envs([cargo::OPTIMIZED_CRDTS]);
-    if context.selection == Selection::Ci {
-        // This leaves the digests, the codecs and damaged input, where the width of `usize` matters.
-        cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);
-    }
     cargo
 }
 

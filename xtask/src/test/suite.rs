@@ -17,8 +17,10 @@ pub(crate) enum Suite {
     Native,
     /// About a CPU minute of seeds for each simulation
     Seeds,
-    /// The examples in the Rust API documentation
+    /// The examples in the Rust API documentation (not in CI)
     Doc,
+    /// Everything in `cargo xtask check`
+    Check,
     /// The JSON Schema and the generated tables are up to date (release only)
     Schema,
     /// The licences of the Rust dependencies (release only)
@@ -37,7 +39,7 @@ pub(crate) enum Suite {
     NodeUpgrade,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
-    /// Programs and stored data of released versions, where they lie beside the checkout
+    /// Programs and stored data of released versions, where they lie beside the checkout (not in CI)
     Compat,
     /// `quorate-client` against the server and the directories of the npm package
     RustClient,
@@ -51,7 +53,7 @@ pub(crate) enum Suite {
     E2e,
     /// The kernel, the simulator and the unit tests of the pages as WebAssembly, in Node
     WasmNode,
-    /// The kernel and the simulator as WebAssembly, in headless Chrome
+    /// The kernel and the simulator as WebAssembly, in headless Chrome (not in CI)
     WasmChrome,
     /// The site and the npm package in Firefox and `WebKit` (not in CI)
     Engines,
@@ -84,6 +86,7 @@ impl Suite {
             Self::Native => "native",
             Self::Seeds => "seeds",
             Self::Doc => "doc",
+            Self::Check => "check",
             Self::Schema => "schema",
             Self::Licences => "licences",
             Self::Exports => "exports",
@@ -131,6 +134,7 @@ impl Suite {
             Self::Native
             | Self::Seeds
             | Self::Doc
+            | Self::Check
             | Self::Schema
             | Self::Licences
             | Self::Instructions
@@ -158,6 +162,7 @@ impl Suite {
             Self::Native
             | Self::Seeds
             | Self::Doc
+            | Self::Check
             | Self::Schema
             | Self::Size
             | Self::NodeUpgrade => &[],

@@ -73,7 +73,10 @@ const forPages = `
   export const save = (set: OrSet) => new Blob([doc.encode(), doc.version(), set.encode()]);
 `;
 
-for (const compiler of ["typescript-5.0", "typescript"]) {
+/** Older compilers take most of the time, so only the full tier repeats a program with them. */
+const latestAnd = (older) => (Number(process.env.QUORATE_EFFORT) >= 100 ? [older, "typescript"] : ["typescript"]);
+
+for (const compiler of latestAnd("typescript-5.0")) {
   test(`${compiler}, without the DOM`, async () => {
     assert.ok(entries.length > 8);
     const anywhere = entries.filter((entry) => !forNode.includes(entry));
@@ -90,7 +93,7 @@ for (const compiler of ["typescript-5.0", "typescript"]) {
   });
 }
 
-for (const compiler of ["typescript-5.9", "typescript"]) {
+for (const compiler of latestAnd("typescript-5.9")) {
   test(`${compiler}, for browsers`, async () => {
     const options = { types: [], lib: ["es2022", "dom"] };
     assert.equal(await complaints(compiler, program + forPages, options), "");
