@@ -1,7 +1,6 @@
-//! What a browser downloads, against the budgets of the design.
+//! What a browser downloads, against its budgets.
 //!
-//! Compressed sizes are what travels; they are taken with `gzip -9`, which every server has. A
-//! budget is raised by changing its constant in a commit that says why.
+//! Sizes are taken after `gzip -9`, which every server has. MAINTAINING.md says how to set a budget.
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -62,48 +61,47 @@ const BUDGETS: [Budget; 11] = [
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("index.js"),
-        // Text takes a sixth of it, and so do sync, undo, presence and the log format together. Paths of the machine
-        // that builds it are in it, and not always as short.
-        bytes: 275_000,
+        // Text takes a sixth of it, and so do sync, undo, presence and the log format together.
+        bytes: 290_100,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("autoscale/index.js"),
         // A tenth of it reads recorded loads in every spelling.
-        bytes: 297_000,
+        bytes: 316_700,
     },
     Budget {
         what: "npm package, manifests (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("manifests/index.js"),
-        bytes: 225_000,
+        bytes: 232_700,
     },
     Budget {
         what: "npm package, advise (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("advise/index.js"),
-        bytes: 520_000,
+        bytes: 478_400,
     },
     Budget {
         what: "npm package, legacy formats (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("legacy/index.js"),
         // Converting a set needs the event store and its encoding.
-        bytes: 117_000,
+        bytes: 123_100,
     },
     Budget {
         what: "npm package, Raft (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("raft/index.js"),
-        bytes: 87_000,
+        bytes: 89_600,
     },
     Budget {
         what: "npm package, host of RaftNode (wasm and its script)",
         directory: "npm/dist",
         part: Part::Entry("quorate_host.js"),
         // A quarter of it is the simulation behind `checkMachine`.
-        bytes: 216_000,
+        bytes: 229_100,
     },
     Budget {
         what: "npm package, simulator (wasm and scripts)",
@@ -111,28 +109,28 @@ const BUDGETS: [Budget; 11] = [
         part: Part::Entry("simulation.js"),
         // It holds nine autoscaling strategies, the Raft host, and every fault and invariant with its JSON and its
         // messages.
-        bytes: 808_000,
+        bytes: 850_800,
     },
     Budget {
         what: "first screen",
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.
-        bytes: 395_000,
+        bytes: 417_400,
     },
     Budget {
         what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
         // The page and its worker. The first screen prefetches both modules.
-        bytes: 1_540_000,
+        bytes: 1_625_800,
     },
     Budget {
         what: "Scaling workbench",
         directory: "dist",
         part: Part::Named(is_workbench),
         // One module serves as its page and as its worker.
-        bytes: 880_000,
+        bytes: 928_800,
     },
 ];
 

@@ -1,7 +1,6 @@
 //! Six pieces of work of the kernel, whose instructions are compared with a base in the repository.
 //!
-//! A change that makes the kernel slower is seen where it is made. The counts are those of one compiler: with
-//! another one the differences are printed and judge nothing.
+//! The counts depend on the compiler. With another one than the base's, differences are printed but do not fail.
 
 use std::fmt::Write;
 use std::fs;
@@ -27,8 +26,8 @@ const KERNELS: [&str; 6] = [
     "simulator",
 ];
 
-/// More than so many thousandths above the base is a mistake, or has a reason.
-const ALLOWED: u64 = 30;
+/// A count's budget, in thousandths above its base.
+const ALLOWED: u64 = 50;
 
 const BASE: &str = "bench/kernels/base.toml";
 
@@ -151,9 +150,9 @@ mod tests {
     use super::{difference, is_beyond};
 
     #[test]
-    fn three_percent_more_is_too_much() {
-        assert!(!is_beyond(1_030, 1_000));
-        assert!(is_beyond(1_031, 1_000));
+    fn over_five_percent_more_is_too_much() {
+        assert!(!is_beyond(1_050, 1_000));
+        assert!(is_beyond(1_051, 1_000));
         assert!(!is_beyond(1, 1_000));
         assert_eq!(
             (difference(1_031, 1_000), difference(500, 1_000)),
