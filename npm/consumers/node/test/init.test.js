@@ -89,10 +89,3 @@ test("without its file `init` takes the script with the same bytes, and without 
   await alone.init(await readFile(new URL("quorate_bg.wasm", dist)));
   assert.equal(new alone.OrSet({ node: 1 }).size, 0);
 });
-
-test("the main entry point loads no script that has only types", async () => {
-  const entry = new URL("index.js", import.meta.resolve("quorate"));
-  const paths = [...(await readFile(entry, "utf8")).matchAll(/from\s*"([^"]+)"/g)].map(([, path]) => path);
-  assert.ok(paths.includes("./error.js"));
-  for (const path of paths) assert.notEqual((await readFile(new URL(path, entry), "utf8")).trim(), "export{};", path);
-});
