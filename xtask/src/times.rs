@@ -10,9 +10,9 @@ use crate::process;
 
 /// A step, its row in CI's tables, the number of tables to add up, and its most CPU time in reference builds.
 const BUDGETS: [(&str, &str, usize, f64); 3] = [
-    ("The first screen", "page", 1, 1.8),
-    ("The quick tier", "total", 1, 5.5),
-    ("CI", "total", 2, 26.1),
+    ("The first screen", "page", 1, 1.39),
+    ("The quick tier", "total", 1, 6.22),
+    ("CI", "total", 2, 22.43),
 ];
 
 /// Its own lock file fixes all that it compiles.
@@ -69,13 +69,14 @@ fn compare(log: &str, reference: f64) -> Result<String, Error> {
 
 #[cfg(test)]
 mod tests {
-    use super::compare;
+    use super::{BUDGETS, compare};
 
     #[test]
     fn a_budget_scales_with_the_reference_build() {
         let log = "page  done 9.0 18.0\ntotal  20.0\npage  done 9.0 20.0\ntotal  30.0\n";
-        assert!(compare(log, 10.1).is_ok());
-        assert!(compare(log, 9.9).is_err());
+        let least = 18.0 / BUDGETS[0].3;
+        assert!(compare(log, least * 1.01).is_ok());
+        assert!(compare(log, least * 0.99).is_err());
         assert!(compare("page  18.0\ntotal  20.0\n", 99.0).is_err());
     }
 }
