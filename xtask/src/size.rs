@@ -1,4 +1,4 @@
-//! What a browser downloads, against its budgets.
+//! Compares the download sizes with their budgets.
 //!
 //! Sizes are taken after `gzip -9`, which every server has. MAINTAINING.md says how to set a budget.
 

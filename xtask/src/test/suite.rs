@@ -39,14 +39,15 @@ pub(crate) enum Suite {
     NodeUpgrade,
     /// The commands of docs/install.md, outside the checkout (release only)
     Install,
-    /// Programs and stored data of released versions, where they lie beside the checkout (not in CI)
-    Compat,
     /// `quorate-client` against the server and the directories of the npm package
     RustClient,
     /// Processes of `quorate-tags`, with its JavaScript client
     TagServer,
     /// The code samples in the Markdown files
     Manual,
+    // It reuses the native programs that the three suites above have listed.
+    /// Programs and stored data of released versions, where they lie beside the checkout (not in CI)
+    Compat,
     /// Build of the page
     Page,
     /// The page in a real browser
