@@ -86,7 +86,7 @@ impl Report {
             }
         }
         let total = self.total();
-        let is_clean = total.failed == 0 && total.passed > 0;
+        let is_clean = total.failed == 0 && (total.passed > 0 || self.has_only_checks());
         if !is_clean {
             println!("FAILED: {}", self.failures().join(", "));
             println!("{}", self.failed_tests());
@@ -102,6 +102,12 @@ impl Report {
         } else {
             Err(Error::Reported)
         }
+    }
+
+    /// Whether only checks and builds ran, which have no tests to count.
+    fn has_only_checks(&self) -> bool {
+        let is_check = |row: &Row| matches!(row.outcome, Outcome::Done);
+        !self.rows.is_empty() && self.rows.iter().all(is_check)
     }
 
     fn failures(&self) -> Vec<&str> {
@@ -276,6 +282,16 @@ mod tests {
         let summary = report.failed_tests();
         assert!(summary.starts_with("failed in e2e: test 0\nfailed in native: test 0\n"));
         assert!(summary.ends_with("test 9\nfailed in native: and 2 more\n"));
+    }
+
+    #[test]
+    fn checks_pass_without_tests_but_do_not_make_up_for_skipped_ones() {
+        let mut report = Report::default();
+        assert!(report.finish().is_err());
+        report.check("format", || Ok(()));
+        assert!(report.finish().is_ok());
+        report.suite("e2e", || Ok(Counts::skipped("all tests", "no browser")));
+        assert!(report.finish().is_err());
     }
 
     #[test]
