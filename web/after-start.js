@@ -19,7 +19,7 @@ async function keepForOffline() {
   const page = new URL(".", document.baseURI).href;
   const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
   // The first screen redirects released links to this page.
-  const modules = ["handover.js", "element-image.js"].map((name) => page + name);
+  const modules = [`${page}handover.js`];
   const own = [page, page + location.pathname.split("/").pop(), import.meta.url, ...modules];
   const files = [...own, ...engine.map((name) => page + name), ...loaded.filter((name) => name.startsWith(page))];
   await navigator.serviceWorker.register("offline.js");

@@ -4,10 +4,11 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use quorate::crdt::{Effects, Replica};
+use quorate::crdt::{self, Effects, Replica};
 use quorate::{Micros, NodeId};
 
 use crate::scenario::PruneSpec;
+use crate::sets::label;
 use crate::values::set_path;
 
 /// The part of a [`SetWatcher`](crate::watch::SetWatcher) that nodes and checkpoints use.
@@ -42,9 +43,23 @@ pub struct Change<'a> {
     pub settings: &'a PruneSpec,
     /// Whether the replica was told to prune everything, regardless of the settings.
     pub is_forced: bool,
+    /// If the replica took a message: the node that sent it, and when.
+    pub sender: Option<(NodeId, Micros)>,
 }
 
 impl Change<'_> {
+    /// Returns a short description of what the replica merged into the set, such as `+milk` or `full state`, or `None`
+    /// if it learned nothing about the set.
+    pub fn merged(&self) -> Option<String> {
+        self.effects.merged.iter().find(|it| it.new_events > 0)?;
+        let mut changes = self.effects.persist.iter().flat_map(|it| &it.changes);
+        changes.find_map(|change| match change {
+            crdt::Change::Delta(delta) => label::of_set_delta(delta),
+            crdt::Change::Full(_) | crdt::Change::Readmitted { .. } => Some("full state".into()),
+            _ => None,
+        })
+    }
+
     /// Returns the element that this change added to or removed from the replicated set, or `None` if it was not a
     /// local write to the set.
     pub fn element(&self) -> Option<String> {

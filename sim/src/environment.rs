@@ -44,6 +44,8 @@ pub(crate) struct Environment {
     pub(crate) election_watcher: Option<Box<dyn ElectionWatcher>>,
     /// Whether the replicas are pruning all tombstones, because of an intervention.
     pub(crate) is_pruning_forced: bool,
+    /// When the sync message that a replica is taking was sent.
+    pub(crate) sync_sent_at: Micros,
     /// Present in a run that was created with recording on. It is also kept up to date while such a run is replayed.
     pub(crate) set_activity: Option<SetActivity>,
 }
@@ -66,6 +68,7 @@ impl Environment {
             watcher: None,
             election_watcher: None,
             is_pruning_forced: false,
+            sync_sent_at: Micros::ZERO,
             set_activity: (recording == Recording::On).then(SetActivity::default),
             scenario: Arc::clone(scenario),
         }

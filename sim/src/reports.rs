@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use quorate::autoscale::controller::OrderId;
-use quorate::autoscale::{Metric, NodeSample, NodeState, Observation};
+use quorate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
 use quorate::crdt::Epoch;
 use quorate::{Micros, NodeId};
 
@@ -88,6 +88,7 @@ impl Reports {
         now: Micros,
         voters: impl Iterator<Item = NodeId>,
         fleet: &Fleet,
+        metrics: BTreeMap<MetricName, Metric>,
     ) -> Observation {
         let voters = voters.map(|node| self.sample(now, node, NodeState::Ready));
         let workers = fleet.workers().filter_map(|(node, state)| {
@@ -99,7 +100,7 @@ impl Reports {
             };
             Some(self.sample(now, node, state))
         });
-        Observation::new(voters.chain(workers).collect())
+        Observation::with_metrics(voters.chain(workers).collect(), metrics)
             .expect("voters are never workers, and each worker once")
     }
 

@@ -363,6 +363,7 @@ impl World {
             ..ReplicaConfig::default()
         };
         let store = node.replica_disk.durable();
+        #[expect(deprecated, reason = "this replica never writes")]
         let replica = Replica::new(config, store.clone(), self.now());
         (
             store,

@@ -12,6 +12,7 @@ use quorate::{Micros, NodeId};
 
 pub use crate::change::Change;
 use crate::change::Listener;
+use crate::snapshot::LinkView;
 pub use crate::votes::{ElectionWatcher, Obstacle, RaftEvent};
 use crate::world::World;
 
@@ -72,6 +73,11 @@ impl<'a> Cluster<'a> {
         let can_send =
             |from, to| self.0.node(from).can_step() && !self.0.env.network.is_cut(from, to);
         can_send(a, b) && can_send(b, a)
+    }
+
+    /// Returns the network links that are cut, lossy or otherwise changed.
+    pub fn faulty_links(self) -> Vec<LinkView> {
+        self.0.env.network.broken_links()
     }
 
     /// Returns the `SetWatcher` that is installed in the simulation, or `None` if there is none of type `T`.

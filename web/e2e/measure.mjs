@@ -57,8 +57,6 @@ async function frames(nodes, speed, panel = "Raft", section = undefined) {
   const page = await run(scenario(Math.min(nodes, 7), nodes, { until: 3_000e6 }), 10);
   const lab = new Lab(page);
   await lab.tab(panel);
-  // The most that the page draws at once.
-  await lab.diagram();
   // By then all nodes have started.
   await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
   await expect(lab.nodes).toHaveCount(nodes);
@@ -133,10 +131,10 @@ console.log("|---|---:|---:|---:|---:|");
 for (const nodes of [5, 50]) {
   for (const speed of [1, 10, 100]) await frames(nodes, speed);
 }
-for (const panel of ["Sets", "Tombstones", "Scaling"]) await frames(5, 1, panel);
-await frames(50, 10, "Sets");
+for (const panel of ["Merges", "Tombstones", "Scaling"]) await frames(5, 1, panel);
+await frames(50, 10, "Merges");
 await frames(50, 10, "Tombstones");
-for (const section of ["Cost over time", "Saved changes"]) await frames(50, 10, "Tombstones", section);
+await frames(50, 10, "Tombstones", "Cost over time");
 for (const panel of ["Scaling", "Invariants", "Events"]) await frames(50, 10, panel);
 
 if (shots) {

@@ -9,13 +9,8 @@ import { Lab } from "./tests/lab.mjs";
 
 const PORT = 4175;
 const origin = `http://127.0.0.1:${PORT}`;
-/** The buttons of each subject's story that lead to its picture. */
-const STEPS = {
-  merges: ["Take n3 offline", "Add milk again on n3", "Remove milk on n1", "Yes, everywhere", "Reconnect n3"],
-  tombstones: ["Take n3 offline", "Remove milk on n1", "Prune anyway", "Only in the classic set", "Reconnect n3"],
-  elections: ["Write A", "Cut off n1 and n2", "Write B on n1", "It is overwritten", "Let the timers run out"],
-  scaling: ["Send a spike", "Quorate", "Let the policies react"],
-};
+/** The step of each subject's first chapter that shows its mechanism. */
+const STEPS = { merges: 5, tombstones: 6, elections: 7, scaling: 3 };
 
 const server = await serve(DIST, PORT);
 const browser = await chromium.launch(LAUNCH);
@@ -28,14 +23,12 @@ await save(front, "laboratory.webp");
 await front.close();
 
 let images = "";
-for (const [subject, steps] of Object.entries(STEPS)) {
+for (const [subject, step] of Object.entries(STEPS)) {
   const lab = new Lab(await newPage(1200, 680), { isAdvanced: false });
   await lab.goto(`#${subject}`, { origin });
-  // The list of past steps has buttons with the same names.
-  const button = (/** @type {string} */ name) => lab.story.locator("button:not([title])", { hasText: name });
-  for (const name of steps) await button(name).click();
-  await expect(button(steps.at(-1))).toHaveCount(0, { timeout: 60_000 });
-  await expect(lab.story.locator("[aria-disabled=true]")).toHaveCount(0, { timeout: 60_000 });
+  await lab.story.getByRole("button", { name: `Step ${step}:` }).click();
+  await expect(lab.story.locator("[aria-current=step]")).toHaveText(String(step));
+  await atRest(browser);
   images += `<img width="900" src="data:image/png;base64,${(await lab.page.screenshot()).toString("base64")}">`;
   await lab.page.close();
 }

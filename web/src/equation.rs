@@ -14,6 +14,8 @@ fn operand((operand, part): (OperandView, Option<&'static str>)) -> impl IntoVie
     let omitted = (operand.omitted > 0).then(|| format!("and {} more", operand.omitted));
     let label = operand.title.clone();
     let is_empty = operand.version.is_empty();
+    let entry = |text: &str| view! { <code>{text.to_owned()}</code>" " };
+    let entries = operand.version.split(' ').map(entry).collect_view();
     view! {
         <div class="operand" role="group" aria-label=label>
             <b>{operand.title}</b>
@@ -21,7 +23,7 @@ fn operand((operand, part): (OperandView, Option<&'static str>)) -> impl IntoVie
                 {operand.items.into_iter().map(item).collect_view()}
                 <span class="sub">{omitted}</span>
             </div>
-            <p class="sub seen" hidden=is_empty data-part=part>"Has seen "<code>{operand.version}</code></p>
+            <p class="sub seen" hidden=is_empty data-part=part>"Has seen "{entries}</p>
         </div>
     }
 }

@@ -21,6 +21,8 @@ use crate::{help, theme};
 pub enum Command {
     /// Run or pause.
     ToggleRunning,
+    /// One step of the story back or forward.
+    Page(Direction),
     /// One event back or forward.
     Step(Direction),
     /// One mark back or forward.
@@ -78,6 +80,14 @@ pub const SHORTCUTS: &[Shortcut] = &[
         keys: &[(" ", Command::ToggleRunning)],
     },
     Shortcut {
+        shown: &["←", "→"],
+        help: "Go to the previous or next step of the story",
+        keys: &[
+            ("ArrowLeft", Command::Page(Direction::Back)),
+            ("ArrowRight", Command::Page(Direction::Forward)),
+        ],
+    },
+    Shortcut {
         shown: &[",", "."],
         help: "Step one event back or forward",
         keys: &[
@@ -87,7 +97,7 @@ pub const SHORTCUTS: &[Shortcut] = &[
     },
     Shortcut {
         shown: &["Shift ,", "Shift ."],
-        help: "Go to the previous or next mark in the timeline",
+        help: "Go to the previous or next event of the subject",
         keys: &[
             ("<", Command::Mark(Direction::Back)),
             (">", Command::Mark(Direction::Forward)),
@@ -200,6 +210,10 @@ pub fn listen(state: LabState) {
         let Some(command) = command(&event.key(), &event.code(), event.shift_key()) else {
             return;
         };
+        // Outside a story, the arrow keys scroll.
+        if matches!(command, Command::Page(_)) && !untrack(|| state.is_guided()) {
+            return;
+        }
         event.prevent_default();
         execute(state, command);
     });
@@ -236,6 +250,10 @@ fn focus_keeps(event: &KeyboardEvent) -> bool {
         return true;
     }
     match target.tag_name().as_str() {
+        // The menu of chapters keeps the focus after a choice, and the reader wants to go on from there.
+        "SELECT" if target.matches(".story *") == Ok(true) => {
+            !matches!(event.key().as_str(), "Escape" | "ArrowLeft" | "ArrowRight")
+        }
         "INPUT" | "SELECT" | "TEXTAREA" => event.key() != "Escape",
         "A" => event.key() == "Enter",
         "BUTTON" | "SUMMARY" => matches!(event.key().as_str(), " " | "Enter"),
@@ -246,6 +264,7 @@ fn focus_keeps(event: &KeyboardEvent) -> bool {
 fn execute(state: LabState, command: Command) {
     match command {
         Command::ToggleRunning => state.toggle_running(),
+        Command::Page(direction) => state.turn_page(direction),
         Command::Step(direction) => state.ask(&Request::Step(direction)),
         Command::Mark(direction) => state.seek_mark(direction),
         Command::ToStart => state.seek(Micros::ZERO),
@@ -292,7 +311,7 @@ fn inflict(state: LabState, fault: Fault) {
         Fault::Restart => Action::Restart { node },
         Fault::Isolate => Action::Isolate { node },
         Fault::Campaign => Action::Campaign { node },
-        Fault::Partition if frame.sides.len() > 1 => Action::Heal,
+        Fault::Partition if frame.links.iter().any(|link| link.state.is_cut()) => Action::Heal,
         Fault::Partition => Action::Partition {
             groups: partition::around(&frame, node),
         },

@@ -7,13 +7,13 @@
 //!
 //! - [`connection`], [`state`], [`selection`]: what is asked, and what all parts of the page share.
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
-//! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`], [`save`],
-//!   [`embed`], [`export`], [`download`]: how they go out.
+//! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`],
+//!   [`embed`], [`download`]: how they go out.
 //! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`turns`],
-//!   [`seen`], [`paged`]: when its views are made, and how much of them.
+//!   [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the story, the cards and the disclosures beside the stage.
 //! - [`ballot`]: the card of the subject Elections.
-//! - [`builder`]: the settings form and the seed sweep.
+//! - [`builder`]: the settings form.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
 //! - [`preferences`], [`theme`], [`icon`], [`width`]: the rest.
@@ -34,11 +34,12 @@ pub mod ballot;
 pub mod builder;
 pub mod canvas;
 pub mod connection;
+mod costs;
+mod course;
 pub mod deferred;
 pub mod download;
 pub mod embed;
 mod equation;
-pub mod export;
 pub mod files;
 pub mod first_pause;
 pub mod help;
@@ -56,8 +57,6 @@ mod place;
 pub mod play_button;
 pub mod preferences;
 pub mod runbar;
-pub mod save;
-pub mod seen;
 pub mod selection;
 pub mod share;
 pub mod stage;

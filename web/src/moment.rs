@@ -1,6 +1,6 @@
 //! A moment of a run as the end of a link: when, how fast, which panel, what is selected, and a line about it.
 //!
-//! A link is `#`, the scenario, and then what is known of the moment: `#v1.…&t=12.384&panel=sets&say=Look%20here`.
+//! A link is `#`, the scenario, and then what is known of the moment: `#v1.…&t=12.384&panel=raft&say=Look%20here`.
 //! Without a time the run starts from its beginning. The name of a subject alone, as in `#merges`, is a link too.
 
 use std::fmt::Write as _;
@@ -47,8 +47,9 @@ pub struct Moment {
 /// The run that the part of an address after `#` asks for, and the moment.
 pub fn destination(fragment: &str) -> (RunSource, Moment) {
     let (link, mut moment) = parse(fragment);
-    if let Some(tab) = list_named(fragment) {
-        moment.tab = Some(tab);
+    // Earlier releases listed the chapters at `#lessons`. The story's card now does.
+    if fragment == "lessons" || fragment == Tab::Bugs.slug() {
+        moment.tab = Some(Tab::Bugs).filter(|tab| tab.slug() == fragment);
         return (RunSource::Subject(Subject::Merges), moment);
     }
     match Subject::named(&link.scenario) {
@@ -71,13 +72,6 @@ pub fn resumed(fragment: &str) -> (RunSource, Moment) {
     (RunSource::Resume((subject, link)), moment)
 }
 
-/// The list of chapters or of injected bugs, if the fragment is just its name.
-pub fn list_named(fragment: &str) -> Option<Tab> {
-    [Tab::Lessons, Tab::Bugs]
-        .into_iter()
-        .find(|tab| tab.slug() == fragment)
-}
-
 /// The scenario and the moment of a link. What is not understood of the moment is left out.
 pub fn parse(fragment: &str) -> (Link, Moment) {
     let mut parts = fragment.split('&');
@@ -87,6 +81,8 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
         match name {
             "t" => moment.at = seconds(value),
             "speed" => moment.speed = value.parse().ok().map(Speed::at),
+            // In links of earlier releases, this panel is all that names the subject.
+            "panel" if value == "sets" => moment.subject = Some(Subject::Merges),
             "panel" => moment.tab = Tab::ALL.into_iter().find(|tab| tab.slug() == value),
             "subject" => moment.subject = Subject::named(value),
             "rule" => moment.rule = Some(value.to_owned()),

@@ -40,6 +40,12 @@ impl LabState {
         Some(self.notes.read().decision.as_ref()?.mark.at)
     }
 
+    /// The same, if the visitor chose it instead of the latest.
+    pub fn chosen_decision(self) -> Option<Micros> {
+        let notes = self.notes.read();
+        Some(notes.decision.as_ref().filter(|it| it.is_chosen)?.mark.at)
+    }
+
     /// Puts the run and the moment into the address bar.
     pub fn write_url(self, entry: Entry) {
         if let Some(fragment) = self.fragment() {
@@ -53,10 +59,8 @@ impl LabState {
     /// The part of a link after `#` that leads to this moment. There is none until the engine has encoded the run.
     pub fn fragment(self) -> Option<String> {
         let (at, run) = (self.frame.read_untracked().now, self.run.read_untracked());
-        let latest = self.notes.read_untracked().decisions.last().map(|it| it.at);
-        let shown = untrack(|| self.shown_decision());
         let moment = Moment {
-            decision: latest.and(shown).filter(|_| shown != latest),
+            decision: untrack(|| self.chosen_decision()),
             at: (at > Micros::ZERO).then_some(at),
             speed: Some(self.speed.get_untracked()),
             // A shared link should open with the card in view.

@@ -249,14 +249,10 @@ impl LabState {
         // What a link said that could not be opened is not about this run.
         self.dialogue
             .update_value(|dialogue| dialogue.arriving = None);
-        let asked_after = self
-            .story
-            .read_untracked()
-            .as_ref()
-            .map_or(0, |it| it.asked_after);
+        let chapter = self.story.get_untracked().map(|it| it.listing.slug);
         match source {
             RunSource::Policy(_) | RunSource::Resume(_) => {}
-            RunSource::Chapter((_, done)) if done > asked_after => {}
+            RunSource::Chapter((slug, done)) if done > 0 && chapter == Some(slug) => {}
             _ => self.guess.set(None),
         }
         let pause = |dialogue: &mut Dialogue| dialogue.first_pause.open(&source);
@@ -268,8 +264,8 @@ impl LabState {
 
     /// Opens what a link describes.
     pub fn open_link(self, fragment: &str) {
-        if let Some(tab) = moment::list_named(fragment) {
-            return self.choose_tab(tab);
+        if fragment == Tab::Bugs.slug() {
+            return self.choose_tab(Tab::Bugs);
         }
         let (source, moment) = moment::resumed(fragment);
         self.open(source);
@@ -471,10 +467,7 @@ impl LabState {
             self.tab.set(None);
         }
         if let Some(moment) = &arrived {
-            // The link of a removed chapter opens another, whose question is still to come.
-            let story = self.story.read_untracked();
-            let is_asked = story.iter().all(|it| it.done >= it.asked_after);
-            self.guess.set(moment.guess.filter(|_| is_asked));
+            self.guess.set(moment.guess);
         }
         let moment = arrived.unwrap_or_default();
         if stands_in {

@@ -20,6 +20,7 @@ type Work = Box<dyn FnOnce() -> bool>;
 
 thread_local! {
     static WAITING: RefCell<VecDeque<Work>> = RefCell::default();
+    static LAST: RefCell<Option<Box<dyn FnOnce()>>> = RefCell::default();
 }
 
 /// Does `work` in a task of its own, after a frame, when all that came before it has had its turn.
@@ -31,6 +32,22 @@ pub fn take(work: impl FnOnce() -> bool + 'static) {
     if is_first {
         after_frame();
     }
+}
+
+/// Does `work` once nothing else waits for a turn. It replaces earlier such work that is still waiting.
+pub fn take_last(work: impl FnOnce() + 'static) {
+    if LAST.replace(Some(Box::new(work))).is_none() {
+        take(do_last);
+    }
+}
+
+fn do_last() -> bool {
+    if WAITING.with_borrow(|waiting| !waiting.is_empty()) {
+        take(do_last);
+    } else if let Some(work) = LAST.take() {
+        work();
+    }
+    true
 }
 
 fn after_frame() {

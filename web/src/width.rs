@@ -7,9 +7,6 @@ use web_sys::{Element, ResizeObserver};
 
 use crate::canvas::root_font_size;
 
-/// Pixels per rem at a text size of 100 %: the unit of everything that is drawn.
-pub const UNITS_PER_REM: f64 = 16.0;
-
 /// The inner width of an element in rem, as long as the caller's owner lives; zero until the
 /// element is in the document.
 pub fn observed(element: impl Fn() -> Option<Element> + 'static) -> RwSignal<f64> {

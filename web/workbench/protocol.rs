@@ -210,7 +210,7 @@ pub struct Tuned {
 
 #[derive(Serialize, Deserialize)]
 pub struct Advice {
-    /// States the budget of a saving, and the range to expect.
+    /// States the budget of a saving, or the limits of the figures.
     pub method: String,
     pub caveats: Vec<String>,
     /// The heading of the table, which gives the length of the recording.
@@ -226,6 +226,7 @@ pub struct Suggestion {
     /// The new settings, and their result.
     pub entry: Entry,
     pub outcome: Outcome,
+    pub doubt: Option<Doubt>,
     /// A unified diff, or a list of changes.
     pub diff: String,
     /// The name and the bytes of the changed manifest.
@@ -298,6 +299,16 @@ pub struct Overview {
     pub chart: Chart,
     /// Today's result, and then the proposal's.
     pub spots: Vec<Spot>,
+    pub doubt: Option<Doubt>,
+}
+
+/// The reason why replayed figures are not shown.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum Doubt {
+    /// The proposal is a saving, whose overload no replay can predict.
+    Untested,
+    /// The pods may be saturated, which also hides today's overload and the proposal's cost.
+    UnknownDemand,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -6,11 +6,11 @@ use quorate_engine::format::thousands;
 /// The advisor's phrases for time above the utilization limit, and ours. On this site, "overloaded" means above 100%.
 const PHRASES: [(&str, &str); 9] = [
     ("overload budget", "budget for time above {}"),
-    ("min more overload", "more min above {}"),
     ("overload line", "limit of {}"),
     ("overload level", "limit of {}"),
     ("min of overload", "min above {}"),
     ("often overloaded", "often above {}"),
+    ("were overloaded", "were above {}"),
     ("is overloaded", "is above {}"),
     (" overload ", " time above {} "),
     (" overload.", " time above {}."),

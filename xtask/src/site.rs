@@ -90,15 +90,15 @@ fn is_plain_address(address: &str) -> bool {
 /// The first screen with commands that install from the repository, and with a link to it.
 fn with_repository(page: &str, address: &str) -> String {
     page.replace(
-        "--install-links <var>CHECKOUT</var>",
+        "--install-links <var>../quorate</var>",
         &format!("git+{address}"),
     )
     .replace(
-        "--path <var>CHECKOUT</var>/core",
+        "--path <var>../quorate</var>/core",
         &format!("--git {address}"),
     )
     .replace(
-        "<var>CHECKOUT</var> is the folder of Quorate's source.",
+        "Install it from a clone, here in <var>../quorate</var>.",
         &format!("This builds it from <a href=\"{address}\">the repository</a>."),
     )
 }
@@ -224,7 +224,7 @@ mod tests {
     #[test]
     fn the_first_screen_installs_from_the_repository() {
         let page = with_repository(include_str!("../../index.html"), "https://example.org/q");
-        assert!(!page.contains("CHECKOUT"));
+        assert!(!page.contains("../quorate"));
         assert_eq!(page.matches("https://example.org/q").count(), 3);
     }
 

@@ -18,6 +18,8 @@ pub(crate) struct Workload {
     pub(crate) cores: f64,
     /// The CPU target, in percent.
     pub(crate) target: u32,
+    /// Another target for the first day, after which the pods are saturated.
+    pub(crate) earlier_target: Option<u32>,
     /// Whether the pods differ from their template, and the store has the series that show it.
     pub(crate) is_meshed: bool,
     /// The first pod gets this many times the load of another.
@@ -100,9 +102,14 @@ container_cpu_usage_seconds_total{{{pod},container="proxy"}} {used} {time}"#
         for minute in 0..=days * 1_440 {
             let time = end - days * 86_400 + minute * 60;
             let trend = self.cores * (1.0 - 0.5 * (f64::from(minute) * TAU / 1_440.0).cos());
+            let (target, trend) = match self.earlier_target {
+                Some(earlier) if minute < 1_440 => (earlier, trend),
+                Some(_) => (self.target, self.cores / 2.0),
+                None => (self.target, trend),
+            };
             let cores = trend * if random.chance(500) { 1.03 } else { 0.97 };
             let replicas = (2..40_u8)
-                .find(|&it| f64::from(it) * f64::from(self.target) / 200.0 >= trend)
+                .find(|&it| f64::from(it) * f64::from(target) / 200.0 >= trend)
                 .unwrap_or(40);
             for (pod, _) in pods.split_off(pods.len().min(replicas.into())) {
                 self.write_mesh(out, &pod, None, time)?;
@@ -149,6 +156,12 @@ container_cpu_usage_seconds_total{{{pod},container="proxy"}} {used} {time}"#
             if !self.has_replicas {
                 continue;
             }
+            let hpa = format!(r#"namespace="shop",horizontalpodautoscaler={name:?}"#);
+            let metric = "kube_horizontalpodautoscaler_spec_target_metric";
+            writeln!(
+                out,
+                r#"{metric}{{{hpa},metric_name="cpu"}} {target} {time}"#
+            )?;
             let (metric, label) = match self.kind {
                 "StatefulSet" => ("status_replicas", "statefulset"),
                 _ => ("status_current_replicas", "horizontalpodautoscaler"),

@@ -57,6 +57,7 @@ impl Node {
             let random = Random::new(config.seed ^ self.id.0.rotate_left(32)).next_u64();
             Replica::restart(config, durable, now, random.to_le_bytes())
         } else {
+            #[expect(deprecated, reason = "released programs still start this way")]
             Replica::new(config, durable, now)
         };
         if scenario.has_sets_of_0_3() {

@@ -61,6 +61,7 @@ impl Node {
                 journal_before,
                 settings: &env.scenario.sets.prune,
                 is_forced: env.is_pruning_forced,
+                sender: from.map(|node| (node, env.sync_sent_at)),
             });
         }
         self.observe_sets(env, &effects);

@@ -26,8 +26,8 @@ use serde::{Deserialize, Serialize};
 use crate::scenario::action::TimedAction;
 
 pub use error::ScenarioError;
-pub(crate) use format::RESTARTS_UNDER_OLD_ID;
 use format::VERSION;
+pub(crate) use format::{RESTARTS_UNDER_OLD_ID, SCALING_OF_0_5};
 pub use specs::{
     ClockSpec, DiskSpec, FaultSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, ServiceSpec,
     SetSpec, WorkloadSpec,
@@ -42,8 +42,7 @@ pub(crate) use format::MAX_BYTES;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the scenario file format. Use 4. Up to 3, restarted nodes keep their replica ID; in 2, the sets
-    /// sync and prune as in release 0.3.0.
+    /// The version of the scenario file format. Use 5. Earlier versions replay as in the releases that wrote them.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::known_versions))]
     pub version: u32,
     /// The scenario's title, for display.

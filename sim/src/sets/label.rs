@@ -13,6 +13,21 @@ const LONGEST_NAME: usize = 16;
 
 /// The net effect of a delta on the set. If it has none, the other value that it updates.
 pub(crate) fn of_delta(delta: &Delta) -> String {
+    of_set_delta(delta).unwrap_or_else(|| {
+        let removed = delta.records.iter().map(|record| &record.path);
+        match removed
+            .chain(delta.live.iter().map(|event| &event.path))
+            .min()
+        {
+            Some(path) if path.is_under(&counter_path()) => "counter update".into(),
+            Some(_) => "note update".into(),
+            None => "empty delta".into(),
+        }
+    })
+}
+
+/// The net effect of a delta on the set, if it has one.
+pub(crate) fn of_set_delta(delta: &Delta) -> Option<String> {
     let removed = delta.records.iter().map(|record| (&record.path, false));
     let added = delta.live.iter().map(|event| (&event.path, true));
     // An add that supersedes another has a record too, so the adds come last and overwrite it.
@@ -20,20 +35,12 @@ pub(crate) fn of_delta(delta: &Delta) -> String {
     for (path, is_added) in removed.chain(added) {
         paths.insert(path.as_ref(), is_added);
     }
-    let (set, counter) = (set_path(), counter_path());
-    let other = match paths.keys().next() {
-        Some(path) if path.is_under(counter.as_ref()) => "counter update",
-        Some(_) => "note update",
-        None => "empty delta",
-    };
+    let set = set_path();
     paths.retain(|path, _| path.is_under(set.as_ref()));
-    if paths.is_empty() {
-        return other.into();
-    }
     let changes = paths
         .iter()
         .map(|(path, added)| (element_of(*path), *added));
-    of_changes(changes, paths.len())
+    (!paths.is_empty()).then(|| of_changes(changes, paths.len()))
 }
 
 /// Names the first of `count` changes, each an element and whether it is added, and counts the rest.

@@ -7,10 +7,10 @@ pub(crate) mod label;
 mod merge;
 mod observe;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate::crdt::{Effects, Store};
+use quorate::crdt::{Effects, Record, Store};
 use quorate::{Micros, NodeId};
 
 pub use merge::{Item, Merge, Operand, Outcome, Rule};
@@ -82,6 +82,23 @@ pub struct Prune {
     pub tombstones: usize,
     /// The number of bytes freed.
     pub bytes: usize,
+}
+
+/// Returns the records that `store` keeps of removals from the replicated set, also for an element that another add
+/// keeps in the set.
+pub fn removals(store: &Store) -> Vec<&Record> {
+    let set = set_path();
+    let mut records: Vec<_> = store
+        .journal()
+        .filter(|it| it.path.is_under(&set))
+        .collect();
+    // An add that supersedes another has a record too. Unlike a removal, it is live, or was superseded in turn.
+    let superseded: BTreeSet<_> = records
+        .iter()
+        .flat_map(|it| it.kills.iter().copied())
+        .collect();
+    records.retain(|it| store.get(it.dot).is_none() && !superseded.contains(&it.dot));
+    records
 }
 
 /// Where and when a replica took a step.

@@ -113,7 +113,11 @@ impl Before {
         let paths = store.paths_from(&set);
         let result_len = paths.take_while(|path| path.is_under(set.as_ref())).count();
         local.omitted = self.live.chunk_by(|a, b| a.0 == b.0).count() - local.live_len();
-        message.omitted = received_len - message.items.len();
+        message.omitted = received_len
+            - message
+                .items
+                .chunk_by(|a, b| a.element == b.element)
+                .count();
         result.omitted = result_len.saturating_sub(result.live_len());
         Some(Merge {
             at: step.at,
@@ -259,19 +263,18 @@ impl<'a> Element<'a> {
 }
 
 impl Operand {
-    /// Lists an element as live if it has adds, or else as a tombstone if it has a removal.
+    /// Lists an element if it has adds, and its tombstone if it has a removal.
     fn push(&mut self, path: PathRef<'_>, adds: &[Dot], removal: Option<&Record>) {
-        let dots = match (adds, removal) {
-            ([], None) => return,
-            ([], Some(removal)) => vec![removal.dot],
-            _ => adds.to_vec(),
-        };
-        self.items.push(Item {
+        let item = |dots, removed: Option<Dot>| Item {
             element: element_of(path),
             dots,
-            is_tombstone: adds.is_empty(),
-            removed: removal.filter(|_| adds.is_empty()).map(|it| it.kills[0]),
-        });
+            is_tombstone: removed.is_some(),
+            removed,
+        };
+        self.items
+            .extend((!adds.is_empty()).then(|| item(adds.to_vec(), None)));
+        self.items
+            .extend(removal.map(|it| item(vec![it.dot], Some(it.kills[0]))));
     }
 
     fn live_len(&self) -> usize {

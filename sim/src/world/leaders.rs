@@ -10,10 +10,13 @@
 //! applied: a deposed leader's decision is never committed, or is void because its term is over, and
 //! a new leader's autoscaler goes on from what the last committed decision left.
 
-use quorate::autoscale::Action;
+use std::collections::BTreeMap;
+
 use quorate::autoscale::controller::{
     Effect, Effects, Event as ControllerEvent, Failure, Input, OrderId,
 };
+use quorate::autoscale::quorate::SERVED;
+use quorate::autoscale::{Action, Metric, MetricName, Strategy};
 use quorate::crdt::{Entry, Member, ReplicaId};
 use quorate::raft::{self, MemberChange, MembershipChange};
 use quorate::{Micros, NodeId};
@@ -24,6 +27,7 @@ use crate::environment::SERVE_INTERVAL;
 use crate::machine::{Command, Scaling};
 use crate::network::Parcel;
 use crate::queue::Event;
+use crate::scenario::SCALING_OF_0_5;
 use crate::situation::Situation;
 use crate::snapshot::DecisionView;
 
@@ -60,9 +64,30 @@ impl World {
             let node = &self.nodes[leader];
             let voters = self.env.scenario.voter_ids();
             let fleet = node.machine.fleet();
-            let seen = node.reports.observe(self.env.now, voters, fleet);
+            let seen = node
+                .reports
+                .observe(self.env.now, voters, fleet, self.fleet_metrics());
             self.step_controller(leader, Input::Observed(seen));
         }
+    }
+
+    /// The request rate at the load balancer, in thousandths of a node's capacity, for Knative's autoscaler.
+    ///
+    /// Knative counts requests as they arrive, so it sees the size of an overload. The other strategies take `served`
+    /// for finished work, and would count a growing queue twice.
+    fn fleet_metrics(&self) -> BTreeMap<MetricName, Metric> {
+        let scenario = &self.env.scenario;
+        let is_knative = matches!(scenario.autoscale.strategy(), Strategy::Kpa(_));
+        let mut metrics = BTreeMap::new();
+        if is_knative
+            && scenario.version > SCALING_OF_0_5
+            && let Some(point) = self.platform.points.back()
+        {
+            let work = point.rate_milli / u64::from(scenario.service.capacity_per_node);
+            let name = MetricName::new(SERVED).expect("the kernel's own name is valid");
+            metrics.insert(name, Metric::Fresh(i64::try_from(work).unwrap_or(i64::MAX)));
+        }
+        metrics
     }
 
     /// Those who lead, as far as they know, and know all that was committed before.
@@ -202,7 +227,7 @@ impl World {
         for worker in self.nodes[leader].draining(order) {
             let (now, node) = (self.env.now, &self.nodes[leader]);
             match node.drained_at(now, worker, order) {
-                Some(made) if node.is_everywhere(worker, made) => {
+                Some(made) if node.is_everywhere(worker, made) && self.can_retire(leader) => {
                     let node = worker;
                     self.step_controller(leader, Input::Drained { order, node });
                 }
@@ -210,6 +235,18 @@ impl World {
                 None => self.ask_for_handover(leader, worker, order),
             }
         }
+    }
+
+    /// Whether a worker that starts to leave now can finish, which takes every replica's confirmation.
+    ///
+    /// Without fencing, a replica that is down would keep the order open for ever, and so block every scale-out. While
+    /// the worker only drains, the controller can still abandon the order.
+    fn can_retire(&self, leader: NodeId) -> bool {
+        let (scenario, node) = (&self.env.scenario, &self.nodes[leader]);
+        let mut replicas = node.machine.table().active();
+        scenario.version <= SCALING_OF_0_5
+            || scenario.sets.fence_after > Micros::ZERO
+            || replicas.all(|it| node.reports.fresh(self.env.now, it.node).is_some())
     }
 
     fn ask_for_handover(&mut self, leader: NodeId, worker: NodeId, order: OrderId) {

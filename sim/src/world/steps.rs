@@ -69,6 +69,7 @@ impl World {
                 }
             }
             Parcel::Sync(message) => {
+                self.env.sync_sent_at = sent;
                 let (from, message) = (ReplicaId::first(from), *message);
                 self.step_replica(to, crdt::Input::Receive { from, message });
             }

@@ -23,5 +23,6 @@ mod outside;
 mod paths;
 mod pauses;
 mod scaling;
+mod seeds;
 mod travel;
 mod waves;

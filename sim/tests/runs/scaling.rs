@@ -1,7 +1,9 @@
 //! The fleet follows the load through the log, and nothing is lost when it shrinks.
 
-use quorate::Micros;
-use quorate_sim::{Recording, World, presets};
+use quorate::autoscale::{Policy, Strategy};
+use quorate::{Micros, NodeId};
+use quorate_sim::load::LoadSpec;
+use quorate_sim::{Action, DecisionOutcome, Recording, Scenario, TimedAction, World, presets};
 
 #[test]
 fn a_flash_crowd_is_met_with_workers_that_are_drained_afterwards() {
@@ -31,8 +33,6 @@ fn voters_are_never_scaled_away() {
 /// A decision that a deposed leader made must not come true: it is void under another term.
 #[test]
 fn scaling_goes_on_across_a_change_of_leader() {
-    use quorate::NodeId;
-    use quorate_sim::{Action, TimedAction};
     let mut scenario = presets::find("flash-crowd").unwrap().scenario;
     let crash = |at, node| {
         let node = NodeId(node);
@@ -54,4 +54,66 @@ fn scaling_goes_on_across_a_change_of_leader() {
     while world.step() {}
     assert!(!world.is_violated());
     assert!(world.scalings().out >= 4);
+}
+
+/// Five nodes under the default policy of this kind, and a step from 100 to 900 requests a second that lasts a minute.
+fn step_in_load(kind: &str) -> Scenario {
+    let preset = presets::find("flash-crowd").unwrap().scenario;
+    let guards = preset.autoscale.guards().clone();
+    let mut scenario = Scenario::quiet("A step in load", 5);
+    scenario.autoscale = Policy::new(Strategy::of_kind(kind).unwrap(), guards).unwrap();
+    scenario.load = LoadSpec::FlashCrowd {
+        base: 100,
+        peak: 900,
+        at_s: 35,
+        rise_s: 1,
+        hold_s: 60,
+        fall_s: 1,
+    };
+    scenario.workload.set_operations_per_second_milli = 0;
+    scenario.until = Micros::from_secs(100);
+    scenario
+}
+
+fn finished(scenario: Scenario) -> World {
+    let mut world = World::new(scenario, None, Recording::Off).unwrap();
+    while world.step() {}
+    assert!(!world.is_violated(), "{:?}", world.verdict());
+    world
+}
+
+#[test]
+fn knative_counts_requests_from_version_5_and_no_other_policy_changes() {
+    let totals = |kind| {
+        [4, 5].map(|version| {
+            finished(Scenario {
+                version,
+                ..step_in_load(kind)
+            })
+            .totals()
+        })
+    };
+    let [released, current] = totals("kpa");
+    // Its panic window is 6 s, and a node boots for 20.
+    assert!(current.overloaded_seconds <= 27, "{current:?}");
+    assert_ne!(released, current);
+    for kind in ["threshold", "hpa", "quorate"] {
+        let [released, current] = totals(kind);
+        assert_eq!(released, current, "{kind}");
+    }
+}
+
+#[test]
+fn without_fencing_a_scale_in_is_abandoned_while_a_replica_is_down() {
+    let mut scenario = step_in_load("kpa");
+    scenario.sets.fence_after = Micros::ZERO;
+    scenario.until = Micros::from_secs(900);
+    scenario.actions.push(TimedAction {
+        at: Micros::from_secs(80),
+        action: Action::Crash { node: NodeId(5) },
+    });
+    let world = finished(scenario);
+    assert!(world.orders().abandoned() > 0);
+    let mut decisions = world.orders().decisions();
+    assert!(!decisions.any(|it| matches!(it.outcome, DecisionOutcome::Leaving(_))));
 }

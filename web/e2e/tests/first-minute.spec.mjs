@@ -12,7 +12,7 @@ test("every scenario opens where it shows what it is named for", async ({ lab, p
   await expect(heal).toBeEnabled();
   await lab.choose("flash-crowd");
   await expect(lab.subject).toHaveText("Scaling");
-  await expect(page.getByRole("heading", { name: /^Decision at/ })).toBeVisible();
+  await expect(page.getByRole("heading", { name: /decision at/ })).toBeVisible();
   await lab.choose("bad-network");
   await expect(page.getByRole("button", { name: /crashed/i }).first()).toBeVisible();
   await expect(page).toHaveTitle("A bad network · Quorate");
@@ -21,7 +21,7 @@ test("every scenario opens where it shows what it is named for", async ({ lab, p
 test("a recording of less than one request a second has a curve", async ({ lab, page }) => {
   const rows = [6, 12, 30, 12].map((count, minute) => `2020-01-01 00:0${minute}:00,${count}`);
   await lab.give("small.csv", ["period,count", ...rows].join("\n"));
-  await expect(page.getByTitle("Peak load")).toHaveText("0.5");
+  await expect(page.getByRole("img", { name: /^The load has peaked at 0\.\d/ })).toBeVisible();
 });
 
 test("the button that crashed a node starts that node again", async ({ lab, page }) => {

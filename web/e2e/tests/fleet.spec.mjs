@@ -11,36 +11,6 @@ test.beforeEach(async ({ lab, page }) => {
   await expect.poll(() => lab.events()).toBeGreaterThan(5_000);
 });
 
-/** Notes for each task of the page how many rows of replicas it has made, and how many it has changed. */
-function noteRows() {
-  window.tasks = [];
-  let task;
-  const rowOf = (node) => (node.closest ? node : node.parentElement)?.closest(".replica");
-  const rowsIn = (node) => (node.matches?.(".replica") ? [node] : (node.querySelectorAll?.(".replica") ?? []));
-  const note = (changes) => {
-    if (!task) {
-      window.tasks.push((task = { made: new Set(), changed: new Set() }));
-      scheduler.postTask(() => (task = undefined), { priority: "user-blocking" });
-    }
-    for (const { target, addedNodes } of changes) {
-      for (const row of [...addedNodes].flatMap((node) => [...rowsIn(node)])) task.made.add(row);
-      if (rowOf(target) && !task.made.has(rowOf(target))) task.changed.add(rowOf(target));
-    }
-  };
-  const all = { subtree: true, childList: true, characterData: true };
-  new MutationObserver(note).observe(document.querySelector(".side"), all);
-}
-
-test("no task makes more than five replicas, or changes more than one", RELEASE, async ({ lab, page }) => {
-  await page.evaluate(noteRows);
-  await lab.tab("Sets");
-  await expect(lab.replica("n50")).toBeAttached();
-  const sizes = (what) => page.evaluate((what) => window.tasks.map((task) => task[what].size).filter(Boolean), what);
-  await expect.poll(async () => (await sizes("changed")).length).toBeGreaterThan(30);
-  expect(Math.max(...(await sizes("made")))).toBe(5);
-  expect(Math.max(...(await sizes("changed")))).toBe(1);
-});
-
 test("older events are shown when they are asked for, and lead to their moment", RELEASE, async ({ lab, page }) => {
   await lab.pause();
   await lab.tab("Events");
@@ -62,7 +32,7 @@ test("a partition of a fleet is told in one line, and in tables that have every 
   await lab.pause();
   const stage = page.getByRole("region", { name: "Stage", exact: true });
   await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Partition" }).click();
-  await expect(lab.headline).toContainText(/splits into [^|]{0,20}…n50 \| n\d/);
+  await expect(lab.headline).toContainText("cut off from the others");
   await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Table" }).click();
   const nodes = stage.getByRole("table", { name: "Nodes" }).locator("tbody tr");
   await expect(nodes).toHaveCount(25);

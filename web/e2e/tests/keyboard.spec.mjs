@@ -55,18 +55,12 @@ test("the arrow keys go through the log, and Enter selects an entry", async ({ l
   await expect(page.getByText("entry 1 selected")).toBeVisible();
 });
 
-test("an element is explained, and removed without typing its name", async ({ lab, page }) => {
-  await pausedAtWork(lab);
-  await lab.tab("Sets");
-  await lab.add("n2", "anorak");
-  const anorak = lab.replica("n2").getByRole("button", { name: /^anorak/ });
-  await expect(anorak).toBeVisible();
-  await lab.pause();
-  await page.keyboard.press("Tab");
-  await anorak.focus();
-  await expect(page.getByRole("tooltip")).toHaveText(/^anorak is in the set: .* n2 last added it at 0:0/);
-  await page.getByRole("button", { name: "Remove anorak at n2" }).press("Enter");
-  await expect(anorak).toHaveAccessibleDescription(/^anorak was removed/);
+test("the arrow keys move through History, and Enter rewinds", async ({ lab, page }) => {
+  await lab.goto("#merges");
+  await expect(lab.headline).toContainText("eggs and milk");
+  await tabTo(page, lab.history.getByRole("button", { name: /merges \+milk/ }).last());
+  for (const key of ["ArrowLeft", "ArrowLeft", "Enter"]) await page.keyboard.press(key);
+  await expect(lab.time).toContainText("0:01.200");
 });
 
 test("the timeline tells the mark that the keys have led to", async ({ lab, page }) => {

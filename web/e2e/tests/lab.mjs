@@ -1,5 +1,4 @@
 // The lab as a test sees it: by roles and names, as a person with a screen reader would.
-import { readFile } from "node:fs/promises";
 import { expect, test as base } from "@playwright/test";
 
 /** The parts of a panel of a few nodes. */
@@ -11,14 +10,12 @@ export const PATH = "/lab.html";
 /** The label of each panel's disclosure. */
 const PANELS = {
   Raft: "Replication progress",
-  Sets: "Replicas and their sets",
   Tombstones: "Pruning and its cost",
   Scaling: "Load and capacity",
-  Lessons: "All chapters",
   Bugs: "Injected bugs",
 };
-/** The subject that each of the first four panels belongs to. */
-const SUBJECTS = { Raft: "Elections", Sets: "Merges", Tombstones: "Tombstones", Scaling: "Scaling" };
+/** The subject that each of the first three panels belongs to. */
+const SUBJECTS = { Raft: "Elections", Tombstones: "Tombstones", Scaling: "Scaling" };
 
 /** Makes the page open as it does for a visitor who has left Advanced open. */
 export const openAdvanced = (page) =>
@@ -45,7 +42,7 @@ export class Lab {
     await this.goto(fragment, options);
     await expect(this.nodes.or(this.page.locator(".plot")).first()).toBeVisible();
     // The card, and then the timeline, follow the stage.
-    await expect(this.page.locator(".timeline .track canvas").first()).toBeAttached();
+    await expect(this.page.locator(".timeline")).toBeAttached();
   }
 
   get headline() {
@@ -125,9 +122,18 @@ export class Lab {
     return this.page.getByRole("region", { name: "Story", exact: true });
   }
 
+  get history() {
+    return this.page.getByRole("region", { name: "History", exact: true });
+  }
+
+  get decision() {
+    return this.page.getByRole("region", { name: "Decision", exact: true });
+  }
+
   /** Presses these buttons of the story, each once it is offered. */
   async follow(...labels) {
-    for (const name of labels) await this.story.locator(".actions").getByRole("button", { name, exact: true }).click();
+    const choices = this.story.locator(".actions, .answers");
+    for (const name of labels) await choices.getByRole("button", { name, exact: true }).click();
   }
 
   /** Turns to another subject and keeps the run. */
@@ -143,14 +149,6 @@ export class Lab {
     const button = this.disclosure(name);
     if ((await button.getAttribute("aria-expanded")) !== String(isOpen)) await button.click();
     await this.page.evaluate(() => document.activeElement.blur());
-  }
-
-  /** Shows the space-time diagram. */
-  async diagram() {
-    await this.page.getByRole("button", { name: "Diagram" }).click();
-    const diagram = this.page.getByRole("img", { name: /^Space-time diagram/ });
-    await expect(diagram).toBeVisible();
-    return diagram;
   }
 
   /** Waits until the browser keeps both programs. */
@@ -172,6 +170,8 @@ export class Lab {
 
   /** Opens a panel, and turns to its subject if it has one. It is made in parts, one with each frame. */
   async tab(name) {
+    // This subject has no panel.
+    if (name === "Merges") return this.explain(name);
     if (name in SUBJECTS) await this.explain(SUBJECTS[name]);
     await this.setOpen(name, true);
     await expect(this.panel).not.toBeEmpty();
@@ -186,23 +186,10 @@ export class Lab {
     await this.page.getByLabel("Load trace or scenario file").setInputFiles(file);
   }
 
-  /** Chooses a line of the menu Save, and returns the bytes of a file that must have this name. */
-  async save(label, name) {
-    await this.setOpen("Scenario", true);
-    const saved = this.page.waitForEvent("download");
-    await this.page.getByRole("combobox", { name: "Save" }).selectOption({ label });
-    expect((await saved).suggestedFilename()).toBe(name);
-    return readFile(await (await saved).path());
-  }
-
   /** Opens a card of the gallery of bugs. */
   async injectBug(title = "A write dies with its leader") {
     await this.tab("Bugs");
     await this.page.getByRole("button", { name: new RegExp(`^${title}`) }).click();
-  }
-
-  replica(node) {
-    return this.page.getByRole("group", { name: `Replica ${node}`, exact: true });
   }
 
   /** The card of a replica on the stage. */

@@ -47,16 +47,16 @@ test("an element added on each side of a partition survives it", BOTH, async ({ 
   const majority = (await lab.leader.evaluateAll((all) =>
     all.map((node) => node.getAttribute("aria-label").split(",")[0]),
   )).find((name) => name !== cutOff);
-  await lab.tab("Sets");
+  await lab.tab("Merges");
   await lab.add(cutOff, "saffron");
   await lab.add(majority, "vanilla");
-  await expect(lab.replica(cutOff)).toContainText("saffron");
-  await expect(lab.replica(majority)).toContainText("vanilla");
-  await expect(lab.replica(majority)).not.toContainText("saffron");
+  await expect(lab.card(cutOff)).toContainText("saffron");
+  await expect(lab.card(majority)).toContainText("vanilla");
+  await expect(lab.card(majority)).not.toContainText("saffron");
   await lab.heal();
   for (const node of [cutOff, majority]) {
-    await expect(lab.replica(node)).toContainText("saffron");
-    await expect(lab.replica(node)).toContainText("vanilla");
+    await expect(lab.card(node)).toContainText("saffron");
+    await expect(lab.card(node)).toContainText("vanilla");
   }
   await expect(lab.disclosure("Invariants")).toContainText("no violations");
 });
@@ -156,7 +156,7 @@ for (const [width, height] of [[1440, 900], [390, 844]]) {
       await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
       await lab.open();
       await expect(lab.leader).toHaveCount(1);
-      for (const tab of ["Raft", "Sets", "Scaling", "Invariants", "Events", "Lessons", "Scenario"]) {
+      for (const tab of ["Raft", "Merges", "Scaling", "Invariants", "Events", "Scenario"]) {
         await lab.tab(tab);
         // Elsewhere, the sticky timeline can cover half of a button, which axe then counts as too small.
         await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));

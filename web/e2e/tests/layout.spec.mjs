@@ -63,7 +63,7 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
     await page.keyboard.press("Space");
     for (const [width, height] of WINDOWS) {
       await page.setViewportSize({ width, height });
-      for (const tab of ["Raft", "Sets", "Scaling"]) {
+      for (const tab of ["Raft", "Merges", "Scaling"]) {
         await lab.tab(tab);
         await page.evaluate(() => scrollTo(0, 0));
         await expect(async () => {
@@ -82,63 +82,6 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
   });
 }
 
-test("among fifty nodes every voter has its lane, and the workers share one", RELEASE, async ({ page }) => {
-  const lab = await openWith(page, scenario(7, 50));
-  await expect(lab.nodes).toHaveCount(50);
-  const names = (await lab.diagram()).locator("canvas").last();
-  const written = async () => (await linesOn(names)).map(({ text }) => text).join(" ");
-  await expect.poll(written).toMatch(/^n1 \S+ n2 \S+ n3 .* n7 \S+ n8 learner n9 learner 41 workers$/);
-});
-
-test("of fifty replicas the ten furthest behind are compared, until all are asked for", RELEASE, async ({ page }) => {
-  const lab = await openWith(page, scenario(7, 50));
-  await expect(lab.nodes).toHaveCount(50);
-  await lab.tab("Sets");
-  await expect(lab.replica("n50")).toBeAttached();
-  await lab.tab("Tombstones");
-  const all = page.getByRole("button", { name: "Show all 50 replicas" });
-  const rows = page.getByRole("region", { name: "Durable version vectors" }).locator("tbody tr");
-  await page.getByRole("heading", { name: "Saved changes" }).scrollIntoViewIfNeeded();
-  await expect(rows).toHaveCount(10);
-  await all.click();
-  await expect(rows).toHaveCount(50);
-  const columns = page.getByRole("region", { name: "Durable version vectors" }).getByRole("columnheader");
-  const pages = page.getByRole("combobox", { name: "Columns" });
-  // Only authors have a column, so the run must continue until more than ten nodes have written.
-  await expect(pages).toBeVisible();
-  await lab.pause();
-  await expect(columns).toHaveCount(11);
-  await pages.selectOption({ index: 1 });
-  const [first] = (await pages.locator("option:checked").textContent()).match(/n\d+/);
-  await expect(columns.nth(1)).toHaveText(first);
-  await page.getByRole("button", { name: "Only the 10 furthest behind" }).click();
-  await expect(rows).toHaveCount(10);
-  await expect(pages).toBeHidden();
-});
-
-test("a replica that is scrolled to is as new as those that were seen all the time", async ({ page }) => {
-  const lab = await openWith(page, scenario(7, 50));
-  await lab.tab("Sets");
-  const last = lab.replica("n50");
-  await expect(last).toBeAttached();
-  const before = await lab.events();
-  await expect.poll(() => lab.events()).toBeGreaterThan(before + 20_000);
-  await lab.pause();
-  const outOfSight = await last.textContent();
-  // The replicas above it grow as they are filled in, and can push it out of sight again.
-  const scrolledTo = async () => {
-    await last.scrollIntoViewIfNeeded();
-    return last.textContent();
-  };
-  await expect.poll(scrolledTo).not.toBe(outOfSight);
-  const seen = await last.textContent();
-  // A panel that is opened anew shows what is.
-  await lab.tab("Raft");
-  await lab.tab("Sets");
-  await expect.poll(scrolledTo).toBe(seen);
-  expect(lab.complaints).toEqual([]);
-});
-
 test("the timeline has room for all its controls, at every width and with a violation", async ({ page }) => {
   // Disks that lie lose what was acknowledged, once their nodes crash.
   const crash = [1, 2, 3].flatMap((node) => [
@@ -151,7 +94,6 @@ test("the timeline has room for all its controls, at every width and with a viol
   await expect(lab.disclosure("Invariants")).toContainText("Expected loss");
   await page.keyboard.press("Space");
   const bar = page.getByRole("region", { name: "Timeline" });
-  await lab.diagram();
   for (let width = 360; width <= 1500; width += 30) {
     await page.setViewportSize({ width, height: 700 });
     expect(await covered(bar, { whole: true }), `at ${width}`).toEqual([]);

@@ -29,21 +29,18 @@ test("an hour of faults and its other branch are drawn with few shapes", async (
   await expect(page).toHaveTitle(/^Faults/);
   await page.getByRole("button", { name: "To the end" }).click();
   await expect(lab.time).toContainText("1:00:00", { timeout: 0 });
-  await lab.diagram();
   await page.evaluate(noteShapes);
   const timeline = page.getByRole("region", { name: "Timeline" });
-  await timeline.getByRole("button", { name: /whole/i }).click();
+  // Another theme draws everything again.
+  await page.keyboard.press("t");
   const most = () => page.evaluate(() => Math.max(0, ...window.shapes));
-  await expect.poll(most).toBeGreaterThan(700);
-  expect(await most()).toBeLessThan(3_000);
-  expect((await lab.save("Timeline (SVG)", "timeline.svg")).toString()).toContain("older messages were discarded");
+  await expect.poll(most).toBeGreaterThan(100);
+  expect(await most()).toBeLessThan(1_500);
 
   await page.getByRole("button", { name: "To the start" }).click();
   await expect(lab.time).toContainText("0:00:00");
   await page.getByRole("button", { name: "Partition", exact: true }).click();
   await expect(timeline.getByRole("button", { name: "Other branch" })).toBeVisible();
   expect(await timeline.locator(".timeline-canvas *").count()).toBeLessThan(100);
-  expect(await most()).toBeLessThan(3_000);
-  const picture = (await lab.save("Timeline (SVG)", "timeline.svg")).toString();
-  expect(picture).toContain(">other branch</text>");
+  expect(await most()).toBeLessThan(1_500);
 });

@@ -15,7 +15,7 @@ async function openShowcase(lab) {
   await expect(lab.headline).toContainText("“milk” survives, although n1 removed it.");
 }
 
-test("the three carts show what merged, why milk survived, and why a tombstone waits", CI, async ({ lab, page }) => {
+test("the three carts show what merged, and why milk survived", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await openShowcase(lab);
   const operand = (name) => inspector(page).getByRole("group", { name });
@@ -23,12 +23,8 @@ test("the three carts show what merged, why milk survived, and why a tombstone w
   await expect(operand("Delta from n3")).toContainText(/milkn3·2tean3·3/);
   await expect(operand("n1 after")).toContainText(/eggs.*milk.*tea.*n1·1–2 n2·1–2 n3·1–3/);
   await expect(inspector(page).getByRole("listitem").first()).toHaveText(/^milk survives\. n1 removed it .* n3's add/);
-  await expect(lab.card("n1")).toContainText("milk survives.");
   await expect(inspector(page)).toBeInViewport({ ratio: 1 });
-  await lab.tab("Sets");
-  await expect(lab.panel).toContainText("A tombstone is pruned when any one of these is true");
-  const tombstone = lab.replica("n1").getByRole("button", { name: /^bread.*on 2 of 3 nodes, waiting for n3/ });
-  await expect(tombstone).toBeVisible();
+  await expect(lab.history.getByRole("button", { name: /^n1 merges .*milk.* from n3/ })).toBeInViewport();
   expect((await new AxeBuilder({ page }).include(".side").analyze()).violations).toEqual([]);
 
   const merge = await inspector(page).textContent();
@@ -77,8 +73,27 @@ test("a conflict made on the cards survives a visit to another subject", BOTH, a
     await lab.navigation.getByRole("link", { name }).click();
     await expect(lab.subject).toHaveText(name);
   }
-  await expect(lab.card("n1")).toContainText("rice survives.");
+  await expect(lab.card("n1")).toContainText(/ricen2·1/);
   await expect(page.getByRole("button", { name: "Undo" })).toBeEnabled();
   await page.getByRole("button", { name: "Start over" }).click();
   await expect(lab.card("n1")).not.toContainText("rice");
+});
+
+test("History rewinds to an event, and keeps the branch that an edit replaces", async ({ lab }) => {
+  await lab.goto("#merges");
+  await lab.story.getByRole("button", { name: /^Step 6/ }).click();
+  await expect(lab.headline).toContainText("Milk survives");
+  const event = (name) => lab.history.getByRole("button", { name });
+  await event(/^n3 adds milk n3·1/).click();
+  await expect(lab.card("n3")).toContainText("Offline");
+  await expect(event(/^n1 removes milk/)).toHaveCount(0);
+  await lab.add("n2", "rice");
+  await expect(event(/^n1 merges \+rice n2·1 from n2/)).toBeVisible();
+  await lab.pause();
+  await event("Other branch").click();
+  await event(/^n1 adds eggs/).click();
+  await expect(event(/milk/)).toHaveCount(0);
+  await event("Go to the latest").click();
+  await expect(event(/^n1 removes milk/)).toBeVisible();
+  await expect(event(/rice/)).toHaveCount(0);
 });

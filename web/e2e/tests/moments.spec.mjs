@@ -160,14 +160,12 @@ test("an embed shows the stage, the timeline and the caption, and fills its fram
 test("a page that was there opens without a network", BOTH, async ({ context, lab, page }) => {
   await lab.leaderName();
   await lab.pause();
-  await lab.tab("Sets");
+  await lab.tab("Merges");
   await lab.keptForOffline();
   await context.setOffline(true);
   await page.reload();
   await expect(lab.leader).toHaveCount(1);
   // Also with what was never asked for while there was one.
-  await lab.tab("Lessons");
-  await expect(lab.panel.getByRole("heading", { name: "Merges" })).toBeVisible();
   await lab.injectBug();
   await expect(lab.panel).toContainText("Without the bug");
 });

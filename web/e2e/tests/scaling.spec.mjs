@@ -4,7 +4,7 @@ import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
 import { BOTH, CI } from "./tags.mjs";
 
-const decisionOf = (page) => page.getByRole("region", { name: "Decision" });
+const decisionOf = (page) => page.getByRole("region", { name: "About this decision" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
 
 test("the first flash crowd pauses at its scale-out, with the whole reason in view", CI, async ({ lab, page }) => {
@@ -13,10 +13,11 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   const decision = decisionOf(page);
   const pauses = decision.getByRole("switch", { name: "Pause at each decision" });
   await expect(pauses).toBeChecked();
-  await expect(decision.getByRole("heading", { name: "Decision at 1:30" })).toBeVisible({ timeout: 60_000 });
+  await expect(lab.decision.getByRole("heading", { name: "decision at 1:30" })).toBeVisible({ timeout: 60_000 });
   await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
-  const reason = decision.getByText(/^CPU is at 100%, above the 80% limit: adding 3 nodes/);
-  await expect(reason).toBeInViewport({ ratio: 1 });
+  const columns = lab.decision.getByRole("listitem");
+  await expect(columns).toHaveText([/CPU 100%Above the 80% limit/, /8 nodes5 plus 50%/, /No cooldown/, /Add 3/]);
+  await expect(lab.decision).toBeInViewport({ ratio: 1 });
   await expect(decision.getByText("What would change it")).toBeInViewport({ ratio: 1 });
   await expect(decision).toContainText("Proposed");
   await expect(lab.headline).toHaveText(/^Threshold's fleet grows from 5 to 8 nodes\. Mean CPU was 100% at 1:30/);
@@ -29,12 +30,13 @@ test("the first flash crowd pauses at its scale-out, with the whole reason in vi
   await lab.explain("Scaling");
   await pauses.uncheck();
   await lab.ensureRunning();
-  await expect(decision).toContainText("Latest evaluation");
+  await expect(lab.decision.locator(".settled")).toContainText("Cooldown");
   await lab.pause();
-  await expect(reason).toBeVisible();
   await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /8 nodes$/);
-  await decision.getByRole("button", { name: "Show why" }).click();
-  await expect(decision).toContainText("keeping 8 nodes");
+  await page.getByRole("button", { name: "+3 at 1:30" }).click();
+  await expect(columns.last()).toContainText("Add 3");
+  await lab.decision.getByRole("button", { name: "Show the latest" }).click();
+  await expect(columns.last()).toContainText("The size stays at 8");
 });
 
 test("the load slider overloads the fleet, and all policies are scored on that load", BOTH, async ({ lab, page }) => {
@@ -46,14 +48,14 @@ test("the load slider overloads the fleet, and all policies are scored on that l
   await lab.pause();
   await lab.goto(`${new URL(page.url()).hash.replace(/&t=[\d.]+/, "&t=100")}`);
   await expect(lab.headline).toContainText("8 nodes can serve 800 of 1,300 requests a second.");
-  await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown delays the next change by 20 s.");
+  await expect(lab.headline).toContainText("CPU is at 100%, but the first check after the cooldown is in 20 s.");
   await expect(lab.node("n1")).toHaveAccessibleName(/CPU: 100%; own queue: [\d,]{3,}/);
 
   const policies = page.getByRole("group", { name: "Policies under the same load" });
   const overloads = policies.locator(".overloaded b");
-  await expect(overloads).toHaveText(["66 s", "66 s", "66 s", "61 s"]);
+  await expect(overloads).toHaveText(["66 s", "66 s", "24 s", "61 s"]);
   await expect(page.locator(".waits p")).toHaveText(["Next check", "Boot", "Cooldown"]);
-  await expect(page.getByRole("button", { name: "+3 at 0:45" })).toHaveAttribute("aria-pressed", "true");
+  await expect(page.getByRole("button", { name: "Check at 1:30" })).toHaveAttribute("aria-pressed", "true");
   await policies.getByRole("button", { name: "Quorate" }).click();
   await expect(lab.nodes).toHaveCount(14);
   await lab.ensureRunning();
@@ -63,21 +65,20 @@ test("the load slider overloads the fleet, and all policies are scored on that l
   expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 
-test("a decision that was not carried out says so in the headline, the card, the chart and the timeline", async ({ lab, page }) => {
+test("a decision that was not carried out says so in the headline, the card and the timeline", async ({ lab, page }) => {
   await lab.visit("diurnal", /Two days/, 280);
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
   const decision = decisionOf(page);
   await expect(decision).toContainText(/Not carried out.*previous order was still in progress/);
   await expect(lab.headline).toContainText("Threshold's fleet did not shrink from 11 to 10 nodes.");
-  await lab.tab("Scaling");
-  await expect(lab.panel).toContainText("11→10 at 4:30.000 was not carried out");
+  await expect(lab.decision.locator(".settled")).toContainText("previous order was still in progress");
   await decision.getByRole("button", { name: "Previous decision" }).click();
-  await expect(decision).toContainText("(12 to 11)");
+  await expect(lab.decision).toContainText("One fewer than 12");
   await page.getByRole("button", { name: "Share" }).click();
   await page.reload();
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
-  await expect(decision).toContainText("(12 to 11)");
-  await expect(page.getByRole("button", { name: "-1 at 4:30" })).toHaveClass(/dropped/);
+  await expect(lab.decision).toContainText("One fewer than 12");
+  await expect(page.getByRole("button", { name: "-1 at 4:30" })).toHaveCount(0);
   await trackOf(page).press("<");
   await expect(lab.time).toContainText("4:30.000");
   await expect(trackOf(page)).toHaveAccessibleDescription(/^4:30\.000: Not carried out/);
@@ -94,12 +95,21 @@ test("an impossible fleet is refused in plain words", async ({ lab, page }) => {
 });
 
 test("the timeline follows the subject", async ({ lab, page }) => {
-  await lab.diagram();
   const legend = page.getByRole("note", { name: "Timeline legend" });
   await expect(legend).toContainText("split vote");
   await lab.visit("three-carts", /carts/, 15);
-  await expect(trackOf(page)).toHaveAttribute("aria-valuetext", /^0:15\.000 .* the replicas differ$/);
-  await expect(legend).toHaveText(/^merge/);
+  await expect(trackOf(page)).toHaveCount(0);
   await lab.tab("Scaling");
   await expect(legend).toContainText("not carried out");
+});
+
+test("requests flow only while the clock runs, and not under reduced motion", async ({ lab, page }) => {
+  const flows = () => page.locator(".fleet").evaluate((it) => it.getAnimations({ subtree: true }).length);
+  await lab.goto("#scaling");
+  await lab.follow("Explore freely");
+  expect(await flows()).toBe(0);
+  await lab.ensureRunning();
+  await expect.poll(flows).toBeGreaterThan(0);
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await expect.poll(flows).toBe(0);
 });

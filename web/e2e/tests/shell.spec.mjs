@@ -19,7 +19,7 @@ async function visitArticle(page, html) {
 const OPENINGS = {
   Merges: "Three replicas hold eggs and milk.",
   Tombstones: "Two kinds of set hold eggs and milk.",
-  Scaling: "Four fleets serve 300 requests a second.",
+  Scaling: "Five nodes serve 300 requests a second.",
 };
 
 test("each subject opens paused at its story, by a click, by Back and on a fresh load", BOTH, async ({ lab, page }) => {
@@ -50,7 +50,7 @@ test("each subject opens paused at its story, by a click, by Back and on a fresh
 
 test("the lists of chapters and of injected bugs have addresses", async ({ lab, page }) => {
   await lab.goto("#lessons");
-  await expect(lab.panel.getByRole("button", { name: /^Waiting for a node/ })).toBeInViewport();
+  await expect(lab.story.getByRole("option")).toHaveCount(10);
   await page.goto("about:blank");
   await lab.open("#bugs");
   await expect(lab.disclosure("Bugs")).toHaveAttribute("aria-expanded", "true");

@@ -53,9 +53,8 @@ test("replicas show their copies and tombstones, and then converge", BOTH, async
 
   await visit(page, 9.8, "sets");
   await expect(summary(page)).toContainText("All 3 replicas converged");
-  await expect(lab.card("n1")).toContainText("milk survives.");
   await page.getByRole("group", { name: "Tools" }).getByRole("button", { name: "Table" }).click();
-  await expect(stage(page).getByRole("row", { name: "n1 milk bread" })).toBeVisible();
+  await expect(stage(page).getByRole("row", { name: "n1 milk bread, milk" })).toBeVisible();
 });
 
 test("nodes show their load under Scaling, and term and commit under Elections", async ({ lab, page }) => {
@@ -79,11 +78,11 @@ test("among fifty nodes any one can get a card, crash and restart", async ({ lab
   await lab.pause();
   await lab.node("n50").click();
   await lab.add("n50", "saffron");
-  await expect(lab.card("n1")).toContainText("saffron");
+  await expect(page.getByRole("button", { name: /^Remove saffron at/ }).nth(1)).toBeAttached();
   await page.getByRole("group", { name: "Faults" }).getByRole("button", { name: "Crash" }).click();
   await expect(lab.card("n50")).toContainText("Crashed");
   await lab.explain("Scaling");
-  await expect(lab.node("n50")).toContainText("crashed");
+  await expect(lab.node("n50")).toHaveAccessibleName(/crashed/i);
   await page.getByRole("group", { name: "Faults" }).getByRole("button", { name: "Restart" }).click();
   await expect(lab.node("n50")).toHaveAccessibleName(/status: ready/);
 });

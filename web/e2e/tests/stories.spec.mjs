@@ -22,7 +22,6 @@ test("a story follows its buttons and the stage, and judges the guess after a re
   await expect(lab.headline).toContainText("Will milk survive");
   await expect(page.locator("main")).not.toContainText(/survives|wins|cancels/, { useInnerText: true });
   await lab.story.getByRole("button", { name: "Only on n3" }).press("Enter");
-  await expect(lab.story.locator(".primary")).toBeFocused();
   await page.reload();
   await lab.follow("Reconnect n3");
   await lab.follow("Let the others merge");
@@ -51,11 +50,7 @@ test("a story steps aside for a crash, and Advanced is remembered", async ({ pag
   await expect(lab.disclosure("Events")).toHaveCount(0);
   await lab.disclosure("Advanced").click();
   await page.reload();
-  await lab.tab("Lessons");
-  await lab.panel.getByRole("button", { name: "After the spike" }).click();
-  await lab.follow("Watch a short spike");
-  await expect(lab.headline).toContainText("When will Threshold remove a node?");
-  await expect(page.getByText(/cooldown/i).filter({ visible: true })).toHaveText(["After a cooldown"]);
+  await expect(lab.disclosure("Events")).toBeVisible();
 });
 
 /** The parts that the story points at and that are hidden or not highlighted, and its notation that nothing shows. */
@@ -77,38 +72,66 @@ function missingParts() {
   ];
 }
 
-for (const subject of ["merges", "tombstones", "elections", "scaling"]) {
-  test(`every step of ${subject} shows what it talks about, on a laptop and on a phone`, async ({ page }) => {
-    const lab = await open(page, `#${subject}`);
-    const [chapters, next] = [lab.story.getByLabel("Chapter"), lab.story.locator(".actions button").first()];
-    for (const label of await chapters.getByRole("option").allTextContents()) {
-      await chapters.selectOption({ label });
-      await expect(page).toHaveTitle(`${label} · Quorate`);
-      await next.focus();
+for (const [width, height] of [[1366, 650], [390, 664]]) {
+  test(`at ${width}, one button leads through the course, and each step shows its parts`, async ({ page }) => {
+    test.slow();
+    const lab = await open(page, "#merges", width, height);
+    const [next, steps] = [lab.story.locator(".next"), lab.story.getByRole("listitem")];
+    const overflow = () => lab.story.locator(".narration").evaluate((it) => it.scrollHeight - it.clientHeight);
+    for (let chapter = 1; chapter <= 10; chapter += 1) {
+      await expect(lab.story).toContainText(`Chapter ${chapter} of 10`);
       await lab.faster(6);
-      for (let step = 1; ; step += 1) {
-        await expect(next).not.toHaveText("Running…");
-        for (const [width, height] of [[390, 750], [1366, 650]]) {
-          await page.setViewportSize({ width, height });
-          await expect.poll(() => page.evaluate(missingParts), `${label}, step ${step}, ${width}`).toEqual([]);
-          await expect(next).toBeInViewport({ ratio: 1 });
-        }
-        const action = await next.textContent();
-        if (action.startsWith("Next")) break;
-        await next.click();
-        await expect(next).not.toHaveText(action);
+      let place;
+      for (const [index, step] of (await steps.all()).entries()) {
+        const where = `chapter ${chapter}, step ${index + 1}`;
+        await expect(step).toHaveAttribute("aria-current", "step");
+        await expect.poll(() => page.evaluate(missingParts), where).toEqual([]);
+        await expect(lab.headline).toBeInViewport({ ratio: 0.9 });
+        expect(await overflow(), where).toBe(0);
+        place ??= await next.boundingBox();
+        expect((await next.boundingBox()).y, where).toBeCloseTo(place.y, 0);
+        await page.mouse.click(place.x + place.width / 2, place.y + place.height / 2);
       }
     }
+    await expect(lab.disclosure("Bugs")).toHaveAttribute("aria-expanded", "true");
     expect(lab.complaints).toEqual([]);
   });
 }
 
-test("a link of 0.4.0 opens its story's ending, or the story that replaces its chapter", CI, async ({ page }) => {
+test("Back and the arrow keys take steps, also across chapters", CI, async ({ page }) => {
+  const lab = await open(page, "#tombstones");
+  await page.keyboard.press("ArrowRight");
+  await expect(lab.headline).toContainText("n3 is offline.");
+  await lab.follow("Back");
+  await expect(lab.headline).toContainText("Two kinds of set");
+  await page.keyboard.press("ArrowLeft");
+  await expect(lab.headline).toContainText("Milk survives on all");
+  await page.keyboard.press("ArrowRight");
+  await expect(lab.story).toContainText("Chapter 2 of 10");
+});
+
+test("on a phone, each picture is accessible, and names contain their visible text", async ({ page }) => {
+  const lab = await open(page, "#merges", 390, 2_000);
+  for (const chapter of ["tombstones", "spike", "pile-up", "order-survives"]) {
+    await lab.story.getByLabel("Chapter").selectOption(chapter);
+    await expect(lab.story.getByRole("listitem").first()).toHaveAttribute("aria-current", "step");
+    await lab.story.getByRole("button", { name: /^Step/ }).last().click();
+    await expect(lab.story.getByRole("link")).toBeVisible();
+    const axe = new AxeBuilder({ page }).options({ rules: { "label-content-name-mismatch": { enabled: true } } });
+    expect((await axe.analyze()).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([]);
+  }
+});
+
+test("a link of 0.4.0 opens its story's ending, or just its run if the chapter is gone", CI, async ({ page }) => {
   const lab = await open(page, "#merges");
   const links = JSON.parse(await readFile(new URL("chapter-links.json", import.meta.url)));
   for (const [headline, link] of Object.entries(links).reverse()) {
     await lab.goto(link);
     await expect(lab.headline).toContainText(headline);
+    if (headline !== "14 nodes serve 900") continue;
+    // The released race replays unchanged, and says why it is unfair.
+    await expect(page.getByRole("button", { name: /^Knative/ })).toContainText("141 s overloaded");
+    await expect(page.getByText("A real Knative counts requests.")).toBeVisible();
   }
 });
 
@@ -120,7 +143,6 @@ test("a crashed replica shows its disk, and another size asks before it discards
   await page.getByLabel("Cluster size").selectOption("50");
   await page.getByRole("alert").getByRole("button", { name: "Start with 50 nodes" }).click();
   await expect(lab.headline).toContainText("n50 is cut off");
-  await lab.node("n50").click();
   await expect(lab.card("n50")).toContainText(/Offline.*milk/);
   await expect(page.getByRole("list", { name: "Classic set of n50" })).toBeInViewport({ ratio: 1 });
 });

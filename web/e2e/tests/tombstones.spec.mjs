@@ -21,7 +21,7 @@ async function pauseForVisits(lab) {
 }
 
 const life = (page, element) =>
-  page.getByRole("list", { name: "Recent tombstones" }).getByRole("listitem").filter({ hasText: element });
+  page.getByRole("region", { name: "Tombstone", exact: true }).filter({ hasText: element });
 const classicSet = (page) => page.getByRole("region", { name: "Classic OR-Set" });
 const resurrected = (page) => classicSet(page).getByText("milk is back");
 
@@ -31,12 +31,10 @@ test("a tombstone is created, spreads, becomes safe and is pruned", CI, async ({
   await expect(life(page, "bread")).toContainText("on 1 of 3 nodes, waiting for n2 and n3");
   await visit(5.9);
   await expect(life(page, "bread")).toContainText("confirmed by all");
-  await page.getByRole("button", { name: "Prune now" }).click();
+  await page.getByRole("button", { name: "Prune anyway" }).click();
   await expect(life(page, "bread")).toContainText(/pruned once confirmed; \d+ bytes freed on 3 nodes/);
   await visit(12);
   await expect(life(page, "milk")).toContainText("on 2 of 3 nodes, waiting for n3");
-  await expect(lab.panel).toContainText("None can be pruned yet: n3 has not confirmed");
-  // The card uses the words of the list.
   const card = page.getByRole("region", { name: "Tombstone", exact: true });
   await expect(card).toContainText(/milk.*on 2 of 3 nodes, waiting for n3.*n3Not seenIt is cut off/);
   await expect(lab.node("n1")).toHaveAccessibleName(/tombstones: milk$/);
@@ -55,8 +53,6 @@ test("pruning anyway brings milk back in the classic set only, also from the lin
   const back = resurrected(page);
   await expect(back).toHaveCount(3);
   await expect(back.last()).toBeInViewport({ ratio: 1 });
-  expect((await lab.save("Stage (PNG)", "stage.png")).length).toBeGreaterThan(5_000);
-  await expect(page.getByRole("option", { name: "Stage (SVG)" })).toHaveCount(0);
   expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 
@@ -75,11 +71,6 @@ test("a long partition resurrects milk in the classic set, unless the age limit 
   await expect(resurrected(page)).toHaveCount(0);
   await page.reload();
   await expect(limit).toHaveValue("30");
-
-  await page.getByRole("button", { name: "Run a long partition" }).click();
-  await expect(life(page, "milk")).toContainText("waiting for n3");
-  await lab.faster(3);
-  await expect(resurrected(page)).toHaveCount(3);
 });
 
 // The whole churn is in the engine's tests.
@@ -91,9 +82,19 @@ test("in a churn the tombstones pile up only where they are not pruned", async (
   await visit(9.001);
   await expect(lab.time).toHaveText(/9\.001/, { timeout: 60_000 });
   await expect(page.getByText(/^\d{3} removals so far/)).toBeVisible();
-  await expect(page.getByRole("img", { name: /^Tombstones over time. Peaks: Never pruned [\d,]{3}/ })).toBeVisible();
+  await expect(page.getByRole("img", { name: /^Tombstones over time. Peaks: Without pruning [\d,]{3}/ })).toBeVisible();
   const tombstones = (name) =>
     page.getByRole("table", { name: "Current cost" }).getByRole("row", { name }).getByRole("cell").first();
-  await expect(tombstones(/^Never pruned/)).toHaveText(/^[\d,]{3,}$/);
-  await expect(tombstones(/^Quorate/)).toHaveText(/^\d{1,2}$/);
+  await expect(tombstones(/^Without pruning/)).toHaveText(/^[\d,]{3,}$/);
+  await expect(tombstones(/^With pruning/)).toHaveText(/^\d{1,2}$/);
+});
+
+test("a tombstone counts in every view, also after its element is added again", async ({ lab, page }) => {
+  await lab.goto("#tombstones");
+  await lab.follow("Take n3 offline", "Remove milk on n1");
+  await expect(lab.headline).toContainText("have a tombstone");
+  await lab.add("n1", "milk");
+  await expect(lab.node("n1")).toHaveAccessibleName(/elements: eggs, milk; tombstones: milk$/);
+  await page.getByRole("button", { name: "Prune anyway" }).click();
+  await expect(lab.node("n1")).toHaveAccessibleName(/tombstones: none$/);
 });

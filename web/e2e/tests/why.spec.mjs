@@ -33,12 +33,6 @@ test("what lies under the pointer is named", async ({ lab, page }) => {
   await page.mouse.move((ax + bx) / 2, (ay + by) / 2);
   const stage = page.locator(".stage-canvas");
   await expect(stage).toHaveAttribute("title", /^(Link n1–n2: connected|n1 to n2: |n2 to n1: )/);
-  const diagram = await (await lab.diagram()).boundingBox();
-  for (let x = diagram.x + 110; x < diagram.x + diagram.width; x += 4) {
-    await page.mouse.move(x, diagram.y + diagram.height / 2);
-    if (await page.getByTitle(/ to n\d+, /).count()) break;
-  }
-  await expect(page.getByTitle(/: n\d+ to n\d+, .*; it (took|was lost)/)).toBeVisible();
 });
 
 test("messages that are under way for long are labelled in a run at full speed", async ({ lab, page }) => {
@@ -60,7 +54,7 @@ test("a node says since when it has its role, and why", async ({ lab }) => {
   await expect(leader).toHaveAccessibleDescription(/Since 0:0\d\S* .*leads term 1.*: a majority voted for it/);
 });
 
-test("an entry and an element say where they come from", async ({ lab, page }) => {
+test("an entry says where it comes from", async ({ lab, page }) => {
   const leader = await lab.leaderName();
   await expect(lab.node("n1")).toHaveAccessibleName(/commit [1-9]/);
   await lab.pause();
@@ -68,11 +62,6 @@ test("an entry and an element say where they come from", async ({ lab, page }) =
   const entry = page.getByRole("region", { name: "Log grid" }).getByRole("cell").first();
   await entry.hover();
   await expect(entry).toHaveAttribute("title", new RegExp(`appended by ${leader}, which was elected at 0:0.*majority`));
-  await lab.tab("Sets");
-  await lab.add("n2", "tent");
-  const tent = lab.replica("n2").getByTitle(/^tent is in the set/);
-  await tent.hover();
-  await expect(tent).toHaveAttribute("title", /has seen the add n2\S+ n2 last added it at 0:0/);
 });
 
 test("a disk that lies is an expected loss, in the words of the command line", async ({ lab, page }) => {
@@ -88,6 +77,12 @@ test("a disk that lies is an expected loss, in the words of the command line", a
   await page.getByRole("button", { name: "Show details" }).click();
   const story = page.getByRole("list", { name: "Steps that led here" }).first();
   await expect(story).toContainText(/crashes.*violated: /);
+
+  // Before the loss, every invariant holds, so its card must not speak of the present.
+  const violation = page.getByRole("group", { name: "Violation" }).first();
+  await expect(violation).not.toContainText("Later in this run");
+  await violation.getByRole("listitem").first().getByRole("button").click();
+  await expect(violation).toContainText("Later in this run");
 });
 
 test("the disclosure of the invariants gives the verdict, and opens their list", async ({ lab }) => {

@@ -68,7 +68,7 @@ base("a phone shows the advice and its download, asks for a capacity, and rememb
   await expect(bench.card("Scores")).toBeVisible();
 });
 
-test("the saved manifest changes only the advised lines, and gives the promised numbers", CI, async ({ bench, page }) => {
+test("the saved manifest changes only the advised lines, and gives the promised cost", CI, async ({ bench, page }) => {
   // The capacity follows from the recorded replicas and the CPU target, which the advice changes.
   const replicas = (row) => 3 + Math.abs((row % 12) - 6);
   const day = csv((row) => [replicas(row) * 24_000, replicas(row)], 144, { step: 10 }).replace("\n", ",replicas\n");
@@ -77,7 +77,10 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   await drop(page, { "day.csv": day, "hpa.yaml": manifest });
   await expect(bench.verdict).toContainText(/^Raise the CPU target of store\/checkout from 40%.*That saves/);
   await expect(bench.card("Recording")).toContainText(/derived One replica serves up to 100 requests/);
-  const minutes = Number((await bench.advised("Cheapest", "After the change"))[0]);
+  const [minutes, , price] = await bench.advised("Cheapest", "After the change");
+  const cost = Number(price.slice(1));
+  expect(minutes).toBe("untested");
+  await expect(bench.card("Advice")).toContainText("cannot reach 50% of their CPU request");
   await expect(bench.card("Advice")).toContainText("assumes that they share the load evenly");
   const offer = page.getByRole("group", { name: "Cheapest" });
   await expect(offer).toContainText("-  targetCPUUtilizationPercentage: 40 # Chosen in 2019.");
@@ -91,7 +94,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
 
   await drop(page, { "hpa.yaml": saved });
   await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("checkout-2");
-  await expect.poll(() => bench.scores()).toContainEqual(expect.objectContaining({ name: "checkout-2", minutes }));
+  await expect.poll(() => bench.scores()).toContainEqual(expect.objectContaining({ name: "checkout-2", cost }));
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
   await bench.set("Added high CPU", 2);
   await expect(bench.card("How the replay works")).toContainText("--overload-budget 120s");
@@ -157,6 +160,29 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   await bench.guess.click();
   await expect(bench.verdict).toContainText("the recording is too coarse");
   for (const { name, minutes } of await bench.scores()) expect(await bench.charted(name)).toBeCloseTo(minutes, 0);
+});
+
+test("the first sample has one warning, and its chart marks the high CPU that the figures count", async ({ bench, page }) => {
+  await bench.tuned();
+  await expect(page.locator(".warnings").getByRole("note")).toHaveCount(1);
+  const overview = bench.card("Today against the proposal");
+  await expect(overview.locator(".strip")).toHaveText(["Today", "Proposal"]);
+  const marks = overview.locator(".strip path").first();
+  const unbounded = await marks.getAttribute("d");
+  expect(unbounded).toMatch(/^M/);
+  await bench.set("Fleet maximum", 20);
+  await expect(bench.button("Raise the maximum")).toBeVisible();
+  await bench.tuned();
+  await expect(marks).toHaveAttribute("d", unbounded);
+});
+
+test("the advice for an edited policy has a download", async ({ bench, page }) => {
+  await bench.button("An HPA").click();
+  await bench.button("Settings", page.getByRole("group", { name: "shop" })).click();
+  await bench.set("Minimum replicas", 25);
+  await expect(bench.verdict).toContainText(/from 25 to \d+ replica/);
+  const [, minimum] = /from 25 to (\d+)/.exec(await bench.verdict.textContent());
+  expect(await bench.download("Download the new edited-shop.yaml")).toContain(`minReplicas: ${minimum}\n`);
 });
 
 test("the headline does not say to keep settings that are often overloaded", async ({ bench, page }) => {
@@ -409,7 +435,7 @@ test("the laboratory loads the workbench only when traffic or a manifest is drop
   await drop(page, { "three.json": scenario(3, 3) });
   await expect(lab.nodes).toHaveCount(3);
   await lab.give("week.csv", traffic());
-  await expect(page.getByTitle("Peak load")).toHaveText("500");
+  await expect(lab.panel).toContainText("week.csv");
   await expect(page.getByText("Start-up times and cooldowns are not sped up.")).toBeVisible();
   expect(requests.filter((url) => /workbench|\.css$/.test(url))).toEqual([]);
   await drop(page, { "week.csv": traffic(), "hpa.yaml": MANIFEST });

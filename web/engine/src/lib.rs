@@ -5,7 +5,7 @@
 //! - [`run`]: the simulation and the worker around it.
 //! - [`protocol`], [`notice`], [`speed`], [`subject`], [`tab`]: the messages between the page and the worker.
 //! - [`format`](mod@format), [`link`](mod@link), [`story`], [`tombstone`]: text that both produce.
-//! - [`builder`]: the settings form and the seed sweep.
+//! - [`builder`]: the settings form.
 //! - [`failure`]: panic reports, which both need.
 //! - [`partition`]: where both cut a cluster in two.
 

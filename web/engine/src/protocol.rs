@@ -7,6 +7,7 @@
 pub mod ballots;
 pub mod bugs;
 pub mod builder;
+pub mod lanes;
 pub mod merges;
 pub mod scaling;
 pub mod stage;
@@ -73,9 +74,11 @@ pub enum Request {
     PauseOn(Vec<MarkKind>),
     /// Pause at the previous or the next merge.
     GoToMerge(Direction),
+    /// Keep the cards of these nodes open, wherever the action is.
+    HoldCards(Vec<NodeId>),
     /// Look at this part of the log.
     SetFocus(Focus),
-    /// Look at the decision of this moment, or at the last one that resized the fleet.
+    /// Look at the decision of this moment, or at the latest.
     SetDecision(Option<Micros>),
     /// Pause, and look at the ballot with this number until the run moves.
     ShowBallot(u64),
@@ -106,7 +109,7 @@ pub enum RunSource {
     Policy(String),
     /// As the present one, with nodes of another size or number.
     Fleet(Fleet),
-    /// The chapter with this name, after this number of its steps.
+    /// The chapter with this name, after this number of its steps, or after all if it has fewer.
     Chapter((&'static str, usize)),
     /// The run that shows the bug with this name.
     Bug(String),
@@ -264,8 +267,6 @@ pub struct Run {
     pub fleet: Fleet,
     /// How its trace is played, if it has one.
     pub trace: Option<TracePlay>,
-    /// The load from the beginning to the end, at equal distances, in thousandths of requests per second.
-    pub curve: Vec<u64>,
     /// What reproduces it, actions by hand included: the end of a link.
     pub address: String,
     /// Its recorded load for a link, if it has one that is small enough.
@@ -304,7 +305,7 @@ pub struct Picture {
     pub history: Update,
     /// The chapter that the run belongs to.
     pub story: Option<stories::StoryView>,
-    /// The last decisions to resize the fleet, oldest first.
+    /// The last checks of the autoscaler, and its last decisions to resize the fleet, oldest first.
     pub decisions: Vec<DecisionMark>,
     /// The one that the page looks at.
     pub decision: Option<DecisionWords>,
@@ -349,6 +350,7 @@ wire_enum!(Request {
     19 SetSubject(subject),
     20 PauseOn(kinds),
     40 GoToMerge(direction),
+    41 HoldCards(nodes),
 });
 wire_enum!(RunSource {
     0 Default,
@@ -430,7 +432,6 @@ wire_struct!(Run {
     load,
     fleet,
     trace,
-    curve,
     address,
     linked_load,
     interventions,

@@ -36,7 +36,9 @@ impl Subject {
 
     /// The subject that a panel belongs to. The other panels keep the current subject.
     pub fn of(tab: Tab) -> Option<Self> {
-        Self::ALL.into_iter().find(|subject| subject.tab() == tab)
+        Self::ALL
+            .into_iter()
+            .find(|subject| subject.tab() == Some(tab))
     }
 
     /// The subject with this name in links.
@@ -44,13 +46,13 @@ impl Subject {
         Self::ALL.into_iter().find(|subject| subject.slug() == slug)
     }
 
-    /// The panel with its tables and charts.
-    pub const fn tab(self) -> Tab {
+    /// The panel with its tables and settings, if it has one.
+    pub const fn tab(self) -> Option<Tab> {
         match self {
-            Self::Merges => Tab::Sets,
-            Self::Tombstones => Tab::Tombstones,
-            Self::Elections => Tab::Raft,
-            Self::Scaling => Tab::Scaling,
+            Self::Merges => None,
+            Self::Tombstones => Some(Tab::Tombstones),
+            Self::Elections => Some(Tab::Raft),
+            Self::Scaling => Some(Tab::Scaling),
         }
     }
 

@@ -7,8 +7,6 @@ use quorate_sim::wire_enum;
 pub enum Tab {
     /// The replicated log.
     Raft,
-    /// The replicated sets.
-    Sets,
     /// The tombstones of the sets, and pruning.
     Tombstones,
     /// Load and decisions.
@@ -17,8 +15,6 @@ pub enum Tab {
     Invariants,
     /// What happened.
     Events,
-    /// The chapters of all stories.
-    Lessons,
     /// The gallery of famous bugs.
     Bugs,
     /// The scenario, its settings, and ways to save and share it.
@@ -27,11 +23,9 @@ pub enum Tab {
 
 wire_enum!(Tab {
     0 Raft,
-    1 Sets,
     2 Scaling,
     3 Invariants,
     4 Events,
-    5 Lessons,
     6 Tombstones,
     7 Bugs,
     8 Scenario,
@@ -39,14 +33,12 @@ wire_enum!(Tab {
 
 impl Tab {
     /// All of them, in order.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 7] = [
         Self::Raft,
-        Self::Sets,
         Self::Tombstones,
         Self::Scaling,
         Self::Invariants,
         Self::Events,
-        Self::Lessons,
         Self::Bugs,
         Self::Scenario,
     ];
@@ -55,12 +47,10 @@ impl Tab {
     pub const fn title(self) -> &'static str {
         match self {
             Self::Raft => "Replication progress",
-            Self::Sets => "Replicas and their sets",
             Self::Tombstones => "Pruning and its cost",
             Self::Scaling => "Load and capacity",
             Self::Invariants => "Invariants",
             Self::Events => "Events",
-            Self::Lessons => "All chapters",
             Self::Bugs => "Injected bugs",
             Self::Scenario => "Scenario",
         }
@@ -70,12 +60,10 @@ impl Tab {
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Raft => "raft",
-            Self::Sets => "sets",
             Self::Tombstones => "tombstones",
             Self::Scaling => "scaling",
             Self::Invariants => "invariants",
             Self::Events => "events",
-            Self::Lessons => "lessons",
             Self::Bugs => "bugs",
             Self::Scenario => "scenario",
         }

@@ -99,6 +99,7 @@ pub fn names(nodes: &[NodeId]) -> String {
         [] => String::from("no node"),
         [only] => only.to_string(),
         [first, second] => format!("{first} and {second}"),
+        [first, second, third] => format!("{first}, {second} and {third}"),
         [first, others @ ..] => format!("{first} and {} others", others.len()),
     }
 }

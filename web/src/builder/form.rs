@@ -4,11 +4,8 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use super::results;
-use super::sweep::Sweep;
-use crate::format;
 use crate::protocol::Request;
-use crate::protocol::builder::{Field, Form, Intent, SWEEP_GROUP, Submission};
+use crate::protocol::builder::{Field, Form, Intent, Submission};
 use crate::state::LabState;
 
 /// What the user has typed, by label.
@@ -17,7 +14,7 @@ type Entries = RwSignal<Vec<(&'static str, String)>>;
 /// Everything below the dialog's title.
 pub(super) fn content() -> AnyView {
     let state = expect_context::<LabState>();
-    let (entries, sweep) = (Entries::default(), Sweep::new());
+    let entries = Entries::default();
     let submit = move |intent| {
         let entries = entries.get_untracked();
         state.ask(&Request::Build(Submission { entries, intent }));
@@ -42,7 +39,6 @@ pub(super) fn content() -> AnyView {
             (Intent::Review, _) => {}
             (_, Some(_)) => request_animation_frame(focus_first_error),
             (Intent::Run, None) => state.is_building.set(false),
-            (Intent::Sweep, None) => sweep.start(form, &state.run.read_untracked()),
         }
     });
 
@@ -51,27 +47,11 @@ pub(super) fn content() -> AnyView {
         groups.dedup();
         groups
     });
-    let fieldsets = move |of_sweep: bool| {
+    let fieldsets = move || {
         let groups = groups.get().into_iter();
-        let groups = groups.filter(|group| (*group == SWEEP_GROUP) == of_sweep);
         groups
             .map(|group| fieldset(state, entries, group))
             .collect_view()
-    };
-    let sweep_label = move || {
-        if sweep.is_running() {
-            return String::from("Stop");
-        }
-        let seeds = usize::try_from(state.form.read().seeds).unwrap_or(usize::MAX);
-        format!("Try {}", format::count(seeds, "seed", "seeds"))
-    };
-    let toggle_sweep = move |event: web_sys::SubmitEvent| {
-        event.prevent_default();
-        if sweep.is_running() {
-            sweep.stop();
-        } else {
-            submit(Intent::Sweep);
-        }
     };
     let run = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
@@ -79,12 +59,7 @@ pub(super) fn content() -> AnyView {
     };
     view! {
         <div class="builder-body">
-            <form id="builder-settings" on:submit=run>{move || fieldsets(false)}</form>
-            <form class="sweep" on:submit=toggle_sweep>
-                {move || fieldsets(true)}
-                <button class="btn" type="submit">{sweep_label}</button>
-                {results::view(state, sweep)}
-            </form>
+            <form id="builder-settings" on:submit=run>{fieldsets}</form>
         </div>
         <footer>
             <div role="status" aria-label="Adjustments" tabindex="0">{move || notes(&state.form.read())}</div>

@@ -1,11 +1,8 @@
-//! The dialog "Build your own cluster": a settings form, and a sweep that runs many seeds of the result.
+//! The dialog "Build your own cluster".
 //!
 //! The engine owns the fields, their validation and the automatic adjustments. The page holds only what was typed.
 
 mod form;
-mod results;
-mod sweep;
-mod workers;
 
 use leptos::html::Dialog;
 use leptos::prelude::*;

@@ -10,10 +10,56 @@ use wasm_bindgen::JsValue;
 use web_sys::CanvasRenderingContext2d;
 
 use super::color::Css;
-use super::output::{Caps, Output, Text};
 use super::{Align, Color, Dash, Extent, Font, Palette, Point, Rect, Stroke};
 
-/// A 2D context, for the time of one drawing.
+/// How an open line ends.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Caps {
+    /// At its point.
+    #[default]
+    Flat,
+    /// With half a circle around it.
+    Round,
+}
+
+/// A line of text.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Text<'a> {
+    /// What it says.
+    pub(super) words: &'a str,
+    /// A point of its baseline.
+    pub(super) at: Point,
+    /// Which of its parts lies there.
+    pub(super) align: Align,
+    /// Its font.
+    pub(super) font: Font,
+    /// Its colour.
+    pub(super) color: Color,
+    /// A line around each letter, below all of them.
+    pub(super) halo: Option<Stroke>,
+}
+
+impl<'a> Text<'a> {
+    /// Without a halo.
+    pub(super) const fn plain(
+        font: Font,
+        align: Align,
+        color: Color,
+        at: Point,
+        words: &'a str,
+    ) -> Self {
+        Self {
+            words,
+            at,
+            align,
+            font,
+            color,
+            halo: None,
+        }
+    }
+}
+
+/// A 2D context, for the time of one drawing. It has one path, which stays until the next begins.
 #[derive(Debug)]
 pub(super) struct Context<'a> {
     canvas: &'a CanvasRenderingContext2d,
@@ -88,50 +134,51 @@ impl<'a> Context<'a> {
         self.canvas.save();
         self.saved.push(self.set);
     }
-}
 
-impl Output for Context<'_> {
-    fn begin(&mut self) {
+    pub(super) fn begin(&mut self) {
         self.canvas.begin_path();
     }
 
-    fn move_to(&mut self, to: Point) {
+    pub(super) fn move_to(&mut self, to: Point) {
         self.canvas.move_to(to.x, to.y);
     }
 
-    fn line_to(&mut self, to: Point) {
+    /// Adds a straight line, or starts an empty path there.
+    pub(super) fn line_to(&mut self, to: Point) {
         self.canvas.line_to(to.x, to.y);
     }
 
-    fn curve_to(&mut self, [a, b, to]: [Point; 3]) {
+    /// Adds a cubic Bézier curve: two control points and its end.
+    pub(super) fn curve_to(&mut self, [a, b, to]: [Point; 3]) {
         self.canvas.bezier_curve_to(a.x, a.y, b.x, b.y, to.x, to.y);
     }
 
-    fn arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
+    /// Adds a clockwise arc of at most one turn, between two angles in radians from 3 o'clock.
+    pub(super) fn arc(&mut self, center: Point, radius: f64, from: f64, to: f64) {
         let _refused = self.canvas.arc(center.x, center.y, radius, from, to);
     }
 
-    fn close(&mut self) {
+    pub(super) fn close(&mut self) {
         self.canvas.close_path();
     }
 
-    fn fill(&mut self, color: Color) {
+    pub(super) fn fill(&mut self, color: Color) {
         self.use_fill(color);
         self.canvas.fill();
     }
 
-    fn stroke(&mut self, stroke: Stroke, caps: Caps) {
+    pub(super) fn stroke(&mut self, stroke: Stroke, caps: Caps) {
         self.use_stroke(stroke, caps);
         self.canvas.stroke();
     }
 
-    fn fill_rect(&mut self, rect: Rect, color: Color) {
+    pub(super) fn fill_rect(&mut self, rect: Rect, color: Color) {
         self.use_fill(color);
         self.canvas
             .fill_rect(rect.x, rect.y, rect.width, rect.height);
     }
 
-    fn text(&mut self, text: Text<'_>) {
+    pub(super) fn text(&mut self, text: Text<'_>) {
         let Text { words, at, .. } = text;
         if changes(&mut self.set.font, text.font) {
             self.canvas.set_font(self.palette.font(text.font));
@@ -151,12 +198,14 @@ impl Output for Context<'_> {
         let _refused = self.canvas.fill_text(words, at.x, at.y);
     }
 
-    fn clip(&mut self) {
+    /// Draws only inside the path, until [`Self::restore`].
+    pub(super) fn clip(&mut self) {
         self.save();
         self.canvas.clip();
     }
 
-    fn turn(&mut self, origin: Point, angle: f64) {
+    /// Moves the coordinates to `origin` and turns them by `angle`, until [`Self::restore`].
+    pub(super) fn turn(&mut self, origin: Point, angle: f64) {
         self.save();
         let (sin, cos) = angle.sin_cos();
         let _refused = self
@@ -164,7 +213,8 @@ impl Output for Context<'_> {
             .transform(cos, sin, -sin, cos, origin.x, origin.y);
     }
 
-    fn restore(&mut self) {
+    /// Ends the last clip or turn.
+    pub(super) fn restore(&mut self) {
         self.canvas.restore();
         self.set = self.saved.pop().unwrap_or_default();
     }

@@ -118,7 +118,7 @@ pub enum Dash {
     Dots,
     /// Nodes that are down.
     Sparse,
-    /// Small dashed shapes: pre-votes, entries in memory, set deltas in the diagram.
+    /// Small dashed shapes: pre-votes, and entries in memory.
     Short,
     /// Links that are cut.
     Cut,

@@ -1,16 +1,16 @@
-//! Shapes, glyphs and text, on any [`Output`]. Lines of one kind go into one path, which a canvas draws much faster.
+//! Shapes, glyphs and text, on a canvas. Lines of one kind go into one path, which a canvas draws much faster.
 
 use core::f64::consts::{FRAC_PI_2, TAU};
 
+use super::context::{Caps, Context, Text};
 use super::glyph::Layer;
 use super::outline::{Segment, on_circle};
-use super::output::{Caps, Output, Text};
 use super::{Align, Color, Dash, Extent, Font, GlyphKind, Mark, Palette, Point, Rect, Stroke};
 
 /// A pen, for the time of one drawing.
 #[derive(Debug)]
 pub struct Pen<'a> {
-    output: &'a mut dyn Output,
+    output: Context<'a>,
     palette: &'a Palette,
     extent: Extent,
     paper: Color,
@@ -18,8 +18,8 @@ pub struct Pen<'a> {
 
 impl<'a> Pen<'a> {
     /// `paper` is the colour that lies below.
-    pub fn new(
-        output: &'a mut dyn Output,
+    pub(super) fn new(
+        output: Context<'a>,
         palette: &'a Palette,
         extent: Extent,
         paper: Color,
@@ -43,10 +43,10 @@ impl<'a> Pen<'a> {
     }
 
     /// Draws all lines that `add` puts into one path.
-    pub fn lines(&mut self, stroke: Stroke, add: impl FnOnce(&mut Lines<'_>)) {
+    pub fn lines(&mut self, stroke: Stroke, add: impl FnOnce(&mut Lines<'_, '_>)) {
         self.output.begin();
         let mut lines = Lines {
-            output: self.output,
+            output: &mut self.output,
             empty: true,
         };
         add(&mut lines);
@@ -140,11 +140,6 @@ impl<'a> Pen<'a> {
         });
     }
 
-    /// Draws only inside a box.
-    pub fn inside(&mut self, rect: Rect, draw: impl FnOnce(&mut Self)) {
-        self.clipped(&rect.corners(), draw);
-    }
-
     fn clipped(&mut self, corners: &[Point], draw: impl FnOnce(&mut Self)) {
         self.trace_corners(corners);
         self.output.close();
@@ -231,29 +226,17 @@ impl<'a> Pen<'a> {
 
 /// Lines that share one path.
 #[derive(Debug)]
-pub struct Lines<'a> {
-    output: &'a mut dyn Output,
+pub struct Lines<'a, 'b> {
+    output: &'a mut Context<'b>,
     empty: bool,
 }
 
-impl Lines<'_> {
+impl Lines<'_, '_> {
     /// Adds a straight line.
     pub fn add(&mut self, from: Point, to: Point) {
         self.empty = false;
         self.output.move_to(from);
         self.output.line_to(to);
-    }
-
-    /// Adds a small diagonal cross.
-    pub fn add_cross(&mut self, at: Point, half: f64) {
-        self.add(
-            Point::new(at.x - half, at.y - half),
-            Point::new(at.x + half, at.y + half),
-        );
-        self.add(
-            Point::new(at.x + half, at.y - half),
-            Point::new(at.x - half, at.y + half),
-        );
     }
 }
 

@@ -1,51 +1,12 @@
 //! One canvas and its 2D context.
 
-use std::cell::RefCell;
-
 use leptos::html::Canvas;
 use leptos::prelude::*;
-use leptos::task::tick;
 use wasm_bindgen::JsCast as _;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
 use super::context::Context;
-use super::{Color, Extent, Output, Palette, Pen};
-
-/// What one canvas shows.
-#[derive(Clone, Copy)]
-#[expect(missing_debug_implementations, reason = "it is a closure")]
-pub struct Drawing<'a> {
-    /// Its colours and fonts.
-    pub palette: &'a Palette,
-    /// Its size.
-    pub extent: Extent,
-    /// The colour that lies below.
-    pub paper: Color,
-    draw: &'a dyn Fn(&mut Pen<'_>),
-}
-
-impl Drawing<'_> {
-    /// Draws it.
-    pub fn onto(&self, output: &mut dyn Output) {
-        (self.draw)(&mut Pen::new(output, self.palette, self.extent, self.paper));
-    }
-}
-
-/// Is given what is drawn on each canvas.
-type Reader = Box<dyn FnMut(&HtmlCanvasElement, Drawing<'_>)>;
-
-thread_local! {
-    static READER: RefCell<Option<Reader>> = RefCell::default();
-    static REDRAW: ArcTrigger = ArcTrigger::new();
-}
-
-/// Has all sheets drawn again, and gives each drawing to `reader`, too. A canvas itself keeps only pixels.
-pub async fn redraw_for(reader: Reader) {
-    READER.set(Some(reader));
-    REDRAW.with(ArcTrigger::notify);
-    tick().await;
-    READER.set(None);
-}
+use super::{Color, Extent, Palette, Pen};
 
 /// A canvas that is drawn in units of a sixteenth of a rem.
 #[derive(Debug)]
@@ -106,24 +67,17 @@ impl Sheet {
         paper: Color,
         draw: &dyn Fn(&mut Pen<'_>),
     ) {
-        REDRAW.with(ArcTrigger::track);
         let Some(canvas) = self.node.get() else {
             return;
         };
-        let drawing = Drawing {
-            palette,
-            extent,
-            paper,
-            draw,
-        };
-        READER.with_borrow_mut(|reader| reader.as_mut().map(|read| read(&canvas, drawing)));
         self.surface.update_value(|surface| {
             if surface.is_none() {
                 *surface = Surface::new(canvas);
             }
             if let Some(surface) = surface {
                 surface.fit(extent);
-                drawing.onto(&mut Context::start(&surface.context, palette, extent));
+                let context = Context::start(&surface.context, palette, extent);
+                draw(&mut Pen::new(context, palette, extent, paper));
             }
         });
     }

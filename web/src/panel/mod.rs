@@ -8,10 +8,10 @@ mod bugs;
 mod events;
 mod injected;
 mod invariants;
+mod merge;
 mod raft;
 mod scaling;
 mod scenario;
-mod sets;
 mod story;
 mod tombstones;
 
@@ -30,22 +30,15 @@ use crate::{format, preferences};
 use bugs::BugsPanel;
 use events::EventsPanel;
 use invariants::InvariantsPanel;
+use merge::MergeCard;
 use raft::{LogCard, RaftPanel};
 use scaling::{DecisionCard, ScalingPanel};
 use scenario::ScenarioPanel;
-use sets::{MergeCard, SetsPanel};
-use story::ChaptersPanel;
 pub use story::{Completed, Story};
 use tombstones::{TombstoneCard, TombstonesPanel};
 
 /// The panels that every subject has, after its own.
-const COMMON: [Tab; 5] = [
-    Tab::Invariants,
-    Tab::Events,
-    Tab::Lessons,
-    Tab::Bugs,
-    Tab::Scenario,
-];
+const COMMON: [Tab; 4] = [Tab::Invariants, Tab::Events, Tab::Bugs, Tab::Scenario];
 
 /// The card and the disclosures.
 #[component]
@@ -80,7 +73,7 @@ pub fn Side() -> impl IntoView {
     let is_advanced = Memo::new(move |_| state.is_advanced.get());
     let folds = move || {
         view! {
-            {move || fold(state, subject.get().tab())}
+            {move || subject.get().tab().map(|tab| fold(state, tab))}
             {COMMON.map(|tab| fold(state, tab)).collect_view()}
         }
     };
@@ -106,9 +99,14 @@ pub fn EmbeddedCards() -> impl IntoView {
 
 /// The logs and the subject's card. A story shows one at a time, so that it is in view.
 fn cards(state: LabState) -> AnyView {
-    let has_card = Memo::new(move |_| !state.is_guided() || state.is_about("ballot"));
+    // On the way to a ballot, the one before it would look like its result.
+    let is_about_ballot = move || {
+        let is_current = state.notes.read().ballot.iter().any(|it| it.is_on_stage);
+        state.is_about("ballot") && (is_current || !state.running.get())
+    };
+    let has_card = Memo::new(move |_| !state.is_guided() || is_about_ballot());
     let has_logs = Memo::new(move |_| match state.subject.get() {
-        Subject::Elections => !state.is_about("ballot"),
+        Subject::Elections => !is_about_ballot(),
         _ => state.is_about("logs"),
     });
     view! {
@@ -131,12 +129,10 @@ fn panel(tab: Tab) -> AnyView {
     // Taking one panel apart and making the next are a task each.
     soon(move || match tab {
         Tab::Raft => RaftPanel().into_any(),
-        Tab::Sets => SetsPanel().into_any(),
         Tab::Tombstones => TombstonesPanel().into_any(),
         Tab::Scaling => ScalingPanel().into_any(),
         Tab::Invariants => InvariantsPanel().into_any(),
         Tab::Events => EventsPanel().into_any(),
-        Tab::Lessons => ChaptersPanel().into_any(),
         Tab::Bugs => BugsPanel().into_any(),
         Tab::Scenario => ScenarioPanel().into_any(),
     })

@@ -4,8 +4,7 @@ use leptos::prelude::*;
 
 use crate::icon::{Icon, IconName};
 use crate::notice::Notice;
-use crate::protocol::RunSource;
-use crate::save::SaveMenu;
+use crate::protocol::{Request, RunSource};
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::url::Entry;
@@ -26,7 +25,7 @@ pub(super) fn ScenarioPanel() -> impl IntoView {
         <div class="settings">
             <BuildButton />
             <FileButton />
-            <SaveMenu />
+            <button class="btn" type="button" on:click=move |_| state.ask(&Request::Write)>"Save as JSON"</button>
             <span class="sub" title=move || format!("Digest {:016x}: identical runs have the same digest", digest())>
                 "Digest "<span class="mono">{move || format::digest(digest())}</span>
             </span>

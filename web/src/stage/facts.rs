@@ -22,24 +22,29 @@ pub(super) const fn columns(subject: Subject) -> &'static [&'static str] {
 }
 
 /// The facts of a node. One that is not running has fewer cells than there are columns.
-pub(super) fn cells(snapshot: &Snapshot, node: &NodeView, subject: Subject) -> Vec<String> {
+pub(super) fn cells(snapshot: &Snapshot, node: &NodeView, state: LabState) -> Vec<String> {
     let status = status(snapshot, node).to_owned();
-    match (replica(snapshot, node.id), subject.shows_sets()) {
+    match (replica(snapshot, node.id), state.subject.get().shows_sets()) {
         (None, _) => vec![status],
         (Some(replica), true) => vec![
-            list(replica.elements.iter().map(|it| it.name.as_str())),
-            list(replica.tombstones.iter().map(|it| it.name.as_str())),
+            list(
+                replica.elements.iter().map(|it| it.name.as_str()),
+                replica.elements.len(),
+            ),
+            tombstones(state, node.id),
         ],
         (Some(_), false) => vec![status, percent(node.cpu_permille), thousands(node.queue)],
     }
 }
 
 /// The cells with their names, as one line.
-pub(super) fn line(snapshot: &Snapshot, node: &NodeView, subject: Subject) -> String {
+pub(super) fn line(snapshot: &Snapshot, node: &NodeView, state: LabState) -> String {
     if replica(snapshot, node.id).is_none() {
         return "not running".into();
     }
-    let named = columns(subject).iter().zip(cells(snapshot, node, subject));
+    let named = columns(state.subject.get())
+        .iter()
+        .zip(cells(snapshot, node, state));
     let named: Vec<_> = named
         .map(|(name, cell)| format!("{name}: {cell}"))
         .collect();
@@ -79,10 +84,20 @@ pub(super) fn replica(snapshot: &Snapshot, node: NodeId) -> Option<&ReplicaView>
     snapshot.sets.replicas.iter().find(|it| it.node == node)
 }
 
-/// The first names, and the number of the others.
-pub(super) fn list<'a>(mut names: impl Iterator<Item = &'a str>) -> String {
-    let first: Vec<_> = names.by_ref().take(MOST_NAMES).collect();
-    match names.count() {
+fn tombstones(state: LabState, node: NodeId) -> String {
+    let all = &state.notes.read_untracked().stage.replicas;
+    let details = all.iter().find(|it| it.node == node);
+    let names = details
+        .iter()
+        .flat_map(|it| &it.tombstones)
+        .map(|((name, _), _)| name.as_str());
+    list(names, details.map_or(0, |it| it.tombstone_count))
+}
+
+/// The first of `count` names, and the number of the others.
+fn list<'a>(names: impl Iterator<Item = &'a str>, count: usize) -> String {
+    let first: Vec<_> = names.take(MOST_NAMES).collect();
+    match count - first.len() {
         _ if first.is_empty() => "none".into(),
         0 => first.join(", "),
         more => format!("{} and {more} more", first.join(", ")),
@@ -94,7 +109,7 @@ pub(super) fn node_button(node: NodeId, is_first: Signal<bool>, content: AnyView
     let state = expect_context::<LabState>();
     let label = state.view(move |snapshot| {
         let view = find(snapshot, node)?;
-        let facts = line(snapshot, view, state.subject.get());
+        let facts = line(snapshot, view, state);
         Some(format!("{node}, {}, {facts}", title(snapshot, view)))
     });
     let is_selected = Memo::new(move |_| state.selection.get() == Selection::Node(node));

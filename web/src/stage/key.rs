@@ -97,13 +97,7 @@ fn summary(state: LabState, subject: Subject) -> AnyView {
         }
     };
     let links = state.view(link_faults);
-    let has_tombstones = state.view(|snapshot| {
-        snapshot
-            .sets
-            .replicas
-            .iter()
-            .any(|it| !it.tombstones.is_empty())
-    });
+    let has_tombstones = Memo::new(move |_| state.notes.read().stage.has_tombstones());
     let hint = move || {
         if subject.shows_sets() && has_tombstones.get() {
             "Amber tombstone: some node has not confirmed it. Green: all have."

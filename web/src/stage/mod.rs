@@ -42,7 +42,6 @@ use leptos::prelude::*;
 
 use crate::deferred::Step;
 use crate::icon::{Icon, IconName};
-use crate::protocol::RunSource;
 use crate::share::ShareButton;
 use crate::state::LabState;
 use crate::subject::Subject;
@@ -61,22 +60,6 @@ pub fn Stage() -> impl IntoView {
         Subject::Elections => Step::Nodes.makes(picture::Picture),
         Subject::Scaling => Step::Nodes.makes(fleet::Fleet),
         Subject::Merges | Subject::Tombstones => Step::Nodes.makes(replicas::Replicas),
-    };
-    let start_over = move |_| {
-        let subject = state.subject.get_untracked();
-        let open = state.story.read_untracked().as_ref().map(|it| it.listing);
-        let first = || {
-            state
-                .run
-                .read_untracked()
-                .chapters
-                .iter()
-                .find(|it| it.subject == subject)
-                .copied()
-        };
-        if let Some(chapter) = open.or_else(first) {
-            state.open(RunSource::Chapter((chapter.slug, 0)));
-        }
     };
     view! {
         <section class="stage" aria-label="Stage">
@@ -99,7 +82,7 @@ pub fn Stage() -> impl IntoView {
                 "Table"
             </button>
             {size::menu(state)}
-            <button class="btn small" type="button" on:click=start_over>"Start over"</button>
+            <button class="btn small" type="button" on:click=move |_| state.start_over()>"Start over"</button>
             <ShareButton />
         </div>
     }

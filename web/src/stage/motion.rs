@@ -43,9 +43,7 @@ pub(super) fn draw(
         scene.ring.density,
         Density::Stacked | Density::Full | Density::Brief
     );
-    let mut written = (has_room && snapshot.flights.iter().any(is_read))
-        .then(|| scene.ring.obstacles().collect::<Vec<_>>());
-    let bare = written.as_ref().map_or(0, Vec::len);
+    let mut drawn = Vec::new();
     for flight in &snapshot.flights {
         let Some(trip) = Trip::between(&scene.ring, flight.from, flight.to) else {
             continue;
@@ -53,11 +51,20 @@ pub(super) fn draw(
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
         let opacity = if is_of_raft(flight.kind) { 1.0 } else { FADED };
         draw_flight(pen, flight, &trip, position, opacity);
-        if let Some(written) = written
-            .as_mut()
-            .filter(|written| is_read(flight) && written.len() < bare + MOST_LABELS)
-        {
-            draw_caption(pen, flight, &trip, position, written);
+        drawn.extend((has_room && is_read(flight)).then_some((flight, trip, position)));
+    }
+    if drawn.is_empty() {
+        return;
+    }
+    // The labels come last and avoid the messages, so that neither covers the other.
+    let messages = drawn
+        .iter()
+        .map(|(.., position)| Rect::around(position.at, 4.0));
+    let mut taken: Vec<_> = scene.ring.obstacles().chain(messages).collect();
+    let most = taken.len() + MOST_LABELS;
+    for (flight, trip, position) in drawn {
+        if taken.len() < most {
+            draw_caption(pen, flight, &trip, position, &mut taken);
         }
     }
 }

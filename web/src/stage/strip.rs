@@ -99,7 +99,7 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
         let picture = state.reading.read();
         find(&picture, node).map(|view| match state.subject.get() {
             Subject::Elections => facts(view),
-            subject => facts::line(&picture, view, subject),
+            _ => facts::line(&picture, view, state),
         })
     });
     let applies =
@@ -118,11 +118,6 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
             votes,
             leads,
         } = applies.get()?;
-        let process = if is_down {
-            action_button(state, IconName::Up, "Restart", Action::Restart { node })
-        } else {
-            action_button(state, IconName::Bolt, "Crash", Action::Crash { node })
-        };
         let isolate = action_button(
             state,
             IconName::Isolate,
@@ -139,7 +134,7 @@ fn NodeStrip(node: NodeId) -> impl IntoView {
             let write = move |_| state.gesture(Gesture::Write(Some(node)));
             view! { <button class="btn small" type="button" on:click=write>"Write here"</button> }
         });
-        Some(view! { {write} {process} {isolate} {campaign} {more} {prune} })
+        Some(view! { {write} {isolate} {campaign} {more} {prune} })
     };
     view! {
         <div class="who">

@@ -71,7 +71,6 @@ pub(super) fn Tools() -> impl IntoView {
     view! {
         <div class="faults" role="group" aria-label="Faults">
             <PartitionTool state target />
-            <HealTool state />
             <CrashTool state target victim />
             <LinkTool state target />
         </div>
@@ -96,7 +95,7 @@ fn name(target: Memo<Option<Target>>) -> String {
 
 #[component]
 fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView {
-    let is_cut = Memo::new(move |_| state.reading.read().sides.len() > 1);
+    let is_cut = state.view(|snapshot| snapshot.links.iter().any(|link| link.state.is_cut()));
     let tip = move || {
         if is_cut.get() {
             "Restore all network links (P)".to_owned()
@@ -115,32 +114,13 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     view! {
         <button
             class="btn small"
-            class:advanced=move || state.subject.get() != Subject::Elections
+            class:advanced=move || state.subject.get() != Subject::Elections && (!is_cut.get() || state.is_guided())
             type="button"
-            aria-pressed=move || is_cut.get().to_string()
             title=tip
             on:click=split
         >
             <Icon name=IconName::Cut />
-            "Partition"
-        </button>
-    }
-}
-
-#[component]
-fn HealTool(state: LabState) -> impl IntoView {
-    let is_whole = Memo::new(move |_| state.reading.read().links.is_empty());
-    view! {
-        <button
-            class="btn small"
-            type="button"
-            class:advanced=move || is_whole.get() || state.is_guided()
-            disabled=is_whole
-            title="Restore all network links"
-            on:click=move |_| heal(state)
-        >
-            <Icon name=IconName::Mend />
-            "Heal"
+            {move || if is_cut.get() { "Heal" } else { "Partition" }}
         </button>
     }
 }

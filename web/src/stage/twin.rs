@@ -50,7 +50,7 @@ impl Nodes {
         let subject = state.subject.get();
         let row = |node: &NodeView| match subject {
             Subject::Elections => (node.id, cells(picture, node)),
-            _ => (node.id, facts::cells(picture, node, subject)),
+            _ => (node.id, facts::cells(picture, node, state)),
         };
         Self {
             columns: if subject == Subject::Elections {

@@ -26,7 +26,7 @@ fn lane(view: View, other: Memo<Option<OtherFuture>>) -> impl IntoView {
         if let (Some(palette), Some(other)) = (&*palette, &*other) {
             let scale = track::scale(extent, Micros::ZERO, end.get());
             sheet.draw(palette, extent, palette.surface, &|pen| {
-                track::draw_other_branch(pen, other, &scale);
+                track::draw_other_branch(pen, other, &scale, view.subject.get());
             });
         }
     });

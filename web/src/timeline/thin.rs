@@ -1,6 +1,6 @@
-//! How to draw more marks and messages than there are pixels.
+//! How to draw more marks than there are pixels.
 //!
-//! A day of a cluster has a million commits and a billion messages. Drawing each of them would
+//! A day of a cluster has a million commits. Drawing each of them would
 //! take seconds and paint one solid block. What can be seen is at most one mark per few columns
 //! of pixels, so only that is kept; what matters more (a violation, an election) pushes out what
 //! matters less, never the other way round.
@@ -9,7 +9,7 @@ use quorate::Micros;
 use quorate_sim::{Mark, MarkKind};
 
 use super::scale::Scale;
-use crate::canvas::{column, real};
+use crate::canvas::column;
 
 /// How many columns a mark keeps free on both sides of itself, within its row.
 const fn elbow_room(kind: MarkKind) -> usize {
@@ -91,60 +91,6 @@ impl Columns {
         }
         kept.reverse();
         kept
-    }
-}
-
-/// Lets through so many messages of each sort that the diagram stays readable and cheap.
-///
-/// It is used in two passes over the same messages: first all are announced, then each is asked
-/// for.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Sieve {
-    gap: f64,
-    announced: usize,
-    /// Where the last message of each sort was let through; `None` for sorts that do not occur.
-    last: Vec<Option<f64>>,
-}
-
-/// As many lines as a diagram can carry.
-const MOST_LINES: usize = 700;
-
-impl Sieve {
-    /// Starts over, for messages of up to `sorts` sorts.
-    pub(super) fn clear(&mut self, sorts: usize) {
-        self.announced = 0;
-        self.last.clear();
-        self.last.resize(sorts, None);
-    }
-
-    /// Announces a message.
-    pub(super) fn announce(&mut self, sort: usize) {
-        if let Some(last) = self.last.get_mut(sort) {
-            *last = Some(f64::NEG_INFINITY);
-            self.announced += 1;
-        }
-    }
-
-    /// Ends the announcements, for an axis of `width`.
-    pub(super) fn open(&mut self, width: f64) {
-        let sorts = self.last.iter().filter(|last| last.is_some()).count();
-        self.gap = if self.announced <= MOST_LINES {
-            0.0
-        } else {
-            width * real(sorts as u64) / real(MOST_LINES as u64)
-        };
-    }
-
-    /// Whether the next message of a sort, at `x`, is drawn.
-    pub(super) fn lets_through(&mut self, sort: usize, x: f64) -> bool {
-        let Some(Some(last)) = self.last.get_mut(sort) else {
-            return false;
-        };
-        let passes = x - *last >= self.gap;
-        if passes {
-            *last = x;
-        }
-        passes
     }
 }
 
@@ -242,33 +188,5 @@ mod tests {
         columns.update(&marks, &scale());
         columns.update(&marks[4..], &scale());
         assert_eq!(columns.kept(ALL), kept(&marks));
-    }
-
-    /// How many of `count` messages of 20 sorts are let through.
-    fn sieved(count: u32) -> usize {
-        let messages = || {
-            (0..count).map(|i| {
-                (
-                    i as usize % 20 * 7,
-                    f64::from(i) * 1_000.0 / f64::from(count),
-                )
-            })
-        };
-        let mut sieve = Sieve::default();
-        sieve.clear(200);
-        messages().for_each(|(sort, _)| sieve.announce(sort));
-        sieve.open(1_000.0);
-        messages()
-            .filter(|(sort, x)| sieve.lets_through(*sort, *x))
-            .count()
-    }
-
-    #[test]
-    fn a_sieve_lets_few_messages_pass_and_thins_many() {
-        assert_eq!(sieved(500), 500);
-        for count in [701, 5_000, 50_000] {
-            let passed = sieved(count);
-            assert!((300..=MOST_LINES).contains(&passed), "{passed} of {count}");
-        }
     }
 }

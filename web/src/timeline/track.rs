@@ -1,15 +1,14 @@
-//! The upper track: the whole run at a glance.
+//! The track: the whole run at a glance.
 //!
-//! A row for the subject, faults, and marks, on one axis. It is drawn on two canvases: the bands and
-//! marks change only when something happened or a pixel of time went by, the window and the
-//! present with every frame.
+//! Marks, faults and, under Elections, terms share one axis. They change only when something has happened or a pixel
+//! of time has passed, so they have one canvas. The present moves with every frame, and has another.
 
 use quorate::Micros;
 use quorate_sim::{FaultBand, History, LeaderTerm, MarkKind};
 
 use super::scale::Scale;
 use super::thin::{Columns, Kept};
-use super::{bands, emphasis, trend};
+use super::{bands, emphasis};
 use crate::canvas::{
     Align, Color, Extent, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, column, real,
 };
@@ -23,17 +22,17 @@ const NAMES: f64 = 104.0;
 /// Below this width there are no names.
 const NARROW: f64 = 480.0;
 const GRID_TOP: f64 = 17.0;
-const LEADERS: f64 = 20.0;
+const LEADERS: f64 = 58.0;
 /// The height of a row of leaders.
 const ROW: f64 = 16.0;
 /// The room that the words "other branch" take.
 const NAME_OF_BRANCH: f64 = 76.0;
 const FAULTS: f64 = 40.0;
-const MARKS: f64 = 58.0;
+const MARKS: f64 = 20.0;
 /// The leaders that are drawn, and the short faults.
 const MOST_BANDS: usize = 200;
 /// Where the track ends.
-pub(super) const BOTTOM: f64 = 78.0;
+const BOTTOM: f64 = 78.0;
 
 /// The axis of a drawing of `extent`.
 pub(super) fn scale(extent: Extent, from: Micros, to: Micros) -> Scale {
@@ -68,17 +67,15 @@ pub(super) struct Outline {
     subject: Subject,
 }
 
-/// How many marks and samples of trends there are, and the event of the last mark.
+/// How many marks and failed decisions there are, and the event of the last mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Marks(usize, Option<u64>);
 
 impl Marks {
     pub(super) fn of(history: &History) -> Self {
         let marks = history.marks();
-        let trends = history.fleet_sizes().len()
-            + history.distinct_sets().len()
-            + history.failed_decisions().len();
-        Self(marks.len() + trends, marks.last().map(|mark| mark.event))
+        let failed = history.failed_decisions().len();
+        Self(marks.len() + failed, marks.last().map(|mark| mark.event))
     }
 }
 
@@ -128,23 +125,20 @@ pub(super) fn draw_still(
 ) {
     let scale = scale(outline.extent, Micros::ZERO, outline.end);
     let subject = outline.subject;
-    draw_axis(pen, &scale, until, subject);
-    let row = Rect::new(scale.left, LEADERS, scale.width(), ROW);
-    pen.fill_rect(row, pen.palette().quiet);
-    match subject {
-        Subject::Elections => {
-            draw_leaderless_terms(pen, history, &scale);
-            draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS);
-        }
-        _ => trend::draw(pen, history, subject, &scale, row),
+    draw_axis(pen, &scale, until);
+    if subject == Subject::Elections {
+        let row = Rect::new(scale.left, LEADERS, scale.width(), ROW);
+        pen.fill_rect(row, pen.palette().quiet);
+        draw_leaderless_terms(pen, history, &scale);
+        draw_leaders(pen, history.leaders(), history.end(), &scale, LEADERS);
     }
     draw_faults(pen, history.faults(), history.end(), &scale);
     columns.update(history.marks(), &scale);
     let kept = columns.kept(emphasis::marks(subject));
-    draw_marks(pen, history, subject, &kept, &scale);
+    draw_marks(pen, history, &kept, &scale);
 }
 
-fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros, subject: Subject) {
+fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros) {
     let palette = pen.palette();
     // The first and the last label are not centred, so they need half a label more.
     let has_tenths = scale.to < Micros::from_secs(12);
@@ -177,14 +171,9 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros, subject: Subject) 
     if is_narrow(pen.extent()) {
         return;
     }
-    let first_row = match subject {
-        Subject::Merges | Subject::Tombstones => "replicas",
-        Subject::Elections => "terms",
-        Subject::Scaling => "fleet size",
-    };
     for (name, y) in [
         (format::axis_unit(until), 14.0),
-        (first_row, LEADERS + 12.0),
+        ("terms", LEADERS + 12.0),
         ("faults", FAULTS + 11.0),
         ("marks", MARKS + 12.0),
     ] {
@@ -199,7 +188,12 @@ fn draw_axis(pen: &mut Pen<'_>, scale: &Scale, until: Micros, subject: Subject) 
 }
 
 /// Draws the lane of a branch that is not shown, on the axis of the track.
-pub(super) fn draw_other_branch(pen: &mut Pen<'_>, other: &OtherFuture, scale: &Scale) {
+pub(super) fn draw_other_branch(
+    pen: &mut Pen<'_>,
+    other: &OtherFuture,
+    scale: &Scale,
+    subject: Subject,
+) {
     let palette = pen.palette();
     let (left, right) = (scale.x(other.from), scale.x(other.to).min(scale.right));
     // An action before the first election or at the last moment has a lane, too.
@@ -211,7 +205,9 @@ pub(super) fn draw_other_branch(pen: &mut Pen<'_>, other: &OtherFuture, scale: &
         left,
         right,
     };
-    draw_leaders(pen, &other.leaders, other.to, &stretch, 0.0);
+    if subject == Subject::Elections {
+        draw_leaders(pen, &other.leaders, other.to, &stretch, 0.0);
+    }
     // Without a column of names it stands beside the lane, where there is room for it.
     let (x, align) = if !is_narrow(pen.extent()) {
         (16.0, Align::Start)
@@ -317,13 +313,7 @@ fn draw_faults(pen: &mut Pen<'_>, faults: &[FaultBand], reached: Micros, scale: 
     }
 }
 
-fn draw_marks(
-    pen: &mut Pen<'_>,
-    history: &History,
-    subject: Subject,
-    kept: &[Kept],
-    scale: &Scale,
-) {
+fn draw_marks(pen: &mut Pen<'_>, history: &History, kept: &[Kept], scale: &Scale) {
     let palette = pen.palette();
     let base = MARKS + 17.5;
     pen.line(
@@ -343,39 +333,20 @@ fn draw_marks(
     for kept in kept.iter().filter(|kept| kept.kind != MarkKind::Commit) {
         let at = Point::new(x(kept), MARKS + 6.0);
         let is_here = |time| column(scale.x(time) - scale.left) == kept.column;
-        let has_failed = has_failed(history, kept.kind, is_here);
-        draw_mark(pen, subject, kept.kind, has_failed, at);
+        let shape = if has_failed(history, kept.kind, is_here) {
+            GlyphKind::NotCarriedOut
+        } else {
+            glyph(kept.kind)
+        };
+        pen.glyph(shape, Mark::new(at, size(kept.kind), 0));
     }
 }
 
 /// Whether a mark is a decision that was not carried out. `is_here` recognizes the time of the mark.
-pub(super) fn has_failed(
-    history: &History,
-    kind: MarkKind,
-    is_here: impl Fn(Micros) -> bool,
-) -> bool {
+fn has_failed(history: &History, kind: MarkKind, is_here: impl Fn(Micros) -> bool) -> bool {
     let mut failed = history.failed_decisions().iter();
     matches!(kind, MarkKind::ScaleOut | MarkKind::ScaleIn)
         && failed.any(|it| is_here(it.decided_at))
-}
-
-/// Draws the shape of a mark. One of the subject is larger and has a halo.
-pub(super) fn draw_mark(
-    pen: &mut Pen<'_>,
-    subject: Subject,
-    kind: MarkKind,
-    has_failed: bool,
-    at: Point,
-) {
-    let (palette, mut radius) = (pen.palette(), size(kind));
-    if has_failed {
-        return pen.glyph(GlyphKind::NotCarriedOut, Mark::new(at, radius, 0));
-    }
-    if emphasis::is_prominent(subject, kind) {
-        pen.fill_circle(at, 8.5, palette.surface.mix(palette.accent, 0.25));
-        radius *= 1.15;
-    }
-    pen.glyph(glyph(kind), Mark::new(at, radius, 0));
 }
 
 /// The picture of a mark.
@@ -398,32 +369,13 @@ const fn size(kind: MarkKind) -> f64 {
     match kind {
         MarkKind::Election | MarkKind::Violation => 5.5,
         MarkKind::SplitVote => 4.4,
-        MarkKind::Merge => 3.6,
         _ => 5.0,
     }
 }
 
-/// Draws the window, the selected mark and the present.
-pub(super) fn draw_moving(
-    pen: &mut Pen<'_>,
-    scale: &Scale,
-    window: Option<(Micros, Micros)>,
-    chosen: Option<Micros>,
-    now: Micros,
-) {
+/// Draws the selected mark and the present.
+pub(super) fn draw_moving(pen: &mut Pen<'_>, scale: &Scale, chosen: Option<Micros>, now: Micros) {
     let palette = pen.palette();
-    if let Some((from, to)) = window {
-        let (left, right) = (scale.x(from), scale.x(to).min(scale.right + 4.0));
-        let brush = Rect::new(left, GRID_TOP, (right - left).max(3.0), BOTTOM - GRID_TOP);
-        pen.fill_rect(brush, palette.accent.fade(0.1));
-        pen.stroke_rect(brush, Stroke::solid(palette.accent, 1.5));
-        if brush.width > 16.0 {
-            for x in [left, brush.right()] {
-                let grip = Rect::new(x - 1.5, GRID_TOP + 22.0, 3.0, 16.0);
-                pen.fill_rect(grip, palette.accent);
-            }
-        }
-    }
     if let Some(at) = chosen {
         let at = Point::new(scale.x(at), MARKS + 6.0);
         pen.arc(Stroke::solid(palette.accent, 2.0), at, 8.5, 1.0);
@@ -435,5 +387,5 @@ pub(super) fn draw_moving(
 
 /// Whether a point lies in the row of the marks.
 pub(super) fn is_on_marks(y: f64) -> bool {
-    (MARKS - 3.0..BOTTOM).contains(&y)
+    (MARKS - 3.0..FAULTS - 3.0).contains(&y)
 }

@@ -1,23 +1,22 @@
-//! The upper track on the page: a slider of simulated time, with a brush.
+//! The track on the page: a slider of simulated time.
 
-use leptos::ev::{KeyboardEvent, PointerEvent, WheelEvent};
+use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
 use quorate::Micros;
 use quorate_sim::{Mark, MarkKind};
 
-use super::gesture::{Grip, grip_at};
 use super::pointer::{Ground, select_mark};
 use super::scale::Scale;
 use super::thin::Columns;
 use super::track::{self, Marks, Outline};
-use super::{View, emphasis, hover, trend, wheel};
+use super::{View, emphasis, hover};
 use crate::canvas::{Extent, Point, Sheet, use_extent, use_palette};
 use crate::format;
 use crate::state::Selection;
 use crate::subject::Subject;
 
-/// The upper track.
+/// The track.
 #[component]
 pub(super) fn TrackPane(view: View) -> impl IntoView {
     let node = NodeRef::<Div>::new();
@@ -37,7 +36,6 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
     view! {
         <div
             class="track"
-            class:on-edge=move || hand.under.get() != Grip::Now
             node_ref=node
             role="slider"
             tabindex="0"
@@ -57,7 +55,6 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
             }
             on:pointerup=move |_| hand.release()
             on:pointercancel=move |_| hand.release()
-            on:wheel=move |event| hand.turn_wheel(&event)
             on:keydown=move |event| press_key(view, &event)
         >
             <canvas class="layer" node_ref=still.node() aria-hidden="true"></canvas>
@@ -66,7 +63,7 @@ pub(super) fn TrackPane(view: View) -> impl IntoView {
     }
 }
 
-/// Draws the bands and marks when they change, the window and the present with every frame.
+/// Draws the bands and marks when they change, and the present with every frame.
 fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     let (still, moving) = (Sheet::new(), Sheet::new());
     let palette = use_palette(view.state.theme_epoch);
@@ -103,11 +100,10 @@ fn draw_track(view: View, extent: ReadSignal<Extent>) -> (Sheet, Sheet) {
     let chosen = Memo::new(move |_| chosen_moment(view));
     Effect::new(move |_| {
         let (palette, extent, present) = (palette.read(), extent.get(), view.present.get());
-        let range = view.has_diagram.get().then(|| view.range());
         if let Some(palette) = palette.as_ref().filter(|_| extent.is_visible()) {
             let scale = track::scale(extent, Micros::ZERO, present.end);
             moving.draw(palette, extent, palette.surface, &|pen| {
-                track::draw_moving(pen, &scale, range, chosen.get(), present.now);
+                track::draw_moving(pen, &scale, chosen.get(), present.now);
             });
         }
     });
@@ -150,15 +146,12 @@ fn chosen_moment(view: View) -> Option<Micros> {
     })
 }
 
-/// A pointer on the track: it drags the present or an edge of the window.
+/// A pointer on the track, which drags the present.
 #[derive(Clone, Copy, Debug)]
 struct Hand {
     view: View,
     ground: Ground,
-    /// What it would take hold of.
-    under: RwSignal<Grip>,
-    /// What it holds.
-    held: StoredValue<Option<Grip>>,
+    is_dragging: StoredValue<bool>,
     /// Whether the run moved when the present was taken hold of.
     was_running: StoredValue<bool>,
     /// The mark under it.
@@ -170,8 +163,7 @@ impl Hand {
         Self {
             view,
             ground,
-            under: RwSignal::new(Grip::Now),
-            held: StoredValue::new(None),
+            is_dragging: StoredValue::new(false),
             was_running: StoredValue::new(false),
             words: RwSignal::new(String::new()),
         }
@@ -180,14 +172,6 @@ impl Hand {
     fn scale(&self) -> Scale {
         let end = self.view.present.get_untracked().end;
         track::scale(self.ground.extent.get_untracked(), Micros::ZERO, end)
-    }
-
-    /// What lies under `x`. Where there is no diagram, a finger always means the present.
-    fn grip(&self, x: f64) -> Grip {
-        if !self.view.has_diagram.get_untracked() {
-            return Grip::Now;
-        }
-        grip_at(x, &self.scale(), untrack(|| self.view.range()))
     }
 
     /// Takes hold. While the present is held, the run stands still.
@@ -200,9 +184,8 @@ impl Hand {
         {
             return;
         }
-        let grip = self.grip(at.x);
-        self.held.set_value(Some(grip));
-        let running = grip == Grip::Now && self.view.state.running.get_untracked();
+        self.is_dragging.set_value(true);
+        let running = self.view.state.running.get_untracked();
         self.was_running.set_value(running);
         if running {
             self.view.state.toggle_running();
@@ -214,12 +197,9 @@ impl Hand {
         let Some(at) = self.ground.point(event) else {
             return;
         };
-        if self.held.get_value().is_some() {
+        if self.is_dragging.get_value() {
             self.drag(at.x);
             return;
-        }
-        if self.under.get_untracked() != self.grip(at.x) {
-            self.under.set(self.grip(at.x));
         }
         self.look(at);
     }
@@ -240,25 +220,14 @@ impl Hand {
     }
 
     fn drag(&self, x: f64) {
-        let to = self.scale().time(x);
-        match self.held.get_value() {
-            Some(Grip::Now) => self.view.seek(to),
-            Some(Grip::Edge(edge)) => self.view.move_edge(edge, to),
-            None => {}
-        }
+        self.view.seek(self.scale().time(x));
     }
 
     fn release(&self) {
-        self.held.set_value(None);
+        self.is_dragging.set_value(false);
         if self.was_running.get_value() {
             self.was_running.set_value(false);
             self.view.state.toggle_running();
-        }
-    }
-
-    fn turn_wheel(&self, event: &WheelEvent) {
-        if let Some(at) = self.ground.point(event) {
-            wheel::turn(self.view, event, &self.scale(), at.x);
         }
     }
 }
@@ -266,22 +235,24 @@ impl Hand {
 /// The keys of the slider. Those it does not take go on to the page.
 fn press_key(view: View, event: &KeyboardEvent) {
     let present = view.present.get_untracked();
-    let (from, to) = view.window.get_untracked().range(present);
-    let step = Micros((to - from).0 / if event.shift_key() { 2 } else { 40 });
+    let page = Micros(present.end.0 / 10);
+    let step = if event.shift_key() {
+        page
+    } else {
+        Micros(page.0 / 20)
+    };
     let now = present.now;
     match event.key().as_str() {
         "ArrowLeft" | "ArrowDown" => view.seek(now - step),
         "ArrowRight" | "ArrowUp" => view.seek(now + step),
-        "PageDown" => view.seek(now - (to - from)),
-        "PageUp" => view.seek(now + (to - from)),
-        "+" | "=" => view.zoom_at_present(0.5),
-        "-" => view.zoom_at_present(2.0),
+        "PageDown" => view.seek(now - page),
+        "PageUp" => view.seek(now + page),
         _ => return,
     }
     event.prevent_default();
 }
 
-/// The present and the value of the first row, for a screen reader.
+/// The present and the state of the cluster, for a screen reader.
 fn spoken_time(view: View) -> String {
     let picture = view.state.reading.read();
     let until = view.until.get();
@@ -295,9 +266,7 @@ fn spoken_time(view: View) -> String {
                 .map_or(0, |raft| raft.term);
             format!("{leader} leads term {term}")
         }
-        (subject, _) => view
-            .state
-            .with_history(|history| trend::describe(history, subject, picture.now)),
+        _ => format::count(picture.nodes.len(), "node", "nodes"),
     };
     format!("{} of {}, {status}", moment(picture.now), moment(until))
 }

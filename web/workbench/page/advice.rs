@@ -11,7 +11,7 @@ use web_sys::Blob;
 use super::controls::{button, live, row, table, with_code};
 use super::state::State;
 use super::tuning::Phase;
-use crate::protocol::{Advice, Suggestion};
+use crate::protocol::{Advice, Doubt, Suggestion};
 use crate::text;
 
 /// The diff of the advice in the headline, and its download.
@@ -53,19 +53,31 @@ fn section(state: State, class: &'static str, label: &'static str, content: AnyV
 /// The table of today and a proposal.
 fn outcomes(state: State, advice: &Advice, suggestion: &Suggestion) -> AnyView {
     let price = state.settings.read().price;
-    let numbers = |class, heading: &str, outcome: Outcome| {
+    let numbers = |class, heading: &str, outcome: Outcome, is_untested: bool| {
+        let measured = |figure: String| {
+            if is_untested {
+                "untested".into()
+            } else {
+                figure
+            }
+        };
         let cells = [
-            text::minutes(outcome.under_provisioned_min),
+            measured(text::minutes(outcome.under_provisioned_min)),
             text::decimal(outcome.billed_node_hours, 1),
             text::cost(outcome.billed_node_hours, price),
             thousands(outcome.flips),
-            text::decimal(outcome.above_capacity_percent, 2) + "%",
+            measured(text::decimal(outcome.above_capacity_percent, 2) + "%"),
         ];
         row(class, heading.to_owned().into_any(), &cells, None)
     };
     let rows = vec![
-        numbers("", "Today", advice.today),
-        numbers("better", "After the change", suggestion.outcome),
+        numbers("", "Today", advice.today, false),
+        numbers(
+            "better",
+            "After the change",
+            suggestion.outcome,
+            suggestion.doubt.is_some(),
+        ),
     ];
     let titles: [&str; 6] = [
         &advice.period,
@@ -81,11 +93,12 @@ fn outcomes(state: State, advice: &Advice, suggestion: &Suggestion) -> AnyView {
 fn offer(state: State, advice: &Advice, suggestion: &Suggestion) -> AnyView {
     let Suggestion { kind, entry, .. } = suggestion.clone();
     let title = format!("{kind}: {}", entry.description);
+    let has_figures = suggestion.doubt != Some(Doubt::UnknownDemand);
     let compare = button(IconName::Plus, "Compare", move || state.adopt(&entry));
     view! {
         <div class="offer" role="group" aria-label=kind>
             <header><h2>{title}</h2><div class="end">{download_button(suggestion, "Save")}{compare}</div></header>
-            {outcomes(state, advice, suggestion)}
+            {has_figures.then(|| outcomes(state, advice, suggestion))}
             {listing(&suggestion.diff)}
         </div>
     }

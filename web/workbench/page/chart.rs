@@ -9,7 +9,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::controls::{button, icon_button, mark, policy_name, selection_menu};
 use super::state::{State, send};
-use crate::protocol::{Chart, Column, EXTENT, Line, Overview, Request, Spot};
+use crate::protocol::{Chart, Column, Doubt, EXTENT, Line, Overview, Request, Spot};
 use crate::text;
 
 /// A drag over a smaller share of the width is a click.
@@ -19,29 +19,51 @@ const REM_PER_TIME_MARK: f64 = 4.0;
 /// Today against the proposal: three figures and a chart without controls.
 pub fn overview(state: State) -> impl IntoView {
     let content = move || {
-        let Overview { chart, spots } = &*state.overview.read();
+        let Overview {
+            chart,
+            spots,
+            doubt,
+        } = &*state.overview.read();
         let (today, proposal) = (spots.first()?, spots.get(1));
-        let figure = |name: String, show: &dyn Fn(&Spot) -> String| {
-            let after = proposal.map(|it| view! { " → "<b>{show(it)}</b> });
-            view! { <div><dt>{name}</dt><dd>{show(today)}{after}</dd></div> }.into_any()
+        let is_unknown = *doubt == Some(Doubt::UnknownDemand);
+        let figure = |name: String, before: String, after: Option<String>| {
+            let after = after
+                .filter(|_| !is_unknown)
+                .map(|it| view! { " → "<b>{it}</b> });
+            view! { <div><dt>{name}</dt><dd>{before}{after}</dd></div> }.into_any()
         };
+        let cost = |it: &Spot| text::cost(it.hours, state.settings.read().price);
+        let hours = |it: &Spot| text::decimal(it.hours, 1);
+        let minutes = |it: &Spot| text::minutes(it.minutes);
+        let (before, after) = match doubt {
+            None => (minutes(today), proposal.map(minutes)),
+            Some(Doubt::Untested) => (minutes(today), Some("untested".into())),
+            Some(Doubt::UnknownDemand) => ("unknown".into(), None),
+        };
+        let own = chart.lines.first().filter(|_| !is_unknown);
+        let proposed = chart.proposed.as_ref().filter(|_| doubt.is_none());
         let view = view! {
             <header>
                 <h2>{proposal.map_or("Today", |_| "Today against the proposal")}</h2>
                 <span class="sub end">{chart.caption.clone()}</span>
             </header>
             <dl>
-                {figure("Cost".into(), &|it| text::cost(it.hours, state.settings.read().price))}
-                {figure("Billed replica-hours".into(), &|it| text::decimal(it.hours, 1))}
-                {figure(state.measure(), &|it| text::minutes(it.minutes))}
+                {figure("Cost".into(), cost(today), proposal.map(cost))}
+                {figure("Billed replica-hours".into(), hours(today), proposal.map(hours))}
+                {figure(state.measure(), before, after)}
             </dl>
-            <div class="frame">{drawing(state, chart)}</div>
+            <div class="frame">
+                {drawing(state, chart)}
+                {own.map(|line| view! { <div class="strip"><span>"Today"</span>{overload(line)}</div> })}
+                {proposed.map(|line| view! { <div class="strip"><span>"Proposal"</span>{overload(line)}</div> })}
+            </div>
             <p class="legend">
                 <span><i class="key today"></i>"Today"</span>
                 <span hidden=proposal.is_none()><i class="key proposed"></i>"Proposal"</span>
                 <span hidden=proposal.is_none()><i class="key saved"></i>"Saved"</span>
                 <span hidden=proposal.is_none()><i class="key added"></i>"Added"</span>
                 <span><i class="key demand"></i>"Needed to stay within "{state.sizes().overload_percent}"% CPU"</span>
+                <span hidden=is_unknown><i class="key overload"></i>"High CPU"</span>
             </p>
         };
         Some(view.into_any())
@@ -144,6 +166,16 @@ fn drawing(state: State, chart: &Chart) -> AnyView {
     }.into_any()
 }
 
+/// The marks at the times of a policy's overload.
+fn overload(line: &Line) -> AnyView {
+    view! {
+        <svg viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
+            <path d=line.overload.clone() />
+        </svg>
+    }
+    .into_any()
+}
+
 /// One strip per policy, which marks its overload. That of the advice follows the user's autoscaler.
 fn strips(state: State) -> impl IntoView {
     let chart = state.chart.read();
@@ -151,9 +183,7 @@ fn strips(state: State) -> impl IntoView {
         view! {
             <div class="strip">
                 {name}
-                <svg viewBox=format!("0 0 {EXTENT} {EXTENT}") preserveAspectRatio="none" aria-hidden="true">
-                    <path d=line.overload.clone() />
-                </svg>
+                {overload(line)}
                 <span class="sub">{text::duration(line.overloaded)}<span class="sr">" of high CPU"</span></span>
             </div>
         }
@@ -162,7 +192,9 @@ fn strips(state: State) -> impl IntoView {
     let mut strips: Vec<_> = lines
         .map(|line| strip(policy_name(state, &line.name), line))
         .collect();
-    if let Some(line) = &chart.proposed {
+    if let Some(line) = &chart.proposed
+        && state.overview.read().doubt.is_none()
+    {
         let name = view! { <span class="name"><i class="key proposed"></i><b>{line.name.clone()}</b></span> };
         strips.insert(1, strip(name.into_any(), line));
     }

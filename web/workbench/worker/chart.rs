@@ -1,6 +1,7 @@
 //! Reduces a range of the results to SVG paths. Each column shows its maximum, so no peak is lost.
 
 use std::fmt::Write as _;
+use std::rc::Rc;
 
 use quorate::Micros;
 use quorate_advisor::comparison::Timeline;
@@ -21,17 +22,28 @@ struct Bucket {
 }
 
 pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[String]) -> Chart {
+    draw_runs(results, &results.runs, range, most_time_marks, drawn)
+}
+
+/// If there is a proposal, the first of the `runs` is the user's autoscaler.
+fn draw_runs(
+    results: &Results,
+    runs: &[Rc<Run>],
+    range: Range,
+    most_time_marks: u64,
+    drawn: &[String],
+) -> Chart {
     let trace = results.recording.trace();
     let buckets = buckets(trace, range);
     let columns: Vec<_> = buckets
         .iter()
-        .map(|bucket| column(results, bucket))
+        .map(|bucket| column(results, runs, bucket))
         .collect();
     let demand: Vec<_> = columns.iter().map(|column| column.needed).collect();
     let recorded = recorded(results, &buckets);
     let proposed = results.proposed.borrow();
     let is_drawn = |run: &Run| drawn.contains(&run.entry.name);
-    let shown = results.runs.iter().filter(|run| is_drawn(run));
+    let shown = runs.iter().filter(|run| is_drawn(run));
     let timelines = shown.map(|run| &run.timeline).chain(&*proposed);
     let largest = timelines
         .flat_map(|timeline| fleet(timeline, &buckets))
@@ -53,13 +65,13 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[Stri
         overload: overload(timeline, &buckets),
         overloaded: timeline.overload(rows.clone()),
     };
-    let lines = results.runs.iter();
+    let lines = runs.iter();
     let area = |values: &[u32]| -> String {
         staircases(&buckets, values, top)
             .map(|(left, path)| path + &format!("V{EXTENT}H{left}Z"))
             .collect()
     };
-    let difference = proposed.as_ref().zip(results.own()).map(|(new, own)| {
+    let difference = proposed.as_ref().zip(runs.first()).map(|(new, own)| {
         let [new, old] = [new, &own.timeline].map(|it| fleet(it, &buckets));
         let larger: Vec<_> = new.iter().zip(&old).map(|(a, b)| *a.max(b)).collect();
         [new, old].map(|it| area(&larger) + &area(&it))
@@ -84,12 +96,17 @@ pub fn draw(results: &Results, range: Range, most_time_marks: u64, drawn: &[Stri
 }
 
 /// Draws the user's autoscaler on the whole recording.
-pub fn overview(results: &Results, spots: Vec<Spot>) -> Overview {
+pub fn overview(results: &Results, own: Option<&Rc<Run>>, spots: Vec<Spot>) -> Overview {
     let length = results.recording.trace().duration().0;
-    let own = results.setup.members[0].entry.name.clone();
-    let mut chart = draw(results, Range { from: 0, length }, 6, &[own]);
+    let runs = own.map_or(&[][..], std::slice::from_ref);
+    let name = results.setup.members[0].entry.name.clone();
+    let mut chart = draw_runs(results, runs, Range { from: 0, length }, 6, &[name]);
     chart.caption = "The whole recording".into();
-    Overview { chart, spots }
+    Overview {
+        chart,
+        spots,
+        doubt: None,
+    }
 }
 
 fn caption(results: &Results, buckets: &[Bucket], columns: &[Column]) -> String {
@@ -140,7 +157,7 @@ fn buckets(trace: &Trace, range: Range) -> Vec<Bucket> {
     buckets
 }
 
-fn column(results: &Results, bucket: &Bucket) -> Column {
+fn column(results: &Results, runs: &[Rc<Run>], bucket: &Bucket) -> Column {
     let (recording, rows) = (&results.recording, results.recording.trace().rows());
     let tick = bucket
         .ticks
@@ -152,9 +169,10 @@ fn column(results: &Results, bucket: &Bucket) -> Column {
         tick,
         time: recording.time(tick),
         rate: recording.rate(rows[tick].count_milli),
-        needed: results.needed(tick),
-        ready: results
-            .runs
+        needed: runs
+            .first()
+            .map_or(0, |it| it.timeline.needed_in(recording.trace(), tick)),
+        ready: runs
             .iter()
             .map(|run| run.timeline.supply()[tick].ready())
             .collect(),

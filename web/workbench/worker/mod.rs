@@ -156,7 +156,7 @@ impl Worker {
                 Ok(Some(results)) => {
                     send(&Reply::Compared(id, Ok(Box::new(results.scores()))));
                     let today = results.own().map(|it| it.timeline.score().into());
-                    let overview = chart::overview(&results, Vec::from_iter(today));
+                    let overview = chart::overview(&results, results.own(), Vec::from_iter(today));
                     send(&Reply::Overview(overview));
                     self.results.replace(Some(Rc::new(results)));
                 }

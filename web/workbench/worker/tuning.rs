@@ -1,15 +1,17 @@
 //! Tunes the policies between the page's other requests, and prepares the findings for display.
 
 use std::cell::Cell;
+use std::rc::Rc;
 
+use quorate::autoscale::Policy;
 use quorate_advisor::comparison::{Contender, Timeline};
-use quorate_advisor::study::{self, Findings, Tuning};
+use quorate_advisor::study::{self, Findings, Tuning, WarningKind};
 use quorate_engine::format::sentence;
 use quorate_manifests::edit;
 
-use super::results::Results;
+use super::results::{Results, Run};
 use super::{Slices, chart, export, pause, send};
-use crate::protocol::{Advice, Format, Frontier, Overview, Reply, Suggestion, Tuned};
+use crate::protocol::{Advice, Doubt, Format, Frontier, Overview, Reply, Spot, Suggestion, Tuned};
 
 /// Runs for as long as `active` holds its `id`.
 pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
@@ -33,9 +35,12 @@ pub async fn run(results: &Results, id: u32, active: &Cell<Option<u32>>) {
         }
     }
     let findings = tuning.finish();
-    results
-        .proposed
-        .replace(replay_proposal(results, &findings));
+    let proposal = findings
+        .advice
+        .as_ref()
+        .and_then(|it| it.proposals().next());
+    let proposed = proposal.and_then(|(_, it)| replay(results, &it.policy));
+    results.proposed.replace(proposed.map(|it| it.timeline));
     if let Some(overview) = overview(results, &findings) {
         send(&Reply::Overview(overview));
     }
@@ -50,6 +55,8 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
     let warnings = findings
         .warnings
         .iter()
+        // The headline of a proposal gives the overload already.
+        .filter(|it| proposing.is_none() || it.kind != WarningKind::Overloaded)
         .filter(|it| !known.contains(it) && !beside_diff.contains(&it.text));
     let frontiers = findings.frontiers.iter().map(|frontier| Frontier {
         name: frontier.policy.clone(),
@@ -61,13 +68,14 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
     });
     let own = &results.setup.members[0];
     let advice = findings.advice.as_ref().map(|advice| {
-        // The budget and its range say nothing about a proposal that reduces overload.
+        // The budget says nothing about a proposal that reduces overload.
         let mut method = match advice.cheapest.proposal {
             Some(_) => results.setup.reworded(&advice.method()),
+            None if advice.is_demand_unknown => "The recording lacks any demand that was not served.".to_owned(),
             None => "These figures are for the recording. Later load has other bursts.".to_owned(),
         };
         if own.entry.is_from_manifest() && own.entry.is_edited() {
-            method.push_str(" Reset the policy's settings to get a diff of its file.");
+            method.push_str(" You have edited the policy, so this file has only its settings. Copy them into your manifest.");
         } else if own.entry.is_from_manifest() && own.file.is_none() {
             method.push_str(" A link does not contain the manifest. Drop it to get a diff.");
         }
@@ -77,12 +85,12 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
             .map(|it| it.text);
         Advice {
             method,
-            caveats: busiest.into_iter().chain(beside_diff.to_vec()).collect(),
+            caveats: busiest.into_iter().chain(beside_diff.iter().map(|it| results.setup.reworded(it))).collect(),
             period: format!("In {:.0} h", advice.tested_on.hours),
             today: advice.today,
             suggestions: advice
                 .proposals()
-                .map(|(kind, it)| suggestion(results, kind, it))
+                .map(|(kind, it)| suggestion(results, kind, it, doubt(advice, Some(it))))
                 .collect(),
         }
     });
@@ -100,28 +108,50 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
     }
 }
 
-fn replay_proposal(results: &Results, findings: &Findings) -> Option<Timeline> {
-    let advice = findings.advice.as_ref()?;
+/// Replays the user's autoscaler with the settings of `policy`, on the fleet that gave the figures of the advice.
+fn replay(results: &Results, policy: &Policy) -> Option<Run> {
+    let entry = results.own()?.entry.clone();
     let contender = Contender {
-        name: advice.policy.clone(),
-        policy: advice.proposals().next()?.1.policy.clone(),
+        name: entry.name.clone(),
+        policy: policy.clone(),
     };
     let study = &results.setup.study;
     let trace = results.recording.trace();
-    let mut timeline =
-        Timeline::of(&study.recording(trace).ok()?, study.model(), &contender).ok()?;
+    let recording = study.recording(trace).ok()?;
+    let mut timeline = Timeline::of(&recording, study.advice_model(), &contender).ok()?;
     while timeline.advance(trace) {}
-    Some(timeline)
+    Some(Run {
+        entry,
+        contender,
+        timeline,
+    })
 }
 
 fn overview(results: &Results, findings: &Findings) -> Option<Overview> {
     let advice = findings.advice.as_ref()?;
-    let (_, proposal) = advice.proposals().next()?;
-    let spots = vec![advice.today.into(), proposal.whole.into()];
-    Some(chart::overview(results, spots))
+    let proposal = advice.proposals().next().map(|(_, it)| it);
+    let mut spots = vec![advice.today.into()];
+    spots.extend(proposal.map(|it| Spot::from(it.whole)));
+    let today = Rc::new(replay(results, &results.own()?.contender.policy)?);
+    Some(Overview {
+        doubt: doubt(advice, proposal),
+        ..chart::overview(results, Some(&today), spots)
+    })
 }
 
-fn suggestion(results: &Results, kind: &str, proposal: &study::Proposal) -> Suggestion {
+fn doubt(advice: &study::Advice, proposal: Option<&study::Proposal>) -> Option<Doubt> {
+    if advice.is_demand_unknown {
+        return Some(Doubt::UnknownDemand);
+    }
+    proposal?.is_untested.then_some(Doubt::Untested)
+}
+
+fn suggestion(
+    results: &Results,
+    kind: &str,
+    proposal: &study::Proposal,
+    doubt: Option<Doubt>,
+) -> Suggestion {
     let own = &results.setup.members[0];
     let edited = || {
         let file = own.file.as_ref()?;
@@ -129,15 +159,21 @@ fn suggestion(results: &Results, kind: &str, proposal: &study::Proposal) -> Sugg
         let name = file.manifest.as_ref()?.path.clone();
         Some((proposal.diff.clone()?, Some((name, bytes))))
     };
-    // An export must not stand in for the user's manifest, because it lacks the rest of that file.
     let exported = || {
-        let run = results.own().filter(|_| !own.entry.is_from_manifest())?;
-        let is_hpa = proposal.policy.strategy().kind() == "hpa" && !own.entry.is_from_file();
+        let is_manifest = own.entry.is_from_manifest();
+        let run = results
+            .own()
+            .filter(|_| !is_manifest || own.entry.is_edited())?;
+        let is_hpa = proposal.policy.strategy().kind() == "hpa"
+            && (is_manifest || !own.entry.is_from_file());
         let format = if is_hpa { Format::Hpa } else { Format::Json };
         let [old, new] = [&run.contender.policy, &proposal.policy]
             .map(|it| export::write(&results.setup, own, it, format));
         let diff = edit::diff(&new.file, &old.text, &new.text);
-        Some((diff, Some((new.file, new.text.into_bytes()))))
+        // An export lacks the rest of the user's manifest, so it must not overwrite that file.
+        let prefix = if is_manifest { "edited-" } else { "" };
+        let name = format!("{prefix}{}", new.file);
+        Some((diff, Some((name, new.text.into_bytes()))))
     };
     let (diff, file) = edited().or_else(exported).unwrap_or_else(|| {
         let changes = proposal.changes.iter().map(|it| format!("Change {it}."));
@@ -147,6 +183,7 @@ fn suggestion(results: &Results, kind: &str, proposal: &study::Proposal) -> Sugg
         kind: sentence(kind),
         entry: own.entry.tuned(&proposal.summary, &proposal.policy),
         outcome: proposal.whole,
+        doubt,
         diff,
         file,
     }

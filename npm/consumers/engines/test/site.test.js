@@ -20,31 +20,33 @@ const TASKS = {
     await page.click(named("Element at n1"));
     await page.type("apple\n");
     await page.shows(named("Elements of n3"), "apple");
+    await page.draws(".lanes", 90);
     await page.draws(named("Card of n3"), 120);
   },
   async "lab.html#tombstones"(page) {
     const steps = ["Take n3 offline", "Remove milk on n1", "Prune anyway", "In neither", "Reconnect n3"];
-    for (const step of [...steps, "Compare the classic set"]) await page.click(".actions button", step);
+    for (const step of [...steps, "Compare the classic set"]) await page.click(".story button", step);
     await page.shows("h1", "it has come back");
     await until(() => page.run((it) => !document.querySelector(it), named("Remove milk at n3")));
     await page.draws(named("Card of n3"), 120);
   },
   async "lab.html#elections"(page) {
-    await page.shows(".actions button", "Write A");
+    await page.shows(".story button", "Write A");
     await page.draws(".stage-canvas", 250);
-    await page.click(".actions button", "Write A");
+    await page.click(".story button", "Write A");
     await page.shows("h1", "A is committed");
     await page.draws(".stage-canvas", 250);
     await page.click("button", "Explore freely");
     await page.draws(".track canvas", 20);
   },
   async "lab.html#scaling"(page) {
-    for (const step of ["Send a spike", "Knative", "Let the policies react"]) await page.click(".actions button", step);
-    await page.shows("h1", "caught up first");
+    for (const step of ["Send a spike", "No, too few", "Wait for the check"]) await page.click(".story button", step);
+    await page.shows("h1", "ordered 3 more nodes");
+    await page.draws(".decision", 100);
+    await page.click("button", "Explore freely");
     await page.click("button", "HPA");
     await page.shows("button[aria-pressed=true]", "HPA");
-    await page.draws(".plot > svg", 200);
-    await page.click("button", "Explore freely");
+    await page.draws(".plot > svg", 60);
     await page.draws(named("n2, "), 30);
   },
   async "workbench.html"(page) {

@@ -1,16 +1,10 @@
 //! A scenario while it is being edited, when its settings may still contradict each other.
 
-use quorate::Micros;
 use quorate::autoscale::{Bounds, Policy, Strategy};
 use quorate_sim::Scenario;
 use quorate_sim::load::LoadSpec;
 
 use crate::protocol::LoadKind;
-
-const DEFAULT_SEEDS: u64 = 200;
-
-/// By default, a sweep runs only this much of a longer scenario.
-const DEFAULT_TIME_PER_SEED: Micros = Micros::from_secs(120);
 
 /// A scenario, and the settings that a [`Scenario`] cannot hold until they are consistent.
 #[derive(Clone, Debug)]
@@ -24,8 +18,6 @@ pub(super) struct Draft {
     pub base_load: u64,
     pub peak_load: u64,
     pub keeps_actions: bool,
-    pub seeds: u64,
-    pub time_per_seed: Micros,
 }
 
 impl Draft {
@@ -51,8 +43,6 @@ impl Draft {
             base_load,
             peak_load,
             keeps_actions: true,
-            seeds: DEFAULT_SEEDS,
-            time_per_seed: scenario.until.min(DEFAULT_TIME_PER_SEED),
         }
     }
 

@@ -1,13 +1,11 @@
-//! The cluster builder: turns the entries of the settings form into a scenario, and runs seeds of it.
+//! The cluster builder: turns the entries of the settings form into a scenario.
 //!
 //! The form has no state of its own. It is a function of the current scenario and the user's entries, so an automatic
 //! adjustment disappears together with the entry that caused it. An entry is never adjusted: two entries that
 //! contradict each other are an error.
 
 mod draft;
-pub mod report;
 mod settings;
-pub mod sweep;
 #[cfg(test)]
 mod tests;
 mod unit;
@@ -20,21 +18,23 @@ use crate::protocol::builder::{Field, Form};
 use draft::Draft;
 use settings::{
     BASE_LOAD, CLIENT_TIMEOUT, ELECTION_TIMEOUT, HEARTBEAT, LOAD_PATTERN, MAX_LATENCY, MAX_NODES,
-    MIN_LATENCY, MIN_NODES, PEAK_LOAD, POLICY, RUN_LENGTH, TIME_PER_SEED, VOTERS, find,
+    MIN_LATENCY, MIN_NODES, PEAK_LOAD, POLICY, VOTERS, find,
 };
 use unit::MS;
+
+/// From this version of scenarios on, Knative gets the request rate.
+pub(crate) const COUNTS_REQUESTS: u32 = 5;
 
 /// The name of an edited scenario.
 const NAME: &str = "Your cluster";
 
 /// Pairs of settings of which the first may not exceed the second.
-const ORDERED: [(&str, &str); 6] = [
+const ORDERED: [(&str, &str); 5] = [
     (VOTERS, MIN_NODES),
     (VOTERS, MAX_NODES),
     (MIN_NODES, MAX_NODES),
     (MIN_LATENCY, MAX_LATENCY),
     (BASE_LOAD, PEAK_LOAD),
-    (TIME_PER_SEED, RUN_LENGTH),
 ];
 
 /// The default ratio of the election timeout to the heartbeat interval.
@@ -49,7 +49,6 @@ pub(crate) struct Built {
     pub form: Form,
     /// `None` if the form has an error.
     pub scenario: Option<Scenario>,
-    pub time_per_seed: Micros,
 }
 
 /// Applies the user's entries to a scenario, and adjusts the settings that depend on them.
@@ -73,13 +72,11 @@ pub(crate) fn build(base: &Scenario, entries: &[(&str, String)]) -> Built {
         fields: editor.fields(),
         notes: editor.notes,
         error: result.as_ref().err().cloned(),
-        seeds: editor.draft.seeds,
         ..Form::default()
     };
     Built {
         form,
         scenario: result.ok(),
-        time_per_seed: editor.draft.time_per_seed,
     }
 }
 
@@ -218,6 +215,7 @@ impl Editor {
         scenario.actions = actions;
         if scenario != *base {
             scenario.name = NAME.into();
+            scenario.version = scenario.version.max(COUNTS_REQUESTS);
         }
         match scenario.check() {
             Ok(()) => Ok(scenario),

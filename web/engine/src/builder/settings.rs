@@ -7,7 +7,6 @@ use quorate_sim::load::LoadSpec;
 use super::draft::Draft;
 use super::unit::{COUNT, MS, PERCENT, RATE, SECONDS, Unit, WHOLE_RATE};
 use crate::protocol::LoadKind;
-use crate::protocol::builder::SWEEP_GROUP;
 
 // The labels of the settings that depend on each other.
 pub(super) const VOTERS: &str = "Voters";
@@ -23,7 +22,6 @@ pub(super) const LOAD_PATTERN: &str = "Load pattern";
 pub(super) const BASE_LOAD: &str = "Base load";
 pub(super) const PEAK_LOAD: &str = "Peak load";
 pub(super) const POLICY: &str = "Policy";
-pub(super) const TIME_PER_SEED: &str = "Time per seed";
 
 const MILLI: u64 = 1_000;
 const SECOND: u64 = 1_000_000;
@@ -103,7 +101,7 @@ pub(super) const POLICIES: [(&str, &str); 7] = [
 
 /// The groups of the form, each with its heading.
 #[rustfmt::skip]
-static GROUPS: [(&str, &[Setting]); 8] = [
+static GROUPS: [(&str, &[Setting]); 7] = [
     ("Cluster", &[
         number!(VOTERS, COUNT, Range(3, 9), scenario.voters),
         number!(ELECTION_TIMEOUT, MS, Range(10 * MILLI, 600 * SECOND), scenario.raft.election_timeout),
@@ -149,10 +147,6 @@ static GROUPS: [(&str, &[Setting]); 8] = [
         number!(MIN_NODES, COUNT, Range(3, 100), min_nodes),
         number!(MAX_NODES, COUNT, Range(3, 100), max_nodes),
         number!("Start-up time", SECONDS, Range(0, HOUR), scenario.service.startup),
-    ]),
-    (SWEEP_GROUP, &[
-        number!("Seeds", COUNT, Range(1, 10_000), seeds),
-        number!(TIME_PER_SEED, SECONDS, Range(SECOND, 168 * HOUR), time_per_seed),
     ]),
 ];
 

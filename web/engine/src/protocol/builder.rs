@@ -1,7 +1,5 @@
-//! The messages of the cluster builder: the settings form, and the jobs of a seed sweep.
+//! The messages of the cluster builder's form.
 
-use quorate::Micros;
-use quorate_sim::seeds::Measurement;
 use quorate_sim::{wire_enum, wire_struct};
 
 /// What the user has typed into the form. All other settings come from the current scenario.
@@ -21,8 +19,6 @@ pub enum Intent {
     Review,
     /// Open the cluster in the laboratory.
     Run,
-    /// Return a [`Plan`].
-    Sweep,
 }
 
 /// The answer to a [`Submission`].
@@ -36,12 +32,6 @@ pub struct Form {
     pub notes: Vec<String>,
     /// The first error. If there is one, the intent was not carried out.
     pub error: Option<String>,
-    /// The number of seeds to try.
-    pub seeds: u64,
-    /// Equal for two forms if their clusters differ at most in the seed.
-    pub identity: String,
-    /// The sweep, if the submission asked for one.
-    pub plan: Option<Plan>,
 }
 
 /// One field of the form.
@@ -65,48 +55,16 @@ pub struct Field {
     pub error: Option<String>,
 }
 
-/// The group of the fields that configure the sweep, not the cluster.
-pub const SWEEP_GROUP: &str = "Try to break it";
-
-/// The name of a worker that runs seeds, not the visible simulation.
-pub const SWEEP_WORKER: &str = "quorate-sweep";
-
-/// Everything that a worker needs to run a seed. A job is a plan and a seed, and its result is a [`Trial`].
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Plan {
-    /// The scenario, as a URL fragment.
-    pub scenario: String,
-    /// Its encoded load trace in Base64, if it has one.
-    pub trace: Option<String>,
-    /// The name of the injected bug, if there is one.
-    pub rule: Option<String>,
-    /// The simulated time for each seed.
-    pub duration: Micros,
-}
-
-/// The result of one seed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trial {
-    /// What was measured.
-    pub measurement: Measurement,
-    /// The scenario with this seed, as a URL fragment.
-    pub address: String,
-}
-
 wire_struct!(Submission { entries, intent });
 wire_enum!(Intent {
     0 Review,
     1 Run,
-    2 Sweep,
 });
 wire_struct!(Form {
     intent,
     fields,
     notes,
-    error,
-    seeds,
-    identity,
-    plan
+    error
 });
 wire_struct!(Field {
     group,
@@ -117,14 +75,4 @@ wire_struct!(Field {
     is_hidden,
     is_adjusted,
     error
-});
-wire_struct!(Plan {
-    scenario,
-    trace,
-    rule,
-    duration
-});
-wire_struct!(Trial {
-    measurement,
-    address
 });

@@ -21,8 +21,6 @@ pub struct DecisionMark {
 pub struct DecisionWords {
     /// Its time and sizes.
     pub mark: DecisionMark,
-    /// Why it was made, as a sentence.
-    pub reason: String,
     /// The one measurement that caused it, with its time, as a sentence.
     pub cause: String,
     /// How far it has come.
@@ -33,8 +31,42 @@ pub struct DecisionWords {
     pub steps: Vec<StepWords>,
     /// The smallest change that would have led to another target, as a sentence.
     pub what_would_change_it: String,
-    /// The time of the latest evaluation, if that is a later one and changed nothing.
-    pub later_evaluation: Option<Micros>,
+    /// The way from the measurement to the order.
+    pub columns: Columns,
+    /// Whether the visitor chose it. Otherwise it is the latest.
+    pub is_chosen: bool,
+}
+
+/// The four columns of the decision card.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Columns {
+    /// The measurement, if the policy went by a single one.
+    pub gauge: Option<Gauge>,
+    /// What the measurement means.
+    pub measured: String,
+    /// The size that the policy wants, before any limit.
+    pub wanted: u32,
+    /// How it arrived at that size.
+    pub rule: String,
+    /// Each limit, and whether it changed the size.
+    pub limits: Vec<(String, bool)>,
+    /// What was ordered, such as `Add 3`.
+    pub order: String,
+    /// What became of that.
+    pub effect: String,
+}
+
+/// A measurement against the level at which its policy acts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Gauge {
+    /// What was measured.
+    pub name: String,
+    /// Its value, with the unit.
+    pub value: String,
+    /// The value in percent of the scale.
+    pub fill: i64,
+    /// The level in percent of the scale.
+    pub mark: i64,
 }
 
 /// How far a decision has come.
@@ -73,13 +105,13 @@ wire_struct!(DecisionMark {
 });
 wire_struct!(DecisionWords {
     mark,
-    reason,
     cause,
     status,
     outcome,
     steps,
     what_would_change_it,
-    later_evaluation,
+    columns,
+    is_chosen,
 });
 wire_enum!(Status {
     0 NoChange,
@@ -93,4 +125,19 @@ wire_struct!(StepWords {
     detail,
     value,
     binding
+});
+wire_struct!(Columns {
+    gauge,
+    measured,
+    wanted,
+    rule,
+    limits,
+    order,
+    effect
+});
+wire_struct!(Gauge {
+    name,
+    value,
+    fill,
+    mark
 });

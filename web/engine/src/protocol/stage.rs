@@ -4,6 +4,8 @@ use quorate::crdt::Dot;
 use quorate::{Micros, NodeId};
 use quorate_sim::{Action, ReplicaView, wire_enum, wire_struct};
 
+use super::lanes::Lanes;
+
 /// The most tombstones and version vector entries that a replica's card lists.
 pub const MOST_CHIPS: usize = 3;
 
@@ -22,7 +24,7 @@ pub const POLICIES: [(&str, &str, &str); 4] = [
     (
         "kpa",
         "Knative",
-        "Averages the load. Here it sees only CPU.",
+        "Averages the request rate, and panics at a surge.",
     ),
     ("quorate", "Quorate", "Forecasts demand, and adds headroom."),
 ];
@@ -72,6 +74,8 @@ pub enum Gesture {
 pub struct StageNotes {
     /// One for each node, under Merges and Tombstones.
     pub replicas: Vec<ReplicaNote>,
+    /// The nodes that have a card, and their history.
+    pub lanes: Lanes,
     /// What each group of equal replicas holds. The one that has seen the most edits comes first.
     pub groups: Vec<String>,
     /// Which replicas agree.
@@ -84,6 +88,13 @@ pub struct StageNotes {
     pub log: LogNote,
     /// Whether time is slowed, so that messages can be followed.
     pub is_slowed: bool,
+}
+
+impl StageNotes {
+    /// Whether any replica has a tombstone.
+    pub fn has_tombstones(&self) -> bool {
+        self.replicas.iter().any(|it| it.tombstone_count > 0)
+    }
 }
 
 /// What the card of a replica says beside its contents.
@@ -101,8 +112,6 @@ pub struct ReplicaNote {
     pub tombstones: Vec<((String, Dot), bool)>,
     /// The number of all its tombstones.
     pub tombstone_count: usize,
-    /// What its latest edit or merge did to each element, and why.
-    pub outcomes: Vec<(String, String)>,
 }
 
 /// The state of the autoscaler, and how other policies did.
@@ -112,6 +121,10 @@ pub struct FleetNote {
     pub policy: &'static str,
     /// The first evaluation after the cooldown, while the policy waits for it.
     pub cooldown_until: Option<Micros>,
+    /// The time of the next evaluation.
+    pub next_check: Micros,
+    /// Whether Knative gets the request rate. In older scenarios it sees only CPU.
+    pub counts_requests: bool,
     /// The time at the right edge of the chart.
     pub span: Micros,
     /// The load in thousandths of a request per second, from each sample at which it changed.
@@ -142,6 +155,8 @@ pub struct Score {
 pub struct LogNote {
     /// The explanation.
     pub text: String,
+    /// Whether simulated clients write to the log too.
+    pub has_clients: bool,
     /// The index of the visitor's latest write, while some log has it. Under Scaling, that of the latest order.
     pub write: Option<u64>,
     /// The index and the term of each of the visitor's writes, oldest first.
@@ -158,6 +173,7 @@ wire_enum!(Gesture {
 });
 wire_struct!(StageNotes {
     replicas,
+    lanes,
     groups,
     agreement,
     is_converged,
@@ -172,11 +188,12 @@ wire_struct!(ReplicaNote {
     stored,
     tombstones,
     tombstone_count,
-    outcomes
 });
 wire_struct!(FleetNote {
     policy,
     cooldown_until,
+    next_check,
+    counts_requests,
     span,
     load,
     waits,
@@ -191,6 +208,7 @@ wire_struct!(Score {
 });
 wire_struct!(LogNote {
     text,
+    has_clients,
     write,
     written
 });

@@ -11,8 +11,6 @@ pub enum Experiment {
     Settings(Settings),
     /// Thousands of removals within a minute.
     Churn,
-    /// A partition that outlasts the age limit.
-    LongPartition,
 }
 
 /// The pruning settings that the user can change.
@@ -35,8 +33,8 @@ pub struct Report {
     pub removals: u64,
     /// The tombstones of some of them, newest first.
     pub lives: Vec<Life>,
-    /// The node with the most tombstones, unless no node has any.
-    pub fullest: Option<Backlog>,
+    /// The longest journal of any node, to which `max_tombstones` applies.
+    pub longest_journal: usize,
     /// Measurements from the start of the run. The last is of the current moment.
     pub samples: Vec<Sample>,
     /// The removed elements that the classic set holds again, for each node that has any.
@@ -114,17 +112,6 @@ pub enum Reason {
     Forced,
 }
 
-/// The tombstones of one node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Backlog {
-    /// The node.
-    pub node: NodeId,
-    /// How many it holds, including those that overwrites have left.
-    pub held: usize,
-    /// How many meet the pruning rule now.
-    pub prunable: usize,
-}
-
 /// The cost of each kind of set at one moment, on the node where it is highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sample {
@@ -161,7 +148,6 @@ impl Cost {
 wire_enum!(Experiment {
     0 Settings(settings),
     1 Churn,
-    2 LongPartition,
 });
 wire_struct!(Settings {
     interval,
@@ -172,7 +158,7 @@ wire_struct!(Report {
     settings,
     removals,
     lives,
-    fullest,
+    longest_journal,
     samples,
     resurrected,
     classic_tombstones
@@ -208,11 +194,6 @@ wire_enum!(Reason {
     1 Age,
     2 Count,
     3 Forced,
-});
-wire_struct!(Backlog {
-    node,
-    held,
-    prunable
 });
 wire_struct!(Sample {
     at,

@@ -6,6 +6,7 @@ use quorate::NodeId;
 use quorate::crdt::Dot;
 use quorate_sim::{Lab, ProcessState, ReplicaView, Snapshot};
 
+use crate::protocol::stage::ReplicaNote;
 use crate::{format, tombstone};
 
 /// The most groups of [`holdings`] with a colour of their own, and the most elements that each names.
@@ -88,16 +89,18 @@ impl Agreement {
 /// The running replicas, grouped by their elements and tombstones, and a description of each group.
 ///
 /// The group that has seen the most comes first, so an edit keeps its colour while it spreads.
-pub(super) fn holdings(snapshot: &Snapshot) -> Vec<(Vec<NodeId>, String)> {
+pub(super) fn holdings(snapshot: &Snapshot, cards: &[ReplicaNote]) -> Vec<(Vec<NodeId>, String)> {
+    let cards: BTreeMap<_, _> = cards.iter().map(|it| (it.node, it)).collect();
+    let tombstones = |it: &ReplicaView| cards[&it.node].tombstone_count;
     let mut rest: Vec<_> = snapshot.sets.replicas.iter().collect();
     let seen = |it: &&ReplicaView| it.context.iter().map(|(_, edits)| edits).sum::<u64>();
-    let progress = |it: &&ReplicaView| (seen(it), std::cmp::Reverse(it.tombstones.len()));
+    let progress = |it: &&ReplicaView| (seen(it), std::cmp::Reverse(tombstones(it)));
     let mut groups = Vec::new();
     while let Some(first) = rest.iter().copied().max_by_key(progress) {
         let is_last = groups.len() == MOST;
         let is_equal = |other: &mut &ReplicaView| {
             let [ours, theirs] = [first, other].map(|it| it.elements.iter().map(|it| &it.dots));
-            is_last || first.tombstones.len() == other.tombstones.len() && ours.eq(theirs)
+            is_last || tombstones(first) == tombstones(other) && ours.eq(theirs)
         };
         let nodes: Vec<_> = rest.extract_if(.., is_equal).map(|it| it.node).collect();
         let names: Vec<_> = first.elements.iter().map(|it| &*it.name).collect();
@@ -105,11 +108,11 @@ pub(super) fn holdings(snapshot: &Snapshot) -> Vec<(Vec<NodeId>, String)> {
             1..=MOST => names.join(", "),
             count => format!("{count} elements"),
         };
-        let contents = match &first.tombstones[..] {
+        let contents = match &cards[&first.node].tombstones[..] {
             _ if is_last => "something else".into(),
             [] => elements,
-            [only] => format!("{elements} and the tombstone of {}", only.name),
-            all => format!("{elements} and {} tombstones", all.len()),
+            [((name, _), _)] => format!("{elements} and the tombstone of {name}"),
+            _ => format!("{elements} and {} tombstones", tombstones(first)),
         };
         let holders = format::count(nodes.len(), "holds", "hold");
         groups.push((nodes, format!("{holders} {contents}")));

@@ -3,15 +3,15 @@
 use quorate::Micros;
 
 use crate::speed::Speed;
-use crate::tab::Tab;
+use crate::subject::Subject;
 
 /// The speed, the panel and the moment at which a run opens.
 #[derive(Debug)]
 pub struct Opening {
     /// The initial speed.
     pub speed: Speed,
-    /// The panel that shows what the run is about.
-    pub tab: Tab,
+    /// What it is about.
+    pub subject: Subject,
     /// The simulated time at which the run is first shown.
     pub at: Micros,
 }
@@ -19,21 +19,21 @@ pub struct Opening {
 impl Opening {
     /// Those of a run of the list.
     pub(super) fn of(slug: &str) -> Self {
-        let (stop, tab, at_ms) = match slug {
-            "leader-cut-off" => (1, Tab::Raft, 5_800),
-            "refused-vote" => (1, Tab::Raft, 1_400),
-            "three-carts" => (5, Tab::Sets, 5_500),
-            "tombstones" => (4, Tab::Tombstones, 2_000),
-            "flash-crowd" => (7, Tab::Scaling, 50_000),
-            "diurnal" => (8, Tab::Scaling, 0),
-            "bad-network" => (2, Tab::Raft, 7_600),
+        let (stop, subject, at_ms) = match slug {
+            "leader-cut-off" => (1, Subject::Elections, 5_800),
+            "refused-vote" => (1, Subject::Elections, 1_400),
+            "three-carts" => (5, Subject::Merges, 5_500),
+            "tombstones" => (4, Subject::Tombstones, 2_000),
+            "flash-crowd" => (7, Subject::Scaling, 50_000),
+            "diurnal" => (8, Subject::Scaling, 0),
+            "bad-network" => (2, Subject::Elections, 7_600),
             // The load of the night needs no more than the five voters.
-            "long-day" => (10, Tab::Scaling, 4_845_000),
-            _ => (Speed::INITIAL.stop(), Tab::Raft, 0),
+            "long-day" => (10, Subject::Scaling, 4_845_000),
+            _ => (Speed::INITIAL.stop(), Subject::Elections, 0),
         };
         Self {
             speed: Speed::at(stop),
-            tab,
+            subject,
             at: Micros::from_millis(at_ms),
         }
     }
@@ -48,9 +48,9 @@ mod tests {
     #[test]
     fn what_a_run_is_named_for_happens_within_five_seconds() {
         for preset in presets::all() {
-            let Opening { speed, tab, at } = Opening::of(preset.slug);
-            let named = match tab {
-                Tab::Scaling => MarkKind::ScaleOut,
+            let Opening { speed, subject, at } = Opening::of(preset.slug);
+            let named = match subject {
+                Subject::Scaling => MarkKind::ScaleOut,
                 _ if at == Micros::ZERO => MarkKind::Election,
                 _ => MarkKind::Action,
             };

@@ -38,7 +38,7 @@ impl Engine {
         });
         self.notify(Notice::info(
             "You started a new branch.",
-            "To return to the other branch, click its lane in the timeline.",
+            "Click “Other branch” to return to the earlier one.",
         ));
     }
 

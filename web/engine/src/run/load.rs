@@ -88,21 +88,6 @@ pub(super) fn traced(
     scenario
 }
 
-/// The peak rate in each of `parts` equal parts of a run, and at its end. Sampling the trace would miss short peaks.
-pub(super) fn peaks(trace: &Trace, spec: &TraceSpec, until: Micros, parts: u64) -> Vec<u64> {
-    let (begin, rows) = (begin(spec.from.as_deref(), trace), trace.rows());
-    let width = (until.0 / parts).saturating_mul(spec.speed.into());
-    let edge = |part: u64| begin + Micros(width.saturating_mul(part.min(parts)));
-    let row_at = |part| rows.partition_point(|row| row.offset <= edge(part)) - 1;
-    let peak = |part| {
-        let busiest = rows[row_at(part)..=row_at(part + 1)]
-            .iter()
-            .max_by_key(|row| row.count_milli);
-        busiest.map_or(0, |row| trace.rate_at(row.offset))
-    };
-    (0..=parts).map(peak).collect()
-}
-
 /// The nodes of a scenario.
 pub(super) fn fleet(scenario: &Scenario) -> Fleet {
     let (least, most) = scenario.fleet_bounds();

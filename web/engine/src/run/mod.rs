@@ -7,6 +7,7 @@ mod agreement;
 mod ballots;
 mod breakpoints;
 mod building;
+mod cards;
 mod classic;
 mod decisions;
 mod description;
@@ -17,10 +18,12 @@ mod futures;
 #[cfg(feature = "mutants")]
 mod gallery;
 mod gestures;
+mod lanes;
 mod linked_interventions;
 pub mod linked_load;
 mod load;
 mod merges;
+mod offline;
 mod opening;
 mod parking;
 mod policies;
@@ -41,6 +44,7 @@ use std::sync::Arc;
 use quorate::Micros;
 use quorate_sim::intervention::Intervention;
 use quorate_sim::load::Trace;
+use quorate_sim::watch::Cluster;
 use quorate_sim::{
     Action, DecisionView, Focus, Lab, Mutant, NodeView, ProcessState, Scenario, Snapshot, Told,
     Verdict, presets,
@@ -55,6 +59,7 @@ use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 
+use cards::Cards;
 use driver::{COPIES, Driver, Mode, Stop};
 use futures::Other;
 use opening::Asked;
@@ -94,6 +99,7 @@ pub struct Engine {
     parked: [Option<Parked>; Subject::ALL.len()],
     /// This run under the other scaling policies.
     rivals: Rivals,
+    cards: Cards,
     pacing: Pacing,
     /// What the next reply brings beside the picture.
     news: News,
@@ -140,6 +146,7 @@ impl Default for Engine {
             other: None,
             parked: Default::default(),
             rivals: Rivals::default(),
+            cards: Cards::default(),
             pacing: Pacing::default(),
             news: News::default(),
         };
@@ -158,6 +165,8 @@ impl Engine {
             Request::Act(action) => _ = self.act(&action),
             Request::Gesture(gesture) => self.gesture(gesture),
             Request::Continue => {
+                self.forget_later_steps();
+                self.decision = None;
                 self.pacing = Pacing::Stepwise;
                 self.driver.set_mode(Mode::Running);
             }
@@ -194,6 +203,10 @@ impl Engine {
             }
             Request::PauseOn(kinds) => self.driver.breakpoints.marks = kinds,
             Request::GoToMerge(direction) => self.go_to_merge(direction),
+            Request::HoldCards(nodes) => {
+                self.cards.held = nodes;
+                self.driver.look_again();
+            }
             Request::SetFocus(focus) => self.driver.set_focus(focus),
             Request::ShowBallot(number) => self.driver.choose_ballot(number),
             Request::SetDecision(at) => {
@@ -276,10 +289,11 @@ impl Engine {
             _ => (Vec::new(), None),
         };
         let (decisions, decision) = describe(self.decision);
-        // The card may show an earlier decision, but the headline is always about the present.
-        let latest = self.decision.and_then(|_| describe(None).1);
+        // The card follows every check, but the headline follows the last order until it is carried out.
+        let resizing = decisions.iter().rfind(|it| it.current != it.target);
+        let order = resizing.and_then(|it| describe(Some(it.at)).1);
         let autoscaler = status::Autoscaler {
-            decision: latest.as_ref().or(decision.as_ref()),
+            decision: order.as_ref(),
             evaluation: evaluations.last(),
             cooldown_until: stage.fleet.cooldown_until,
         };
@@ -329,7 +343,18 @@ impl Engine {
         let mut notes = StageNotes::default();
         match self.subject {
             Subject::Merges | Subject::Tombstones => {
-                notes = replicas::notes(self.driver.lab(), snapshot);
+                let lab = self.driver.lab();
+                notes = replicas::notes(lab, snapshot);
+                self.cards.follow(lab, snapshot, &notes.replicas);
+                if let Some(tracker) = Cluster(lab.world()).watcher::<tombstones::Tracker>() {
+                    notes.lanes = tracker.lanes.view(&self.cards.open, &snapshot.flights);
+                }
+                if self.pauses_at("ignored") {
+                    notes
+                        .lanes
+                        .events
+                        .extend(lanes::last_ignored(lab, &notes.lanes));
+                }
             }
             Subject::Elections => notes.log = status::logs::note(self.driver.lab(), snapshot),
             Subject::Scaling => {
@@ -453,7 +478,6 @@ impl Engine {
         self.run.other = self.other.as_ref().map(Other::outline);
         [self.run.undo, self.run.redo] = lab.describe_edits();
         self.run.interventions = linked_interventions::write(lab.interventions());
-        self.run.curve = self.curve();
         self.run.chapters = stories::listings();
         self.run.is_kept = self.is_worth_keeping();
         self.run.is_edited = self.is_edited();

@@ -18,7 +18,8 @@ use quorate_sim::{Lab, Mutant, Scenario, ScenarioError};
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
-use super::{Engine, linked_interventions, linked_load, load, stories};
+use super::{Engine, linked_interventions, linked_load, load};
+use crate::builder::COUNTS_REQUESTS;
 use crate::format;
 use crate::notice::{Notice, Offer};
 use crate::protocol::{Link, LoadKind, RunSource, TracePlay};
@@ -90,12 +91,16 @@ impl Engine {
         }
     }
 
-    pub(super) fn enter_preset(&mut self, preset: Preset) {
+    pub(super) fn enter_preset(&mut self, mut preset: Preset) {
         let opening = Opening::of(preset.slug);
+        if opening.subject == Subject::Scaling {
+            // The preset's own policy runs alike in both versions, but its rival Knative does not.
+            preset.scenario.version = COUNTS_REQUESTS;
+        }
         self.enter_at(preset.scenario, &opening);
-        self.news.subject = self.news.tab.take().and_then(Subject::of);
+        self.news.subject = Some(opening.subject);
         // A preset about merges pauses at its first conflict, even if the user heals the network early.
-        if opening.tab == Tab::Sets {
+        if opening.subject == Subject::Merges {
             self.driver.breakpoints.merge = Some(MergeBreakpoint::Conflict);
         }
     }
@@ -107,7 +112,6 @@ impl Engine {
                 self.driver.seek(opening.at);
             }
             self.driver.set_mode(Mode::Running);
-            self.news.tab = Some(opening.tab);
         }
     }
 
@@ -125,9 +129,6 @@ impl Engine {
             let detail = "The part after “do=” is damaged. The page shows a different run instead.";
             return self.notify(Notice::error("This link cannot be opened.", detail));
         };
-        if let Some(subject) = stories::released::successor(&scenario, link) {
-            return self.introduce(subject);
-        }
         let before = self.trace.clone();
         // Rows that are damaged are as good as none: the run asks for its file.
         if let (Some(wanted), Some(text)) = (load::wanted_trace(&scenario), &link.load)

@@ -52,6 +52,7 @@ impl Engine {
         }
         self.told = quorate_sim::Told::default();
         self.decision = None;
+        self.cards.open.clear();
         driver.breakpoints.marks = std::mem::take(&mut self.driver.breakpoints.marks);
         driver.set_focus(self.driver.focus().clone());
         let is_kept = self.is_worth_keeping();

@@ -11,7 +11,8 @@ use quorate_sim::{DecisionView, Recording, Scenario, World};
 
 use super::Engine;
 use super::driver::Mode;
-use super::waits::{cooldown_until, wait_at};
+use super::waits::{cooldown_until, next_check, wait_at};
+use crate::builder::COUNTS_REQUESTS;
 use crate::notice::Notice;
 use crate::protocol::Cadence;
 use crate::protocol::stage::{FleetNote, POLICIES, Score};
@@ -228,12 +229,16 @@ impl Engine {
             )
         };
         let wait_at = |at| wait_at(lab, at, ready_at(lab.world(), at), rate_at(at));
-        let story = self
-            .next_pause()
-            .map(|at| at.as_secs().next_multiple_of(60));
+        let story = self.next_pause().map(|at| {
+            (at + lab.scenario().service.startup)
+                .as_secs()
+                .next_multiple_of(60)
+        });
         FleetNote {
             policy: kind_of(lab.world()),
             cooldown_until: cooldown_until(lab, evaluations),
+            next_check: next_check(lab, lab.now() + Micros(1)),
+            counts_requests: lab.scenario().version >= COUNTS_REQUESTS,
             span: Micros::from_secs(story.unwrap_or(stride * CHART_SECONDS)),
             waits: sample(now, stride, &wait_at),
             load: sample(now, stride, &rate_at),

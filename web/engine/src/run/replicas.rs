@@ -1,49 +1,54 @@
-//! The notes on the cards of the replicas: whether each is online, and why its elements stayed or went.
+//! The notes on the cards of the replicas: whether each is online, and its tombstones.
+//!
+//! On the page, a tombstone is a stored record of a removal from the set, as [`removals`] lists them. Views read these
+//! notes and not the snapshot, which omits the tombstones of an element that another add keeps in the set.
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
 
 use quorate::NodeId;
-use quorate::crdt::Dot;
-use quorate_sim::sets::Latest;
+use quorate::crdt::Record;
+use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
-use quorate_sim::{Action, Lab, NodeView, ProcessState, ReplicaView, Snapshot};
+use quorate_sim::{Lab, NodeView, ProcessState, Snapshot};
 
 use super::agreement::{Agreement, holdings};
-use super::merges;
-use super::tombstones::Tracker;
+use super::offline;
 use crate::protocol::stage::{MOST_CHIPS, ReplicaNote, StageNotes};
 
 /// The notes of the subjects Merges and Tombstones.
 pub(super) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
     let (agreement, offline) = (Agreement::of(snapshot), offline(lab, snapshot));
-    let (members, groups): (Vec<_>, _) = holdings(snapshot).into_iter().unzip();
+    let chip = |record: &&Record| {
+        let element = String::from_utf8_lossy(&record.path.last().unwrap_or_default()).into_owned();
+        (
+            (element, record.kills[0]),
+            snapshot.sets.frontier.contains(record.dot),
+        )
+    };
     let note = |&NodeView { id, process, .. }: &NodeView| {
         let disk = (process == ProcessState::Crashed).then(|| lab.world().stored_set(id));
         let (store, stored) = disk.unzip();
         let running = Cluster(lab.world()).replicas().find(|(it, _)| *it == id);
-        let store = store.or(running.map(|(_, it)| it.store()));
-        let mut views = stored.iter().chain(&snapshot.sets.replicas);
-        let mut removals = views
-            .find(|it| it.node == id)
-            .map_or(Vec::new(), |it| removals(lab, it));
-        removals.retain(|(_, dot)| store.is_some_and(|it| !it.floor().contains(*dot)));
-        let tombstone = |&(name, dot): &(&String, Dot)| {
-            let add = *store?.journal().find(|it| it.dot == dot)?.kills.first()?;
-            Some(((name.clone(), add), snapshot.sets.frontier.contains(dot)))
-        };
-        let listed = removals.iter().take(MOST_CHIPS);
+        let mut tombstones = store
+            .or(running.map(|(_, it)| it.store()))
+            .map_or(Vec::new(), removals);
+        tombstones.sort_unstable_by_key(|it| (Reverse(it.at), it.dot));
         ReplicaNote {
             node: id,
             is_offline: offline.contains(&id),
-            group: members.iter().position(|it| it.contains(&id)),
-            tombstones: listed.filter_map(tombstone).collect(),
-            tombstone_count: removals.len(),
+            group: None,
+            tombstones: tombstones.iter().take(MOST_CHIPS).map(chip).collect(),
+            tombstone_count: tombstones.len(),
             stored,
-            outcomes: outcomes(lab, id),
         }
     };
+    let mut replicas: Vec<_> = snapshot.nodes.iter().map(note).collect();
+    let (members, groups): (Vec<_>, _) = holdings(snapshot, &replicas).into_iter().unzip();
+    for note in &mut replicas {
+        note.group = members.iter().position(|it| it.contains(&note.node));
+    }
     StageNotes {
-        replicas: snapshot.nodes.iter().map(note).collect(),
+        replicas,
         groups,
         agreement: agreement.describe(lab),
         is_converged: agreement.is_converged(),
@@ -51,60 +56,6 @@ pub(super) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
     }
 }
 
-/// A replica's tombstones of absent elements, and then the removals that it has seen of present ones.
-fn removals<'a>(lab: &'a Lab, view: &'a ReplicaView) -> Vec<(&'a String, Dot)> {
-    let tracker = Cluster(lab.world()).watcher::<Tracker>();
-    let recent = tracker.into_iter().flat_map(Tracker::removals);
-    let survived = recent.filter(|(name, dot)| {
-        view.context.contains(*dot) && view.elements.iter().any(|it| it.name == **name)
-    });
-    let absent = view.tombstones.iter().map(|it| (&it.name, it.dot));
-    absent.chain(survived).collect()
-}
-
-fn outcomes(lab: &Lab, node: NodeId) -> Vec<(String, String)> {
-    let activity = lab.world().set_activity();
-    match activity.and_then(|it| it.by_node.get(&node)) {
-        Some(Latest::Merge(merge)) => merges::outcomes(merge),
-        Some(Latest::Edit(edit)) if edit.is_removal => {
-            let reason = format!("That cancels only the adds that {node} has seen.");
-            vec![(format!("Removed {}.", edit.element), reason)]
-        }
-        Some(Latest::Edit(edit)) => {
-            let reason = format!("{node} does not wait for the others.");
-            vec![(format!("Added {}.", edit.element), reason)]
-        }
-        _ => Vec::new(),
-    }
-}
-
-/// The nodes that cannot reach the best connected one.
 pub(super) fn offline(lab: &Lab, snapshot: &Snapshot) -> Vec<NodeId> {
-    let mut cuts: BTreeMap<NodeId, Vec<NodeId>> = snapshot
-        .nodes
-        .iter()
-        .map(|it| (it.id, Vec::new()))
-        .collect();
-    for link in snapshot.links.iter().filter(|link| link.state.is_cut()) {
-        if cuts.contains_key(&link.a) && cuts.contains_key(&link.b) {
-            cuts.entry(link.a).or_default().push(link.b);
-            cuts.entry(link.b).or_default().push(link.a);
-        }
-    }
-    // If all nodes are alone, only the latest partition says which of them stayed online.
-    let mut past = lab
-        .scenario()
-        .actions
-        .iter()
-        .rev()
-        .filter(|it| it.at <= lab.now());
-    let stayed = past.find_map(|it| match &it.action {
-        Action::Partition { groups } => groups.first(),
-        _ => None,
-    });
-    let has_left = |node: &NodeId| stayed.is_some_and(|group| !group.contains(node));
-    let hub = cuts
-        .into_iter()
-        .min_by_key(|(node, cut)| (cut.len(), has_left(node)));
-    hub.map(|(_, cut)| cut).unwrap_or_default()
+    offline::among(Cluster(lab.world()), snapshot.nodes.iter().map(|it| it.id))
 }

@@ -13,6 +13,8 @@ const TRIP: Micros = Micros::from_millis(1_100);
 const AFTER_AN_ACTION: Micros = Micros::from_millis(100);
 /// A visitor who asks for this much simulated time per second wants to skip ahead.
 const HURRY: Micros = Micros::from_secs(10);
+/// With more actions than this within a second of now, nobody can follow a single message.
+const BURST: usize = 10;
 
 /// Whether this run may slow down at present.
 pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
@@ -21,7 +23,12 @@ pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
         let past = scenario.actions.iter().rfind(|it| it.at <= lab.now());
         past.is_some_and(|it| lab.now().since(it.at) < AFTER_AN_ACTION)
     };
+    let nearby = scenario
+        .actions
+        .iter()
+        .filter(|it| it.at.0.abs_diff(lab.now().0) < Micros::from_secs(1).0);
     speed.simulated(Micros::from_secs(1)) < HURRY
+        && nearby.count() <= BURST
         && match subject {
             Subject::Merges | Subject::Tombstones => {
                 scenario.workload.set_operations_per_second_milli == 0 || has_acted()

@@ -155,12 +155,6 @@ fn a_conflict_made_with_the_switches_names_its_winner_on_each_card() {
             .headline()
             .ends_with("“jam” stays: n1's add wins over n2's concurrent removal.")
     );
-    for note in visit.engine.picture().stage.replicas {
-        assert!(
-            ["jam survives.", "jam stays."].contains(&&*note.outcomes[0].0),
-            "{note:?}"
-        );
-    }
 }
 
 #[test]
@@ -324,11 +318,17 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
             }
             let after = visit.skip(1_000);
             let headline = &after.snapshot.status;
-            let has_decided = after.decisions.last() != before.decisions.last();
+            let order = |it: &Picture| {
+                it.decisions
+                    .iter()
+                    .rfind(|it| it.current != it.target)
+                    .copied()
+            };
+            let has_decided = order(&after) != order(&before);
             if let Some((_, left)) = before
                 .snapshot
                 .status
-                .split_once("delays the next change by ")
+                .split_once("after the cooldown is in ")
             {
                 // The autoscaler sees the nodes' reports, which lag behind a change of load.
                 let is_steady = second % 70 > 10;
@@ -494,4 +494,18 @@ fn a_gesture_during_the_opening_seek_is_done_when_it_ends() {
     visit.ask(Request::Open(RunSource::Subject(Subject::Tombstones)));
     visit.gesture(online(2, false));
     assert_eq!(visit.offline(), [2]);
+}
+
+#[test]
+fn the_headline_does_not_give_an_old_sample_as_the_result_of_a_new_load() {
+    let mut visit = Visit::of(Subject::Scaling);
+    visit.ask(Request::Gesture(Gesture::SetLoad(350)));
+    assert!(
+        visit
+            .skip(100)
+            .snapshot
+            .status
+            .contains("CPU was at 60% a moment ago")
+    );
+    assert!(visit.skip(1_000).snapshot.status.contains("CPU is at 70%"));
 }

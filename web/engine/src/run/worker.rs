@@ -1,17 +1,15 @@
 //! The engine as a worker of the browser: messages in, messages out.
 
 use js_sys::{Array, Uint8Array};
-use quorate_sim::wire::{self, Wire, from_bytes};
+use quorate_sim::wire::{self, from_bytes};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, File, MessageEvent};
 
 use super::Engine;
 use super::file::GivenFile;
-use crate::builder::sweep;
 use crate::failure;
 use crate::notice::Notice;
-use crate::protocol::builder::SWEEP_WORKER;
 use crate::protocol::{Message, Reply};
 
 /// What the page waits for before it asks for anything.
@@ -27,9 +25,6 @@ pub fn start() {
         // Nothing is left to do if even this fails: the console has the message.
         let _ = scope().post_message(&words);
     });
-    if scope().name() == SWEEP_WORKER {
-        return serve_seeds();
-    }
     let mut engine = Engine::default();
     let answer = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let data = event.data();
@@ -42,20 +37,6 @@ pub fn start() {
         };
         send(&Message::Reply(Box::new(reply)));
     });
-    listen(answer);
-}
-
-/// Runs one seed for each message.
-fn serve_seeds() {
-    listen(Closure::new(|event: MessageEvent| {
-        let job = from_bytes(&Uint8Array::new(&event.data()).to_vec());
-        let (plan, seed) = job.expect("the page and its engine have the same version");
-        send(&sweep::run(&plan, seed));
-    }));
-}
-
-/// Handles all messages from now on, and tells the page that the worker is ready.
-fn listen(answer: Closure<dyn FnMut(MessageEvent)>) {
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));
     answer.forget();
     // It fails only where there is no page to hear it.
@@ -71,7 +52,7 @@ fn now_ms() -> f64 {
 }
 
 /// Sends a message, whose bytes the page owns then.
-fn send(message: &impl Wire) {
+fn send(message: &Message) {
     let bytes = Uint8Array::from(wire::to_bytes(message).as_slice());
     let owned = Array::of1(&bytes.buffer());
     // It fails only where there is no page to hear it.

@@ -11,8 +11,9 @@ use crate::protocol::{Action, Control, DEVICES, Device, Edit, Row, Screen};
 pub(super) fn view(state: State, device: Device) -> AnyView {
     let screen = Memo::new(move |_| state.view.read().screens[device].clone());
     let name = DEVICES[device];
+    let is_loading = move || *screen.read() == Screen::default();
     let class = text(move || {
-        let offline = label_if(!screen.read().is_online, " offline");
+        let offline = label_if(!screen.read().is_online && !is_loading(), " offline");
         format!(
             "device {} {}{offline}",
             name.to_ascii_lowercase(),
@@ -20,7 +21,9 @@ pub(super) fn view(state: State, device: Device) -> AnyView {
         )
     });
     let status = text(move || {
-        if screen.read().is_online {
+        if is_loading() {
+            "Loading…"
+        } else if screen.read().is_online {
             "Online"
         } else {
             "Offline"

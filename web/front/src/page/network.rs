@@ -42,7 +42,7 @@ pub(super) fn view(state: State) -> AnyView {
             <div role="status">{(0..MOST_CONFLICTS).map(paragraph).collect::<Vec<_>>()}</div>
             <p class="next">
                 <span>{text(move || state.view.read().status.clone())}</span>
-                {button("btn primary", next, Box::new(toggle))}
+                {button("btn", next, Box::new(toggle))}
                 {button("btn", text(|| "Start over".into()), Box::new(start_over))}
             </p>
         </div>

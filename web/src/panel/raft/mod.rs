@@ -49,7 +49,14 @@ pub(super) fn LogCard() -> impl IntoView {
     });
     let caption = move || match selected.get() {
         Some(index) => format!("entry {index} selected"),
-        None => String::from("digit: term · letter: your write · solid: committed"),
+        None => String::from("letter: your write · solid: committed"),
+    };
+    let origin = move || {
+        if note.read().has_clients {
+            "from a simulated client, or the cluster itself"
+        } else {
+            "the cluster's own entry (leaders, members, scaling checks)"
+        }
     };
     let squares = move || turns::soon(move || view! { <LogGrid grid selected columns /> });
     view! {
@@ -75,6 +82,7 @@ pub(super) fn LogCard() -> impl IntoView {
             <Show when=move || in_words.get() fallback=squares>
                 <LogTable grid />
             </Show>
+            <p class="sub">"Dot: "{origin}". Digit: its term."</p>
             <p class="meaning" hidden=move || state.is_guided()>{move || note.get().text}</p>
             <EntryDetail selected />
         </section>
@@ -103,7 +111,7 @@ fn Legend() -> impl IntoView {
             {entry("e dur", "on disk")}
             {entry("e vol", "in memory")}
             {entry("e dur fork", "conflicting")}
-            {entry("e com noop", "no-op")}
+            {entry("e com own", "not your write")}
             {entry("bar", "commit index")}
             {entry("caret", "match")}
         </div>

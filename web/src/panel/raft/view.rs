@@ -127,7 +127,7 @@ impl Square {
         Self { cell, ..*self }
     }
 
-    /// The class list of the entry's mark: `e t5 com noop`.
+    /// The class list of the entry's mark: `e t5 com own`.
     pub(super) fn class(&self) -> String {
         let Some(cell) = self.cell else {
             return String::new();
@@ -139,7 +139,7 @@ impl Square {
         };
         let mut class = format!("e {} {safety}", term_class(cell.term));
         for (applies, name) in [
-            (cell.kind == EntryKind::NoOp, " noop"),
+            (self.letter.is_none(), " own"),
             (cell.conflicting, " fork"),
             (self.commit, " cidx"),
         ] {

@@ -1,56 +1,35 @@
-//! One decision of the autoscaler: its reason, its outcome, and the steps that led to it.
+//! The details of the decision on the stage: its outcome, what would change it, and its steps.
 
 use leptos::prelude::*;
 use quorate::Micros;
 
-use super::overview::Overview;
 use crate::first_pause::DECISIONS;
-use crate::format;
 use crate::icon::{Icon, IconName};
 use crate::protocol::scaling::{Status, StepWords};
-use crate::protocol::stage::policy_name;
 use crate::protocol::{DecisionMark, DecisionWords, Request};
 use crate::state::LabState;
 
-/// The last decision that resized the fleet, or the one that the user has stepped to.
+/// What the stage's card leaves out, and the controls that step through the decisions.
 #[component]
 pub fn DecisionCard() -> impl IntoView {
     let state = expect_context::<LabState>();
     let words = Memo::new(move |_| state.notes.read().decision.clone());
-    let moment = move |at| format::tick(at, Micros::from_secs(1), state.run.read().end);
-    let title = move || match words.read().as_ref().map(|words| words.mark) {
-        Some(mark) if mark.current == mark.target => format!("Evaluation at {}", moment(mark.at)),
-        Some(mark) => format!("Decision at {}", moment(mark.at)),
-        None => String::from("No decision yet"),
-    };
     let body = move || {
         match &*words.read() {
         Some(words) => summary(words).into_any(),
         None => view! {
             <p class="sub">
-                "The leader evaluates the load at regular intervals. Its decisions appear here, with their reasons."
+                "The leader checks the nodes at regular intervals. Its first check is still to come."
             </p>
         }
         .into_any(),
     }
     };
-    let later = Memo::new(move |_| words.read().as_ref()?.later_evaluation);
-    let show_later = move |_| state.ask(&Request::SetDecision(later.get_untracked()));
     view! {
-        <section class="sect decision" aria-label="Decision">
-            <header>
-                <h2>{title}</h2>
-                <span class="sub">{move || policy_name(state.notes.read().stage.fleet.policy)}</span>
-            </header>
-            <div class="advanced"><Overview /></div>
+        <section class="sect decision-details" aria-label="About this decision">
+            <header><h2>"About this decision"</h2></header>
             {body}
-            <p class="sub later">
-                {move || later.get().map(|at| format!("Latest evaluation, at {}: no change. ", moment(at)))}
-                <button type="button" hidden=move || later.get().is_none() on:click=show_later>
-                    "Show why"
-                </button>
-            </p>
-            <div class="controls advanced">
+            <div class="controls">
                 <label class="field">
                     <input
                         type="checkbox"
@@ -78,11 +57,10 @@ fn summary(words: &DecisionWords) -> impl IntoView + use<> {
         Status::NotCarriedOut => ("badge warn", IconName::Warn, "Not carried out"),
     };
     view! {
-        <p class="reason">{words.reason.clone()}</p>
         <p class="outcome">
             <span class=class><Icon name=icon />{status}</span>
             " "
-            <span class:advanced={words.status != Status::NotCarriedOut}>{words.outcome.clone()}</span>
+            {words.outcome.clone()}
         </p>
         <div class="callout accent">
             <Icon name=IconName::Help />

@@ -1,51 +1,31 @@
 //! The subject Scaling: the autoscaler's decision, the load that led to it, and the limits of the fleet.
 
-mod chart;
 mod decision;
 mod fleet;
-mod overview;
-mod series;
 
 use leptos::prelude::*;
 
 use crate::files;
-use crate::icon::{Icon, IconName};
 use crate::protocol::{LoadKind, RunSource, TracePlay};
 use crate::state::LabState;
 
 use decision::Chain;
 pub(super) use decision::DecisionCard;
 use fleet::FleetForm;
-use series::{Series, SeriesTable};
 
 /// The Scaling panel.
 #[component]
 pub(super) fn ScalingPanel() -> impl IntoView {
     let state = expect_context::<LabState>();
     let source = state.view(|snapshot| snapshot.scaling.source.clone());
-    let in_words = RwSignal::new(false);
     view! {
         <section class="sect">
             <header>
                 <h2>"Load"</h2>
                 <span class="sub source">{source}</span>
-                <span class="end">
-                    <LoadButtons />
-                    <button
-                        class="btn small"
-                        type="button"
-                        aria-pressed=move || in_words.get().to_string()
-                        on:click=move |_| in_words.update(|words| *words = !*words)
-                    >
-                        <Icon name=IconName::Table />
-                        "Table"
-                    </button>
-                </span>
+                <span class="end"><LoadButtons /></span>
             </header>
             <TraceForm />
-            <Show when=move || in_words.get() fallback=|| view! { <Series /> }>
-                <SeriesTable />
-            </Show>
         </section>
         <Chain />
         <FleetForm />

@@ -1,16 +1,13 @@
-//! The card of the open chapter: the steps so far, the narration, and the next action.
+//! The card of the open chapter: its steps, the narration, and buttons that stay in place.
 
-use leptos::html::Section;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
 
-use super::{Completed, catalogue};
+use super::{Completed, catalogue, parts};
 use crate::play_button::PlayButton;
 use crate::protocol::stories::{Phase, StoryView};
-use crate::protocol::{Request, RunSource};
+use crate::protocol::{Direction, Request};
 use crate::state::LabState;
-use crate::subject::Subject;
+use crate::tab::Tab;
 use crate::url::{self, Entry};
 
 /// A chapter, and the reader's answer to its question.
@@ -22,12 +19,10 @@ struct Reading {
 
 impl Reading {
     fn is_asking(&self) -> bool {
-        self.story.phase == Phase::Waiting
-            && self.story.done == self.story.asked_after
-            && self.guess.is_none()
+        self.story.phase == Phase::Waiting && self.story.done == self.story.asked_after
     }
 
-    /// Confirms the guess, and judges it once the run has shown the answer.
+    /// Judges the guess once the run has shown the answer.
     fn verdict(&self) -> Option<String> {
         let StoryView {
             done,
@@ -36,9 +31,7 @@ impl Reading {
             ..
         } = &self.story;
         let guess = self.guess?;
-        if *done == self.story.asked_after {
-            Some(format!("You predicted “{}”. Now find out.", answers[guess]))
-        } else if *done != self.story.answered_after {
+        if *done != self.story.answered_after {
             None
         } else if guess == *right {
             Some(format!("You were right: “{}”.", answers[guess]))
@@ -68,78 +61,80 @@ pub fn Story() -> impl IntoView {
     let listing = Memo::new(move |_| reading.read().story.listing);
     let text = Memo::new(move |_| reading.read().story.text);
     let is_asking = Memo::new(move |_| reading.read().is_asking());
-    let card = NodeRef::<Section>::new();
     Effect::new(move |_| {
         if phase.get() == Phase::Ended {
             completed.insert(listing.get().slug);
         }
     });
-    let is_in_use = StoredValue::new(false);
-    Effect::new(move |_| {
-        reading.track();
-        if is_in_use.get_value() {
-            request_animation_frame(move || _ = restore_focus(card));
-        }
-    });
+    parts::keep_in_view(state);
+    let is_finished = Memo::new(move |_| ends_course(state, &reading.read().story));
     view! {
         <section
             class="story"
             class:aside=move || phase.get() == Phase::Aside
             class:absent=move || state.story.read().is_none()
             aria-label="Story"
-            node_ref=card
-            on:keydown=move |_| is_in_use.set_value(true)
         >
-            <style>{move || highlights(&reading.read().story)}</style>
-            <header>{move || catalogue::menu(listing.get())}</header>
-            <ol>{move || steps(state, &reading.read())}</ol>
+            <style>{move || parts::highlights(&reading.read().story)}</style>
+            <header>{catalogue::menu(listing)}</header>
+            <div class="progress">
+                <ol>{move || steps(state, &reading.read().story)}</ol>
+                <span class="play" hidden=move || phase.get() == Phase::Ended><PlayButton /></span>
+            </div>
             <div class="narration" aria-live="polite">
                 {move || reading.read().verdict().map(|verdict| view! { <p class="verdict">{verdict}</p> })}
                 {move || narration(text.get())}
+                <p hidden=move || phase.get() != Phase::Ended || is_finished.get()>
+                    <a href=move || state.subject.get().guide()>"Read the guide"</a>
+                </p>
+                {move || is_finished.get().then(farewell)}
             </div>
-            {move || if is_asking.get() { answers(state, &reading.read().story) } else { actions(state, reading) }}
+            {move || is_asking.get().then(|| answers(state, &reading.read().story))}
+            {actions(state, reading)}
         </section>
     }
 }
 
-/// A style sheet that outlines the parts that a pause talks about.
-fn highlights(story: &StoryView) -> String {
-    let is_paused = matches!(story.phase, Phase::Waiting | Phase::Ended);
-    let rule = |part| ["[data-part~='", part, "']{outline:var(--highlight)}"].concat();
-    let parts = story.focus.split(' ').filter(|_| is_paused);
-    parts.map(rule).collect()
+fn ends_course(state: LabState, story: &StoryView) -> bool {
+    story.phase == Phase::Ended
+        && !url::is_embedded()
+        && state.chapter_beside(story, Direction::Forward).is_none()
 }
 
-/// Moves the focus to the next action, if the button that had it is gone.
-fn restore_focus(card: NodeRef<Section>) -> Option<()> {
-    document()
-        .active_element()
-        .filter(|it| it.tag_name() == "BODY")?;
-    let button = card
-        .get_untracked()?
-        .query_selector(".actions button")
-        .ok()??;
-    button.unchecked_into::<HtmlElement>().focus().ok()
+fn farewell() -> impl IntoView {
+    view! {
+        <p>
+            <b>"That was the last chapter. "</b>"See what breaks without these rules, or follow the tutorial to "
+            <a href="manual/tutorials/shared-list.html">"build a shared list"</a>"."
+        </p>
+    }
 }
 
-fn steps(state: LabState, reading: &Reading) -> AnyView {
-    let slug = reading.story.listing.slug;
-    let current = reading.story.done;
-    let row = |place: usize| {
-        let label = reading.story.steps.get(place).copied().unwrap_or("Result");
-        let guess = reading.guess.filter(|_| place > reading.story.asked_after);
-        let go_back = move |_| {
-            state.open(RunSource::Chapter((slug, place)));
-            state.guess.set(guess);
-        };
-        let name = format!("Go back to step {}: {label}", place + 1);
+/// A button for each pause of the chapter.
+fn steps(state: LabState, story: &StoryView) -> AnyView {
+    let (chapter, current) = (story.listing, story.done);
+    let button = |(done, label): (usize, &&str)| {
+        let name = format!("Step {}: {label}", done + 1);
         view! {
-            <li aria-current=(place == current).then_some("step")>
-                <button type="button" title=name.clone() aria-label=name on:click=go_back><span>{label}</span></button>
+            <li class:past={done < current} aria-current=(done == current).then_some("step")>
+                <button
+                    type="button"
+                    title=name.clone()
+                    aria-label=name
+                    on:click=move |_| state.open_chapter(chapter, done)
+                >
+                    {done + 1}
+                </button>
             </li>
         }
     };
-    (0..=current).map(row).collect_view().into_any()
+    ["Start"]
+        .iter()
+        .chain(&story.steps)
+        .enumerate()
+        .map(button)
+        .collect_view()
+        .into_any()
 }
 
 fn narration(text: &'static str) -> AnyView {
@@ -160,7 +155,8 @@ fn answers(state: LabState, story: &StoryView) -> AnyView {
             state.guess.set(Some(place));
             state.write_url(Entry::Same);
         };
-        view! { <button class="btn" type="button" on:click=choose>{text}</button> }
+        let is_chosen = move || (state.guess.get() == Some(place)).to_string();
+        view! { <button class="btn" type="button" aria-pressed=is_chosen on:click=choose>{text}</button> }
     };
     let buttons = story
         .answers
@@ -170,82 +166,74 @@ fn answers(state: LabState, story: &StoryView) -> AnyView {
         .map(answer)
         .collect_view();
     view! {
-        <div class="actions answers" role="group" aria-label=story.question><b>{story.question}</b>{buttons}</div>
+        <div class="answers" role="group" aria-label=story.question><b>{story.question}</b>{buttons}</div>
     }
         .into_any()
 }
 
-/// The main button is never `disabled`, so that it keeps the focus from step to step.
+/// No button is ever `disabled`, so that each keeps the focus from step to step.
 fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
-    let next = Memo::new(move |_| next_action(state, &reading.read().story));
-    let phase = move || reading.read().story.phase;
-    let press = move |_| match next.get_untracked().1 {
-        Some(RunSource::Subject(subject)) => _ = window().location().set_hash(subject.slug()),
-        Some(source) => state.open(source),
-        None => state.ask(&Request::Continue),
+    let is_aside = move || reading.read().story.phase == Phase::Aside;
+    let is_playing = move || reading.read().story.phase == Phase::Playing && state.running.get();
+    let is_at_start = move || {
+        let story = &reading.read().story;
+        (story.done, story.phase) == (0, Phase::Waiting)
+            && state.chapter_beside(story, Direction::Back).is_none()
+    };
+    let label = move || {
+        let story = &reading.read().story;
+        match story.phase {
+            Phase::Waiting => story.steps[story.done],
+            Phase::Playing if is_playing() => "Running…",
+            Phase::Playing => "Continue",
+            Phase::Aside if story.steps.is_empty() => "Start the story",
+            Phase::Aside => "Back to the story",
+            Phase::Ended if url::is_embedded() => "Start over",
+            Phase::Ended if ends_course(state, story) => "Try the injected bugs",
+            Phase::Ended => "Next chapter",
+        }
     };
     view! {
         <div class="actions">
             <button
                 class="btn"
-                class:primary=move || phase() != Phase::Aside
                 type="button"
-                aria-disabled=move || (phase() == Phase::Playing && state.running.get()).to_string()
-                on:click=press
+                title="Previous step (←)"
+                hidden=is_aside
+                aria-disabled=move || is_at_start().to_string()
+                on:click=move |_| state.turn_page(Direction::Back)
             >
-                {move || next.get().0}
+                "Back"
             </button>
-            <a
-                href=move || state.subject.get().guide()
-                hidden=move || matches!(phase(), Phase::Waiting | Phase::Playing)
-            >
-                "Read the guide"
-            </a>
             <button
-                class="text-button"
+                class="btn next"
+                class:primary=move || !is_aside() && reading.with(|it| !it.is_asking() || it.guess.is_some())
                 type="button"
-                hidden=move || phase() == Phase::Aside
-                on:click=move |_| state.ask(&Request::Explore)
+                aria-disabled=move || is_playing().to_string()
+                on:click=move |_| untrack(|| go_on(state, &reading.get().story))
             >
+                {label}
+            </button>
+            <a href=move || state.subject.get().guide() hidden=move || !is_aside()>"Read the guide"</a>
+            <button class="text-button" type="button" hidden=is_aside on:click=move |_| state.ask(&Request::Explore)>
                 "Explore freely"
             </button>
-            <span class="play" hidden=move || phase() == Phase::Ended><PlayButton /></span>
         </div>
     }
     .into_any()
 }
 
-/// The label of the main button, and the run that it opens unless it plays a step.
-fn next_action(state: LabState, story: &StoryView) -> (String, Option<RunSource>) {
-    let subject = state.subject.get();
-    let run = state.run.read();
-    let mut chapters = run.chapters.iter().filter(|it| it.subject == subject);
-    let open = |slug, done| Some(RunSource::Chapter((slug, done)));
-    let first = chapters.clone().next().map_or("", |it| it.slug);
+/// What the main button does.
+fn go_on(state: LabState, story: &StoryView) {
     match story.phase {
-        Phase::Waiting => (story.steps[story.done].into(), None),
-        Phase::Playing if state.running.get() => ("Running…".into(), None),
-        Phase::Playing => ("Continue".into(), None),
-        Phase::Aside if story.steps.is_empty() => ("Start the story".into(), open(first, 0)),
-        Phase::Aside => (
-            "Back to the story".into(),
-            open(story.listing.slug, story.done),
-        ),
-        Phase::Ended if url::is_embedded() => ("Start over".into(), open(story.listing.slug, 0)),
-        Phase::Ended => {
-            // The first chapters lead through the subjects, and the others through their own.
-            let stays = story.listing.slug != first || subject == Subject::Scaling;
-            let later = chapters
-                .find(|it| **it == story.listing)
-                .and_then(|_| chapters.next());
-            if let Some(next) = later.filter(|_| stays) {
-                return (format!("Next: {}", next.title), open(next.slug, 0));
-            }
-            let next = Subject::ALL[(subject as usize + 1) % Subject::ALL.len()];
-            (
-                format!("Next: {}", next.title()),
-                Some(RunSource::Subject(next)),
-            )
+        Phase::Waiting | Phase::Playing => state.ask(&Request::Continue),
+        Phase::Aside if story.steps.is_empty() => state.start_over(),
+        Phase::Aside => state.open_chapter(story.listing, story.done),
+        Phase::Ended if url::is_embedded() => state.start_over(),
+        Phase::Ended if ends_course(state, story) => {
+            state.ask(&Request::Explore);
+            state.choose_tab(Tab::Bugs);
         }
+        Phase::Ended => state.turn_page(Direction::Forward),
     }
 }

@@ -5,13 +5,13 @@
 
 mod card;
 mod catalogue;
+mod parts;
 
 use leptos::prelude::*;
 
 use crate::preferences;
 
 pub use card::Story;
-pub(super) use catalogue::ChaptersPanel;
 
 const STORAGE_KEY: &str = "quorate.lessons";
 

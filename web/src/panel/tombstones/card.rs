@@ -1,12 +1,16 @@
 //! The card of the tombstone that the headline is about: its stage, and what each node knows of it.
 
 use leptos::prelude::*;
+use quorate_sim::Snapshot;
 
-use super::lives::Row;
 use crate::format;
 use crate::icon::{Icon, IconName};
-use crate::protocol::tombstones::{Featured, NodeRow};
+use crate::protocol::tombstones::{Featured, Life, NodeRow, Pruned, Reason};
 use crate::state::LabState;
+use crate::tombstone::{Stage, Status};
+
+/// The stages of a tombstone's life.
+const STEPS: [&str; 4] = ["created", "spreading", "confirmed", "pruned"];
 
 const EMPTY: &str = "A removal leaves a record, called a tombstone. It tells the other replicas of the removal, \
                      and is pruned once they all have it.";
@@ -57,4 +61,53 @@ fn node(row: NodeRow) -> AnyView {
         </li>
     }
     .into_any()
+}
+
+/// One tombstone in words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Row {
+    element: String,
+    origin: String,
+    /// The class of each of the [`STEPS`].
+    steps: [&'static str; 4],
+    text: String,
+}
+
+impl Row {
+    fn new(life: &Life, snapshot: &Snapshot) -> Self {
+        let status = Status::of(snapshot, std::slice::from_ref(life), life.dot);
+        let steps = match (life.pruned.map(|pruned| pruned.reason), status.stage) {
+            (Some(Reason::Stable), _) => ["done", "done", "done", "now ok"],
+            (Some(_), _) => ["done", "done", "skipped", "now ok"],
+            (None, Stage::Created) => ["now", "", "", ""],
+            (None, Stage::Spreading) => ["done", "now", "", ""],
+            (None, Stage::Safe) => ["done", "done", "now ok", ""],
+        };
+        let freed = life.pruned.map(freed).unwrap_or_default();
+        let age = format::age(snapshot.now.since(life.created));
+        Self {
+            element: life.element.clone(),
+            origin: format!("removed by {}, {age} ago", life.dot.replica.node),
+            steps,
+            text: format!("{status}{freed}"),
+        }
+    }
+
+    /// The four stages, with the current one highlighted.
+    fn stages(&self) -> AnyView {
+        let step = |(name, class)| view! { <span class=class>{name}</span> };
+        let steps = STEPS.into_iter().zip(self.steps).map(step).collect_view();
+        view! { <span class="steps" aria-hidden="true">{steps}</span> }.into_any()
+    }
+}
+
+/// What pruning has freed, as the end of a status.
+fn freed(pruned: Pruned) -> String {
+    let bytes = format::thousands(pruned.bytes as u64);
+    let nodes = format::count(pruned.nodes, "node", "nodes");
+    if pruned.tombstones > pruned.nodes {
+        format!("; its batch freed {bytes} bytes on {nodes}")
+    } else {
+        format!("; {bytes} bytes freed on {nodes}")
+    }
 }

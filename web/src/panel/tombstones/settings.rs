@@ -4,7 +4,7 @@ use leptos::html::Input;
 use leptos::prelude::*;
 use quorate::Micros;
 
-use super::of_report;
+use crate::costs::of_report;
 use crate::protocol::RunSource;
 use crate::protocol::tombstones::{Experiment, Settings};
 use crate::state::LabState;
@@ -42,7 +42,7 @@ const FIELDS: [Field; 3] = [
 #[component]
 pub(super) fn SettingsForm() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let settings = of_report(state, |report, _| report.settings);
+    let settings = of_report(state, |report| report.settings);
     let inputs = [(); 3].map(|()| NodeRef::<Input>::new());
     let apply = move |event: web_sys::SubmitEvent| {
         event.prevent_default();

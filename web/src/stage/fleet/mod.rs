@@ -1,6 +1,7 @@
-//! The stage of Scaling: the load and its controls, the policies, and the chart and nodes of the selected one.
+//! The stage of Scaling: the load's controls, the policies, and the nodes, decision and chart of the selected one.
 
 mod chart;
+mod decision;
 mod nodes;
 mod policies;
 
@@ -16,12 +17,13 @@ pub(super) fn Fleet() -> impl IntoView {
     let state = expect_context::<LabState>();
     view! {
         <div class="stage-html fleet-stage">
-            <section class="load" aria-label="Load and capacity over time">
+            <section class="load" aria-label="Load and nodes">
                 <header>{slider(state)}</header>
                 {policies::policies(state)}
-                {chart::chart(state)}
+                {nodes::nodes(state)}
             </section>
-            {nodes::nodes(state)}
+            {decision::card(state)}
+            {chart::chart(state)}
         </div>
     }
 }

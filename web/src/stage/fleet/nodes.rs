@@ -7,12 +7,11 @@ use quorate_sim::{NodeView, ProcessState, Snapshot};
 use crate::arrows::move_focus;
 use crate::format::{self, percent};
 use crate::protocol::Run;
-use crate::protocol::stage::policy_name;
 use crate::stage::facts::{self, node_button};
 use crate::state::LabState;
 
-/// The most nodes in one row.
-const MOST_COLUMNS: usize = 25;
+/// The most dots in a queue.
+const MOST_DOTS: u64 = 20;
 /// With more nodes than this, a tile has less text.
 const FEW: usize = 10;
 /// With more than this, it has only its name.
@@ -26,9 +25,8 @@ struct Tile {
     fill: u64,
     value: String,
     caption: &'static str,
-    queue: u64,
-    /// The height of its queue in percent. It is full at three seconds of work.
-    backlog: u64,
+    /// A dot stands for two seconds of work in its queue.
+    dots: u64,
     leads: bool,
 }
 
@@ -45,9 +43,10 @@ impl Tile {
             fill: u64::from(node.cpu_permille) / 10,
             value: percent(node.cpu_permille),
             caption: if status == "ready" { "CPU" } else { status },
-            queue: node.queue,
-            backlog: (node.queue.saturating_mul(100) / (3 * u64::from(run.fleet.capacity.max(1))))
-                .min(100),
+            dots: node
+                .queue
+                .div_ceil(2 * u64::from(run.fleet.capacity.max(1)))
+                .min(MOST_DOTS),
             leads: snapshot.leader == Some(node.id),
         };
         match node.process {
@@ -77,17 +76,33 @@ impl Tile {
 
 pub(super) fn nodes(state: LabState) -> AnyView {
     let nodes = state.view(|snapshot| snapshot.nodes.iter().map(|it| it.id).collect::<Vec<_>>());
-    let columns = Memo::new(move |_| {
-        let count = nodes.read().len().max(1);
-        count.div_ceil(count.div_ceil(MOST_COLUMNS))
-    });
     let limit = state.view(|snapshot| {
         snapshot
             .scaling
             .cpu_thresholds
             .map_or(-10, |(up, _)| i64::from(up / 10))
     });
-    let policy = Memo::new(move |_| policy_name(state.notes.read().stage.fleet.policy));
+    // The feed ends above the last node that takes requests.
+    let fed = state.view(|snapshot| snapshot.nodes.iter().rposition(is_fed).unwrap_or(0));
+    // The requests on it are closer together under a higher load.
+    let spacing = state.view(move |snapshot| {
+        let fleet = state.run.read().fleet;
+        let most = u64::from(fleet.capacity) * u64::from(fleet.most) * 1_000;
+        (10 * most)
+            .checked_div(snapshot.scaling.rate_milli)
+            .map(|pixels| pixels.clamp(10, 60))
+    });
+    let style = move || {
+        let (count, spacing) = (nodes.read().len().max(1), spacing.get().unwrap_or(0));
+        format!(
+            "--columns:{count};--fed:{};--limit:{}%;--spacing:{spacing}",
+            fed.get(),
+            limit.get()
+        )
+    };
+    let rate = state.view(|snapshot| format::exact_rate(snapshot.scaling.rate_milli));
+    let waiting =
+        state.view(|snapshot| format::thousands(snapshot.nodes.iter().map(|it| it.queue).sum()));
     let each = state.of_run(|run| format::thousands(run.fleet.capacity.into()));
     view! {
         <div
@@ -95,18 +110,27 @@ pub(super) fn nodes(state: LabState) -> AnyView {
             data-part="nodes"
             class:many=move || nodes.read().len().gt(&FEW)
             class:rows=move || nodes.read().len().gt(&MANY)
-            style=move || format!("--columns:{};--limit:{}%", columns.get(), limit.get())
+            class:flowing=state.running
+            class:idle=move || spacing.get().is_none()
+            style=style
         >
             <header>
-                <h2>{policy}"’s fleet"</h2>
-                <span class="sub">"Red bar: queue. Box: CPU."<span>" A node serves up to "{each}" requests/s"</span></span>
+                <p><b>{rate}</b>" requests a second"</p>
+                <p data-part="waiting">"Waiting: "{waiting}</p>
+                <p>"Each node serves "{each}" a second"</p>
             </header>
             <div class="tiles" role="group" aria-label="Nodes" on:keydown=move |event| move_focus(&event)>
+                <i class="feed"></i>
                 <For each=move || nodes.get() key=|node| *node children=move |node| tile(state, node, nodes) />
             </div>
         </div>
     }
     .into_any()
+}
+
+/// Whether the load balancer sends requests to a node. It does not notice a pause.
+const fn is_fed(node: &NodeView) -> bool {
+    matches!(node.process, ProcessState::Running | ProcessState::Paused)
 }
 
 fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
@@ -116,15 +140,21 @@ fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
             Tile::new(snapshot, view, &state.run.read())
         })
     });
+    // The figures are drawn from attributes. The button's name has them in words, and starts with its only text.
     let content = move || {
         let tile = tile.get();
-        let queue = (tile.queue > 0).then(|| format::thousands(tile.queue));
+        let style = format!(
+            "--fill:{}%;--rows:{};--rest:{}",
+            tile.fill,
+            tile.dots / 4,
+            tile.dots % 4
+        );
         view! {
-            <span class=tile.class style=format!("--fill:{}%;--backlog:{}%", tile.fill, tile.backlog)>
-                <span class="queue" class:empty={tile.queue == 0}>{queue}<small>" queued"</small></span>
-                <span class="body" data-part=node.to_string()><b>{tile.value}</b><small>{tile.caption}</small></span>
-                <span class="name" class:leads=tile.leads>
-                    {node.to_string()}<small>{tile.leads.then_some(" leader")}</small>
+            <span class=tile.class style=style>
+                <i class="drop"></i>
+                <i class="queue"></i>
+                <span class="body" data-part=node.to_string() data-value=tile.value data-caption=tile.caption>
+                    <b class:leads=tile.leads>{node.to_string()}</b>
                 </span>
             </span>
         }

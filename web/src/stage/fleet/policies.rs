@@ -23,6 +23,9 @@ pub(super) fn policies(state: LabState) -> AnyView {
         <div class="policies" role="group" aria-label="Policies under the same load" data-part="policies">
             {move || kinds.get().into_iter().map(|(kind, about)| tab(state, kind, about)).collect_view()}
         </div>
+        <p class="sub caveat" hidden=move || state.notes.read().stage.fleet.counts_requests>
+            "This scenario has an older version, in which Knative sees only CPU. A real Knative counts requests."
+        </p>
     }
     .into_any()
 }

@@ -1,4 +1,4 @@
-//! The card of one replica: its elements, a field to add one, its tombstones, and what its latest merge did.
+//! The card of one replica: its elements, a field to add one, and its tombstones.
 
 use leptos::ev::{MouseEvent, SubmitEvent};
 use leptos::html::Input;
@@ -72,7 +72,6 @@ pub(super) fn card(node: NodeId, has_roster: Memo<bool>) -> AnyView {
             <p class="sub" hidden=move || !is_down()>"This is what its disk holds."</p>
             {field(state, node, input)}
             {metadata(state, node, details)}
-            <p class="outcomes advanced" hidden=move || state.is_guided()>{move || details.get().map(outcomes)}</p>
         </section>
     }
     .into_any()
@@ -163,16 +162,7 @@ fn elements(
 
 fn dot(dot: Dot) -> AnyView {
     let title = format!("Added by edit number {} of {}", dot.counter, dot.replica);
-    view! { <code class=colour(dot.replica.node) title=title>{abbreviated(dot)}</code> }.into_any()
-}
-
-/// Keeps the first digits of a session ID. All fifteen would leave no room for the name of the element.
-fn abbreviated(dot: Dot) -> String {
-    if dot.replica.incarnation < 1_000 {
-        return dot.to_string();
-    }
-    let session = dot.replica.incarnation.to_string();
-    format!("{}~{session:.3}·{}", dot.replica.node, dot.counter)
+    view! { <code class=colour(dot.replica.node) title=title>{format::dot(dot)}</code> }.into_any()
 }
 
 /// Adds up the sessions of each node, so that those of one node do not crowd out the other nodes.
@@ -270,19 +260,9 @@ fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -
     .into_any()
 }
 
-fn outcomes(note: ReplicaNote) -> AnyView {
-    let outcome =
-        |(verdict, reason): (String, String)| view! { <span><b>{verdict}</b>" "{reason}</span> };
-    note.outcomes
-        .into_iter()
-        .map(outcome)
-        .collect_view()
-        .into_any()
-}
-
 #[cfg(test)]
 mod tests {
-    use super::{Dot, NodeId, ReplicaId, abbreviated, edits_by_node};
+    use super::{Dot, NodeId, ReplicaId, edits_by_node, format};
 
     #[test]
     fn sessions_take_little_room_on_a_card() {
@@ -291,8 +271,8 @@ mod tests {
             incarnation: 552_026_095_995_319,
             ..first
         };
-        assert_eq!(abbreviated(Dot::new(first, 4)), "n1·4");
-        assert_eq!(abbreviated(Dot::new(session, 4)), "n1~552·4");
+        assert_eq!(format::dot(Dot::new(first, 4)), "n1·4");
+        assert_eq!(format::dot(Dot::new(session, 4)), "n1~552·4");
         let version = [(first, 2), (session, 4), (second, 1)];
         assert_eq!(
             edits_by_node(version.into_iter()),

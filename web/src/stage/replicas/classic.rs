@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 use quorate::NodeId;
-use quorate_sim::BytesView;
 
 use super::card::{MOST_ELEMENTS, more, total};
 use super::{colour, use_note};
@@ -13,13 +12,6 @@ use crate::state::LabState;
 /// The heading above Quorate's cards.
 pub(super) fn heading() -> AnyView {
     let state = expect_context::<LabState>();
-    let has_none = state.view(|snapshot| {
-        snapshot
-            .sets
-            .replicas
-            .iter()
-            .all(|it| it.tombstones.is_empty())
-    });
     view! {
         <header>
             <h2>"Quorate"</h2>
@@ -27,7 +19,7 @@ pub(super) fn heading() -> AnyView {
                 class="btn small"
                 type="button"
                 title="Make both kinds of set drop all tombstones, even those that a node has not seen"
-                disabled=has_none
+                disabled=move || !state.notes.read().stage.has_tombstones()
                 on:click=move |_| state.gesture(Gesture::PruneAll)
             >
                 "Prune anyway"
@@ -53,20 +45,11 @@ pub(super) fn comparison(shown: Memo<Vec<NodeId>>) -> AnyView {
                 "The classic set has grown too large, so it is no longer simulated.".into(),
             );
         }
-        let most = |bytes: fn(&BytesView) -> usize| {
-            snapshot
-                .sets
-                .replicas
-                .iter()
-                .map(|it| bytes(&it.bytes))
-                .max()
-        };
-        let vectors = format::bytes(most(|it| it.context)?);
-        let tombstones = match most(|it| it.journal)? {
-            0 => "It has no tombstones now".into(),
-            bytes => format!("Its tombstones take up to {}", format::bytes(bytes)),
-        };
-        Some(format!("To keep deleted elements out, a Quorate replica pays {vectors} for version vectors. {tombstones}."))
+        let sizes = snapshot.sets.replicas.iter().map(|it| it.bytes.context);
+        let vectors = format::bytes(sizes.max()?);
+        Some(format!(
+            "To keep deleted elements out, a Quorate replica pays {vectors} for version vectors."
+        ))
     });
     view! {
         <section class="classic" aria-label="Classic OR-Set">

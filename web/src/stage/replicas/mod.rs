@@ -1,38 +1,60 @@
-//! The stage of Merges and Tombstones: a card for each replica, and the network between them.
+//! The stage of Merges and Tombstones: a card for each replica, and their history.
 
 mod card;
 mod classic;
-mod wire;
+mod history;
 
 use leptos::prelude::*;
 use quorate::NodeId;
 
 use super::facts::node_button;
 use crate::arrows::move_focus;
+use crate::costs;
 use crate::equation::equation;
+use crate::protocol::Request;
 use crate::protocol::stage::ReplicaNote;
 use crate::protocol::stories::Phase;
 use crate::state::{LabState, Selection};
 use crate::subject::Subject;
-
-/// Up to this many nodes, each has a card.
-const MOST_CARDS: usize = 5;
-/// The number of cards in a larger cluster.
-const CARDS_OF_MANY: usize = 3;
 
 /// The picture.
 #[component]
 pub(super) fn Replicas() -> impl IntoView {
     let state = expect_context::<LabState>();
     let nodes = state.view(|snapshot| snapshot.nodes.iter().map(|it| it.id).collect::<Vec<_>>());
-    let shown = Memo::new(move |before: Option<&Vec<NodeId>>| {
+    let shown = Memo::new(move |_| {
+        let lanes = &state.notes.read().stage.lanes;
+        lanes
+            .nodes
+            .iter()
+            .map(|(node, _)| *node)
+            .collect::<Vec<_>>()
+    });
+    let are_many = Memo::new(move |_| (1..nodes.read().len()).contains(&shown.read().len()));
+    let (pointed, focused) = (RwSignal::new(None), RwSignal::new(None));
+    Effect::new(move |_| {
         let selected = match state.selection.get() {
             Selection::Node(node) => Some(node),
             _ => None,
         };
-        with_cards(&nodes.read(), before.map_or(&[], Vec::as_slice), selected)
+        if are_many.get() {
+            let held = [selected, focused.get(), pointed.get()];
+            state.ask(&Request::HoldCards(held.into_iter().flatten().collect()));
+        }
     });
-    let are_many = Memo::new(move |_| nodes.read().len() > MOST_CARDS);
+    let card = move |node| {
+        view! {
+            <div
+                on:pointerenter=move |_| pointed.set(Some(node))
+                on:pointerleave=move |_| _ = pointed.try_set(None)
+                on:focusin=move |_| focused.set(Some(node))
+                on:focusout=move |_| _ = focused.try_set(None)
+            >
+                {card::card(node, are_many)}
+            </div>
+        }
+    };
+    let has_costs = Memo::new(move |_| state.is_about("cost"));
     let has_classic = Memo::new(move |_| state.subject.get() == Subject::Tombstones);
     let merge = Memo::new(move |_| {
         let story = state.story.get().filter(|it| it.phase == Phase::Waiting)?;
@@ -46,33 +68,15 @@ pub(super) fn Replicas() -> impl IntoView {
             <div class="replica-nodes" role="group" aria-label="Nodes">
                 {move || are_many.get().then(|| roster(nodes, shown))}
                 <div class="per-card replica-cards">
-                    <For each=move || shown.get() key=|node| *node let:node>
-                        {card::card(node, are_many)}
-                    </For>
+                    <For each=move || shown.get() key=|node| *node children=card />
                 </div>
             </div>
-            {wire::wire(shown)}
+            {history::history(state)}
+            {move || has_costs.get().then(|| costs::with_and_without_pruning(state))}
             {move || merge.get().map(|it| equation(it.operands))}
             {move || has_classic.get().then(|| classic::comparison(shown))}
         </div>
     }
-}
-
-/// The nodes that have a card: those that had one `before`, of which the last gives way to the `selected` node.
-fn with_cards(nodes: &[NodeId], before: &[NodeId], selected: Option<NodeId>) -> Vec<NodeId> {
-    if nodes.len() <= MOST_CARDS {
-        return nodes.to_vec();
-    }
-    let mut shown = Vec::new();
-    for node in before.iter().chain(nodes).filter(|it| nodes.contains(it)) {
-        if shown.len() < CARDS_OF_MANY && !shown.contains(node) {
-            shown.push(*node);
-        }
-    }
-    if let Some(node) = selected.filter(|it| nodes.contains(it) && !shown.contains(it)) {
-        shown[CARDS_OF_MANY - 1] = node;
-    }
-    shown
 }
 
 /// A mark for every node of a large cluster, in the colour of what it holds. It gives that node a card.
@@ -101,7 +105,7 @@ fn roster(nodes: Memo<Vec<NodeId>>, shown: Memo<Vec<NodeId>>) -> AnyView {
         </div>
         <p class="swatches">
             {move || groups.get().into_iter().enumerate().map(entry).collect_view()}
-            <span class="sub">"Dashed: offline. Select a node to open its card."</span>
+            <span class="sub">"Dashed: offline. Underlined: has a card. Select a node to keep its card open."</span>
         </p>
     }
     .into_any()
@@ -123,25 +127,4 @@ fn use_note(state: LabState, node: NodeId) -> Memo<Option<ReplicaNote>> {
 fn colour(node: NodeId) -> &'static str {
     const COLOURS: [&str; 5] = ["t5", "t1", "t3", "t4", "t2"];
     COLOURS[(node.0 % 5) as usize]
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn in_a_large_cluster_the_selected_node_takes_the_last_card() {
-        let ids = |ids: &[u64]| ids.iter().copied().map(NodeId).collect::<Vec<_>>();
-        let nodes = ids(&[1, 2, 3, 4, 5, 6, 7]);
-        assert_eq!(with_cards(&nodes[..5], &[], None), nodes[..5]);
-        assert_eq!(
-            with_cards(&nodes, &nodes[..5], Some(NodeId(7))),
-            ids(&[1, 2, 7])
-        );
-        assert_eq!(with_cards(&nodes, &ids(&[1, 2, 7]), None), ids(&[1, 2, 7]));
-        assert_eq!(
-            with_cards(&nodes, &ids(&[1, 9, 7]), Some(NodeId(8))),
-            ids(&[1, 7, 2])
-        );
-    }
 }

@@ -188,8 +188,8 @@ pub(super) fn reason(ballot: &Ballot, vote: &Vote) -> String {
     };
     let decided = decided(ballot, vote.voter, choice);
     let said = match choice.decision {
-        VoteDecision::Granted => "Its yes",
-        other if other.verdict().is_some() => "Its no",
+        VoteDecision::Granted => "Its “yes”",
+        other if other.verdict().is_some() => "Its “no”",
         _ => return decided,
     };
     let fate = match vote.reply.fate {

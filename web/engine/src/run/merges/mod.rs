@@ -87,17 +87,7 @@ fn view(merge: &Merge, lab: &Lab) -> MergeView {
             version: entries.join(" "),
         }
     };
-    let mut result = operand(format!("{node} after"), &merge.result);
-    for outcome in &merge.outcomes {
-        if let Rule::AddWins { removed, .. } = outcome.rule {
-            result.items.push(ItemView {
-                element: outcome.element.clone(),
-                dots: removed.to_string(),
-                is_tombstone: true,
-                is_contested: true,
-            });
-        }
-    }
+    let result = operand(format!("{node} after"), &merge.result);
     let mut received = operand(format!("{kind} from {from}"), &merge.received);
     if !merge.is_full_state {
         // A delta omits most of what its sender has seen, and that implies no removal.
@@ -126,7 +116,7 @@ fn telling_replicas(merge: &Merge) -> Vec<ReplicaId> {
 }
 
 /// What happened to the most informative elements, and why.
-pub(super) fn outcomes(merge: &Merge) -> Vec<(String, String)> {
+fn outcomes(merge: &Merge) -> Vec<(String, String)> {
     let outcomes = merge.outcomes.iter().take(MOST_RULES);
     outcomes.map(|outcome| explain(merge, outcome)).collect()
 }

@@ -107,7 +107,7 @@ fn the_three_carts_pause_at_the_merge_that_milk_survives() {
         [
             "−bread n2·1, eggs n3·1, −milk n1·1",
             "milk n3·2, tea n3·3",
-            "−bread n2·1, eggs n3·1, milk n3·2, tea n3·3, −milk n1·1"
+            "−bread n2·1, eggs n3·1, milk n3·2, −milk n1·1, tea n3·3"
         ]
     );
     let versions: Vec<_> = merge.operands.iter().map(|it| &it.version).collect();
@@ -234,6 +234,6 @@ fn a_large_merge_lists_its_conflict_and_counts_the_rest() {
     let merges = heal(&mut lab);
     let merge = merges.iter().find(|it| it.from == NodeId(3)).unwrap();
     assert_eq!(merge.conflict(), Some("zucchini"));
-    assert_eq!((merge.result.items.len(), merge.result.omitted), (5, 26));
+    assert_eq!((merge.result.items.len(), merge.result.omitted), (6, 26));
     assert_eq!(merge.summary(), "+zucchini +item 0 and 29 more from n3");
 }

@@ -20,6 +20,7 @@ pub(in crate::run) fn note(lab: &Lab, snapshot: &Snapshot) -> LogNote {
         text: text
             .or_else(|| doomed(snapshot))
             .unwrap_or_else(|| RULE.into()),
+        has_clients: lab.scenario().workload.client_operations_per_second_milli > 0,
         write: write.filter(|it| !it.holders.is_empty()).map(|it| it.index),
         written: lab.world().written_entries().to_vec(),
     }

@@ -82,8 +82,24 @@ fn event(mark: &Mark) -> String {
         return format!("the invariant “{title}” is violated");
     }
     match mark.text.strip_prefix("partition ") {
-        Some(sides) => format!("the network splits into {sides}"),
+        Some(sides) => cut_off(sides),
         None => mark.text.clone(),
+    }
+}
+
+/// Describes a partition such as `n3 n4 n5 | n1 n2` by its smaller side.
+fn cut_off(sides: &str) -> String {
+    let nodes = |side: &str| -> Vec<NodeId> {
+        let numbers = side
+            .split_whitespace()
+            .filter_map(|name| name.strip_prefix('n')?.parse().ok());
+        numbers.map(NodeId).collect()
+    };
+    let mut sides: Vec<_> = sides.rsplit('|').map(nodes).collect();
+    sides.sort_by_key(Vec::len);
+    match &sides[..] {
+        [minority] | [minority, _] => format!("{} cut off from the others", nodes_are(minority)),
+        _ => format!("the network splits into {} parts", sides.len()),
     }
 }
 

@@ -19,7 +19,7 @@ const READING_TIME: Micros = Micros::from_secs(20);
 /// The autoscaler at this moment.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::run) struct Autoscaler<'a> {
-    /// The latest decision to resize the fleet, or else the latest evaluation.
+    /// The latest decision to resize the fleet.
     pub(in crate::run) decision: Option<&'a DecisionWords>,
     pub(in crate::run) evaluation: Option<&'a DecisionView>,
     pub(in crate::run) cooldown_until: Option<Micros>,
@@ -174,7 +174,7 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
         )
     } else if let Some(end) = autoscaler.cooldown_until {
         format!(
-            "{level}, but the cooldown delays the next change by {}.",
+            "{level}, but the first check after the cooldown is in {}.",
             seconds(end.since(now))
         )
     } else {
@@ -204,15 +204,24 @@ fn restraint(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
 
 /// `CPU is at 100%`, the mean of the nodes on the stage, or their queue if only that is above its limit.
 fn level(fleet: &ScalingView) -> String {
-    let (cpu, queue) = fleet
-        .points
-        .last()
-        .map_or((0, 0), |it| (it.cpu_permille, it.queue_per_node));
-    match fleet.cpu_thresholds.zip(fleet.queue_thresholds) {
-        Some(((cpu_up, _), (queue_up, _))) if cpu < cpu_up && queue >= queue_up => {
-            format!("The mean queue has {} requests", format::thousands(queue))
-        }
-        _ => format!("CPU is at {}", format::percent(cpu)),
+    let Some(point) = fleet.points.last() else {
+        return "CPU has not been measured yet".into();
+    };
+    let (cpu, queue) = (point.cpu_permille, point.queue_per_node);
+    let (name, value) = match fleet.cpu_thresholds.zip(fleet.queue_thresholds) {
+        Some(((cpu_up, _), (queue_up, _))) if cpu < cpu_up && queue >= queue_up => (
+            "The mean queue",
+            format!("{} requests", format::thousands(queue)),
+        ),
+        _ => ("CPU", format::percent(cpu)),
+    };
+    // The first line has the current load and size. A sample from before they changed must not read as their result.
+    if point.ready == fleet.ready
+        && point.rate_milli.abs_diff(fleet.rate_milli) <= fleet.rate_milli / 50
+    {
+        format!("{name} is at {value}")
+    } else {
+        format!("{name} was at {value} a moment ago")
     }
 }
 

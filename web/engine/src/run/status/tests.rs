@@ -76,7 +76,7 @@ fn the_headline_of_merges_tells_of_edits_and_faults() {
     for (millis, expected) in [
         (1_000, "The set is empty."),
         (2_000, "n1 added “milk”."),
-        (7_000, "The network splits into n1 n2 | n3."),
+        (7_000, "n3 is cut off from the others."),
         (8_900, "n1 removed “milk”."),
     ] {
         assert_eq!(lines(&visit(&mut engine, millis)).0, expected);

@@ -110,6 +110,7 @@ impl Chapter {
                 None => {}
             }
         }
+        scenario.actions.sort_by_key(|timed| timed.at);
         (scenario, interventions)
     }
 

@@ -19,8 +19,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             at_ms: 1_250,
             headline: "n1 leads five nodes.\nThe other four follow it.",
             text: "Each node has a *log*: a numbered list of entries. Only the elected *leader* adds to it. Its time \
-                   in office is a *term*. The two entries marked 1 are bookkeeping from term 1.",
-            focus: "n1 entry.1",
+                   in office is a *term*. The two entries with a dot are the cluster's own, from term 1.",
+            focus: "n1 logs entry.1",
         },
         steps: &[
             ("Write A", Task::Intervene(Intervention::Write(N1)), Pause {
@@ -42,7 +42,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "What will happen to B?\nOnly n1 and n2 have it.",
                 text: "The ring around a follower is a timer of random length. The leader resets it with regular \
                        messages, or *heartbeats*. The split will heal only after a timer has started an election.",
-                focus: "entry.B",
+                focus: "logs entry.B",
             }),
             ("Let the timers run out", Task::Watch, Pause {
                 at_ms: 1_700,
@@ -51,11 +51,18 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        On the other side, no heartbeat resets the timers.",
                 focus: "n1 entry.B",
             }),
+            ("Wait for a candidate", Task::Watch, Pause {
+                at_ms: 1_790,
+                headline: "n3's timer ran out first.\nIt asks the others for their votes.",
+                text: "n3 has checked that it could win, in a trial called a *pre-vote*. Now it is a *candidate* for \
+                       term 2, and has voted for itself. Its requests are in flight. It needs 3 of the 5 votes.",
+                focus: "n3 ballot majority",
+            }),
             ("Let the others vote", Task::Watch, Pause {
                 at_ms: 1_809,
                 headline: "n3 wins term 2 with 3 of 5 votes.\nn1 and n2 cannot elect anyone.",
-                text: "n3's timer ran out first, so it asked for votes. n4 and n5 said yes, which with its own vote \
-                       is a majority. Each node has one vote in a term, so a term never has two leaders.",
+                text: "n4 and n5 said yes, which with n3's own vote is a majority.\n\
+                       Each node has one vote in a term, so a term never has two leaders.",
                 focus: "n3 ballot majority",
             }),
             ("Heal the network", Task::Heal, Pause {
@@ -63,11 +70,11 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
                 text: "B was never committed, so the new leader replaced it with its own first entry, marked 2. A is \
                        safe: a majority has A, and votes only for candidates that have it too.",
-                focus: "entry.A entry.2",
+                focus: "logs entry.A entry.2",
             }),
         ],
         asked_after: 3,
-        answered_after: 6,
+        answered_after: 7,
         answers: &["It commits after healing", "It is overwritten", "It stays on n1 and n2"],
         right: 1,
     },
@@ -121,7 +128,9 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Crash n4", Task::Crash(N4), Pause {
                 at_ms: 2_000,
                 headline: "n4 is down.\nn1 still leads.",
-                text: "The cluster keeps working. Take away another node.",
+                text: "n4 has both entries on its disk. The second looks hollow only because n4 had not saved that it \
+                       is committed.\n\
+                       The cluster keeps working. Take away another node.",
                 focus: "n4",
             }),
             ("Crash n5", Task::Crash(N5), Pause {

@@ -1,4 +1,4 @@
-//! The stories: each subject has a chapter that introduces it, and further ones.
+//! The course: a chapter that introduces each subject, and then the further chapters.
 //!
 //! The reader's place is not stored. It follows from the run's actions and its clock, so it is still right after a
 //! rewind, an undo or a reload, and a step counts whichever control was used for it.
@@ -6,7 +6,7 @@
 mod chapter;
 mod elections;
 mod merges;
-pub(super) mod released;
+mod released;
 mod scaling;
 pub(super) mod script;
 #[cfg(test)]
@@ -31,6 +31,8 @@ const READING_MS: f64 = 30.0;
 const THINKING_MS: f64 = 4_000.0;
 /// A reader may take the next step this much early.
 const HEAD_START: Micros = Micros::from_secs(2);
+/// A step that would take longer than this on the wall clock runs faster.
+const LONGEST_STEP: Micros = Micros::from_secs(8);
 
 /// What a running story does at its next pause.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -51,10 +53,13 @@ const fn chapters(subject: Subject) -> &'static [Chapter] {
     }
 }
 
+/// All chapters, in the order of the course.
 fn all() -> impl Iterator<Item = (Subject, &'static Chapter)> {
-    Subject::ALL
+    let introductions = Subject::ALL.map(|subject| (subject, &chapters(subject)[0]));
+    let further = |subject| chapters(subject)[1..].iter().map(move |it| (subject, it));
+    introductions
         .into_iter()
-        .flat_map(|subject| chapters(subject).iter().map(move |it| (subject, it)))
+        .chain(Subject::ALL.into_iter().flat_map(further))
 }
 
 const fn listing((subject, chapter): (Subject, &Chapter)) -> Listing {
@@ -88,6 +93,7 @@ impl Engine {
         let Some((subject, chapter)) = all().find(|(_, it)| it.slug == slug) else {
             return;
         };
+        let done = done.min(chapter.steps.len());
         let (scenario, interventions) = chapter.run(done);
         if self.open_with(scenario, Mutant::NONE, interventions) {
             self.driver.set_speed(Speed::at(chapter.speed_stop));
@@ -117,6 +123,25 @@ impl Engine {
 
     pub(super) fn story_phase(&self) -> Phase {
         self.place().map_or(Phase::Aside, |(_, _, phase)| phase)
+    }
+
+    /// Whether the story waits at a pause that talks about this part of the page.
+    pub(super) fn pauses_at(&self, part: &str) -> bool {
+        let Some((chapter, done, Phase::Waiting | Phase::Ended)) = self.place() else {
+            return false;
+        };
+        chapter.pause(done).focus.split(' ').any(|it| it == part)
+    }
+
+    /// Forgets the later steps after a rewind. Otherwise each would begin by itself, and its pause would not be told.
+    pub(super) fn forget_later_steps(&mut self) {
+        if let Some((chapter, done, Phase::Waiting | Phase::Playing)) = self.place()
+            && self.driver.lab().history().end() > chapter.time(done + 1)
+        {
+            let now = self.driver.destination();
+            self.enter_chapter(chapter.slug, done + 1);
+            self.driver.seek(now);
+        }
     }
 
     /// Describes the reader's place, and replaces the headline where the story has its own.
@@ -171,6 +196,15 @@ impl Engine {
         }
         if matches!(self.pacing, Pacing::Continuous { not_before_ms } if wall_ms < not_before_ms) {
             return false;
+        }
+        // A reader who has slowed the run down keeps that speed.
+        if self.driver.speed() >= Speed::at(chapter.speed_stop) {
+            let length = chapter.time(done + 1) - chapter.time(done);
+            self.driver.set_speed(
+                self.driver
+                    .speed()
+                    .max(Speed::to_show(length, LONGEST_STEP)),
+            );
         }
         let (_, task, _) = chapter.steps[done];
         task.change().is_none_or(|change| self.apply(&change))

@@ -7,107 +7,124 @@ use quorate_sim::load::LoadSpec;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{N1, cluster, steady, with_fleet};
+use crate::builder::COUNTS_REQUESTS;
+use crate::run::policies;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 3] = [
     Chapter {
-        slug: "scaling",
-        title: "Four policies compete",
+        slug: "spike",
+        title: "A spike arrives",
         script: || steady(5, 14),
-        speed_stop: 8,
+        speed_stop: 6,
+        compares_policies: false,
+        opening: Pause {
+            at_ms: 34_500,
+            headline: "Five nodes serve 300 requests a second.\nEach is 60% busy.",
+            text: "A *fleet* is a group of servers, or nodes. These five have a *capacity* of 500 requests a second.\n\
+                   Every 15 s, the autoscaler measures them, and asks its *policy* how many nodes it wants. The card \
+                   shows its latest decision.",
+            focus: "nodes decision capacity",
+        },
+        steps: &[
+            ("Send a spike", Task::Intervene(Intervention::Spike(600)), Pause {
+                at_ms: 43_000,
+                headline: "Will the next check order enough nodes?\n900 requests a second need nine.",
+                text: "The fleet is *overloaded*: what it cannot serve waits in *queues*, the red dots. The last check \
+                       came before the spike.\n\
+                       This policy, *Threshold*, adds 50% more nodes if CPU or queues are high.",
+                focus: "nodes waiting",
+            }),
+            ("Wait for the check", Task::Watch, Pause {
+                at_ms: 50_100,
+                headline: "The autoscaler has ordered 3 more nodes.\nWhile they boot, the queues keep growing.",
+                text: "CPU cannot exceed 100%, so it does not show how large the spike is. Threshold adds 50% \
+                       whatever the load. That makes 8 nodes, one too few.",
+                focus: "decision n6 n7 n8",
+            }),
+            ("Let the nodes boot", Task::Watch, Pause {
+                at_ms: 76_000,
+                headline: "Eight nodes are still overloaded.\nThe cooldown refuses to add more.",
+                text: "The policy wants 12 nodes. But for 60 s after an order, a *cooldown* forbids another.\n\
+                       Without it, each check during a boot would order more nodes for the same overload.",
+                focus: "decision cooldown",
+            }),
+            ("Wait for the cooldown", Task::Watch, Pause {
+                at_ms: 125_100,
+                headline: "The cooldown is over.\nThe autoscaler orders 4 more nodes.",
+                text: "The cooldown ended just after a check, so the order came only at 2:00.\n\
+                       The red area is load that had to queue. The strip below it shows what the fleet waited for.",
+                focus: "decision overload check",
+            }),
+            ("Let the spike pass", Task::Watch, Pause {
+                at_ms: 273_000,
+                headline: "The spike is long over.\nOnly now does the fleet shrink, by one node.",
+                text: "Long queues took the fleet to its maximum of 14, and another cooldown followed. Now one node \
+                       *drains*: it finishes its work, and stops. Threshold removes one at a time.\n\
+                       Select a circle in the chart to see that decision.",
+                focus: "decision chart capacity",
+            }),
+        ],
+        asked_after: 1,
+        answered_after: 2,
+        answers: &["No, too few", "Yes, exactly", "Yes, too many"],
+        right: 0,
+    },
+    Chapter {
+        slug: "race",
+        title: "Four policies compete",
+        script: race,
+        speed_stop: 7,
         compares_policies: true,
         opening: Pause {
             at_ms: 34_500,
-            headline: "Four fleets serve 300 requests a second.\nEach has five nodes.",
-            text: "A *fleet* is a group of servers, or nodes, and a *policy* decides its size, up to 14 nodes here. \
-                   Each node serves up to 100 requests a second, so five have a *capacity* of 500.",
+            headline: "Four fleets serve 300 requests a second.\nEach has five nodes, and its own policy.",
+            text: "*Threshold* adds 50% when its nodes are busy. Kubernetes' *HPA* aims for a CPU target. *Knative* \
+                   counts requests. *Quorate*, our own policy, makes a forecast from CPU usage.\n\
+                   You see Knative's fleet. Select another policy to see its own.",
             focus: "policies capacity",
         },
         steps: &[
             ("Send a spike", Task::Intervene(Intervention::Spike(600)), Pause {
                 at_ms: 35_500,
                 headline: "Which policy will catch up first?\nThe load is 900 for two minutes.",
-                text: "The load exceeds the capacity, so every fleet is *overloaded*.\n\
-                       *Threshold* adds 50% when CPU or queues are high. The others see only CPU: Kubernetes' *HPA* \
-                       follows its latest value, *Knative* its average, and *Quorate* a forecast.",
+                text: "Every fleet is overloaded, and needs nine nodes. Knative counts the requests, every 2 s. The \
+                       others check how busy their nodes are, every 15 s.",
                 focus: "load",
             }),
             ("Let the policies react", Task::Watch, Pause {
                 at_ms: 100_000,
-                headline: "Quorate caught up first.\nThreshold is still overloaded, and waits.",
-                text: "CPU stops at 100%, which hides the size of a spike. Quorate assumed a large one.\n\
-                       Threshold added only 3 nodes at 0:45, which took 20 s to *boot*. For 60 s after an order, its \
-                       *cooldown* forbids another, so that it sees the effect first.",
-                focus: "policies.quorate boot cooldown",
-            }),
-            ("Let Threshold catch up", Task::Watch, Pause {
-                at_ms: 149_500,
-                headline: "Threshold was overloaded for 106 s.\nIt waited for checks, boots and its cooldown.",
-                text: "The red area is load that had to queue. The strip shows what the fleet waited for.\n\
-                       Threshold *checks* every 15 s. The cooldown began with the boot, and ended just after a check. \
-                       So it ordered 4 more nodes only at 2:00.",
-                focus: "overload check boot cooldown",
+                headline: "Knative caught up first.\nThreshold is still overloaded.",
+                text: "The request rate showed Knative the size of the spike. In a few quick orders it grew to 13 \
+                       nodes, and its queues are shrinking.\n\
+                       CPU stops at 100%. Quorate assumed a large spike, and came second. HPA needed two orders.",
+                focus: "policies.kpa rival chart",
             }),
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 239_500,
-                headline: "Quorate was overloaded least, and cost most.\nThreshold and Knative cost about the same.",
-                text: "One node for one minute costs a *node-minute*. Threshold grew again at 3:15, to clear its \
-                       queues. HPA and Quorate stay at the maximum of 14 nodes, in case the traffic returns. Knative \
-                       follows a one-minute average, and is down to 7.",
-                focus: "policies.quorate decision",
+                headline: "Knative is back at five serving nodes.\nThe others still pay for 14.",
+                text: "One node for one minute costs a *node-minute*. Knative follows a one-minute average, so it soon \
+                       drained its spare nodes. The others wait longer before they shrink.",
+                focus: "policies.kpa rival chart",
             }),
             ("Send a second spike", Task::Intervene(Intervention::Spike(600)), Pause {
-                at_ms: 300_000,
+                at_ms: 280_000,
                 headline: "Only Knative was overloaded again.\nThe others still had spare nodes.",
-                text: "Nodes take time to boot, so only spare ones can absorb a sudden spike. Every policy trades \
-                       cost against overload. Select Knative to see why its fleet waited.",
-                focus: "policies.kpa",
+                text: "Nodes take time to boot, so only spare ones can absorb a sudden spike.\n\
+                       Knative reacts fastest. But over both spikes, Quorate was overloaded least and cost most, and \
+                       Threshold was overloaded most and cost least.",
+                focus: "policies.kpa rival chart",
             }),
         ],
         asked_after: 1,
         answered_after: 2,
         answers: &["Threshold", "HPA", "Knative", "Quorate"],
-        right: 3,
-    },
-    Chapter {
-        slug: "cooldown",
-        title: "After the spike",
-        script: || spike(20),
-        speed_stop: 7,
-        compares_policies: false,
-        opening: Pause {
-            at_ms: 15_500,
-            headline: "Three nodes serve 110 requests a second.\nA spike is coming.",
-            text: "This chapter follows Threshold. It adds nodes when they are busy, and removes one when they are \
-                   nearly idle.",
-            focus: "load capacity",
-        },
-        steps: &[
-            ("Watch a short spike", Task::Watch, Pause {
-                at_ms: 62_000,
-                headline: "When will Threshold remove a node?\nThe spike is over.",
-                text: "The fleet has grown to 5 nodes. The load needs less than 30% of their capacity, which is \
-                       Threshold's lower limit.",
-                focus: "load capacity",
-            }),
-            ("Let time pass", Task::Watch, Pause {
-                at_ms: 106_000,
-                headline: "Threshold is removing a node only now.\nIt waited for its cooldown.",
-                text: "The autoscaler changes nothing for 60 s after a change, and then waits for its next check. So \
-                       it is only now removing 1 node. This *cooldown* keeps a short lull from removing nodes that \
-                       are slow to get back.",
-                focus: "cooldown decision",
-            }),
-        ],
-        asked_after: 1,
-        answered_after: 2,
-        answers: &["At its next decision", "After a cooldown", "Never"],
-        right: 1,
+        right: 2,
     },
     Chapter {
         slug: "order-survives",
         title: "A crash during an order",
-        script: || spike(120),
+        script: spike,
         speed_stop: 6,
         compares_policies: false,
         opening: Pause {
@@ -139,16 +156,27 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
     },
 ];
 
-/// Three nodes that may grow to eight, and a spike that lasts `hold_s` seconds.
-fn spike(hold_s: u64) -> Scenario {
+/// The first chapter's fleet, with Knative selected.
+fn race() -> Scenario {
+    let scenario = steady(5, 14);
+    let autoscale = policies::default_of("kpa", &scenario).expect("the defaults fit the fleet");
+    Scenario {
+        autoscale,
+        ..scenario
+    }
+}
+
+/// Three nodes that may grow to eight, and a spike that lasts two minutes.
+fn spike() -> Scenario {
     let scenario = Scenario {
+        version: COUNTS_REQUESTS,
         until: Micros::from_secs(180),
         load: LoadSpec::FlashCrowd {
             base: 110,
             peak: 330,
             at_s: 18,
             rise_s: 2,
-            hold_s,
+            hold_s: 120,
             fall_s: 2,
         },
         ..cluster(3, Vec::new())

@@ -4,6 +4,7 @@ use quorate::{Micros, NodeId};
 use quorate_sim::load::LoadSpec;
 use quorate_sim::{Action, Scenario, TimedAction};
 
+use crate::builder::COUNTS_REQUESTS;
 use crate::protocol::Fleet;
 use crate::run::load;
 
@@ -53,6 +54,7 @@ pub(in crate::run) fn eggs_and_milk() -> Scenario {
 /// A fleet that may grow to `most` nodes, under a steady load.
 pub(in crate::run) fn steady(voters: u32, most: u32) -> Scenario {
     let mut scenario = cluster(voters, Vec::new());
+    scenario.version = COUNTS_REQUESTS;
     scenario.until = Micros::from_secs(2_400);
     scenario.load = LoadSpec::Constant {
         requests_per_second: 300,

@@ -1,14 +1,14 @@
 //! The chapters on tombstones: when they are pruned, and why that is safe.
 
 use quorate::Micros;
+use quorate_sim::Scenario;
 use quorate_sim::intervention::Intervention;
-use quorate_sim::{Action, Scenario};
 
 use super::chapter::{Chapter, Pause, Task};
-use super::script::{MILK, N1, N2, add, eggs_and_milk, replicas};
+use super::script::{MILK, N1, N2, add, eggs_and_milk, remove, replicas};
 
 #[rustfmt::skip]
-pub(super) const CHAPTERS: [Chapter; 3] = [
+pub(super) const CHAPTERS: [Chapter; 2] = [
     Chapter {
         slug: "tombstones",
         title: "Pruning a tombstone",
@@ -33,16 +33,16 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 3_250,
                 headline: "n1 and n2 have a tombstone for milk.\nn3 still has milk.",
-                text: "A *tombstone* records a removal, to tell the replicas that missed it. Tombstones pile up, so \
-                       a set must *prune* them. It normally waits until every node has seen them. Try it without \
-                       waiting.",
+                text: "The removal is edit 3. Its *tombstone* tells the replicas that missed it.\n\
+                       Tombstones pile up, so a set must *prune* them. It normally waits until every node has seen \
+                       them. Try it without waiting.",
                 focus: "n1.tombstones n2.tombstones n3.milk",
             }),
             ("Prune anyway", Task::Intervene(Intervention::PruneAll), Pause {
                 at_ms: 3_750,
                 headline: "Will milk come back when n3 reconnects?\nBoth sets have pruned their tombstones.",
                 text: "n3 never saw the removal. It still has milk, and will sync with the others.",
-                focus: "n1.tombstones n2.tombstones n3.milk",
+                focus: "n1.tombstones n2.tombstones n3.milk classic.tombstones",
             }),
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_320,
@@ -55,7 +55,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 at_ms: 5_750,
                 headline: "In Quorate, milk stays removed.\nIn the classic OR-Set, it has come back.",
                 text: "*Quorate* keeps “Has seen”, so it recognized milk as old. The only cost: n3 was sent the \
-                       whole set.\n\
+                       *full state*, a copy of the whole set.\n\
                        *The classic set* had only the tombstone. Without it, n3's old milk looks like a new add.",
                 focus: "seen classic.milk",
             }),
@@ -66,49 +66,17 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         right: 2,
     },
     Chapter {
-        slug: "tombstone-life",
-        title: "The life of a tombstone",
-        script: || shopping_list(Vec::new()),
-        speed_stop: 4,
-        compares_policies: false,
-        opening: Pause {
-            at_ms: 2_000,
-            headline: "Three replicas hold bread.\nAll are online.",
-            text: "These replicas look for tombstones to prune every second. Give them something to remove.",
-            focus: "tombstones",
-        },
-        steps: &[
-            ("Add milk on n1", Task::Add(N1, MILK), Pause {
-                at_ms: 3_000,
-                headline: "When will Quorate prune milk's tombstone by itself?\nYou are about to remove milk.",
-                text: "Removing milk leaves a tombstone: a record that tells the other replicas about the removal. \
-                       It takes up space.",
-                focus: "milk",
-            }),
-            ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
-                at_ms: 6_500,
-                headline: "Quorate has pruned the tombstone.\nEvery node had confirmed it.",
-                text: "All 3 nodes confirmed that they had the tombstone on disk. No replica needed it any more, so \
-                       each node pruned its copy. The classic set can only wait for it to grow old.",
-                focus: "tombstones classic.tombstones",
-            }),
-        ],
-        asked_after: 1,
-        answered_after: 2,
-        answers: &["As soon as it is sent", "Once every node has confirmed it", "Never"],
-        right: 1,
-    },
-    Chapter {
-        slug: "delayed-pruning",
-        title: "Waiting for a node",
-        script: || shopping_list(vec![(2_000, add(N1, MILK))]),
+        slug: "pile-up",
+        title: "Tombstones pile up",
+        script: busy_list,
         speed_stop: 4,
         compares_policies: false,
         opening: Pause {
             at_ms: 3_000,
-            headline: "Three replicas hold bread and milk.\nOne is about to go offline.",
-            text: "A node *confirms* a tombstone by telling the others that it has stored it.",
-            focus: "n3",
+            headline: "Three replicas hold bread and milk.\nThey try to prune every second.",
+            text: "This time, the replicas decide when to prune. A node *confirms* a tombstone by telling the others \
+                   that it has stored it.",
+            focus: "tombstones",
         },
         steps: &[
             ("Take n3 offline", Task::TakeN3Offline, Pause {
@@ -118,7 +86,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 focus: "n3",
             }),
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
-                at_ms: 4_020,
+                at_ms: 4_040,
                 headline: "Where will the tombstone be after 5 s?\nn1 has just created it.",
                 text: "n3 is cut off, and n1 has just removed milk. The nodes try to prune every second.",
                 focus: "n1.tombstones n3",
@@ -130,6 +98,21 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        confirms it or it reaches the age limit of 1 min.",
                 focus: "n1.tombstones n2.tombstones n3",
             }),
+            ("Reconnect n3", Task::Heal, Pause {
+                at_ms: 12_500,
+                headline: "Every node has confirmed the removal.\nSo each has pruned its tombstone.",
+                text: "n3 merged the removal, and no replica needs the tombstone any more.\n\
+                       One tombstone is small, but a busy set makes many. Next, n1 adds and removes 100 items.",
+                focus: "tombstones pruned",
+            }),
+            ("Remove 100 items", Task::Watch, Pause {
+                at_ms: 24_500,
+                headline: "Without pruning, 101 tombstones would remain.\nWith pruning, none does.",
+                text: "The set holds only bread again. Without pruning, its metadata would grow with every removal, \
+                       for ever.\n\
+                       With pruning, a replica stores only the removals that some node has yet to confirm.",
+                focus: "cost",
+            }),
         ],
         asked_after: 2,
         answered_after: 3,
@@ -138,11 +121,15 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
     },
 ];
 
-/// Replicas that hold bread, and that try to prune every second.
-fn shopping_list(later: Vec<(u64, Action)>) -> Scenario {
-    let mut actions = vec![(1_500, add(N2, "bread"))];
-    actions.extend(later);
+/// Replicas that try to prune every second, and that later add and remove 100 items.
+fn busy_list() -> Scenario {
+    let mut actions = vec![(1_500, add(N2, "bread")), (2_000, add(N1, MILK))];
+    for number in 1..=100 {
+        let (at_ms, item) = (13_000 + 80 * number, format!("item {number}"));
+        actions.extend([(at_ms, add(N1, &item)), (at_ms + 40, remove(N1, &item))]);
+    }
     let mut scenario = replicas(actions);
+    scenario.until = Micros::from_secs(600);
     scenario.sets.prune.interval = Micros::from_secs(1);
     scenario.sets.prune.stability_threshold = Micros::from_secs(60);
     scenario

@@ -68,9 +68,8 @@ impl Story<'_> {
     /// Whether its age, or the number of tombstones on some node, may end its wait at the next pruning.
     fn is_over_a_limit(&self) -> bool {
         let sets = &self.snapshot.sets;
-        let fullest = self.report.fullest.map_or(0, |it| it.held);
         self.snapshot.now.since(self.life.created) >= sets.stability_threshold
-            || fullest > sets.max_tombstones
+            || self.report.longest_journal > sets.max_tombstones
     }
 
     /// What has become of it, and why. Neither has its full stop.

@@ -19,13 +19,13 @@ const KEPT_NEWEST: usize = 6;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lives {
     /// Each with its time on the clock of its author, from which the kernel computes its age.
-    pub(super) followed: Vec<(Life, Micros)>,
+    followed: Vec<(Life, Micros)>,
     removals: u64,
 }
 
 impl Lives {
-    /// Notes the tombstones that a replica has created, received or pruned.
-    pub(super) fn follow(&mut self, change: &Change<'_>) {
+    /// Notes the tombstones that a replica has created, received or pruned. Returns whether it pruned one.
+    pub(super) fn follow(&mut self, change: &Change<'_>) -> bool {
         if let Some(event) = &change.effects.event {
             // A node reuses the dot of a removal that it lost in a crash.
             self.followed.retain(|(life, _)| life.dot != event.dot);
@@ -47,12 +47,14 @@ impl Lives {
         let replica = change.replica;
         let (store, age_limit) = (replica.store(), change.settings.stability_threshold);
         let frontier = LazyCell::new(|| replica.acks().frontier(replica.table()));
+        let mut has_pruned = false;
         for (life, stamp) in &mut self.followed {
             let holds = store.context().contains(life.dot) && !store.floor().contains(life.dot);
             let place = life.holders.iter().position(|node| *node == change.node);
             match (place, holds) {
                 (None, true) => life.holders.push(change.node),
                 (Some(place), false) => {
+                    has_pruned |= store.floor().contains(life.dot);
                     life.pruned_by.push(life.holders.swap_remove(place));
                     // Without a report, the replica has adopted the pruning horizon of a peer.
                     if let Some(report) = &change.effects.pruned {
@@ -71,6 +73,7 @@ impl Lives {
                 _ => {}
             }
         }
+        has_pruned
     }
 
     /// How many removals there have been.

@@ -12,12 +12,13 @@ mod tests;
 use std::sync::Arc;
 
 use quorate::Micros;
-use quorate::crdt::{Dot, Record, Replica};
+use quorate_sim::Lab;
+use quorate_sim::sets::removals;
 use quorate_sim::watch::{Change, Cluster, SetWatcher};
-use quorate_sim::{Lab, PruneSpec};
 
 use super::classic::{Classic, Elements};
-use crate::protocol::tombstones::{Backlog, Cost, Report, Sample, Settings};
+use super::lanes::Recorder;
+use crate::protocol::tombstones::{Cost, Report, Sample, Settings};
 
 pub(super) use featured::featured;
 use lives::Lives;
@@ -28,6 +29,7 @@ const MOST_SAMPLES: usize = 240;
 /// Everything that is known about the tombstones of a run up to now.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
+    pub(super) lanes: Recorder,
     lives: Lives,
     classic: Classic,
     /// All tombstones that were ever created.
@@ -42,14 +44,16 @@ impl SetWatcher for Tracker {
         let event = change.effects.event.as_ref();
         if event.is_some_and(|event| !event.kills.is_empty()) {
             let journal = change.replica.store().size().journal;
-            self.created.tombstones += 1;
             self.created.bytes += journal.saturating_sub(change.journal_before) as u64;
         }
-        self.lives.follow(change);
+        let has_pruned = self.lives.follow(change);
+        self.created.tombstones = self.lives.removals();
+        self.lanes.follow(change, has_pruned);
         self.classic.mirror(change);
     }
 
     fn inspect(&mut self, cluster: Cluster<'_>) {
+        self.lanes.inspect(cluster);
         self.classic.regroup(cluster);
         let period = |at: Micros| at.as_secs() >> self.thinnings;
         let last = self.samples.last().map(|sample| period(sample.at));
@@ -70,25 +74,17 @@ impl SetWatcher for Tracker {
     }
 
     fn footprint(&self) -> usize {
-        size_of_val(self.samples.as_slice()) + self.classic.footprint()
+        size_of_val(self.samples.as_slice()) + self.classic.footprint() + self.lanes.footprint()
     }
 }
 
 impl Tracker {
-    /// Recent removals. Unlike a snapshot, it includes those of elements that another add keeps in the set.
-    pub(super) fn removals(&self) -> impl Iterator<Item = (&String, Dot)> {
-        self.lives
-            .followed
-            .iter()
-            .map(|(it, _)| (&it.element, it.dot))
-    }
-
     fn measure(&self, cluster: Cluster<'_>) -> Sample {
         let (mut ours, mut never_pruned) = (Cost::default(), self.created);
         for (_, replica) in cluster.replicas() {
             let size = replica.store().size();
             ours = ours.max(Cost {
-                tombstones: replica.store().journal_len() as u64,
+                tombstones: removals(replica.store()).len() as u64,
                 bytes: size.metadata() as u64,
             });
             let other_metadata = (size.metadata() - size.journal) as u64;
@@ -111,6 +107,7 @@ pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
     let (elements, resurrected) = tracker.classic.elements(cluster);
     let mut samples = tracker.samples.clone();
     samples.push(tracker.measure(cluster));
+    let journals = cluster.replicas().map(|(_, it)| it.store().journal_len());
     let report = Report {
         settings: Settings {
             interval: prune.interval,
@@ -119,28 +116,10 @@ pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
         },
         removals: tracker.lives.removals(),
         lives: tracker.lives.newest_first(cluster),
-        fullest: fullest(cluster, prune),
+        longest_journal: journals.max().unwrap_or(0),
         samples,
         resurrected,
         classic_tombstones: tracker.classic.tombstones(),
     };
     Some((Arc::new(report), elements))
-}
-
-/// The backlog of the first node among those with the most tombstones.
-fn fullest(cluster: Cluster<'_>, prune: &PruneSpec) -> Option<Backlog> {
-    let count = |replica: &Replica| replica.store().journal_len();
-    let held = cluster.replicas().map(|(_, it)| count(it)).max()?;
-    let mut replicas = cluster.replicas();
-    let (node, replica) = replicas.find(|(_, it)| held > 0 && count(it) == held)?;
-    let (store, frontier) = (replica.store(), replica.acks().frontier(replica.table()));
-    let stays = |record: &&Record| {
-        !frontier.contains(record.dot) && cluster.now().since(record.at) < prune.stability_threshold
-    };
-    let staying = store.journal().filter(stays).count();
-    Some(Backlog {
-        node,
-        held,
-        prunable: held - staying.min(prune.max_tombstones as usize),
-    })
 }

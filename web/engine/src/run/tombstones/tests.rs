@@ -4,9 +4,12 @@ use quorate::NodeId;
 use quorate_sim::{Action, wire};
 
 use super::*;
+use crate::protocol::stage::Gesture;
 use crate::protocol::tombstones::{Experiment, Reason};
 use crate::protocol::{Cadence, Picture, Request, RunSource};
 use crate::run::Engine;
+use crate::run::stories::script::{MILK, N1, N3, add, remove};
+use crate::run::visits::Visit;
 use crate::subject::Subject;
 use crate::tombstone::Status;
 
@@ -67,7 +70,7 @@ fn a_tombstone_goes_through_every_stage() {
     assert_eq!(pruned.reason, Reason::Stable);
     assert_eq!((pruned.nodes, pruned.tombstones), (3, 3));
     assert!(pruned.bytes > 0);
-    assert_eq!(report.fullest, None);
+    assert_eq!(report.longest_journal, 0);
 }
 
 #[test]
@@ -76,10 +79,7 @@ fn a_long_partition_resurrects_milk_only_in_the_classic_set() {
     let (picture, report) = visit(&mut engine, 12_000);
     let status = Status::of(&picture.snapshot, &report.lives, report.lives[0].dot);
     assert_eq!(status.to_string(), "on 2 of 3 nodes, waiting for n3");
-    assert_eq!(
-        report.fullest.map(|it| (it.held, it.prunable)),
-        Some((1, 0))
-    );
+    assert_eq!(report.longest_journal, 1);
 
     let (picture, report) = visit(&mut engine, 19_000);
     assert_eq!(report.lives[0].pruned.unwrap().reason, Reason::Age);
@@ -115,15 +115,12 @@ fn a_crash_resurrects_like_a_partition_and_undo_takes_it_back() {
 }
 
 #[test]
-fn settings_replay_the_run_and_carry_over_to_the_long_partition() {
+fn settings_replay_the_run() {
     let mut engine = open("tombstones");
     visit(&mut engine, 25_000);
     experiment(&mut engine, settings(30, 10_000));
     assert_eq!(engine.driver.lab().now(), Micros::from_secs(25));
     assert_eq!(visit(&mut engine, 25_000).1.resurrected, []);
-
-    experiment(&mut engine, Experiment::LongPartition);
-    assert_eq!(visit(&mut engine, 46_000).1.resurrected, milk_everywhere());
 
     experiment(&mut engine, settings(30, 0));
     let (_, report) = visit(&mut engine, 10_000);
@@ -175,4 +172,43 @@ fn tracking_does_not_change_the_run() {
     let mut plain = Lab::new(tracked.scenario().clone(), None).unwrap();
     plain.advance(tracked.now(), u64::MAX);
     assert_eq!(plain.digest(), tracked.digest());
+}
+
+#[test]
+fn cards_groups_merges_and_the_chart_count_the_same_tombstones() {
+    let mut visit = Visit::of(Subject::Tombstones);
+    visit.gesture(Gesture::SetOnline {
+        node: N3,
+        is_online: false,
+    });
+    // More removals than the tracker follows. An add that supersedes another is no tombstone.
+    let count = lives::MOST + 6;
+    for _ in 0..count {
+        for action in [remove(N1, MILK), add(N1, MILK), add(N1, MILK)] {
+            visit.ask(Request::Act(action));
+        }
+    }
+    let picture = visit.skip(3_000);
+    let counts: Vec<_> = picture
+        .stage
+        .replicas
+        .iter()
+        .map(|it| it.tombstone_count)
+        .collect();
+    assert_eq!(counts, [count, count, 0]);
+    assert_eq!(
+        picture.stage.groups[0],
+        format!("2 hold eggs, milk and {count} tombstones")
+    );
+    assert!(
+        picture.merge.unwrap().operands[2]
+            .items
+            .iter()
+            .any(|it| it.is_tombstone)
+    );
+    let sample = *picture.tombstones.unwrap().samples.last().unwrap();
+    assert_eq!(
+        [sample.ours.tombstones, sample.never_pruned.tombstones],
+        [count as u64; 2]
+    );
 }

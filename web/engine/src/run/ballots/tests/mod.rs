@@ -43,7 +43,7 @@ const REASONS: [&str; 23] = [
     "It was down",
     "It is paused",
     "The request is in flight",
-    "Its yes was lost",
+    "Its “yes” was lost",
     "came after the decision",
     " wins term",
     "loses term",

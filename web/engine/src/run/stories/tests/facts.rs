@@ -23,13 +23,10 @@ pub(super) fn of(slug: &str, lab: &Lab) -> Facts {
     let snapshot = &lab.snapshot(&Focus::default());
     let run = &Run { snapshot, lab };
     match slug {
-        "concurrent-adds" => concurrent_adds(run),
         "late-delta" => late_delta(run),
-        "tombstone-life" => tombstone_life(run),
-        "delayed-pruning" => delayed_pruning(run),
+        "pile-up" => pile_up(run),
         "split-vote" => split_vote(run),
         "no-majority" => no_majority(run),
-        "cooldown" => cooldown(run),
         "order-survives" => order_survives(run),
         _ => panic!("the chapter {slug} has no checks"),
     }
@@ -40,18 +37,6 @@ macro_rules! facts {
     (given { $($given:literal => $holds:expr,)+ } shown { $($shown:literal => $is_shown:expr,)+ }) => {
         Facts { given: vec![$(($given, $holds)),+], shown: vec![$(($shown, $is_shown)),+] }
     };
-}
-
-fn concurrent_adds(run: &Run<'_>) -> Facts {
-    facts! {
-        given {
-            "n3 is cut off" => run.is_cut_off(&[N3]),
-            "n1 added milk, and then n3 added tea" => run.did(&[add(N1, MILK), add(N3, "tea")]),
-        }
-        shown {
-            "All 3 replicas hold milk and tea" => run.holders(MILK) == [N1, N2, N3] && run.holders("tea").len() == 3,
-        }
-    }
 }
 
 fn late_delta(run: &Run<'_>) -> Facts {
@@ -79,23 +64,7 @@ fn late_delta(run: &Run<'_>) -> Facts {
     }
 }
 
-fn tombstone_life(run: &Run<'_>) -> Facts {
-    let sets = &run.snapshot.sets;
-    let is_on_disk = |replica: &ReplicaView| replica.durable == run.replica(N1).context;
-    let pruners = run.marks(MarkKind::Prune).filter_map(|mark| mark.node);
-    facts! {
-        given {
-            "Removing milk" => run.holders(MILK) == [N1, N2, N3],
-        }
-        shown {
-            "Once every node has confirmed it" => run.snapshot.now < sets.stability_threshold,
-            "All 3 nodes confirmed" => sets.replicas.iter().filter(|it| is_on_disk(it)).count() == 3,
-            "each node pruned its copy" => pruners.count() == 3 && run.with_tombstone().is_empty(),
-        }
-    }
-}
-
-fn delayed_pruning(run: &Run<'_>) -> Facts {
+fn pile_up(run: &Run<'_>) -> Facts {
     let tombstone = &run.replica(N1).tombstones[0];
     let is_old = tombstone.age >= Micros::from_secs(5);
     facts! {
@@ -151,28 +120,6 @@ fn no_majority(run: &Run<'_>) -> Facts {
             "there is no leader" => run.snapshot.leader.is_none() && history.leaders().len() == 1,
             "3 of all 5 voters" => run.snapshot.log.voters.len() == 5,
             "only n2 and n3 are up" => run.in_state(ProcessState::Running) == [N2, N3],
-        }
-    }
-}
-
-fn cooldown(run: &Run<'_>) -> Facts {
-    let scaling = &run.snapshot.scaling;
-    let at = |kind| run.marks(kind).next().map(|mark| mark.at);
-    let changes = at(MarkKind::ScaleIn).zip(at(MarkKind::ScaleOut));
-    let waited = changes.map(|(down, up)| down.since(up).as_secs());
-    let is_idle = |node: &NodeView| node.cpu_permille < 300;
-    let latest_first = scaling.decisions.iter().rev();
-    let mut holds = latest_first.skip(1).map(|it| it.decision.to_string());
-    facts! {
-        given {
-            "grown to 5 nodes" => run.in_state(ProcessState::Running).len() == 5,
-            "less than 30% of their capacity" => run.snapshot.nodes.iter().all(is_idle),
-            "Threshold's lower limit" => scaling.cpu_thresholds.is_some_and(|(_, down)| down == 300),
-        }
-        shown {
-            "After a cooldown" => holds.next().is_some_and(|reason| reason.contains("cooldown")),
-            "changes nothing for 60 s after a change" => waited.is_some_and(|secs| (60..=75).contains(&secs)),
-            "removing 1 node" => run.changes() == [(3, 5), (5, 4)],
         }
     }
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use quorate::Micros;
 use quorate_sim::intervention::letter;
-use quorate_sim::{Action, Mutant, Safety};
+use quorate_sim::{Action, FlightKind, Mutant, Safety};
 
 use super::chapter::{Change, Chapter};
 use super::script::{MILK, N1, N2, N3, add, remove};
@@ -42,7 +42,7 @@ fn stage(subject: Subject, picture: &Picture) -> String {
     if let Some(report) = &picture.tombstones {
         let [mut words, tombstones] = [&picture.classic, &report.classic_tombstones]
             .map(|all| all.iter().find(|it| it.0 == N1).unwrap().1.clone());
-        words.extend(tombstones.iter().map(|it| format!("~{it}")));
+        words.extend(tombstones.iter().take(3).map(|it| format!("~{it}")));
         parts.push(words);
     }
     if picture.story.as_ref().unwrap().is_about("merge") {
@@ -83,11 +83,46 @@ fn stage(subject: Subject, picture: &Picture) -> String {
     }
     let waits = picture.stage.fleet.waits.iter().skip(1);
     parts.extend(waits.map(|(at, wait)| vec![format!("{}{wait}", at.as_secs())]));
-    parts
-        .iter()
-        .map(|words| words.join(" "))
-        .collect::<Vec<_>>()
-        .join(" | ")
+    let parts = parts.iter().map(|words| words.join(" "));
+    parts.chain(card(picture)).collect::<Vec<_>>().join(" | ")
+}
+
+/// The ballot, the decision or the costs, if the pause is about them.
+fn card(picture: &Picture) -> Option<String> {
+    let story = picture.story.as_ref()?;
+    if story.is_about("ballot") {
+        let answers: Vec<_> = picture
+            .ballot
+            .as_ref()?
+            .rows
+            .iter()
+            .map(|it| it.answer)
+            .collect();
+        let votes = picture
+            .snapshot
+            .flights
+            .iter()
+            .filter(|it| it.kind == FlightKind::Vote);
+        Some(format!("{answers:?}, {} in flight", votes.count()))
+    } else if story.is_about("decision") {
+        let it = &picture.decision.as_ref()?.columns;
+        let refusal = it
+            .limits
+            .iter()
+            .find(|it| it.1)
+            .map_or("allowed", |it| &it.0);
+        Some(format!(
+            "{}, wants {}, {refusal}, {}",
+            it.gauge.as_ref()?.value,
+            it.wanted,
+            it.order
+        ))
+    } else {
+        let it = picture.tombstones.as_ref()?.samples.last()?;
+        story
+            .is_about("cost")
+            .then(|| format!("{} of {}", it.ours.tombstones, it.never_pruned.tombstones))
+    }
 }
 
 /// If the kernel changes what a pause shows, read that pause's text again before you update the file.
@@ -128,6 +163,8 @@ fn every_pause_shows_the_state_that_its_text_was_written_for() {
 #[test]
 fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
     let further = Subject::ALL.iter().flat_map(|it| &chapters(*it)[1..]);
+    // The scores of the race are in `pauses.txt`.
+    let further = further.filter(|it| !it.compares_policies);
     for (chapter, version) in further.flat_map(|it| [(it, 2), (it, 3)]) {
         let mut visit = open(chapter, 0);
         let (mut scenario, _) = chapter.run(chapter.asked_after);
@@ -135,7 +172,7 @@ fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
         let released = super::released::NAMES
             .iter()
             .find(|it| it.1 == chapter.slug);
-        scenario.name = released.unwrap().0.into();
+        scenario.name = released.map_or(chapter.slug, |it| it.0).into();
         assert!(visit.engine.open(scenario, Mutant::NONE));
         visit.watch(Request::Visit(chapter.time(chapter.asked_after)));
         assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
@@ -216,6 +253,7 @@ fn a_story_follows_the_stage_even_if_the_reader_hurries() {
     assert_eq!(place(&mut visit), (4, Phase::Waiting));
 
     let mut visit = Visit::of(Subject::Scaling);
+    visit.open(RunSource::Chapter(("race", 0)));
     visit.gesture(Gesture::Spike);
     visit.open(RunSource::Policy("hpa".into()));
     assert_eq!(place(&mut visit), (1, Phase::Waiting));
@@ -250,5 +288,16 @@ fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_lin
                 chapter.slug
             );
         }
+    }
+}
+
+#[test]
+fn after_a_rewind_the_story_stops_at_each_pause_again() {
+    let chapter = &chapters(Subject::Merges)[0];
+    let mut visit = open(chapter, 4);
+    visit.watch(Request::Visit(chapter.time(1) + Micros(1)));
+    for done in 2..=4 {
+        visit.watch(Request::Continue);
+        assert_eq!(place(&mut visit), (done, Phase::Waiting));
     }
 }

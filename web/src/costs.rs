@@ -5,10 +5,11 @@
 
 use leptos::prelude::*;
 
-use super::{experiment_button, of_report};
 use crate::format;
+use crate::protocol::RunSource;
 use crate::protocol::tombstones::{Cost, Experiment, Report, Sample};
 use crate::state::LabState;
+use crate::turns;
 
 /// One line in each chart.
 struct Series {
@@ -19,26 +20,24 @@ struct Series {
     cost: fn(&Sample) -> Option<Cost>,
 }
 
-const SERIES: [Series; 3] = [
-    Series {
-        name: "Never pruned",
-        class: "never",
-        method: "Quorate, had it kept every tombstone",
-        cost: |sample| Some(sample.never_pruned),
-    },
-    Series {
-        name: "Classic OR-Set",
-        class: "classic",
-        method: "pruned by age; synced instantly; bytes of its JSON form",
-        cost: |sample| sample.classic,
-    },
-    Series {
-        name: "Quorate",
-        class: "ours",
-        method: "the running replicas; bytes in memory",
-        cost: |sample| Some(sample.ours),
-    },
-];
+const NEVER_PRUNED: Series = Series {
+    name: "Without pruning",
+    class: "never",
+    method: "Quorate, had it kept every tombstone",
+    cost: |sample| Some(sample.never_pruned),
+};
+const CLASSIC: Series = Series {
+    name: "Classic OR-Set",
+    class: "by-age",
+    method: "pruned by age; synced instantly; bytes of its JSON form",
+    cost: |sample| sample.classic,
+};
+const PRUNED: Series = Series {
+    name: "With pruning",
+    class: "ours",
+    method: "Quorate's running replicas; bytes in memory",
+    cost: |sample| Some(sample.ours),
+};
 
 /// The quantity of one chart.
 struct Quantity {
@@ -59,40 +58,76 @@ const QUANTITIES: [Quantity; 2] = [
 
 /// Both charts, and a legend with the current values.
 #[component]
-pub(super) fn Charts() -> impl IntoView {
+pub(crate) fn Charts() -> impl IntoView {
     let state = expect_context::<LabState>();
-    let charts = of_report(state, |report, _| {
-        let chart = |quantity| chart(quantity, &report.samples);
-        QUANTITIES.iter().map(chart).collect::<String>()
-    });
-    let legend = of_report(state, |report, _| legend(report));
-    let removals = of_report(state, |report, _| match report.removals {
+    let removals = of_report(state, |report| match report.removals {
         1 => String::from("1 removal so far"),
         removals => format!("{} removals so far", format::thousands(removals)),
     });
+    let churn = move |event: web_sys::MouseEvent| {
+        state.open(RunSource::Tombstones(Experiment::Churn));
+        // The charts are below their button, and in a low window out of sight.
+        event_target::<web_sys::Element>(&event).scroll_into_view();
+    };
     view! {
         <section class="sect costs">
             <header>
                 <h2>"Cost over time"</h2>
                 <span class="sub">{removals}</span>
-                {experiment_button(state, "Run thousands of removals", Experiment::Churn)}
+                <span class="end">
+                    <button class="btn small" type="button" on:click=churn>"Run thousands of removals"</button>
+                </span>
             </header>
-            <div class="plots" inner_html=charts></div>
-            <table class="table tight" aria-label="Current cost" inner_html=legend></table>
+            {figure(state, &[NEVER_PRUNED, CLASSIC, PRUNED])}
             <p class="sub">
                 "Each line shows the node with the highest cost. "
-                "In Quorate, adding an element again or changing the counter also leaves a tombstone."
+                "Quorate's metadata also has version vectors, and records of repeated adds and of the counter."
             </p>
         </section>
     }
 }
 
-fn chart(quantity: &Quantity, samples: &[Sample]) -> String {
+/// The charts for the stage, without the classic set.
+pub(crate) fn with_and_without_pruning(state: LabState) -> AnyView {
+    let figure = figure(state, &[NEVER_PRUNED, PRUNED]);
+    view! { <section class="costs" aria-label="Cost over time" data-part="cost">{figure}</section> }
+        .into_any()
+}
+
+/// Derives a value from the engine's report, at the pace of text.
+pub(crate) fn of_report<T>(
+    state: LabState,
+    derive: impl Fn(&Report) -> T + Send + Sync + 'static,
+) -> Memo<T>
+where
+    T: Clone + Default + PartialEq + Send + Sync + 'static,
+{
+    turns::view(state, Signal::stored(false), move |_| {
+        let notes = state.notes.read_untracked();
+        let report = notes.tombstones.as_deref();
+        report.map_or_else(T::default, &derive)
+    })
+}
+
+fn figure(state: LabState, all: &'static [Series]) -> AnyView {
+    let charts = of_report(state, |report| {
+        let chart = |quantity| chart(quantity, all, &report.samples);
+        QUANTITIES.iter().map(chart).collect::<String>()
+    });
+    let legend = of_report(state, |report| legend(report, all));
+    view! {
+        <div class="plots" inner_html=charts></div>
+        <table class="table tight" aria-label="Current cost" inner_html=legend></table>
+    }
+    .into_any()
+}
+
+fn chart(quantity: &Quantity, all: &[Series], samples: &[Sample]) -> String {
     let points = |series: &Series| -> Vec<(u64, u64)> {
         let point = |it: &Sample| Some((it.at.as_millis(), (quantity.value)((series.cost)(it)?)));
         samples.iter().filter_map(point).collect()
     };
-    let lines = SERIES.each_ref().map(points);
+    let lines: Vec<_> = all.iter().map(points).collect();
     let peak = |line: &Vec<(u64, u64)>| line.iter().map(|(_, value)| *value).max().unwrap_or(0);
     let values = Axis::of_values(lines.iter().map(peak).max().unwrap_or(0));
     let time = Axis::of_seconds(
@@ -119,7 +154,7 @@ fn chart(quantity: &Quantity, samples: &[Sample]) -> String {
     }
     parts.push("<svg viewBox='0 0 1000 1000' preserveAspectRatio=none>".into());
     let mut peaks = Vec::new();
-    for (series, line) in SERIES.iter().zip(&lines) {
+    for (series, line) in all.iter().zip(&lines) {
         let place = |(millis, value): &(u64, u64)| {
             format!(
                 "{},{}",
@@ -140,7 +175,7 @@ fn chart(quantity: &Quantity, samples: &[Sample]) -> String {
     )
 }
 
-fn legend(report: &Report) -> String {
+fn legend(report: &Report, all: &[Series]) -> String {
     let row = |series: &Series| {
         let cost = report.samples.last().and_then(series.cost);
         let [tombstones, bytes] = QUANTITIES.each_ref().map(|quantity| {
@@ -157,7 +192,7 @@ fn legend(report: &Report) -> String {
              <small>{method}</small><td class=r>{tombstones}<td class=r>{bytes}"
         )
     };
-    let rows: String = SERIES.iter().map(row).collect();
+    let rows: String = all.iter().map(row).collect();
     format!("<thead><tr><th>Now<th class=r>Tombstones<th class=r>Bytes<tbody>{rows}")
 }
 

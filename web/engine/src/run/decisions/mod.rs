@@ -1,5 +1,7 @@
 //! The autoscaler's decisions and their outcomes, as text.
 
+mod columns;
+
 use quorate::autoscale::quorate::QuorateRule;
 use quorate::autoscale::threshold::{Proposal, ThresholdRule, Verdict};
 use quorate::autoscale::{Action, Decision, StrategyRecord};
@@ -9,8 +11,8 @@ use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision, reason_in
 use crate::format;
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status, StepWords};
 
-/// The recent decisions to resize the fleet, and the text of one decision: the one made at `chosen`, or else the last
-/// that resized the fleet, or else the latest of the `evaluations`.
+/// The recent `evaluations` and decisions to resize the fleet, and the text of the one made at `chosen`, or else of the
+/// latest.
 pub(super) fn describe(
     lab: &Lab,
     evaluations: &[DecisionView],
@@ -21,18 +23,15 @@ pub(super) fn describe(
     let shown = views()
         .chain(evaluations)
         .find(|view| Some(view.at) == chosen)
-        .or_else(|| views().next_back())
         .or(evaluations.last());
     let words = shown.map(|view| {
-        let (status, outcome) = match changes().find(|change| *change.view == *view) {
+        let change = changes().find(|change| *change.view == *view);
+        let (status, outcome) = match change {
             Some(change) => outcome(change, lab.end()),
             None => (Status::NoChange, format!("Evaluated by {}.", author(view))),
         };
-        let is_later =
-            |it: &&DecisionView| it.at > view.at && it.decision.current == it.decision.target;
         DecisionWords {
             mark: mark(view, status),
-            reason: reason(&view.decision),
             cause: cause(view, lab.end()),
             status,
             outcome,
@@ -42,11 +41,17 @@ pub(super) fn describe(
                 .what_would_change_it()
                 .replace("max_nodes set to", "a maximum of")
                 .replace("min_nodes set to", "a minimum of"),
-            later_evaluation: evaluations.last().filter(is_later).map(|it| it.at),
+            columns: columns::of(&view.decision, change, lab.scenario()),
+            is_chosen: chosen == Some(view.at),
         }
     });
-    let marks = changes().map(|it| mark(&it.view, outcome(it, lab.end()).0));
-    (marks.collect(), words)
+    let checks = evaluations
+        .iter()
+        .filter(|it| it.decision.action == Action::None);
+    let mut marks: Vec<_> = checks.map(|it| mark(it, Status::NoChange)).collect();
+    marks.extend(changes().map(|it| mark(&it.view, outcome(it, lab.end()).0)));
+    marks.sort_by_key(|it| it.at);
+    (marks, words)
 }
 
 /// `Mean CPU was 91% at 1:30, above the 80% limit.` The stage shows each node's value now, so this says what it is.
@@ -196,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn a_scale_out_stays_shown_from_its_proposal_until_after_its_completion() {
+    fn the_latest_check_is_shown_unless_an_order_is_chosen() {
         let mut lab = lab("flash-crowd", 89);
         assert_eq!(shown(&lab, None).status, Status::NoChange);
         for (seconds, status) in [
@@ -205,12 +210,12 @@ mod tests {
             (140, Status::Completed),
         ] {
             lab.advance(Micros::from_secs(seconds), u64::MAX);
-            let words = shown(&lab, None);
+            let words = shown(&lab, Some(90));
             assert_eq!((words.mark.at.as_secs(), words.status), (90, status));
         }
-        let words = shown(&lab, None);
-        assert_eq!(words.later_evaluation, Some(Micros::from_secs(135)));
-        assert!(words.reason.contains("above the 80% limit: adding 3 nodes"));
+        let words = shown(&lab, Some(90));
+        assert_eq!(shown(&lab, None).mark.at, Micros::from_secs(135));
+        assert!(words.cause.contains("above the 80% limit"));
         assert!(words.steps.iter().all(|it| !it.detail.contains(['<', '>'])));
         assert_eq!(shown(&lab, Some(135)).status, Status::NoChange);
         let sizes = lab.history().fleet_sizes().iter().map(|it| it.value);

@@ -1,0 +1,346 @@
+//! Arranges the recorded numbers of a decision in the four columns of its card.
+
+use quorate::Micros;
+use quorate::autoscale::guard::GuardNumbers;
+use quorate::autoscale::hpa::{
+    Basis, Course, HpaMetric, HpaRecord, HpaRule, Outcome, ResourceName, Usage,
+};
+use quorate::autoscale::kpa::{KpaRecord, KpaSettings, Mode};
+use quorate::autoscale::quorate::QuorateRecord;
+use quorate::autoscale::threshold::{ThresholdRecord, ThresholdRule, Verdict};
+use quorate::autoscale::{
+    Action, Decision, Resource, Signal, StepName, Strategy, StrategyRecord, StrategyRule,
+};
+use quorate_sim::{DecisionOutcome, ScalingDecision, Scenario, reason_in_words};
+
+use super::nodes;
+use crate::builder::COUNTS_REQUESTS;
+use crate::format::{self, sentence};
+use crate::protocol::scaling::{Columns, Gauge};
+use crate::tombstone::names;
+
+/// The columns of a decision. `change` is what became of it, if it resizes the fleet.
+pub(super) fn of(
+    decision: &Decision,
+    change: Option<&ScalingDecision>,
+    scenario: &Scenario,
+) -> Columns {
+    let strategy = &decision.chain.strategy;
+    let specific = match (strategy, scenario.autoscale.strategy()) {
+        (StrategyRecord::Threshold(record), _) => threshold(record, decision.current),
+        (StrategyRecord::Hpa(record), _) => hpa(record),
+        (StrategyRecord::Kpa(record), Strategy::Kpa(kpa)) => {
+            knative(record, kpa.settings(), scenario)
+        }
+        (StrategyRecord::Quorate(record), _) => forecast(record, decision),
+        _ => None,
+    };
+    let mut columns = specific.unwrap_or_else(|| from_steps(strategy));
+    // The HPA applies the bounds itself, so the guard finds nothing to change.
+    let is_bounded = matches!(
+        strategy.rule(),
+        StrategyRule::Hpa(HpaRule::Maximum | HpaRule::Minimum)
+    );
+    if columns.limits.is_empty() && columns.wanted != strategy.nodes() && !is_bounded {
+        let text = format!("Held at {} by {}", strategy.nodes(), strategy.rule());
+        columns.limits.push((text, true));
+    }
+    for verdict in decision.chain.guards.verdicts() {
+        if let GuardNumbers::Bounds(bounds) = verdict.numbers {
+            let is_outside = !(bounds.min_nodes()..=bounds.max_nodes()).contains(&columns.wanted);
+            let is_low = columns.wanted < decision.current.max(bounds.min_nodes());
+            let text = if is_low && verdict.after >= verdict.before {
+                format!("At least {}", nodes(bounds.min_nodes()))
+            } else {
+                format!("At most {}", nodes(bounds.max_nodes()))
+            };
+            columns
+                .limits
+                .push((text, verdict.binds() || is_bounded || is_outside));
+        } else if verdict.binds() {
+            columns.limits.push((
+                format!("Held at {} by {}", verdict.after, verdict.reason),
+                true,
+            ));
+        }
+    }
+    let step = decision.target.abs_diff(decision.current);
+    let outcome = change.map(|it| &it.outcome);
+    if let Some(DecisionOutcome::Dropped(reason)) = outcome {
+        columns.limits.push((sentence(reason), true));
+    }
+    columns.order = match (decision.action, outcome) {
+        (Action::None, _) | (_, Some(DecisionOutcome::Dropped(_))) => "None".into(),
+        (Action::Out, _) => format!("Add {step}"),
+        (Action::In, _) => format!("Remove {step}"),
+    };
+    columns.effect = effect(decision, outcome, scenario.service.startup);
+    columns
+}
+
+fn effect(decision: &Decision, outcome: Option<&DecisionOutcome>, startup: Micros) -> String {
+    match outcome {
+        None | Some(DecisionOutcome::Dropped(_)) => {
+            format!("The size stays at {}", decision.current)
+        }
+        Some(DecisionOutcome::Booting(new)) => {
+            format!("Booting {} takes {}", names(new), seconds(startup))
+        }
+        Some(DecisionOutcome::Draining(old) | DecisionOutcome::Leaving(old)) => {
+            format!("Draining {}, then stopping", names(old))
+        }
+        Some(DecisionOutcome::Completed) => {
+            format!("Done: {} to {}", decision.current, nodes(decision.target))
+        }
+        Some(DecisionOutcome::Abandoned(reason)) => format!("Abandoned: {reason}"),
+        Some(_) => "Waiting for the Raft log".into(),
+    }
+}
+
+fn threshold(record: &ThresholdRecord, current: u32) -> Option<Columns> {
+    let (verdict, rule) = match record.winner.rule {
+        ThresholdRule::UpThreshold(_) => (Verdict::High, format!("{current} plus 50%, rounded up")),
+        ThresholdRule::DownThresholds => (Verdict::Low, format!("One fewer than {current}")),
+        ThresholdRule::WithinRange => (Verdict::Between, "Neither busy nor idle".into()),
+        _ => return None,
+    };
+    let proposal = record.proposals.iter().find(|it| it.verdict == verdict)?;
+    let level = proposal.level.value()?;
+    let limit = if verdict == Verdict::Low {
+        proposal.down
+    } else {
+        proposal.up
+    };
+    let gauge = match proposal.resource {
+        Resource::Queue => open_gauge(
+            "Mean queue",
+            format::thousands(level.unsigned_abs()),
+            level,
+            limit,
+        ),
+        Resource::Cpu => usage_gauge("CPU", level, limit),
+        Resource::Memory => usage_gauge("Memory", level, limit),
+        _ => return None,
+    };
+    let cooldown = if record.cooldown.is_active() {
+        format!(
+            "Cooldown: {} of {} left",
+            seconds(record.cooldown.remaining()),
+            seconds(record.cooldown.length)
+        )
+    } else {
+        "No cooldown running".into()
+    };
+    Some(Columns {
+        gauge: Some(gauge),
+        measured: sentence(proposal.to_string().split_once(", ")?.1),
+        wanted: record.winner.nodes,
+        rule,
+        limits: vec![(cooldown, record.nodes != record.winner.nodes)],
+        ..Columns::default()
+    })
+}
+
+fn hpa(record: &HpaRecord) -> Option<Columns> {
+    let Course::ByMetrics {
+        metric, desired, ..
+    } = record.course
+    else {
+        return None;
+    };
+    let winner = record.metrics.get(metric as usize)?;
+    let HpaMetric::Utilization {
+        resource,
+        target_percent,
+    } = &winner.metric
+    else {
+        return None;
+    };
+    let Outcome::Proposed {
+        usage: Usage::Utilization { percent, .. },
+        basis,
+        ..
+    } = winner.outcome
+    else {
+        return None;
+    };
+    let name = match resource {
+        ResourceName::Cpu => "CPU",
+        ResourceName::Memory => "Memory",
+    };
+    Some(Columns {
+        gauge: Some(usage_gauge(
+            name,
+            10 * i64::from(percent),
+            10 * i64::from(*target_percent),
+        )),
+        measured: format!("The target is {target_percent}%"),
+        wanted: desired.try_into().ok()?,
+        rule: match basis {
+            Basis::Tolerated => "Close enough to the target".into(),
+            Basis::FilledIn | Basis::FilledInHolds => {
+                "Allowing for nodes that do not report yet".into()
+            }
+            _ => format!(
+                "{} × {percent}% ÷ {target_percent}%, rounded up",
+                winner.pods.ready
+            ),
+        },
+        ..Columns::default()
+    })
+}
+
+fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> Option<Columns> {
+    let reading = record.reading.filter(|_| settings.signal == Signal::Work)?;
+    let tick = reading.tick;
+    let (load, wanted, measured) = if tick.mode == Mode::Panic
+        && tick.panic_needed > tick.stable_needed
+    {
+        let window =
+            Micros(settings.stable_window.0 / 100 * u64::from(settings.panic_window_percentage));
+        (
+            reading.panic,
+            tick.panic_needed,
+            format!("Panic: mean of only {}", seconds(window)),
+        )
+    } else {
+        (
+            reading.stable,
+            tick.stable_needed,
+            format!("Mean of {}", seconds(settings.stable_window)),
+        )
+    };
+    let name = if scenario.version >= COUNTS_REQUESTS {
+        "Requests"
+    } else {
+        "Served"
+    };
+    let rate = load
+        .unsigned_abs()
+        .saturating_mul(scenario.service.capacity_per_node.into());
+    let target = i64::from(settings.target_percentage);
+    let comfortable = settings
+        .capacity_per_node
+        .saturating_mul(i64::from(record.current) * target)
+        / 100;
+    Some(Columns {
+        gauge: Some(open_gauge(
+            name,
+            format!("{}/s", format::exact_rate(rate)),
+            load,
+            comfortable,
+        )),
+        measured,
+        wanted,
+        rule: format!("Enough to keep each {target}% busy"),
+        ..Columns::default()
+    })
+}
+
+fn forecast(record: &QuorateRecord, decision: &Decision) -> Option<Columns> {
+    let cpu = decision.chain.fleet.cpu.value()?;
+    let work =
+        |micro_nodes: i64| format!("{}.{}", micro_nodes / 1_000_000, micro_nodes / 100_000 % 10);
+    Some(Columns {
+        gauge: Some(usage_gauge("CPU", cpu, record.slo_utilization.into())),
+        measured: format!("Taken as work for {} nodes", work(record.demand)),
+        wanted: record.need,
+        rule: format!(
+            "{} with forecast and reserves, at {}",
+            work(record.work),
+            format::percent(record.slo_utilization)
+        ),
+        ..Columns::default()
+    })
+}
+
+/// Any other strategy, from the steps by which the kernel explains it.
+fn from_steps(strategy: &StrategyRecord) -> Columns {
+    use StepName::{Bounded, Cooldown, RateLimited, Stabilized};
+    let steps = strategy.steps();
+    let proposal = steps
+        .iter()
+        .take_while(|it| !matches!(it.name, Bounded | Cooldown | RateLimited | Stabilized))
+        .last();
+    Columns {
+        measured: sentence(&strategy.evidence()),
+        wanted: proposal
+            .and_then(|it| it.value.parse().ok())
+            .unwrap_or_else(|| strategy.nodes()),
+        rule: proposal.map_or_else(String::new, |it| sentence(&reason_in_words(&it.detail))),
+        ..Columns::default()
+    }
+}
+
+/// A share of a node, and its limit, in thousandths.
+fn usage_gauge(name: &str, level: i64, limit: i64) -> Gauge {
+    Gauge {
+        name: name.into(),
+        value: format::percent(level.try_into().unwrap_or(0)),
+        fill: (level / 10).min(100),
+        mark: (limit / 10).min(100),
+    }
+}
+
+/// A quantity without a maximum. The scale ends at twice the limit, or at the level if that is higher.
+fn open_gauge(name: &str, value: String, level: i64, limit: i64) -> Gauge {
+    let scale = level.max(limit.saturating_mul(2)).max(1);
+    let [fill, mark] = [level, limit].map(|it| it.saturating_mul(100) / scale);
+    Gauge {
+        name: name.into(),
+        value,
+        fill,
+        mark,
+    }
+}
+
+/// Rounded, but never to zero: a cooldown with a millisecond left still refuses.
+fn seconds(span: Micros) -> String {
+    match (span.as_millis() + 500) / 1_000 {
+        0 => "under 1\u{a0}s".into(),
+        seconds => format!("{seconds}\u{a0}s"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::stage::Gesture;
+    use crate::protocol::{Request, RunSource};
+    use crate::run::visits::Visit;
+    use crate::subject::Subject;
+
+    #[test]
+    fn under_every_policy_a_limit_is_named_if_the_order_differs_from_what_was_wanted() {
+        for kind in Strategy::KINDS {
+            let mut visit = Visit::of(Subject::Scaling);
+            visit.open(RunSource::Policy((*kind).into()));
+            visit.ask(Request::Gesture(Gesture::Spike));
+            let mut refusals = 0;
+            for _ in 0..20 {
+                let Some(words) = visit.skip(15_000).decision else {
+                    continue;
+                };
+                let (mark, columns) = (words.mark, words.columns);
+                let is_refused = columns.limits.iter().any(|it| it.1);
+                assert!(
+                    is_refused || columns.wanted == mark.target,
+                    "{kind}: {columns:?}"
+                );
+                assert!(
+                    !is_refused || columns.wanted != mark.target || mark.is_dropped,
+                    "{kind}: {columns:?}"
+                );
+                assert!(
+                    !columns.measured.is_empty() && !columns.rule.is_empty(),
+                    "{kind}: {columns:?}"
+                );
+                refusals += u32::from(is_refused);
+            }
+            let is_in_the_race = crate::protocol::stage::POLICIES
+                .iter()
+                .any(|it| it.0 == kind);
+            assert!(refusals > 0 || !is_in_the_race, "{kind}");
+        }
+    }
+}

@@ -1,0 +1,203 @@
+//! Records the edits, merges, prunings and offline periods of each replica, for the picture History.
+//!
+//! The recorder is part of the simulated world, so a rewind restores it. Its size does not grow with the run.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use quorate::{Micros, NodeId, crdt};
+use quorate_sim::watch::{Change, Cluster};
+use quorate_sim::{FlightKind, FlightView, Lab};
+
+use super::offline;
+use crate::format;
+use crate::protocol::lanes::{Edit, Event, Kind, Lanes, Presence, Transfer};
+
+/// The most events that the picture has. Each node keeps as many, so that no choice of lanes has a gap.
+const MOST_EVENTS: usize = 32;
+/// The most messages in flight that it has.
+const MOST_FLIGHTS: usize = 4;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Recorder {
+    lanes: BTreeMap<NodeId, Lane>,
+    recorded: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Lane {
+    presence: Presence,
+    entries: VecDeque<Arc<Entry>>,
+}
+
+#[derive(Debug)]
+struct Entry {
+    /// Its position among the events of all nodes.
+    number: u64,
+    presence_before: Presence,
+    event: Event,
+}
+
+impl Recorder {
+    pub(super) fn follow(&mut self, change: &Change<'_>, has_pruned: bool) {
+        let kinds = [
+            edit(change),
+            merge(change),
+            has_pruned.then_some(Kind::Prune),
+        ];
+        for kind in kinds.into_iter().flatten() {
+            self.record(change.now, change.node, kind);
+        }
+    }
+
+    /// Notes which nodes have gone away or returned.
+    pub(super) fn inspect(&mut self, cluster: Cluster<'_>) {
+        let mut presences: BTreeMap<_, _> =
+            self.lanes.keys().map(|it| (*it, Presence::Down)).collect();
+        presences.extend(cluster.replicas().map(|(node, _)| (node, Presence::Online)));
+        let offline = offline::among(cluster, presences.keys().copied());
+        for (node, mut presence) in presences {
+            if presence == Presence::Online && offline.contains(&node) {
+                presence = Presence::Offline;
+            }
+            if presence != self.lanes.entry(node).or_default().presence {
+                self.record(cluster.now(), node, Kind::Becomes(presence));
+            }
+        }
+    }
+
+    /// The latest events of these nodes, and those of the `flights` that carry updates between them.
+    pub(super) fn view(&self, nodes: &[NodeId], flights: &[FlightView]) -> Lanes {
+        let lanes = nodes.iter().filter_map(|node| self.lanes.get(node));
+        let mut entries: Vec<_> = lanes.flat_map(|lane| &lane.entries).collect();
+        entries.sort_unstable_by_key(|entry| entry.number);
+        let latest = &entries[entries.len().saturating_sub(MOST_EVENTS)..];
+        let first_presence = |node: NodeId| match latest.iter().find(|it| it.event.node == node) {
+            Some(first) => first.presence_before,
+            None => self
+                .lanes
+                .get(&node)
+                .map_or(Presence::Down, |it| it.presence),
+        };
+        let is_drawn = |it: &&FlightView| {
+            it.kind == FlightKind::SetDelta
+                && !it.lost
+                && nodes.contains(&it.from)
+                && nodes.contains(&it.to)
+        };
+        let mut due: Vec<_> = flights
+            .iter()
+            .filter(is_drawn)
+            .take(MOST_FLIGHTS)
+            .map(in_flight)
+            .collect();
+        due.sort_by_key(|event| event.at);
+        Lanes {
+            nodes: nodes
+                .iter()
+                .map(|node| (*node, first_presence(*node)))
+                .collect(),
+            events: latest
+                .iter()
+                .map(|it| it.event.clone())
+                .chain(due)
+                .collect(),
+        }
+    }
+
+    /// Estimates the bytes of a copy.
+    pub(super) fn footprint(&self) -> usize {
+        self.lanes
+            .values()
+            .map(|lane| lane.entries.len() * size_of::<Entry>())
+            .sum()
+    }
+
+    fn record(&mut self, at: Micros, node: NodeId, kind: Kind) {
+        let lane = self.lanes.entry(node).or_default();
+        let presence_before = lane.presence;
+        if let Kind::Becomes(presence) = kind {
+            lane.presence = presence;
+        }
+        if lane.entries.len() == MOST_EVENTS {
+            lane.entries.pop_front();
+        }
+        self.recorded += 1;
+        lane.entries.push_back(Arc::new(Entry {
+            number: self.recorded,
+            presence_before,
+            event: Event { at, node, kind },
+        }));
+    }
+}
+
+/// The last delta that has arrived since the last of the events, and so has changed nothing.
+pub(super) fn last_ignored(lab: &Lab, lanes: &Lanes) -> Option<Event> {
+    let since = lanes.events.last()?.at + Micros(1);
+    let messages = lab.history().messages_between(since, lab.now());
+    let deltas = messages
+        .filter(|it| it.kind == FlightKind::SetDelta && !it.lost && it.arrives <= lab.now());
+    let last = deltas.max_by_key(|it| it.arrives)?;
+    let transfer = Transfer {
+        from: last.from,
+        sent: last.sent,
+        label: "ignored".into(),
+    };
+    Some(Event {
+        at: last.arrives,
+        node: last.to,
+        kind: Kind::Ignored(transfer),
+    })
+}
+
+fn edit(change: &Change<'_>) -> Option<Kind> {
+    let (event, element) = (change.effects.event.as_ref()?, change.element()?);
+    Some(if event.payload.is_some() {
+        Kind::Add(Edit {
+            element,
+            adds: format::dot(event.dot),
+        })
+    } else {
+        let adds: Vec<_> = event.kills.iter().copied().map(format::dot).collect();
+        Kind::Remove(Edit {
+            element,
+            adds: adds.join(" "),
+        })
+    })
+}
+
+fn merge(change: &Change<'_>) -> Option<Kind> {
+    let ((from, sent), label) = (change.sender?, change.merged()?);
+    let label = match only_add(change) {
+        Some(add) => format!("{label} {}", format::dot(add)),
+        None => label,
+    };
+    Some(Kind::Merge(Transfer { from, sent, label }))
+}
+
+/// The add that a merged delta of one edit brings or removes.
+fn only_add(change: &Change<'_>) -> Option<crdt::Dot> {
+    let [crdt::Change::Delta(delta)] = &change.effects.persist.as_ref()?.changes[..] else {
+        return None;
+    };
+    match (&delta.live[..], &delta.records[..]) {
+        ([add], records) if records.iter().all(|it| it.dot == add.dot) => Some(add.dot),
+        ([], [removal]) if removal.kills.len() == 1 => Some(removal.kills[0]),
+        _ => None,
+    }
+}
+
+fn in_flight(flight: &FlightView) -> Event {
+    Event {
+        at: flight.arrives,
+        node: flight.to,
+        kind: Kind::InFlight(Transfer {
+            from: flight.from,
+            sent: flight.sent,
+            label: flight.label.clone(),
+        }),
+    }
+}

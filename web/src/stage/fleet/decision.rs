@@ -1,0 +1,95 @@
+//! The decision card: one check of the autoscaler, from the measurement to the order.
+
+use leptos::prelude::*;
+use quorate::Micros;
+
+use crate::format;
+use crate::protocol::Request;
+use crate::protocol::scaling::{Columns, Gauge};
+use crate::protocol::stage::policy_name;
+use crate::state::LabState;
+
+pub(super) fn card(state: LabState) -> AnyView {
+    let shown = Memo::new(move |_| {
+        state
+            .notes
+            .read()
+            .decision
+            .as_ref()
+            .map(|it| it.columns.clone())
+    });
+    let title = Memo::new(move |_| {
+        let policy = policy_name(state.notes.read().stage.fleet.policy);
+        match state.shown_decision() {
+            Some(at) => format!(
+                "{policy}’s decision at {}",
+                format::tick(at, Micros::from_secs(1), at)
+            ),
+            None => "No decision yet".into(),
+        }
+    });
+    let next = state.view(move |snapshot| {
+        let wait = state
+            .notes
+            .read_untracked()
+            .stage
+            .fleet
+            .next_check
+            .since(snapshot.now);
+        match snapshot.leader {
+            Some(_) => format!("Next check in {} s", wait.0.div_ceil(1_000_000)),
+            None => "No leader, so no checks".into(),
+        }
+    });
+    let is_chosen = Memo::new(move |_| state.chosen_decision().is_some());
+    view! {
+        <section class="decision" aria-label="Decision" data-part="decision">
+            <header>
+                <h2>{title}</h2>
+                <span class="sub" hidden=is_chosen>{next}</span>
+                <button
+                    class="text-button"
+                    type="button"
+                    hidden=move || !is_chosen.get()
+                    on:click=move |_| state.ask(&Request::SetDecision(None))
+                >
+                    "Show the latest"
+                </button>
+            </header>
+            <ol>{move || shown.get().map(columns)}</ol>
+        </section>
+    }
+    .into_any()
+}
+
+/// The column that settled the outcome is outlined: a limit if one changed it, and otherwise the measurement.
+fn columns(it: Columns) -> AnyView {
+    let is_limited = it.limits.iter().any(|(_, refuses)| *refuses);
+    let limit = |(text, refuses): (String, bool)| {
+        let (sign, verdict) = if refuses {
+            ("✗", "Refuses:")
+        } else {
+            ("✓", "Allows:")
+        };
+        view! { <p class:refuses=refuses><i role="img" aria-label=verdict>{sign}</i>" "{text}</p> }
+    };
+    view! {
+        <li class:settled=!is_limited><h3>"Measured"</h3>{it.gauge.map(gauge)}<p>{it.measured}</p></li>
+        <li><h3>"The policy wants"</h3><b>{format::count(it.wanted as usize, "node", "nodes")}</b><p>{it.rule}</p></li>
+        <li class:settled=is_limited><h3>"Limits"</h3>{it.limits.into_iter().map(limit).collect_view()}</li>
+        <li><h3>"Order"</h3><b>{it.order}</b><p>{it.effect}</p></li>
+    }
+    .into_any()
+}
+
+fn gauge(
+    Gauge {
+        name,
+        value,
+        fill,
+        mark,
+    }: Gauge,
+) -> AnyView {
+    let class = if fill >= mark { "gauge high" } else { "gauge" };
+    view! { <div class=class style=format!("--fill:{fill}%;--mark:{mark}%")>{name}" "<b>{value}</b></div> }.into_any()
+}
