@@ -1,4 +1,4 @@
-// Three processes of each system. The first takes the writes, and the second the queries.
+// Three processes of each system. The first takes all requests, over one connection for each client.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -7,6 +7,7 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 
 import { Redis } from "ioredis";
+import { Client } from "undici";
 
 import { freePort, startNodes, until } from "../../npm/consumers/tags/processes.js";
 
@@ -16,32 +17,59 @@ import { freePort, startNodes, until } from "../../npm/consumers/tags/processes.
  * @typedef {object} System
  * @property {number[]} pids
  * @property {(objects: Tagged[]) => Promise<void>} load
- * @property {(object: Tagged) => Promise<void>} write Resolves when the first process has synced it.
- * @property {(conditions: Conditions) => Promise<string[]>} query
+ * @property {(client: number, object: Tagged) => Promise<void>} write Resolves when the first process has synced it.
+ * @property {(client: number, key: string) => Promise<Tagged["tags"]>} read
+ * @property {(client: number, conditions: Conditions) => Promise<string[]>} query
+ * @property {(client: number, conditions: Conditions) => Promise<number>} count
  * @property {() => Promise<void>} settle Resolves when all three have everything.
  * @property {() => Promise<unknown>} stop
  */
 
+export const MOST_CLIENTS = 64;
+
+/**
+ * Sends a request without streams, which would take more time than the server does.
+ * @type {(client: Client, method: "GET" | "POST" | "PATCH", path: string, body?: object) => Promise<any>}
+ */
+function send(client, method, path, body) {
+  return new Promise((resolve, reject) => {
+    const chunks = [];
+    client.dispatch({ method, path, body: JSON.stringify(body) }, {
+      onConnect() {},
+      onHeaders: (status) => assert.equal(status, 200),
+      onData: (chunk) => chunks.push(chunk),
+      onComplete: () => resolve(JSON.parse(Buffer.concat(chunks).toString())),
+      onError: reject,
+    });
+  });
+}
+
 /** @type {(folder: string, program: string) => Promise<System>} */
 export async function quorate(folder, program) {
-  const nodes = await startNodes(program, folder, 3);
-  /** @type {(line: string, body: object) => Promise<void>} */
-  const write = async (line, body) => assert.equal((await nodes[0].send(line, body)).status, 200);
+  const nodes = await startNodes(program, mkdtempSync(join(folder, "quorate-")), 3);
+  const clients = Array.from({ length: MOST_CLIENTS }, () => new Client(nodes[0].url, { keepAliveTimeout: 15_000 }));
+  /** @type {(client: number, conditions: Conditions, options: object) => Promise<any>} */
+  const search = (client, conditions, options) => {
+    const where = { all: conditions.map(([tag, eq]) => ({ tag, eq })) };
+    return send(clients[client], "POST", "/query", { where, ...options });
+  };
   return {
     pids: nodes.map((node) => node.child.pid),
     async load(objects) {
       const result = await nodes[0].run(["import", "-"], objects.map((object) => JSON.stringify(object)).join("\n"));
       assert.equal(result.code, 0, result.errors);
     },
-    write: ({ key, tags }) => write(`PATCH /objects/${key}`, { tags }),
-    async query(conditions) {
-      const [where, pages] = [{ all: conditions.map(([tag, eq]) => ({ tag, eq })) }, []];
+    write: (client, { key, tags }) => send(clients[client], "PATCH", `/objects/${key}`, { tags }),
+    read: async (client, key) => (await send(clients[client], "GET", `/objects/${key}`)).tags,
+    count: async (client, conditions) => (await search(client, conditions, { count: true, limit: 0 })).count,
+    async query(client, conditions) {
+      const pages = [];
       while (pages.at(-1)?.cursor !== null) {
-        pages.push((await nodes[1].send("POST /query", { where, limit: 100_000, cursor: pages.at(-1)?.cursor })).body);
+        pages.push(await search(client, conditions, { limit: 100_000, cursor: pages.at(-1)?.cursor }));
       }
       return [].concat(...pages.map((page) => page.keys));
     },
-    settle: () => write("POST /batch?copies=3&timeout=300", { changes: [] }),
+    settle: () => send(clients[0], "POST", "/batch?copies=3&timeout=300", { changes: [] }),
     stop: () => Promise.all(nodes.map((node) => node.stop())),
   };
 }
@@ -55,9 +83,12 @@ export async function redis(folder) {
     return spawn("redis-server", [...words, ""], { cwd: mkdtempSync(join(folder, "redis-")), stdio: "ignore" });
   });
   process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
-  const clients = ports.map((port) => new Redis(port, "127.0.0.1").on("error", () => {}));
-  /** @type {(objects: Tagged[]) => Promise<void>} */
-  const write = async (objects) => {
+  const connect = (/** @type {number} */ port) => new Redis(port, "127.0.0.1").on("error", () => {});
+  const monitors = ports.map(connect);
+  const clients = Array.from({ length: MOST_CLIENTS }, () => connect(ports[0]));
+  const setsOf = (/** @type {Conditions} */ conditions) => conditions.map((condition) => condition.join("="));
+  /** @type {(client: number, objects: Tagged[]) => Promise<void>} */
+  const write = async (client, objects) => {
     const commands = objects.map(({ key, tags }) => ["hset", key, ...Object.entries(tags).flat().map(String)]);
     /** @type {Map<string, string[]>} */
     const sets = new Map();
@@ -67,24 +98,28 @@ export async function redis(folder) {
         sets.get(set).push(key);
       }
     }
-    await clients[0].multi([...commands, ...sets.values()]).exec();
+    await clients[client].multi([...commands, ...sets.values()]).exec();
   };
   const settle = async () => {
+    // `WAIT` covers only what came before the last write of its own connection.
+    await clients[0].incr("turns");
     await clients[0].wait(2, 0);
     const isBusy = /aof_rewrite_(in_progress|scheduled):1/;
-    for (const client of clients) await until(async () => !isBusy.test(await client.info("persistence")));
+    for (const client of monitors) await until(async () => !isBusy.test(await client.info("persistence")));
   };
   await settle();
   return {
     pids: children.map((child) => child.pid),
     async load(objects) {
-      for (let first = 0; first < objects.length; first += 200) await write(objects.slice(first, first + 200));
+      for (let first = 0; first < objects.length; first += 200) await write(0, objects.slice(first, first + 200));
     },
-    write: (object) => write([object]),
-    query: (conditions) => clients[1].sinter(conditions.map((condition) => condition.join("="))),
+    write: (client, object) => write(client, [object]),
+    read: (client, key) => clients[client].hgetall(key),
+    query: (client, conditions) => clients[client].sinter(setsOf(conditions)),
+    count: (client, conditions) => clients[client].sintercard(conditions.length, setsOf(conditions)),
     settle,
     stop() {
-      clients.forEach((client) => client.disconnect());
+      for (const client of [...monitors, ...clients]) client.disconnect();
       return Promise.all(children.map((child) => child.kill("SIGKILL") && once(child, "exit")));
     },
   };

@@ -4,7 +4,7 @@ use std::error::Error;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use std::{fmt, io};
 
 use tokio::net::TcpStream;
@@ -90,6 +90,13 @@ impl Tls {
         {
             return Err(invalid(doubt));
         }
+        let roots = self.current.borrow().roots.clone();
+        if new.verify_against(&roots, UnixTime::now()).is_err() {
+            tracing::warn!(
+                "the previous authorities do not sign the new certificate: \
+                 a peer that still has only those will refuse the next connection"
+            );
+        }
         self.is_in_doubt
             .fetch_and(new.doubt(self.host.as_ref()).is_some(), Ordering::Relaxed);
         self.current.send_replace(new);
@@ -107,23 +114,22 @@ impl Tls {
         }
     }
 
+    /// The earliest expiry of a certificate in the chain.
+    pub(crate) fn expiry(&self) -> Option<SystemTime> {
+        self.current.borrow().expiry()
+    }
+
     /// Warns daily, and after each replacement, while a certificate of the chain is about to expire.
     pub(crate) async fn watch_expiry(self: Arc<Self>) {
         let mut current = self.current.subscribe();
         loop {
-            let now = UNIX_EPOCH.elapsed().unwrap_or_default();
-            let soon = UnixTime::since_unix_epoch(now + DAY * WARNING_DAYS);
-            let verdict = current.borrow_and_update().verify_chain(soon);
-            if let Err(InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) =
-                verdict
-            {
-                let expiry = match not_after.as_secs().checked_sub(now.as_secs()) {
-                    Some(seconds) => format!("expires in {} hours", seconds / 3600),
-                    None => "has expired".into(),
+            let now = SystemTime::now();
+            if let Some(end) = self.expiry().filter(|&end| end < now + DAY * WARNING_DAYS) {
+                let expiry = match end.duration_since(now) {
+                    Ok(left) => format!("expires in {} hours", left.as_secs() / 3600),
+                    Err(_) => "has expired".into(),
                 };
-                tracing::warn!(
-                    "this node's certificate {expiry}: renew it, and restart or call `set_tls`"
-                );
+                tracing::warn!("this node's certificate {expiry}: renew it, and reload or restart");
             }
             let _ = tokio::time::timeout(DAY, current.changed()).await;
         }
@@ -204,7 +210,24 @@ impl Credentials {
         verify_server_name(&ParsedCertificate::try_from(&self.chain[0])?, host)
     }
 
+    /// `rustls` reveals a date only in an error, so this goes back in time until no certificate has expired.
+    fn expiry(&self) -> Option<SystemTime> {
+        let (mut time, mut expiry) = (UnixTime::since_unix_epoch(Duration::MAX), None);
+        while let Err(InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) =
+            self.verify_chain(time)
+            && not_after < time
+        {
+            time = not_after;
+            expiry = Some(UNIX_EPOCH + Duration::from_secs(time.as_secs()));
+        }
+        expiry
+    }
+
     fn verify_chain(&self, time: UnixTime) -> Result<(), rustls::Error> {
+        self.verify_against(&self.roots, time)
+    }
+
+    fn verify_against(&self, roots: &RootCertStore, time: UnixTime) -> Result<(), rustls::Error> {
         let own = ParsedCertificate::try_from(&self.chain[0])?;
         let algorithms = self
             .client
@@ -212,7 +235,7 @@ impl Credentials {
             .signature_verification_algorithms;
         verify_server_cert_signed_by_trust_anchor(
             &own,
-            &self.roots,
+            roots,
             &self.chain[1..],
             time,
             algorithms.all,

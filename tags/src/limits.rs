@@ -14,7 +14,10 @@ pub(crate) const PAGE: usize = 100_000;
 pub(crate) const SMALL_PAGE: usize = 1_000;
 /// A page ends early when it reaches this size.
 pub(crate) const PAGE_BYTES: usize = 8 << 20;
-pub(crate) const TOKENS: usize = 16;
+/// The token of a read is a list itself, with about one for each member.
+pub(crate) const TOKENS: usize = 128;
+/// A search with up to this many steps runs on the store, where it delays all other requests.
+pub(crate) const SEARCH_STEPS: u64 = 100_000;
 pub(crate) const EXPORTS: usize = 4;
 pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(300);
 /// The time for sending a request's head or its body, and for which a client may stop reading.

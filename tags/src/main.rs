@@ -28,10 +28,10 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     /// Run one node (the default)
-    Serve(serve::Serve),
+    Serve(Box<serve::Serve>),
     /// Run three nodes on this machine, to try replication
     Cluster(serve::Cluster),
-    /// Show a node and its peers. Fails unless it is ready and all of them answer
+    /// Show a node and its peers. Fails unless it has caught up and all of them answer
     Status(status::Status),
     /// Add objects from JSON lines, as `export` writes them
     Import(import::Import),
@@ -47,8 +47,11 @@ enum Command {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    let result = match arguments.command.unwrap_or(Command::Serve(arguments.serve)) {
-        Command::Serve(node) => serve::run(&[node]),
+    let result = match arguments
+        .command
+        .unwrap_or(Command::Serve(arguments.serve.into()))
+    {
+        Command::Serve(node) => serve::run(&[*node]),
         Command::Cluster(cluster) => serve::run(&cluster.nodes()),
         Command::Status(status) => status.run(),
         Command::Import(import) => import.run(),

@@ -14,8 +14,8 @@ use quorate::crdt::keyspace::{
     Keyspace, Operation, Query, Registry, TagIndex, TagName, TagValue, apply,
 };
 use quorate::crdt::{
-    ChangeLog, HybridClock, Mutation, OrSet, ReplicaConfig, ReplicaId, Replicated, Store, TagStore,
-    VersionVector,
+    ChangeLog, HybridClock, Mutation, OrSet, ReplicaConfig, ReplicaId, Replicated, Store,
+    TagSearch, TagStore, VersionVector,
 };
 use quorate::{Micros, NodeId, Random};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
@@ -235,6 +235,79 @@ fn a_page_costs_the_same_in_a_larger_store() {
         steps + more
     });
     assert!(large < 2 * small, "{large} against {small}");
+}
+
+/// Objects with their number as `t:0`, and its last bit as `t:1`.
+fn numbered(objects: i64) -> TagStore {
+    open(&tagged(objects, 2, |object, number| {
+        if number == 0 { object } else { object % 2 }.into()
+    }))
+}
+
+/// Returns the fewest steps with which `work` succeeds.
+fn steps_of(store: &TagStore, work: impl Fn(&TagSearch<'_>) -> Option<usize>) -> usize {
+    let limits: Vec<_> = (0..100_000).collect();
+    limits.partition_point(|&limit| work(&store.search(limit)).is_none())
+}
+
+#[test]
+fn small_searches_between_writes_take_the_same_steps_in_a_larger_store() {
+    type Work<'a> = &'a dyn Fn(&TagSearch<'_>) -> Option<usize>;
+    let _turn = TURN.lock();
+    let few = Query::equals(name(1), 0).and(Query::range(name(0), ..TagValue::from(24)));
+    let searches: [(Work<'_>, usize); 6] = [
+        (&|it| Some(it.find_page(&few, None, 3_000)?.len()), 12),
+        (
+            &|it| Some(it.find_page(&!few.clone(), Some(b"a"), 100)?.len()),
+            1,
+        ),
+        (&|it| it.count(&few), 12),
+        (&|it| Some(it.values(&name(0), &few, None, 100)?.len()), 12),
+        (&|it| Some(it.values(&name(2), &few, None, 100)?.len()), 0),
+        (
+            &|it| {
+                Some(
+                    ["1", "2", "3"]
+                        .iter()
+                        .flat_map(|key| it.keyspace().tags(key))
+                        .count(),
+                )
+            },
+            6,
+        ),
+    ];
+    let [small, large] = [4_000, 40_000].map(|objects| {
+        let mut store = numbered(objects);
+        searches.map(|(work, expected)| {
+            write(&mut store, "other".into(), 99.into());
+            let (found, _, bytes) = measure(|| work(&store.search(10_000)));
+            assert_eq!(found, Some(expected));
+            (steps_of(&store, work), bytes)
+        })
+    });
+    for (small, large) in small.into_iter().zip(large) {
+        assert!(
+            large.0 == small.0 && large.1 <= small.1 * 5 / 4,
+            "{large:?} against {small:?}"
+        );
+    }
+}
+
+#[test]
+fn a_large_search_gives_up_early_and_one_value_is_counted_without_its_objects() {
+    let _turn = TURN.lock();
+    let store = numbered(40_000);
+    let (even, all) = (Query::equals(name(1), 0), Query::All(Vec::new()));
+    let none = even.clone().and(Query::equals(name(1), 1));
+    let search = || store.search(1_000);
+    let ((), _, bytes) = measure(|| {
+        assert_eq!(search().find_page(&all, None, usize::MAX), None);
+        assert_eq!(search().find_page(&none, None, 1), None);
+        assert_eq!(search().count(&none), None);
+        assert_eq!(search().values(&name(1), &all, None, 1), None);
+        assert_eq!(search().count(&even), Some(20_000));
+    });
+    assert!(bytes < 40_000, "{bytes}");
 }
 
 #[test]

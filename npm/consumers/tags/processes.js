@@ -95,7 +95,8 @@ export class Node {
   async send(line, body, options) {
     const response = await this.open(line, body, options);
     const [raw, type] = [await text(response), response.headers["content-type"]];
-    return { status: response.statusCode, type, raw, body: type === "application/json" ? JSON.parse(raw) : undefined };
+    const parsed = type === "application/json" ? JSON.parse(raw) : undefined;
+    return { status: response.statusCode, headers: response.headers, type, raw, body: parsed };
   }
 }
 
@@ -111,10 +112,10 @@ export async function startNodes(program, folder, count, options = {}) {
 }
 
 /** The options for tokens and TLS. It needs the program `openssl`. */
-export function protection(folder) {
+export function protection(folder, days = 30) {
   const [certificate, key] = [join(folder, "node.pem"), join(folder, "node.key")];
-  const words = `req -x509 -newkey ed25519 -nodes -subj /CN=node
-    -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE`.split(/\s+/);
+  const words = `req -x509 -newkey ed25519 -nodes -days ${days} -subj /CN=node-${days}
+    -addext subjectAltName=DNS:tags.internal,IP:127.0.0.1 -addext basicConstraints=CA:FALSE`.split(/\s+/);
   execFileSync("openssl", [...words, "-out", certificate, "-keyout", key], { stdio: "pipe" });
   return { SECRET: "a secret for these tests", TOKEN, TLS_CERT: certificate, TLS_KEY: key, TLS_CA: certificate };
 }

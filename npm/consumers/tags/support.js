@@ -7,7 +7,7 @@ import { join } from "node:path";
 
 import Ajv from "ajv/dist/2020.js";
 
-import { startNodes } from "./processes.js";
+import { startNodes, until } from "./processes.js";
 
 const artifacts = readFileSync(process.env.QUORATE_BUILD, "utf8").trim().split("\n").map(JSON.parse);
 export const PROGRAM = artifacts.find((it) => it.target?.name === "quorate-tags" && !it.profile.test).executable;
@@ -30,7 +30,7 @@ export async function cluster(t, count, options) {
 }
 
 function check(schema, value) {
-  if (schema) assert.ok(schemas.validate(`api${schema.$ref}`, value), schemas.errorsText());
+  if (schema?.$ref) assert.ok(schemas.validate(`api${schema.$ref}`, value), schemas.errorsText());
 }
 
 /** Expects success, and returns the body. */
@@ -51,4 +51,30 @@ export async function refused(pattern, node, line, body, options) {
   assert.match(`${response.status} ${response.body?.code}: ${response.body?.message}`, pattern);
   check({ $ref: "#/components/schemas/Error" }, response.body);
   return response.body;
+}
+
+export async function metric(node, name) {
+  return Number((await ok(node, "GET /metrics")).match(new RegExp(`^quorate_tags_${name} (.*)`, "m"))[1]);
+}
+
+/** Waits until every node has what any has now. */
+export async function settle(nodes) {
+  for (const node of nodes) await ok(node, `POST /batch?copies=${nodes.length}&timeout=100`, { changes: [] });
+}
+
+/** Restarts a node as the guide says, with further options. */
+export async function restart(node, options) {
+  assert.equal(await node.stop("SIGTERM"), 0);
+  Object.assign(node.options, options);
+  await node.start();
+  await node.ready();
+  await until(async () => (await node.run(["status"])).code === 0);
+}
+
+/** Sends SIGHUP, and resolves with what the node logs about it. */
+export async function reload(node) {
+  node.log = "";
+  node.child.kill("SIGHUP");
+  await until(() => node.log.includes("reloaded"));
+  return node.log;
 }

@@ -10,14 +10,16 @@ export { TagError } from "./error.js";
  * @typedef {Scalar | bigint | Date | Uint8Array} ScalarInput
  * @typedef {ScalarInput | readonly ScalarInput[]} ValueInput
  * @typedef {{ key: string, tags: Record<string, Value>, labels: string[] }} TaggedObject
- * @typedef {{ changed: number, token: string }} Receipt
+ * @typedef {{ changed: number, token: string, repeated?: boolean }} Receipt
  * @typedef {{ gt?: ScalarInput, gte?: ScalarInput, lt?: ScalarInput, lte?: ScalarInput }} Bounds
  * @typedef {({ tag: string, eq?: ValueInput } & Bounds) | { label: string }
  *   | { all: Condition[] } | { any: Condition[] } | { not: Condition }} Condition
- * @typedef {{ where?: Condition, cursor?: string | null, limit?: number, count?: boolean, objects?: boolean }} Query
+ * @typedef {{ where?: Condition, prefix?: string, cursor?: string | null, limit?: number,
+ *   count?: boolean, objects?: boolean }} Query
  * @typedef {{ keys: string[], cursor: string | null, count?: number, objects?: TaggedObject[] }} Page
  * @typedef {{ tag?: string, where?: Condition, cursor?: Scalar | null, limit?: number }} FacetQuery
  * @typedef {{ values: { value: Scalar, count: number }[], cursor: Scalar | null }} Facets
+ * @typedef {{ names: { name: string, count: number }[], cursor: string | null }} Names
  */
 
 /**
@@ -42,12 +44,19 @@ export { TagError } from "./error.js";
  * @property {number} [contact] Use only nodes that reach this many members, including themselves.
  * @property {boolean} [repeatWrites] Whether to send a write again if its answer was lost. The first attempt can then
  *   still arrive later, and bring back a tag that you have removed since. The default is to throw `unknown_outcome`.
+ * @property {number} [forgetReadsMs] Once calls have failed with `behind` for this long, stop waiting for what the
+ *   client has only read. The default is 30,000.
  * @property {Fetch | undefined} [fetch]
  */
 
 /** @typedef {{ timeoutMs?: number, copies?: number, signal?: Signal }} CallOptions */
 
-/** Uses one node until it fails, and then the next. Every call sees the client's earlier writes, or throws. */
+/**
+ * A node that has seen `id` skips the write. It keeps the ID for `idLifetime` seconds, or else for good.
+ * @typedef {CallOptions & { id?: string, idLifetime?: number }} WriteOptions
+ */
+
+/** Uses one node until it fails, and then the next. A call sees what the client has written or read, or throws. */
 export class TagClient {
   #nodes;
 
@@ -60,16 +69,16 @@ export class TagClient {
   }
 
   /**
-   * Stands for this client's writes. Give it to another client to make that one wait for them. Set it to `undefined`
-   * to stop waiting for a write whose only node is lost.
+   * Stands for this client's writes, reads and events. Give it to another client to make that one wait for them. Set
+   * it to `undefined` to stop waiting for a write whose only node is lost.
    * @returns {string | undefined}
    */
   get token() {
-    return this.#nodes.tokens.join() || undefined;
+    return this.#nodes.tokens.all.join() || undefined;
   }
 
   set token(token) {
-    this.#nodes.tokens = token ? token.split(",") : [];
+    this.#nodes.tokens.all = token ? token.split(",") : [];
   }
 
   /**
@@ -96,7 +105,7 @@ export class TagClient {
    * Sets and removes tags and labels of an object.
    * @param {string} key
    * @param {Change} change
-   * @param {CallOptions} [options]
+   * @param {WriteOptions} [options]
    * @returns {Promise<Receipt>}
    */
   update(key, change, options) {
@@ -106,7 +115,7 @@ export class TagClient {
   /**
    * Removes all tags and labels of an object.
    * @param {string} key
-   * @param {CallOptions} [options]
+   * @param {WriteOptions} [options]
    * @returns {Promise<Receipt>}
    */
   delete(key, options) {
@@ -116,11 +125,12 @@ export class TagClient {
   /**
    * Applies changes in order. They become visible together on every node.
    * @param {readonly (Change & { key: string })[]} changes
-   * @param {CallOptions} [options]
+   * @param {WriteOptions} [options]
    * @returns {Promise<Receipt>}
    */
   batch(changes, options) {
-    return this.#nodes.post("/batch", { changes }, options);
+    const { id, idLifetime, ...rest } = options ?? {};
+    return this.#nodes.post("/batch", { changes, id, idLifetime }, rest);
   }
 
   /**
@@ -136,14 +146,15 @@ export class TagClient {
   /**
    * Yields all matching objects in the order of their keys, and fetches the pages as needed.
    * @param {Condition} [where]
-   * @param {CallOptions} [options] They apply to each page.
+   * @param {CallOptions & { prefix?: string }} [options] `prefix` selects keys. The others apply to each page.
    * @returns {AsyncGenerator<TaggedObject>}
    */
   async *find(where, options) {
+    const { prefix, ...rest } = options ?? {};
     /** @type {Page | undefined} */
     let page;
     while (page?.cursor !== null) {
-      page = await this.query({ where, cursor: page?.cursor, limit: 1_000, objects: true }, options);
+      page = await this.query({ where, prefix, cursor: page?.cursor, limit: 1_000, objects: true }, rest);
       yield* page.objects ?? [];
     }
   }
@@ -159,16 +170,30 @@ export class TagClient {
   }
 
   /**
+   * Returns one page of the tag names, with the number of objects that have each.
+   * @param {{ cursor?: string | null, limit?: number }} [query]
+   * @param {CallOptions} [options]
+   * @returns {Promise<Names>}
+   */
+  names(query = {}, options = {}) {
+    return this.#nodes.post("/names", query, options);
+  }
+
+  /**
    * Yields the keys that change, and reconnects until you abort. After a `reset`, which also comes first, read
-   * everything again.
+   * everything again. Read with this client, which waits on any node for what the events have reported.
    * @param {{ signal?: Signal }} [options]
    * @returns {AsyncGenerator<{ type: "reset" } | { type: "change", keys: string[] }>}
    */
   async *changes({ signal } = {}) {
-    for await (const event of this.#nodes.follow("/changes", signal)) {
-      const [, type, data = ""] = event.match(/^event: (\w+)\ndata: (.*)/s) ?? [];
+    for await (const { type, keys } of this.#nodes.follow("/changes", signal)) {
       if (type === "reset") yield { type };
-      if (type === "change") yield { type, keys: JSON.parse(data).keys };
+      if (type === "change") yield { type, keys };
     }
+  }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "TagClient";
   }
 }

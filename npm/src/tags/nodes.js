@@ -1,7 +1,8 @@
-// Choosing a node for each request, and carrying the tokens of earlier writes to it.
+// Choosing a node for each request, and carrying the tokens of earlier answers to it.
 
 import { TagError } from "./error.js";
 import { decode, encode } from "./json.js";
+import { Tokens } from "./tokens.js";
 
 /** @import { CallOptions, ClientOptions } from "./index.js" */
 
@@ -12,12 +13,13 @@ const UNSENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$|CER
 /** The time for an answer beyond the server's own limit, and the pause after all nodes have failed. */
 const GRACE_MS = 1_000;
 const PAUSE_MS = 200;
+/** How long one node behind a load balancer may wait before it refuses a request. */
+const BALANCED_WAIT_MS = 1_000;
 /** The server sends a comment every five seconds. */
 const SILENCE_MS = 15_000;
 
 export class Nodes {
-  /** @type {string[]} No token here is known to cover another. */
-  tokens = [];
+  tokens;
   #current = 0;
   #urls;
   #options;
@@ -30,9 +32,28 @@ export class Nodes {
     if (urls.length === 0 || !urls.every((url) => /^https?:\/\/./.test(url))) {
       throw new TagError("invalid", "pass the nodes' addresses, each starting with http:// or https://");
     }
-    checkNames(options, ["accessToken", "timeoutMs", "copies", "contact", "repeatWrites", "fetch"]);
+    checkNames(options, ["accessToken", "timeoutMs", "copies", "contact", "repeatWrites", "forgetReadsMs", "fetch"]);
     this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
     this.#options = options;
+    this.tokens = new Tokens(options.forgetReadsMs ?? 30_000);
+  }
+
+  /**
+   * @param {string} path
+   * @param {unknown} body
+   * @param {CallOptions} [options]
+   * @returns {Promise<any>}
+   */
+  async post(path, body, options) {
+    const start = performance.now();
+    try {
+      return await this.#postToAny(path, body, options);
+    } catch (error) {
+      if (error instanceof TagError && this.tokens.giveUpReads(error.code, start)) {
+        error.message += "\nThe client no longer waits for what it has read, so read that again.";
+      }
+      throw error;
+    }
   }
 
   /**
@@ -42,7 +63,7 @@ export class Nodes {
    * @param {CallOptions} [options]
    * @returns {Promise<any>}
    */
-  async post(path, body, options) {
+  async #postToAny(path, body, options) {
     checkNames(options, ["timeoutMs", "copies", "signal"]);
     const { timeoutMs = this.#options.timeoutMs ?? 10_000, copies = this.#options.copies, signal } = options ?? {};
     const [text, isWrite, deadline] = [encode(body), path === "/batch", performance.now() + timeoutMs];
@@ -54,7 +75,8 @@ export class Nodes {
       // Each node gets a share of the time, so that a silent one does not use all of it.
       const waitMs = Math.ceil(Math.max(0, Math.min(timeoutMs / this.#urls.length, deadline - performance.now(), 3e5)));
       const limit = AbortSignal.timeout(waitMs + GRACE_MS);
-      const query = `timeout=${waitMs / 1_000}${isWrite && copies !== undefined ? `&copies=${copies}` : ""}`;
+      const seconds = Math.min(waitMs, this.#longestWaitMs(timeoutMs, isWrite && (copies ?? 1) > 1)) / 1_000;
+      const query = `timeout=${seconds}${isWrite && copies !== undefined ? `&copies=${copies}` : ""}`;
       const outcome = await this.#attempt(`${url}${path}?${query}`, text, either(limit, signal));
       if (!(outcome instanceof TagError)) return outcome;
       signal?.throwIfAborted();
@@ -72,11 +94,13 @@ export class Nodes {
    * Yields the server-sent events of one node after the other, until the signal is aborted.
    * @param {string} path
    * @param {AbortSignal | undefined} signal
-   * @returns {AsyncGenerator<string>}
+   * @returns {AsyncGenerator<{ type: string, keys: string[] }>}
    */
   async *follow(path, signal) {
     while (!signal?.aborted) {
       const [url, silence] = [this.#url, new AbortController()];
+      const [start, losses] = [performance.now(), this.tokens.losses];
+      let covered = this.tokens.all;
       /** @type {<T>(promise: Promise<T>) => Promise<T>} */
       const inTime = (promise) => {
         const timer = setTimeout(() => silence.abort(), SILENCE_MS);
@@ -87,16 +111,22 @@ export class Nodes {
         const response = await inTime(this.#fetch(`${url}${path}?timeout=2`, init));
         if (!response.ok || !response.body) throw errorOf(await inTime(response.json()));
         const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-        // Reads go to the current node, which may not have a change yet that another has reported.
-        for (let rest = ""; url === this.#url; ) {
+        // Without the events' tokens, a read may lack a reported change, so start again with a reset. Version 0.5.0
+        // sends none, and there the reads must go to the same node.
+        for (let rest = ""; url === this.#url && losses === this.tokens.losses; ) {
           const { value, done } = await inTime(reader.read());
           if (done) break;
           const events = (rest + value).split("\n\n");
           rest = events.pop() ?? "";
-          yield* events;
+          for (const { type, keys, tokens } of events.flatMap(parseEvent)) {
+            if (tokens) this.tokens.addRead(tokens, covered);
+            covered = tokens ?? covered;
+            yield { type, keys };
+          }
         }
       } catch (error) {
-        if (error instanceof TagError && !isRefusal(error) && error.code !== "unknown_outcome") throw error;
+        const persists = error instanceof TagError && !this.tokens.giveUpReads(error.code, start);
+        if (persists && !isRefusal(error) && error.code !== "unknown_outcome") throw error;
       } finally {
         silence.abort();
       }
@@ -104,6 +134,16 @@ export class Nodes {
       this.#leave(url);
       await pause();
     }
+  }
+
+  /**
+   * A single address may be a load balancer's, which gives the next attempt to another node.
+   * @param {number} timeoutMs
+   * @param {boolean} awaitsCopies The same limit then applies to the copies, and missing those is final.
+   */
+  #longestWaitMs(timeoutMs, awaitsCopies) {
+    if (this.#urls.length > 1 || (awaitsCopies && !this.#options.contact)) return Infinity;
+    return Math.min(Math.ceil(timeoutMs / 3), awaitsCopies ? Infinity : BALANCED_WAIT_MS);
   }
 
   get #url() {
@@ -123,7 +163,8 @@ export class Nodes {
     const { accessToken, contact, fetch = globalThis.fetch } = this.#options;
     const headers = new Headers({ "content-type": "application/json" });
     if (accessToken) headers.set("authorization", `Bearer ${accessToken}`);
-    const after = this.tokens.length > 0 ? `&after=${encodeURIComponent(this.tokens.join())}` : "";
+    const tokens = this.tokens.all;
+    const after = tokens.length > 0 ? `&after=${encodeURIComponent(tokens.join())}` : "";
     return fetch(url + after + (contact ? `&contact=${contact}` : ""), { ...init, headers });
   }
 
@@ -134,13 +175,16 @@ export class Nodes {
    * @returns {Promise<object | TagError>}
    */
   async #attempt(url, body, signal) {
-    const awaited = this.tokens;
+    const awaited = this.tokens.all;
     try {
       const response = await this.#fetch(url, { method: "POST", body, signal });
       const answer = decode(await response.text());
       // Waiting for a write with too few copies would tie the client to the one node that has it.
-      if (response.ok && answer.token) this.#remember(answer.token, awaited);
-      return response.ok ? answer : errorOf(answer);
+      if (!response.ok) return errorOf(answer);
+      const shown = response.headers?.get("quorate-token");
+      if (answer.token) this.tokens.addWrite(answer.token, awaited);
+      else if (shown) this.tokens.addRead(shown.split(","), awaited);
+      return answer;
     } catch (error) {
       const { message, cause } = /** @type {Error & { cause?: { code?: string } }} */ (error);
       const code = UNSENT.test(cause?.code ?? "") ? "unavailable" : "unknown_outcome";
@@ -148,19 +192,14 @@ export class Nodes {
       return new TagError(code, `the node did not answer (${cause?.code ?? message})${advice}`, { cause: error });
     }
   }
+}
 
-  /**
-   * A token covers those that its write has waited for, and the earlier ones of its process.
-   * @param {string} token Its first three parts name the process, and the fourth counts.
-   * @param {string[]} awaited
-   */
-  #remember(token, awaited) {
-    const process = `${token.split("-", 3).join("-")}-`;
-    const count = (/** @type {string} */ it) => parseInt(it.slice(process.length), 16);
-    const kept = this.tokens.filter((it) => !awaited.includes(it));
-    const latest = kept.find((it) => it.startsWith(process) && count(it) > count(token)) ?? token;
-    this.tokens = [...kept.filter((it) => !it.startsWith(process)), latest];
-  }
+/** @type {(text: string) => { type: string, keys: string[], tokens?: string[] }[]} A comment gives no event. */
+function parseEvent(text) {
+  const [, type, data] = text.match(/^event: (\w+)\ndata: (.*)/s) ?? [];
+  if (!type || !data) return [];
+  const { keys = [], token } = JSON.parse(data);
+  return [{ type, keys, tokens: token?.split(",") }];
 }
 
 /** @type {(error: TagError) => boolean} */

@@ -1,15 +1,21 @@
 //! Saving a node's data to a file, and restoring it.
 
-use std::io::{self, IsTerminal};
+use std::io::{self, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use quorate_node::tags::{TagError, TagNode, TagStore, TagStoreError};
 use tempfile::NamedTempFile;
+use ureq::http::Response;
+use ureq::{Body, BodyReader};
 
 use super::remote::Target;
 use super::serve::{DEFAULT_CLUSTER, DEFAULT_FOLDER};
 use super::{Result, progress, read};
+use crate::http::headers;
+
+/// Ends a short download on standard output, which cannot be taken back, so that `import` and `restore` refuse it.
+pub(super) const INCOMPLETE: &[u8] = b"INCOMPLETE DOWNLOAD";
 
 #[derive(Args)]
 pub(crate) struct Download {
@@ -51,10 +57,12 @@ impl Download {
             )
             .into());
         }
-        let mut body = self.target.connect()?.download(path)?.into_reader();
+        let mut body = Checked::new(self.target.connect()?.download(path)?);
         if is_printed {
             return match io::copy(&mut body, &mut io::stdout().lock()) {
                 Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+                    // The output itself may be what has failed.
+                    let _ = io::stdout().write_all(INCOMPLETE);
                     Err(format!("the output is incomplete: {error}").into())
                 }
                 _ => Ok(()),
@@ -71,8 +79,41 @@ impl Download {
     }
 }
 
+/// A body that fails if it ends before the size that its node has announced. Version 0.5.0 announces none.
+struct Checked {
+    body: BodyReader<'static>,
+    missing_lines: usize,
+    missing_bytes: usize,
+}
+
+impl Checked {
+    fn new(response: Response<Body>) -> Self {
+        let number = |name| response.headers().get(name)?.to_str().ok()?.parse().ok();
+        Self {
+            missing_lines: number(headers::OBJECTS).unwrap_or(0),
+            missing_bytes: number(headers::BYTES).unwrap_or(0),
+            body: response.into_body().into_reader(),
+        }
+    }
+}
+
+impl Read for Checked {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let length = self.body.read(buffer)?;
+        let lines = buffer[..length].split(|&byte| byte == b'\n').count() - 1;
+        self.missing_lines = self.missing_lines.saturating_sub(lines);
+        self.missing_bytes = self.missing_bytes.saturating_sub(length);
+        if length == 0 && !buffer.is_empty() && (self.missing_lines, self.missing_bytes) != (0, 0) {
+            return Err(io::Error::other(
+                "the download ended early; check the node, and try again",
+            ));
+        }
+        Ok(length)
+    }
+}
+
 /// A download that fails must not replace an earlier one.
-fn save(mut body: impl io::Read, path: &Path) -> io::Result<u64> {
+fn save(mut body: impl Read, path: &Path) -> io::Result<u64> {
     if path.metadata().is_ok_and(|it| !it.is_file()) {
         return Err(io::Error::other("it is not a regular file"));
     }

@@ -14,6 +14,7 @@ use base64::engine::general_purpose::STANDARD_NO_PAD;
 use clap::Args;
 use sha2::{Digest, Sha256};
 
+use super::backup::INCOMPLETE;
 use super::remote::Target;
 use super::{Result, progress, read};
 use crate::json::{self, Change, Key, Object};
@@ -58,6 +59,11 @@ impl Import {
         let input = read(&self.file)?;
         if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] = input[..] {
             return Err("the file is UTF-16; save it as UTF-8".into());
+        }
+        if input.ends_with(INCOMPLETE) {
+            return Err(
+                "nothing was imported, because the export was cut short; take it again".into(),
+            );
         }
         let checking = progress("Checking {wide_bar} {percent}%", input.len() as u64);
         let (mut batches, mut report, mut errors) = (Batches::default(), String::new(), 0);

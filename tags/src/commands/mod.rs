@@ -1,10 +1,12 @@
 //! The commands, and what they share.
 
 pub(crate) mod backup;
+mod certificates;
 pub(crate) mod import;
 pub(crate) mod legacy;
 mod remote;
 pub(crate) mod serve;
+mod signals;
 pub(crate) mod status;
 
 use std::io::{self, Read};

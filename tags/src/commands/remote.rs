@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::Value;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
-use ureq::http::Request;
+use ureq::http::{Request, Response};
 use ureq::tls::{Certificate, RootCerts, TlsConfig};
 use ureq::{Agent, Body};
 
@@ -71,18 +71,21 @@ impl Target {
 impl Remote<'_> {
     /// Posts a body, or gets the path if that is empty.
     pub(super) fn json(&self, path: &str, body: &str) -> Result<Value> {
-        let text = self.send(path, body, Some(PATIENCE))?.read_to_vec()?;
+        let text = self
+            .send(path, body, Some(PATIENCE))?
+            .into_body()
+            .read_to_vec()?;
         Ok(serde_json::from_slice(&text)
             .map_err(|_| format!("{} is not a tag server; check --url", self.target.url))?)
     }
 
-    pub(super) fn download(&self, path: &str) -> Result<Body> {
+    pub(super) fn download(&self, path: &str) -> Result<Response<Body>> {
         // A download has no time limit, so first check that the node answers.
         self.json("/status", "")?;
         self.send(path, "", None)
     }
 
-    fn send(&self, path: &str, body: &str, limit: Option<Duration>) -> Result<Body> {
+    fn send(&self, path: &str, body: &str, limit: Option<Duration>) -> Result<Response<Body>> {
         let url = self.target.url.trim_end_matches('/');
         let mut request = Request::builder()
             .method(if body.is_empty() { "GET" } else { "POST" })
@@ -98,11 +101,12 @@ impl Remote<'_> {
         let response = self.agent.run(request).map_err(|error| {
             format!("no answer from {url} ({error}); check the node, --url and --tls-ca")
         })?;
-        let (status, mut body) = (response.status(), response.into_body());
+        let status = response.status();
         if status.is_success() {
-            return Ok(body);
+            return Ok(response);
         }
-        let error: Value = serde_json::from_slice(&body.read_to_vec()?).unwrap_or_default();
+        let error: Value =
+            serde_json::from_slice(&response.into_body().read_to_vec()?).unwrap_or_default();
         let message = if status == 401 {
             Some("pass its access token with --token")
         } else {

@@ -21,6 +21,8 @@ impl Status {
         let status = self.target.connect()?.json("/status", "")?;
         let state = match (status["ready"] == true, status["readOnly"] == true) {
             (_, true) => "read-only, because it cannot write its log",
+            _ if status["draining"] == true => "stopping",
+            (true, _) if status["caughtUp"] == false => "catching up",
             (true, _) => "ready",
             _ => "not ready",
         };

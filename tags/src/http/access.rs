@@ -1,4 +1,4 @@
-//! Access control, with a token for everything and one for reads.
+//! Access control, with tokens for everything and tokens for reads.
 
 use std::net::IpAddr;
 use std::sync::atomic::Ordering;
@@ -10,22 +10,25 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use sha2::{Digest, Sha256};
 
-use super::{Error, State};
+use super::{Error, State, headers};
+
+/// The reads that take a body.
+const POSTED_READS: [&str; 4] = ["/read", "/query", "/facets", "/names"];
 
 /// Tokens are kept as hashes, so the time of a comparison reveals nothing about them.
 pub(crate) struct Access {
-    full: Option<[u8; 32]>,
-    reading: Option<[u8; 32]>,
+    full: Vec<[u8; 32]>,
+    reading: Vec<[u8; 32]>,
     /// Whether the operator has set both a secret and a token.
     pub(super) is_protected: bool,
 }
 
 impl Access {
-    pub(crate) fn new(full: Option<&str>, reading: Option<&str>, has_secret: bool) -> Self {
+    pub(crate) fn new(full: &[&String], reading: &[&String], has_secret: bool) -> Self {
         Self {
-            full: full.map(hash),
-            reading: reading.map(hash),
-            is_protected: has_secret && full.is_some(),
+            full: full.iter().map(|token| hash(token)).collect(),
+            reading: reading.iter().map(|token| hash(token)).collect(),
+            is_protected: has_secret && !full.is_empty(),
         }
     }
 
@@ -41,7 +44,7 @@ impl Access {
             request.uri().path(),
             matches!(*request.method(), Method::GET | Method::HEAD),
         );
-        if self.full.is_none() {
+        if self.full.is_empty() {
             // Any web page can send requests to loopback, and can read them through a name that it points there.
             let is_local =
                 field(header::ORIGIN).is_none() && field(header::HOST).is_none_or(is_loopback);
@@ -57,15 +60,16 @@ impl Access {
         let token = credentials
             .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
             .map(|(_, token)| hash(token.trim()));
-        if token == self.full || is_get && matches!(path, "/ready" | "/openapi.json") {
+        let is_among = |known: &[_]| token.is_some_and(|token| known.contains(&token));
+        if is_among(&self.full) || is_get && matches!(path, "/ready" | "/openapi.json") {
             Ok(())
-        } else if token.is_none() || token != self.reading {
+        } else if !is_among(&self.reading) {
             Err(Error::new(
                 StatusCode::UNAUTHORIZED,
                 "unauthorized",
                 "the access token is missing or wrong; send `Authorization: Bearer TOKEN`",
             ))
-        } else if is_get && path != "/backup" || matches!(path, "/read" | "/query" | "/facets") {
+        } else if is_get && path != "/backup" || POSTED_READS.contains(&path) {
             // A backup is more than a read, because it can have deleted values.
             Ok(())
         } else {
@@ -76,18 +80,15 @@ impl Access {
 
 pub(super) async fn guard(server: State, request: Request, next: Next) -> Response {
     let method = request.method().clone();
-    let response = match server.access.check(&request) {
-        Ok(()) if server.stop.is_cancelled() => {
-            let error = Error::new(
-                StatusCode::SERVICE_UNAVAILABLE,
-                "not_ready",
-                "this node is stopping; use another",
-            );
-            ([(header::CONNECTION, "close")], error).into_response()
-        }
+    let path = request.uri().path();
+    let shows_tags = POSTED_READS.contains(&path)
+        || method.is_safe() && (path.starts_with("/objects/") || path == "/export");
+    let mut response = match server.access.check(&request) {
+        Ok(()) if server.shutdown.refuses_requests() => Error::stopping().into_response(),
         Ok(()) => next.run(request).await,
         Err(error) => error.into_response(),
     };
+    headers::add(&server, shows_tags, &mut response);
     let status = response.status().as_u16();
     // The path stays out of the log, because erasure could not remove its key from there.
     tracing::debug!(%method, status, "answered a request");

@@ -3,16 +3,26 @@
 use std::collections::BTreeMap;
 use std::fmt::{Display, Write};
 use std::sync::atomic::Ordering;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
+use axum::extract;
+use axum::http::Uri;
 use quorate_crdt::keyspace::Query;
 use quorate_crdt::{PeerStatus, TagStatus};
 use quorate_node::NodeId;
 use quorate_node::tags::{TagError, TagStore, TagStoreError};
+use serde::Deserialize;
 use serde_json::json;
 
-use super::request::{Body, Wait};
+use super::request::{Body, Wait, cut_off};
 use super::{BATCH_IDS, Error, Reply, Server, State, is_loopback, respond, typed};
+
+/// Other parameters are ignored, because some health checks add their own.
+#[derive(Deserialize)]
+struct Readiness {
+    #[serde(default)]
+    contact: usize,
+}
 
 struct Figures {
     status: TagStatus,
@@ -35,13 +45,22 @@ async fn figures(server: &Server) -> Result<Figures, Error> {
 }
 
 /// A node with a full disk still answers reads, but they grow stale, so a load balancer should avoid it.
-pub(super) async fn ready(server: State) -> Reply {
-    if server
-        .node
-        .read(|store| store.status().is_read_only)
-        .await?
-    {
+pub(super) async fn ready(server: State, uri: Uri) -> Reply {
+    let extract::Query(Readiness { contact }) =
+        extract::Query::try_from_uri(&uri).map_err(|error| Error::invalid(error.body_text()))?;
+    if server.shutdown.draining.is_cancelled() {
+        return Err(Error::stopping());
+    }
+    let status = server.node.read(TagStore::status).await?;
+    if status.is_read_only {
         return Err(TagError::Store(TagStoreError::ReadOnly).into());
+    }
+    if !status.is_caught_up {
+        return Err(Error::catching_up());
+    }
+    let reached = server.node.health().contact;
+    if reached < contact {
+        return Err(Error::not_ready(&cut_off(reached, contact)));
     }
     Ok(respond(&json!({ "ready": true })))
 }
@@ -68,6 +87,8 @@ pub(super) async fn status(server: State) -> Reply {
         "cluster": server.cluster,
         "node": server.id,
         "ready": status.is_ready,
+        "caughtUp": status.is_caught_up,
+        "draining": server.shutdown.draining.is_cancelled(),
         "readOnly": status.is_read_only,
         "erasing": status.is_erasing,
         "objects": objects,
@@ -85,6 +106,7 @@ pub(super) async fn metrics(server: State) -> Reply {
         tombstones,
         bytes,
     } = figures(&server).await?;
+    let health = server.node.health();
     let mut text = String::new();
     for (name, help, value) in [
         (
@@ -97,6 +119,13 @@ pub(super) async fn metrics(server: State) -> Reply {
             "Whether it cannot write its log",
             status.is_read_only.into(),
         ),
+        (
+            "caught_up",
+            "Whether it has caught up since its start",
+            status.is_caught_up.into(),
+        ),
+        ("log_bytes", "The size of the log", health.log_bytes),
+        ("alarms_total", "Alarms that were logged", health.alarms),
         ("objects", "Objects with a tag or a label", objects as u64),
         (
             "tombstones",
@@ -116,6 +145,16 @@ pub(super) async fn metrics(server: State) -> Reply {
     ] {
         family(&mut text, name, help, [(String::new(), value)]);
     }
+    let expiry = server
+        .node
+        .certificate_expiry()
+        .and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+    family(
+        &mut text,
+        "certificate_expiry_timestamp_seconds",
+        "When the node's certificate expires",
+        expiry.map(|time| (String::new(), time.as_secs())),
+    );
     let label = |peer: &PeerStatus| format!("{{peer=\"{}\"}}", peer.node.0);
     let lags = status
         .peers

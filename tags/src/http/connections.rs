@@ -7,17 +7,17 @@ use std::time::Duration;
 use axum::Router;
 use axum::extract::Request;
 use axum::middleware::{Next, from_fn};
-use futures_util::FutureExt;
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use hyper_util::service::TowerToHyperService;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use tokio::time::{sleep, timeout};
 use tokio_io_timeout::TimeoutWriter;
 use tokio_rustls::TlsAcceptor;
 use tokio_util::either::Either;
+use tokio_util::sync::CancellationToken;
 
 use super::{Error, Reply, Server};
 use crate::limits::STALL;
@@ -25,53 +25,95 @@ use crate::limits::STALL;
 /// The connections above the limit that are told so. Any further ones are closed.
 const REFUSALS: usize = 128;
 const REFUSAL_TIME: Duration = Duration::from_secs(2);
-/// After a signal, new requests are refused for this long. Closing at once would leave their outcome unknown.
+/// A stopping node still answers for this long. Closing at once would leave the outcome of a request unknown.
 const NOTICE: Duration = Duration::from_secs(1);
 /// How long the requests in flight may take after that.
 const GRACE: Duration = Duration::from_secs(5);
 
-/// Serves until the server is told to stop.
+/// The two stages of stopping.
+#[derive(Clone, Default)]
+pub(crate) struct Shutdown {
+    /// From now on, `/ready` fails.
+    pub(crate) draining: CancellationToken,
+    /// From now on, the node takes no new work.
+    pub(crate) stopping: CancellationToken,
+    /// The time between the two.
+    pub(crate) drain: Duration,
+}
+
+impl Shutdown {
+    /// After a drain, the node closes its port instead. A proxy without health checks passes a refusal on to its
+    /// client, but tries another node if it cannot connect.
+    pub(super) fn refuses_requests(&self) -> bool {
+        self.drain.is_zero() && self.stopping.is_cancelled()
+    }
+}
+
+/// Serves until the server is told to stop. Each connection uses the certificate that is current when it opens.
 pub(crate) async fn serve(
     server: Server,
     listener: TcpListener,
-    tls: Option<TlsAcceptor>,
+    tls: watch::Receiver<Option<TlsAcceptor>>,
     most: usize,
 ) {
-    let stop = server.stop.clone();
-    let mut leaving = pin!(stop.cancelled().then(|()| sleep(NOTICE)));
+    let stages = server.shutdown.clone();
+    let mut closing = pin!(async {
+        stages.stopping.cancelled().await;
+        if stages.refuses_requests() {
+            sleep(NOTICE).await;
+        }
+    });
     let routes = server.routes();
     let busy = routes.clone().layer(from_fn(only_monitoring));
     let [places, refusals] = [most, REFUSALS].map(|count| Arc::new(Semaphore::new(count)));
     let shutdown = GracefulShutdown::new();
+    let admit = |socket| {
+        let tls = tls.borrow().clone();
+        if let Ok(place) = Arc::clone(&places).try_acquire_owned() {
+            let connection = converse(socket, tls, routes.clone(), true, shutdown.watcher());
+            tokio::spawn(async move { (connection.await, place) });
+        } else if let Ok(place) = Arc::clone(&refusals).try_acquire_owned() {
+            let connection = converse(socket, tls, busy.clone(), false, shutdown.watcher());
+            tokio::spawn(async move { (timeout(REFUSAL_TIME, connection).await, place) });
+        }
+    };
     loop {
         let accepted = tokio::select! {
             accepted = listener.accept() => accepted,
-            () = &mut leaving => break,
+            () = &mut closing => break,
         };
-        let Ok((socket, _)) =
-            accepted.inspect_err(|error| tracing::warn!("cannot accept a client: {error}"))
-        else {
-            sleep(Duration::from_secs(1)).await;
-            continue;
-        };
-        if let Ok(place) = Arc::clone(&places).try_acquire_owned() {
-            let connection = converse(
-                socket,
-                tls.clone(),
-                routes.clone(),
-                true,
-                shutdown.watcher(),
-            );
-            tokio::spawn(async move { (connection.await, place) });
-        } else if let Ok(place) = Arc::clone(&refusals).try_acquire_owned() {
-            let connection = converse(socket, tls.clone(), busy.clone(), false, shutdown.watcher());
-            tokio::spawn(async move { (timeout(REFUSAL_TIME, connection).await, place) });
+        match accepted {
+            Ok((socket, _)) => admit(socket),
+            Err(error) => {
+                tracing::warn!("cannot accept a client: {error}");
+                sleep(Duration::from_secs(1)).await;
+            }
         }
     }
-    drop(listener);
+    close(listener, most).into_iter().for_each(admit);
+    if !stages.refuses_requests() {
+        sleep(NOTICE).await;
+    }
     if timeout(GRACE, shutdown.shutdown()).await.is_err() {
         tracing::warn!("closing the connections that are still in use");
     }
+}
+
+/// Closes the port, and returns the connections that were waiting there, which closing would reset.
+fn close(listener: TcpListener, most: usize) -> Vec<TcpStream> {
+    let Ok(listener) = listener.into_std() else {
+        return Vec::new();
+    };
+    let adopt = |socket: std::net::TcpStream| {
+        socket.set_nonblocking(true).ok()?;
+        TcpStream::from_std(socket).ok()
+    };
+    listener
+        .incoming()
+        .take(most)
+        .map_while(Result::ok)
+        .filter_map(adopt)
+        .collect()
 }
 
 async fn only_monitoring(request: Request, next: Next) -> Reply {
@@ -89,6 +131,9 @@ async fn converse(
     keeps_alive: bool,
     shutdown: Watcher,
 ) -> Option<()> {
+    // A client can connect, send a write and give up, all during one sync. That write must be dropped, but the runtime
+    // learns that the socket is closed only when it next polls.
+    tokio::task::yield_now().await;
     socket.set_nodelay(true).ok()?;
     let mut socket = TimeoutWriter::new(socket);
     socket.set_timeout(Some(STALL));

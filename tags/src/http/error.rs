@@ -42,6 +42,18 @@ impl Error {
         )
     }
 
+    pub(super) fn stopping() -> Self {
+        Self::not_ready("this node is stopping; use another")
+    }
+
+    pub(super) fn catching_up() -> Self {
+        Self::not_ready("this node is catching up with its peers; try again, or use another node")
+    }
+
+    pub(super) fn not_ready(message: &str) -> Self {
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, "not_ready", message)
+    }
+
     pub(super) fn late(code: &'static str, message: impl Into<String>) -> Self {
         Self::new(StatusCode::GATEWAY_TIMEOUT, code, message)
     }

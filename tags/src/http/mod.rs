@@ -2,11 +2,14 @@
 
 mod access;
 mod admin;
+mod batch_ids;
 mod connections;
 mod error;
+pub(crate) mod headers;
 mod objects;
 mod queries;
 mod request;
+mod search;
 mod streams;
 
 use std::sync::Arc;
@@ -18,12 +21,11 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use quorate_node::tags::TagNode;
 use tokio::sync::Semaphore;
-use tokio_util::sync::CancellationToken;
 
 pub(crate) use access::{Access, is_loopback};
-pub(crate) use connections::serve;
+pub(crate) use batch_ids::{BATCH_IDS, expire_batch_ids};
+pub(crate) use connections::{Shutdown, serve};
 use error::Error;
-pub(crate) use objects::BATCH_IDS;
 
 use crate::limits;
 
@@ -35,13 +37,13 @@ pub(crate) struct Server {
     cluster: String,
     id: u64,
     access: Access,
-    /// One permit for each query that may run. Without a limit, queries would take the processor from writes.
+    /// One permit for each large query that may run. Without a limit, queries would take the processor from writes.
     queries: Arc<Semaphore>,
     /// The same for exports, each of which keeps a snapshot in memory.
     exports: Arc<Semaphore>,
     /// The number of responses, by the first digit of their status.
     responses: [AtomicU64; 6],
-    stop: CancellationToken,
+    shutdown: Shutdown,
 }
 
 impl Server {
@@ -50,7 +52,7 @@ impl Server {
         cluster: String,
         id: u64,
         access: Access,
-        stop: CancellationToken,
+        shutdown: Shutdown,
     ) -> Self {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
@@ -61,12 +63,27 @@ impl Server {
             queries: Arc::new(Semaphore::new(cores.max(2))),
             exports: Arc::new(Semaphore::new(limits::EXPORTS)),
             responses: Default::default(),
-            stop,
+            shutdown,
         }
     }
 
     fn has_contact(&self, members: usize) -> bool {
-        members <= 1 || self.node.connected().len() + 1 >= members
+        if members == 0 {
+            return true;
+        }
+        let health = self.node.health();
+        health.is_caught_up && health.contact >= members
+    }
+
+    /// Call it after a read, so that it covers what the read has shown.
+    fn read_token(&self) -> String {
+        let tokens: Vec<_> = self
+            .node
+            .read_tokens()
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        tokens.join(",")
     }
 
     fn routes(self) -> Router {
@@ -82,6 +99,7 @@ impl Server {
             .route("/batch", post(objects::batch))
             .route("/query", post(queries::query))
             .route("/facets", post(queries::facets))
+            .route("/names", post(queries::names))
             .route("/changes", get(streams::changes))
             .route("/export", get(streams::export))
             .route("/backup", get(streams::backup))

@@ -1,19 +1,16 @@
 //! Reading, changing and deleting objects.
 
 use axum::http::StatusCode;
-use quorate_crdt::keyspace::{Keyspace, Operation};
-use quorate_node::tags::{Mutation, TagStore};
+use quorate_node::tags::{TagSearch, TagStore};
 use serde::Deserialize;
 use serde_json::json;
 use tokio::time::timeout_at;
 
 use super::request::{Body, PathKey, Wait};
-use super::{Error, Reply, Server, State, respond, typed};
+use super::search::BYTES_PER_STEP;
+use super::{Error, Reply, Server, State, batch_ids, respond, typed};
 use crate::json::{self, Change, Key, Object};
 use crate::limits::{PAGE_BYTES, SMALL_PAGE};
-
-/// The key of a set with the IDs of the batches that were applied. It is not UTF-8, so no client can name it.
-pub(crate) const BATCH_IDS: &[u8] = b"\xffbatches";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -22,10 +19,11 @@ pub(super) struct Keys {
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct Batch {
     changes: Vec<Change>,
     id: Option<Key>,
+    id_lifetime: Option<batch_ids::Lifetime>,
 }
 
 pub(super) async fn get(server: State, PathKey(key): PathKey, wait: Wait) -> Reply {
@@ -49,34 +47,28 @@ pub(super) async fn read(server: State, wait: Wait, Body(Keys { keys }): Body<Ke
             "a read may have {SMALL_PAGE} keys; split it"
         )));
     }
-    // One object costs less than a snapshot.
-    if keys.len() == 1 {
-        wait.before_read(&server).await?;
-        return server
-            .node
-            .read(|store| read_all(store.keyspace(), keys))
-            .await?;
-    }
     server
-        .search(&wait, |snapshot| read_all(snapshot.keyspace(), keys))
+        .search(&wait, move |tags| read_all(tags, &keys))
         .await?
 }
 
-fn read_all(keyspace: Keyspace<'_>, keys: Vec<Key>) -> Reply {
+fn read_all(tags: &TagSearch<'_>, keys: &[Key]) -> Option<Reply> {
     let mut objects = String::new();
     for key in keys {
         if objects.len() > PAGE_BYTES {
-            return Err(Error::too_large(format!(
+            return Some(Err(Error::too_large(format!(
                 "these objects exceed {PAGE_BYTES} bytes; read fewer at once"
-            )));
+            ))));
         }
-        objects += &(json::write(&Object::read(keyspace, key)) + ",");
+        let object = json::write(&Object::read(tags.keyspace(), key.clone()));
+        tags.spend(object.len() / BYTES_PER_STEP)?;
+        objects.extend([&object, ","]);
     }
     objects.pop();
-    Ok(typed(
+    Some(Ok(typed(
         "application/json",
         format!("{{\"objects\":[{objects}]}}\n"),
-    ))
+    )))
 }
 
 pub(super) async fn patch(
@@ -96,6 +88,7 @@ pub(super) async fn patch(
         Batch {
             changes: vec![change],
             id: None,
+            id_lifetime: None,
         },
     )
     .await
@@ -118,17 +111,26 @@ pub(super) async fn batch(server: State, wait: Wait, Body(batch): Body<Batch>) -
     write(&server, &wait, batch).await
 }
 
-async fn write(server: &Server, wait: &Wait, Batch { changes, id }: Batch) -> Reply {
+async fn write(server: &Server, wait: &Wait, batch: Batch) -> Reply {
+    if batch.id.is_none() && batch.id_lifetime.is_some() {
+        return Err(Error::invalid("`idLifetime` needs an `id`"));
+    }
     let mut mutations = Vec::new();
-    for change in changes {
+    for change in batch.changes {
         change.append_to(&mut mutations).map_err(Error::invalid)?;
     }
     wait.before_write(server).await?;
-    let has_id = id.is_some();
-    let receipt = server
-        .node
-        .update(|store| unless_repeated(store, id, mutations))
-        .await?;
+    let record = batch
+        .id
+        .as_ref()
+        .map_or_else(Vec::new, |Key(id)| batch_ids::record(id, batch.id_lifetime));
+    let recorded = record.len();
+    mutations.extend(record);
+    let unless_repeated = move |store: &TagStore| match batch.id {
+        Some(Key(id)) if batch_ids::is_known(store, &id) => Vec::new(),
+        _ => mutations,
+    };
+    let receipt = server.node.update(unless_repeated).await?;
     if wait.copies > 1 {
         // The write has happened, so no error may suggest otherwise.
         let waited = timeout_at(
@@ -148,28 +150,9 @@ async fn write(server: &Server, wait: &Wait, Batch { changes, id }: Batch) -> Re
             return Err(error);
         }
     }
-    let mut body = json!({ "changed": receipt.changed.saturating_sub(has_id.into()), "token": receipt.token.to_string() });
-    if has_id {
+    let mut body = json!({ "changed": receipt.changed.saturating_sub(recorded), "token": receipt.token.to_string() });
+    if recorded > 0 {
         body["repeated"] = (receipt.changed == 0).into();
     }
     Ok(respond(&body))
-}
-
-/// The ID is part of the same write, so a node has either both or neither.
-fn unless_repeated(
-    store: &TagStore,
-    id: Option<Key>,
-    mut mutations: Vec<Mutation>,
-) -> Vec<Mutation> {
-    match id {
-        Some(Key(id)) if store.keyspace().set::<String>(BATCH_IDS).contains(&id) => {
-            mutations.clear();
-        }
-        Some(Key(id)) => mutations.push(Mutation::Apply {
-            key: BATCH_IDS.into(),
-            operation: Operation::Add { element: id.into() },
-        }),
-        None => {}
-    }
-    mutations
 }

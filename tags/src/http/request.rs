@@ -6,7 +6,7 @@ use axum::extract::{FromRequest, FromRequestParts, Path, Query, Request};
 use axum::http::StatusCode;
 use axum::http::request::Parts;
 use futures_util::StreamExt;
-use quorate_node::tags::{TagError, WriteToken};
+use quorate_node::tags::{TagError, TagStore, WriteToken};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -25,7 +25,7 @@ pub(super) struct Body<T>(pub(super) T);
 pub(super) struct Wait {
     after: Vec<WriteToken>,
     pub(super) copies: usize,
-    /// The number of members, including this node, that must be connected.
+    /// The number of members, including this node, that must be connected. Above 0, the node must be caught up.
     pub(super) contact: usize,
     pub(super) deadline: Instant,
 }
@@ -58,13 +58,18 @@ impl Wait {
         }
         while !server.has_contact(self.contact) {
             server.node.check_ready().await?;
-            if timeout_at(self.deadline, sleep(RECHECK)).await.is_err() {
-                let others = self.contact - 1;
-                let message = format!(
-                    "this node reaches fewer peers than {others}, so nothing was done; use another"
-                );
-                return Err(Error::late("cut_off", message));
+            let is_late = timeout_at(self.deadline, sleep(RECHECK)).await.is_err();
+            if is_late && !server.has_contact(self.contact) {
+                let reached = server.node.health().contact;
+                if reached >= self.contact {
+                    return Err(Error::catching_up());
+                }
+                return Err(Error::late("cut_off", cut_off(reached, self.contact)));
             }
+        }
+        // Usually they have all arrived, and then one visit to the store is enough.
+        if self.after.len() > 1 && has_all(server, self.after.clone(), copies).await? {
+            return Ok(());
         }
         for &token in &self.after {
             if let Ok(result) = timeout_at(self.deadline, server.node.wait_for(token, copies)).await
@@ -73,10 +78,7 @@ impl Wait {
                 continue;
             }
             // A short timeout can pass before the store has looked at all.
-            let has_it = server.node.read(move |store| {
-                store.has(token) == Ok(true) && store.copies(token).is_ok_and(|it| it >= copies)
-            });
-            if !has_it.await? {
+            if !has_all(server, vec![token], copies).await? {
                 let place = if copies > 1 {
                     "enough nodes"
                 } else {
@@ -85,7 +87,7 @@ impl Wait {
                 return Err(Error::late(
                     "behind",
                     format!(
-                        "the write in `after` has not reached {place} in time, so nothing was done; \
+                        "a write in `after` has not reached {place} in time, so nothing was done; \
                      try again, or drop the token if that write's node is lost"
                     ),
                 ));
@@ -93,6 +95,25 @@ impl Wait {
         }
         Ok(())
     }
+}
+
+pub(super) fn cut_off(reached: usize, needed: usize) -> String {
+    format!(
+        "this node reaches {reached} of the {needed} members needed, counting itself, so nothing was done; use another"
+    )
+}
+
+async fn has_all(
+    server: &Server,
+    tokens: Vec<WriteToken>,
+    copies: usize,
+) -> Result<bool, TagError> {
+    let check = move |store: &TagStore| {
+        tokens.into_iter().all(|token| {
+            store.has(token) == Ok(true) && store.copies(token).is_ok_and(|it| it >= copies)
+        })
+    };
+    server.node.read(check).await
 }
 
 impl<S: Sync> FromRequestParts<S> for Wait {

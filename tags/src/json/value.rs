@@ -1,5 +1,7 @@
 //! Tag values as JSON. Numbers pass as text, so that no digit is lost to floating point.
 
+use std::borrow::Cow;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
@@ -12,6 +14,11 @@ use crate::limits::{LIST_ITEMS, VALUE_BYTES};
 
 const EXPECTED: &str = "expected a string, a number, a boolean, {\"time\": TEXT}, {\"bytes\": BASE64}, \
                         {\"decimal\": TEXT}, or a flat list of those";
+const EXPECTED_NUMBER: &str = "a number's whole part must fit in 64 bits, and rounding it to 18 places \
+                               must not change that part or give zero; scale it, or use a string";
+const EXPECTED_DECIMAL: &str = "a decimal's digits must fit in 64 bits, with at most 18 after the point; \
+                                round it, or use a string";
+const EXPECTED_TIME: &str = "expected a time such as 2027-01-02T03:04:05.678901Z, from 1970 on";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Value(pub(crate) TagValue);
@@ -64,28 +71,52 @@ impl Value {
 
 fn scalar(json: &str) -> Result<Scalar, &'static str> {
     match json.as_bytes() {
-        [b'"', ..] => serde_json::from_str(json).map(Scalar::Text).map_err(|_| "the string is not valid Unicode"),
+        [b'"', ..] => serde_json::from_str(json)
+            .map(Scalar::Text)
+            .map_err(|_| "the string is not valid Unicode"),
         b"true" | b"false" => Ok(Scalar::Boolean(json == "true")),
-        [b'-' | b'0'..=b'9', ..] => number(json),
+        [b'-' | b'0'..=b'9', ..] => rounded(json).map(Scalar::Number).ok_or(EXPECTED_NUMBER),
         _ => match serde_json::from_str(json).map_err(|_| EXPECTED)? {
-            Typed::Decimal(text) => number(&text),
-            Typed::Bytes(text) => STANDARD.decode(text).map(Scalar::Bytes).map_err(|_| "expected base64 with padding"),
-            Typed::Time(text) => time(&text).map(Scalar::Time).ok_or("expected a time such as 2027-01-02T03:04:05.678901Z, from 1970 on, in whole microseconds"),
+            Typed::Decimal(text) => exact(&text).map(Scalar::Number).ok_or(EXPECTED_DECIMAL),
+            Typed::Bytes(text) => STANDARD
+                .decode(text)
+                .map(Scalar::Bytes)
+                .map_err(|_| "expected base64 with padding"),
+            Typed::Time(text) => time(&text).map(Scalar::Time).ok_or(EXPECTED_TIME),
         },
     }
 }
 
-fn number(text: &str) -> Result<Scalar, &'static str> {
-    let number = match text.split_once(['e', 'E']) {
-        None => text.parse::<Number>().ok(),
-        Some((mantissa, exponent)) => {
-            without_exponent(mantissa, exponent).and_then(|text| text.parse().ok())
-        }
-    };
-    number.map(Scalar::Number).ok_or("a number's digits must fit in 64 bits, with at most 18 after the point; round it, or use a string")
+fn exact(text: &str) -> Option<Number> {
+    without_exponent(text)?.parse().ok()
 }
 
-fn without_exponent(mantissa: &str, exponent: &str) -> Option<String> {
+/// Rounds a JSON number to the most places that fit, with halves away from zero.
+fn rounded(json: &str) -> Option<Number> {
+    let text = without_exponent(json)?;
+    if let Ok(number) = text.parse() {
+        return Some(number);
+    }
+    let (whole, fraction) = text.split_once('.')?;
+    let sign = if whole.starts_with('-') { -1 } else { 1 };
+    let (coefficient, scale) = (0..=Number::SCALE_MAX).rev().find_map(|scale| {
+        let (kept, dropped) = fraction.split_at_checked(scale.into())?;
+        let truncated: i64 = format!("{whole}{kept}").parse().ok()?;
+        Some((
+            truncated.checked_add(sign * i64::from(dropped >= "5"))?,
+            scale,
+        ))
+    })?;
+    let keeps_whole = whole.parse() == Ok(coefficient / 10_i64.pow(scale.into()));
+    Number::new(coefficient, scale)
+        .ok()
+        .filter(|_| keeps_whole && coefficient != 0)
+}
+
+fn without_exponent(text: &str) -> Option<Cow<'_, str>> {
+    let Some((mantissa, exponent)) = text.split_once(['e', 'E']) else {
+        return Some(text.into());
+    };
     let exponent = isize::from(exponent.parse::<i8>().ok()?);
     let (sign, unsigned) = mantissa.split_at(mantissa.starts_with('-').into());
     let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
@@ -93,7 +124,7 @@ fn without_exponent(mantissa: &str, exponent: &str) -> Option<String> {
     let digits = format!("{zeros}{whole}{fraction}{zeros}");
     let (before, after) =
         digits.split_at_checked((zeros.len() + whole.len()).checked_add_signed(exponent)?)?;
-    (!whole.is_empty()).then(|| format!("{sign}{before}.{after}"))
+    (!whole.is_empty()).then(|| format!("{sign}{before}.{after}").into())
 }
 
 /// A Rust program can store a time after the year 9999. That is written as `@` and its microseconds.
@@ -101,11 +132,8 @@ fn time(text: &str) -> Option<Micros> {
     if let Some(micros) = text.strip_prefix('@') {
         return micros.parse().ok().map(Micros);
     }
-    let time = text
-        .parse::<Timestamp>()
-        .ok()
-        .filter(|time| time.subsec_nanosecond() % 1_000 == 0)?;
-    time.as_microsecond().try_into().ok().map(Micros)
+    let nanos = u128::try_from(text.parse::<Timestamp>().ok()?.as_nanosecond()).ok()?;
+    ((nanos + 500) / 1_000).try_into().ok().map(Micros)
 }
 
 impl<'de> Deserialize<'de> for Value {
@@ -149,7 +177,7 @@ mod tests {
     use crate::json::write;
 
     #[test]
-    fn a_value_returns_exactly_or_is_refused() {
+    fn a_value_returns_as_exactly_as_it_fits_or_is_refused() {
         for json in [
             "-9223372036854775808",
             "0.000000000000000001",
@@ -159,6 +187,22 @@ mod tests {
             assert_eq!(write(&Value::parse(json).unwrap()), json);
         }
         for (json, plain) in [
+            ("0.0003333333333333333", "0.000333333333333333"),
+            ("-1.2345678901234567e-5", "-0.000012345678901235"),
+            ("5e-19", "0.000000000000000001"),
+            ("0.0999999999999999999999", "0.1"),
+            ("7.00000000000000000001", "7"),
+            ("9.2233720368547758079", "9.22337203685477581"),
+            ("123456.1234567890123449999", "123456.1234567890123"),
+            ("-9223372036854775808.4", "-9223372036854775808"),
+            (
+                r#"{"time":"2027-01-01T00:00:00.000000499Z"}"#,
+                r#"{"time":"2027-01-01T00:00:00Z"}"#,
+            ),
+            (
+                r#"{"time":"2027-01-01T00:00:00.9999995Z"}"#,
+                r#"{"time":"2027-01-01T00:00:01Z"}"#,
+            ),
             ("1e-7", "0.0000001"),
             ("-1.25E+3", "-1250"),
             (r#"{"decimal":"1.50"}"#, "1.5"),
@@ -174,7 +218,11 @@ mod tests {
             "{}",
             r#"{"decimal":"e1"}"#,
             r#"{"time":"1969-12-31T23:59:59Z"}"#,
-            r#"{"time":"2027-01-01T00:00:00.0000001Z"}"#,
+            "-4.9e-19",
+            "0.9999999999999999999",
+            "9223372036854775806.5",
+            "9223372036854775807.5",
+            r#"{"decimal":"0.0003333333333333333"}"#,
             r#""\ud800""#,
         ] {
             assert!(Value::parse(json).is_err(), "{json}");

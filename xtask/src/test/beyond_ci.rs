@@ -32,5 +32,5 @@ pub(super) const FILES: [(&str, &str); 5] = [
     ),
     ("node", "identities memory"),
     ("raft", "crashes hung-disk"),
-    ("tags", "drill"),
+    ("tags", "balancer drill slow-disk"),
 ];

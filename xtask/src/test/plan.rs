@@ -94,6 +94,7 @@ impl Plan {
             Suite::Native if self.is_full => &[Tool::Prometheus, Tool::Valgrind],
             Suite::Native => &[Tool::Prometheus],
             Suite::Consumers => &[Tool::Browser, Tool::Postgres],
+            Suite::TagServer if self.selection != Selection::Ci => &[Tool::Proxies],
             Suite::Engines => &[Tool::Firefox, Tool::WebKit],
             _ => &[],
         }

@@ -12,9 +12,9 @@ mod cargo_tool;
 mod conda;
 mod node;
 mod postgres;
-mod prometheus;
 mod python;
 mod rust_target;
+mod servers;
 mod system;
 mod trunk_cache;
 mod valgrind;
@@ -73,6 +73,8 @@ pub(crate) enum Tool {
     Postgres,
     /// Prometheus and `promtool`, for the tests of `quorate advise`.
     Prometheus,
+    /// `haproxy` and `nginx`, for the drill of the tag server.
+    Proxies,
     /// `cargo-mutants`. Only `cargo xtask mutants` asks for it.
     Mutants,
     /// `cargo-fuzz`. Only the suite `fuzz` asks for it.
@@ -96,6 +98,7 @@ impl Tool {
                 | Self::Python
                 | Self::Postgres
                 | Self::Prometheus
+                | Self::Proxies
         )
     }
 
@@ -262,7 +265,8 @@ impl Toolbox {
             Tool::Deny => self.add_directory(cargo_tool::deny().ensure()),
             Tool::About => self.add_directory(cargo_tool::about().ensure()),
             Tool::Valgrind => valgrind::check(),
-            Tool::Prometheus => self.add_directory(prometheus::ensure()),
+            Tool::Prometheus => self.add_directory(servers::prometheus()),
+            Tool::Proxies => self.add_directory(servers::proxies()),
             Tool::Python => python::check(),
             Tool::Postgres => self.add_directory(postgres::find()),
         }

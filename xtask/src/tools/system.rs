@@ -21,7 +21,7 @@ enum System {
 /// Returns whether a missing tool can be installed without the user's help.
 pub(super) fn can_install(tool: Tool) -> bool {
     match tool {
-        Tool::Prometheus => process::find_on_path("apt-get").is_some(),
+        Tool::Prometheus | Tool::Proxies => process::find_on_path("apt-get").is_some(),
         _ => System::current().packages(tool).is_some() && apt_get().is_some(),
     }
 }
@@ -30,7 +30,7 @@ pub(super) fn can_install(tool: Tool) -> bool {
 pub(super) fn install(tool: Tool) -> bool {
     let Some(packages) = System::current()
         .packages(tool)
-        .filter(|_| tool != Tool::Prometheus)
+        .filter(|_| !matches!(tool, Tool::Prometheus | Tool::Proxies))
     else {
         return false;
     };
@@ -101,6 +101,7 @@ impl System {
             (Tool::Postgres, Debian | Ubuntu | MacOs) => "postgresql",
             (Tool::Postgres, Fedora) => "postgresql-server",
             (Tool::Prometheus, MacOs) => "prometheus",
+            (Tool::Proxies, Fedora | MacOs) => "haproxy nginx",
             (Tool::Python, Debian | Ubuntu | Fedora | MacOs) => "python3",
             (Tool::Valgrind, Debian | Ubuntu | Fedora) => "valgrind",
             _ => return None,

@@ -32,6 +32,8 @@ pub struct ReplicaConfig {
     ///
     /// With `usize::MAX` on every replica, no delta is split and reads are causally consistent. Send a message that is
     /// too long for a link as [`Fragments`](crate::codec::Fragments).
+    ///
+    /// Lower it if a link passes small messages but drops large ones, because a transfer over that link never ends.
     pub batch_events: usize,
     /// The maximum number of received events to buffer while their dependencies are missing.
     ///

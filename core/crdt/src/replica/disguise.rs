@@ -1,13 +1,11 @@
-//! Decoding the messages that version 0.4.0 sends disguised as older ones.
+//! Encoding and decoding the messages that version 0.4.0 sends disguised as older ones.
 //!
 //! [`SyncMessage`] cannot gain variants. A signal therefore travels as a [`Digest`] with a reserved context hash, which
 //! an older version answers with a harmless acknowledgement, and a partial state as a full one with an extra event.
 //! [`HELLO`] is the last disguise: it negotiates the envelope in `tag_store`, which has room for all later messages.
 
-use alloc::sync::Arc;
-
-use super::{Digest, SyncMessage};
-use crate::{Delta, Epoch, FullState, LiveEvent, Table, VersionVector};
+use super::{Digest, Message, Signal, SyncMessage};
+use crate::Epoch;
 
 const PING: u64 = u64::from_le_bytes(*b"QRsignl0");
 const PONG: u64 = u64::from_le_bytes(*b"QRsignl1");
@@ -21,43 +19,6 @@ pub(super) const HELLO: SyncMessage = SyncMessage::Digest(Digest {
     context: u64::from_le_bytes(*b"QRsignl5"),
     live: 0,
 });
-
-/// What a [`SyncMessage`] means.
-#[derive(Debug)]
-pub(super) enum Message {
-    Ack {
-        epoch: Epoch,
-        durable: VersionVector,
-    },
-    Digest(Digest),
-    Signal(Epoch, Signal),
-    Delta(Delta),
-    /// A full state, or a partial one with the event that lists what it omits.
-    State(FullState, Option<LiveEvent>),
-    Readmit {
-        since: Epoch,
-        seen: VersionVector,
-    },
-    Admission {
-        table: Arc<Table>,
-        full: FullState,
-    },
-}
-
-/// A signal affects only when events are sent. Losing or repeating one costs time or bytes, and never data.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Signal {
-    /// Requests a `Pong` and an acknowledgement, once everything received so far is durable.
-    Ping { round: u64 },
-    /// The reply to the `Ping` of that round.
-    Pong { round: u64 },
-    /// The sender has a bulk transfer of about this many events. It repeats the offer until it is `Done`.
-    Offer { events: u64 },
-    /// The sender wants the transfer from this peer, and from no other.
-    Accept,
-    /// The transfer is complete, or no longer needed.
-    Done,
-}
 
 impl From<SyncMessage> for Message {
     fn from(message: SyncMessage) -> Self {
@@ -78,6 +39,24 @@ impl From<SyncMessage> for Message {
     }
 }
 
+impl Message {
+    /// Returns the form in which it travels outside an envelope.
+    pub(super) fn disguise(self) -> SyncMessage {
+        match self {
+            Self::Ack { epoch, durable } => SyncMessage::Ack { epoch, durable },
+            Self::Digest(digest) => SyncMessage::Digest(digest),
+            Self::Signal(epoch, signal) => signal.to_message(epoch),
+            Self::Delta(delta) => SyncMessage::Delta(delta),
+            Self::State(mut state, omissions) => {
+                state.live.extend(omissions);
+                SyncMessage::Full(state)
+            }
+            Self::Readmit { since, seen } => SyncMessage::Readmit { since, seen },
+            Self::Admission { table, full } => SyncMessage::Admission { table, full },
+        }
+    }
+}
+
 impl Signal {
     fn of(digest: Digest) -> Option<Self> {
         let number = digest.live;
@@ -91,7 +70,7 @@ impl Signal {
         }
     }
 
-    pub(super) fn to_message(self, epoch: Epoch) -> SyncMessage {
+    fn to_message(self, epoch: Epoch) -> SyncMessage {
         let (context, live) = match self {
             Self::Ping { round } => (PING, round),
             Self::Pong { round } => (PONG, round),

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::link::{Link, Offer, Release};
-use super::{Alarm, Replica, Signal};
+use super::{Alarm, Message, Replica, Signal};
 use crate::ReplicaId;
 use crate::version_vector::position;
 
@@ -144,6 +144,6 @@ impl Replica {
 
     /// A signal waits for the disk like the events before it, so that it does not overtake them.
     pub(super) fn signal(&mut self, to: ReplicaId, signal: Signal) {
-        self.send_held(to, signal.to_message(self.store.epoch()));
+        self.send_held(to, Message::Signal(self.store.epoch(), signal));
     }
 }

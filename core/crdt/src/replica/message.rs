@@ -2,7 +2,7 @@
 
 use alloc::sync::Arc;
 
-use crate::{Delta, Epoch, FullState, ReplicaId, Table, VersionVector};
+use crate::{Delta, Epoch, FullState, LiveEvent, ReplicaId, Table, VersionVector};
 
 /// A message of the sync protocol between the replicas of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,4 +61,47 @@ pub struct Envelope {
     pub to: ReplicaId,
     /// The message to send.
     pub message: SyncMessage,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Outgoing {
+    pub(super) to: ReplicaId,
+    pub(super) message: Message,
+}
+
+/// What a [`SyncMessage`] means. Handlers and queues have only this form.
+#[derive(Clone, Debug)]
+pub(super) enum Message {
+    Ack {
+        epoch: Epoch,
+        durable: VersionVector,
+    },
+    Digest(Digest),
+    Signal(Epoch, Signal),
+    Delta(Delta),
+    /// A full state, or a partial one with the event that lists what it omits.
+    State(FullState, Option<LiveEvent>),
+    Readmit {
+        since: Epoch,
+        seen: VersionVector,
+    },
+    Admission {
+        table: Arc<Table>,
+        full: FullState,
+    },
+}
+
+/// A signal affects only when events are sent. Losing or repeating one costs time or bytes, and never data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Signal {
+    /// Requests a `Pong` and an acknowledgement, once everything received so far is durable.
+    Ping { round: u64 },
+    /// The reply to the `Ping` of that round.
+    Pong { round: u64 },
+    /// The sender has a bulk transfer of about this many events. It repeats the offer until it is `Done`.
+    Offer { events: u64 },
+    /// The sender wants the transfer from this peer, and from no other.
+    Accept,
+    /// The transfer is complete, or no longer needed.
+    Done,
 }

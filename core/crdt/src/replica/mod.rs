@@ -40,6 +40,7 @@ mod disguise;
 mod effects;
 mod epochs;
 mod flow;
+mod hosting;
 mod link;
 mod message;
 mod peers;
@@ -61,8 +62,8 @@ pub use config::ReplicaConfig;
 pub use effects::{Change, Effects, Persist, ReplicaError};
 pub use message::{Digest, Envelope, SyncMessage};
 pub use tag_store::{
-    ChangedKeys, ClusterConfig, LogFiles, LogWrite, PeerStatus, TagSnapshot, TagStatus, TagStore,
-    TagStoreError, WriteReceipt, WriteToken,
+    ChangedKeys, ClusterConfig, LogFiles, LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus,
+    TagStore, TagStoreError, WriteReceipt, WriteToken,
 };
 
 use super::keyspace::{self, Keyspace, KeyspaceError, MergeMode, Operation, TagScope};
@@ -71,8 +72,8 @@ use super::{
     VersionVector,
 };
 use crate::{Micros, Random};
-use disguise::{Message, Signal};
 use flow::Flow;
+use message::{Message, Outgoing, Signal};
 use peers::Peers;
 use pending::Pending;
 use proposals::Proposals;
@@ -201,7 +202,9 @@ pub struct Replica {
     /// What becomes durable, by the persist that makes it so; numbers ascend.
     unpersisted: VecDeque<(u64, Durable)>,
     /// Messages that cover changes of a persist that is still under way; numbers ascend.
-    held: VecDeque<(u64, Envelope)>,
+    held: VecDeque<(u64, Outgoing)>,
+    /// The messages that leave with this step.
+    outbox: Vec<Outgoing>,
     next_round: Micros,
     /// Whether its [`TagStore`] has background work for the next commit.
     has_work: bool,
@@ -237,14 +240,19 @@ impl Replica {
         // The time is a second line of defence, for a cloned machine that repeats its random numbers.
         let entropy = [random, now.0.to_le_bytes()];
         durable.begin_session(crate::codec::hash(entropy.as_flattened()));
-        Self::new(config, durable, now)
+        Self::start(config, durable, now)
     }
 
     /// Starts a replica that writes under the store's own ID.
     ///
-    /// Prefer [`restart`](Self::restart). This function is safe only if the store has every event that was ever sent
+    /// Use [`restart`](Self::restart). This function is safe only if the store has every event that was ever sent
     /// under that ID. Starting from a backup, a volume snapshot or a wiped disk loses writes.
+    #[deprecated(note = "it loses writes if the store comes from a backup; use `Replica::restart`")]
     pub fn new(config: ReplicaConfig, durable: Store, now: Micros) -> Self {
+        Self::start(config, durable, now)
+    }
+
+    fn start(config: ReplicaConfig, durable: Store, now: Micros) -> Self {
         let durable = config.started(durable);
         let id = durable.replica();
         let mut acks = Acks::of(durable.table());
@@ -271,6 +279,7 @@ impl Replica {
             last_io: 0,
             unpersisted: VecDeque::new(),
             held: VecDeque::new(),
+            outbox: Vec::new(),
             next_round,
             has_work: false,
             pruned_from: None,
@@ -302,6 +311,12 @@ impl Replica {
             }
         }
         self.end_step(now);
+        for Outgoing { to, message } in self.outbox.drain(..) {
+            self.effects.send.push(Envelope {
+                to,
+                message: message.disguise(),
+            });
+        }
         Ok(&mut self.effects)
     }
 
@@ -390,6 +405,7 @@ impl Replica {
 
     fn begin_step(&mut self, now: Micros) {
         self.effects.clear();
+        self.outbox.clear();
         self.pruned_from = None;
         self.alarm = None;
         self.protocol.begin_step(self, now);
@@ -482,8 +498,8 @@ impl Replica {
             self.acks.record(id, durable.epoch, &durable.context);
             self.durable = durable;
         }
-        while let Some((_, envelope)) = pop_if(&mut self.held, is_done) {
-            self.effects.send.push(envelope);
+        while let Some((_, outgoing)) = pop_if(&mut self.held, is_done) {
+            self.outbox.push(outgoing);
         }
         Ok(())
     }
@@ -523,12 +539,12 @@ impl Replica {
     }
 
     /// Sends as soon as everything it may cover is durable.
-    fn send_held(&mut self, to: ReplicaId, message: SyncMessage) {
-        let envelope = Envelope { to, message };
+    fn send_held(&mut self, to: ReplicaId, message: Message) {
+        let outgoing = Outgoing { to, message };
         if self.unpersisted.is_empty() || !self.store.keeps(Rule::DurableBeforeShown) {
-            self.effects.send.push(envelope);
+            self.outbox.push(outgoing);
         } else {
-            self.held.push_back((self.last_io, envelope));
+            self.held.push_back((self.last_io, outgoing));
         }
     }
 }

@@ -51,8 +51,8 @@ impl Protocol for Version3 {
                 .store
                 .batch_since(durable, replica.config.batch_events)
             {
-                Some(delta) => SyncMessage::Delta(delta),
-                None => SyncMessage::Full(replica.store.full_state()),
+                Some(delta) => Message::Delta(delta),
+                None => Message::State(replica.store.full_state(), None),
             };
             replica.send_held(from, message);
         }
@@ -83,7 +83,7 @@ impl Protocol for Version3 {
             && let Some(delta) = replica.own_events_after(dot.counter - 1)
         {
             for to in replica.draw(replica.members()) {
-                replica.send_held(to, SyncMessage::Delta(delta.clone()));
+                replica.send_held(to, Message::Delta(delta.clone()));
             }
         }
     }

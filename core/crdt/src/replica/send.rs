@@ -4,7 +4,7 @@
 //! each event crosses a link once, unless the [`Link`](super::link::Link) finds that it was lost.
 
 use super::flow::BULK_EVENTS;
-use super::{Replica, Signal, SyncMessage};
+use super::{Message, Replica, Signal};
 use crate::{Delta, ReplicaId, Store, VersionVector};
 
 /// For a peer with envelopes, a response with more bytes of values is a transfer.
@@ -183,12 +183,13 @@ impl Replica {
         } else {
             let link = self.flow.link(to);
             link.sent(self.store.context());
-            let state = if size > BULK_EVENTS && link.is_current() {
+            let mut state = if size > BULK_EVENTS && link.is_current() {
                 self.store.partial_state(since)
             } else {
                 self.store.full_state()
             };
-            self.send_held(to, SyncMessage::Full(state));
+            let omissions = state.take_omissions();
+            self.send_held(to, Message::State(state, omissions));
             self.finish_transfer(to);
         }
         // The peer may now push events that depend on ours. A later push of ours would depend on those in turn, and a
@@ -242,7 +243,7 @@ impl Replica {
         if let Some(acked) = link.acked().filter(|_| self.store.session_count() > 0) {
             omit_idle_sessions(&mut delta, acked);
         }
-        self.send_held(to, SyncMessage::Delta(delta));
+        self.send_held(to, Message::Delta(delta));
     }
 
     /// The number of entries in a full state.

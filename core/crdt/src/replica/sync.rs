@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Change, Digest, Envelope, Message, Replica, ReplicaError, Signal, SyncMessage};
+use super::{Change, Digest, Message, Outgoing, Replica, ReplicaError, Signal, SyncMessage};
 use crate::Micros;
 use crate::codec;
 use crate::codec::put_varint;
@@ -80,8 +80,8 @@ impl Replica {
     /// Sends what it holds durably, in short if that is everything.
     pub(super) fn greet(&mut self, to: ReplicaId) {
         if self.unpersisted.is_empty() {
-            let message = SyncMessage::Digest(Digest::of(&self.store));
-            self.effects.send.push(Envelope { to, message });
+            let message = Message::Digest(Digest::of(&self.store));
+            self.outbox.push(Outgoing { to, message });
         } else {
             self.send_ack(to);
         }
@@ -217,7 +217,7 @@ impl Replica {
     /// Acknowledges the current version, once it is durable.
     pub(super) fn acknowledge(&mut self, to: ReplicaId) {
         let (epoch, durable) = (self.store.epoch(), self.store.context().clone());
-        self.send_held(to, SyncMessage::Ack { epoch, durable });
+        self.send_held(to, Message::Ack { epoch, durable });
     }
 
     /// Equal vectors: the peer holds durably what is held here. Others are told what is.
@@ -240,8 +240,8 @@ impl Replica {
     /// Sends now, because it speaks of durable things only.
     pub(super) fn send_ack(&mut self, to: ReplicaId) {
         let (epoch, durable) = (self.durable.epoch, self.durable.context.clone());
-        let message = SyncMessage::Ack { epoch, durable };
-        self.effects.send.push(Envelope { to, message });
+        let message = Message::Ack { epoch, durable };
+        self.outbox.push(Outgoing { to, message });
     }
 }
 

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 
 import { READ_TOKEN, TOKEN, until } from "../processes.js";
-import { API, IS_FULL, cluster, exercised, ok, refused, source } from "../support.js";
+import { API, IS_FULL, cluster, exercised, metric, ok, refused, settle, source } from "../support.js";
 
 const LABEL = { addLabels: ["x"] };
 
@@ -53,8 +53,46 @@ test("pages, counts and facets agree with a filter", async (t) => {
     assert.deepEqual(await pages("POST /facets", { where, tag: "t:rest" }, "values"), counts(found.map((n) => n % 7)));
     assert.deepEqual(await pages("POST /facets", { where }, "values"), counts(found.map((n) => `l${n % 5}`)));
   }
+  const first = await ok(node, "POST /names", { limit: 1 });
+  assert.deepEqual(first, { names: [{ name: "t:n", count: 60 }], cursor: "t:n" });
+  const second = await ok(node, "POST /names", { limit: 1, cursor: first.cursor });
+  assert.deepEqual(second, { names: [{ name: "t:rest", count: 60 }], cursor: null });
   await ok(node, "DELETE /objects/100");
   assert.equal((await ok(node, "POST /query", { count: true })).count, 59);
+});
+
+test("a prefix selects exactly its keys, and a page of labels has only those that match", async (t) => {
+  const [node] = await cluster(t, 1);
+  const numbered = Array.from({ length: 600 }, (_, n) => `b/${100 + n}`);
+  const keys = ["a", "a\0", "a\0b", "a😀", "b", "b.😀", ...numbered, "b0", "é", "ê"];
+  const changes = keys.map((key, n) => ({ key, tags: { "t:n": n }, addLabels: [`l${100 + n}`] }));
+  await ok(node, "POST /batch", { changes, id: "hidden", idLifetime: 600 });
+  for (const least of [0, 300, 600]) {
+    const where = least ? { tag: "t:n", gte: least } : undefined;
+    for (const prefix of ["", "\0", "a", "a\0", "b", "b/", "b/2", "c", "é"]) {
+      const expected = keys.slice(least).filter((key) => key.startsWith(prefix));
+      const first = await ok(node, "POST /query", { where, prefix, limit: 2, count: true });
+      const rest = first.cursor && (await ok(node, "POST /query", { where, prefix, limit: 999, cursor: first.cursor }));
+      assert.deepEqual([first.count, [...first.keys, ...(rest?.keys ?? [])]], [expected.length, expected]);
+    }
+    const { values, cursor } = await ok(node, "POST /facets", { where, limit: 1, cursor: "l100" });
+    assert.deepEqual([values, cursor], [[{ value: cursor, count: 1 }], `l${100 + (least || 1)}`]);
+  }
+});
+
+test("batch IDs with a lifetime leave nothing behind, even if their node is gone, and others stay", async (t) => {
+  const [one, two] = await cluster(t, 2);
+  const send = (node, id, idLifetime) => ok(node, "POST /batch", { id, idLifetime, changes: [{ key: "a", ...LABEL }] });
+  assert.equal((await send(one, "long", 3_600)).changed, 1);
+  await send(one, "\x01permanent");
+  const ids = Array.from({ length: 250 }, (_, n) => `short-${n}`.padEnd(1_024, "."));
+  await Promise.all(ids.map((id) => send(one, id, 2)));
+  await settle([one, two]);
+  await one.stop();
+  await until(async () => (await ok(two, "POST /erase")) && !(await ok(two, "GET /backup")).includes("short-"));
+  assert.ok((await metric(two, "log_bytes")) < 1_000);
+  for (const id of ["long", "\x01permanent"]) assert.equal((await send(two, id, 1)).repeated, true);
+  assert.equal((await send(two, ids[0], 1)).repeated, false);
 });
 
 test("a refused request says why, and changes nothing", async (t) => {
@@ -68,6 +106,8 @@ test("a refused request says why, and changes nothing", async (t) => {
     [/413 too_large: the write/, ...batch(...Array(9).fill(large(65_536)))],
     [/413 too_large: a request/, ...batch(large(3 << 20))],
     [/413 too_large: a request/, ...batch(large(3 << 20)), { headers: { "transfer-encoding": "chunked" } }],
+    [/needs an `id`/, "POST /batch", { changes: [{ key: "a", ...LABEL }], idLifetime: 1 }],
+    [/idLifetime/, "POST /batch", { changes: [{ key: "a", ...LABEL }], id: "a", idLifetime: 0 }],
     [/needs a `key`/, ...batch(LABEL)],
     [/both added and removed/, ...batch({ key: "b", ...LABEL, removeLabels: ["x"] })],
     [/reserved/, ...batch({ key: "b", tags: { "label:x": 1 } })],
@@ -163,7 +203,8 @@ test("erasure reaches the disk, and a stream of changes ends with the server", a
   assert.deepEqual(await ok(node, "GET /openapi.json"), API);
   assert.equal(await node.stop("SIGTERM"), 0);
   const change = 'event: change\ndata: {"keys":["someone"]}\n\n';
-  assert.equal(await text(stream), `event: reset\ndata: {}\n\n${change}${change}`);
+  const events = (await text(stream)).replace(/,?"token":"[^"]+"/g, "");
+  assert.equal(events, `event: reset\ndata: {}\n\n${change}${change}`);
 });
 
 test("a reader that falls behind is told to read again", async (t) => {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { TagClient } from "quorate/tags";
 
 import { TOKEN } from "../processes.js";
-import { cluster } from "../support.js";
+import { cluster, ok, refused } from "../support.js";
 
 const urls = (nodes) => nodes.map((node) => node.url);
 const LABEL = { addLabels: ["x"] };
@@ -32,6 +32,7 @@ test("values return without rounding, and none is lost silently", async (t) => {
   await assert.rejects(client.get("a", { signal: AbortSignal.abort() }), { name: "AbortError" });
 
   await client.batch(Array.from({ length: 1_001 }, (_, n) => ({ key: `${n}`, ...LABEL })));
+  assert.equal((await client.find(undefined, { prefix: "99" }).next()).value.key, "99");
   const keys = new Set();
   for await (const { key } of client.find({ label: "x" })) keys.add(key);
   assert.deepEqual([keys.size, (await client.facets()).values], [1_001, [{ value: "x", count: 1_001 }]]);
@@ -53,6 +54,30 @@ test("on another node, the client reads its own writes or times out", async (t) 
   assert.deepEqual(await deletion, { changed: 1, token: other.token });
 });
 
+test("the client waits for what it has read, until it gives that up with an error and a reset", async (t) => {
+  const nodes = await cluster(t, 2);
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  await nodes[1].stop();
+  const write = () => new TagClient(nodes[0].url).update("a", LABEL, { id: "once", idLifetime: 600 });
+  assert.deepEqual([(await write()).repeated, (await write()).repeated], [false, true]);
+  const create = (forgetReadsMs) => new TagClient(urls(nodes), { forgetReadsMs });
+  const [patient, hasty, writer, follower] = [Infinity, 0, 0, 0].map(create);
+  const changes = follower.changes(stop);
+  await Promise.all([patient.get("a"), hasty.names(), writer.update("b", LABEL)]);
+  await Promise.all([writer.get("b"), changes.next()]);
+  await nodes[0].stop();
+  await nodes[1].start();
+  const isBehind = (client, message = /./) =>
+    assert.rejects(client.get("a", { timeoutMs: 1_000 }), { code: "behind", message });
+  await Promise.all([isBehind(patient), isBehind(writer), isBehind(hasty, /no longer waits/)]);
+  await Promise.all([isBehind(patient), isBehind(writer)]);
+  assert.equal(await hasty.get("a"), null);
+  assert.deepEqual((await changes.next()).value, { type: "reset" });
+  await nodes[0].start();
+  assert.equal((await patient.delete("a", { timeoutMs: 60_000 })).changed, 1);
+});
+
 test("a write without an answer is repeated only on request", async (t) => {
   const nodes = await cluster(t, 2);
   nodes[0].child.kill("SIGSTOP");
@@ -66,11 +91,13 @@ test("changes go on from another node, after a reset", async (t) => {
   const nodes = await cluster(t, 2);
   const stop = new AbortController();
   t.after(() => stop.abort());
-  const [writer, changes] = [new TagClient(nodes[1].url), new TagClient(urls(nodes)).changes(stop)];
+  const [writer, reader] = [new TagClient(nodes[1].url), new TagClient(urls(nodes))];
+  const changes = reader.changes(stop);
   for (const key of ["a\n\nb", "\u2028"]) {
     assert.deepEqual((await changes.next()).value, { type: "reset" });
     await writer.update(key, LABEL);
     assert.deepEqual((await changes.next()).value, { type: "change", keys: [key] });
+    assert.equal(reader.token, writer.token);
     await nodes[0].stop();
   }
   const last = changes.next();
@@ -93,6 +120,14 @@ test("writes with two copies, and changes with a contact, leave a node that is c
   await new TagClient(urls(nodes), { copies: 2 }).update("a", LABEL);
   assert.deepEqual((await changes.next()).value.keys, ["a"]);
   assert.equal(await new TagClient(nodes[0].url).get("a"), null);
+
+  await refused(/503 not_ready.*1 of the 2/, nodes[0], "GET /ready?contact=2");
+  await ok(nodes[1], "GET /ready?contact=2&probe=1");
+  let turn = 0;
+  const balance = (url, init) => fetch(url.replace(nodes[0].url, nodes[turn++ % 2].url), init);
+  const balanced = new TagClient(nodes[0].url, { contact: 2, copies: 2, fetch: balance });
+  assert.deepEqual((await balanced.get("a")).labels, ["x"]);
+  assert.equal((await balanced.delete("a")).changed, 1);
 });
 
 test("a rolling restart fails no write", async (t) => {

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { Node, membersOf, protection, until } from "../processes.js";
-import { IS_FULL, PROGRAM, cluster, ok, refused, scratch } from "../support.js";
+import { IS_FULL, PROGRAM, cluster, ok, refused, scratch, settle } from "../support.js";
 
 /** Adds labels with two copies, and removes every third on another node. */
 function startClients(nodes) {
@@ -66,11 +66,6 @@ async function replaceMember(nodes, options, clients) {
   await refused(/not_ready.*member/, old, "POST /query", {});
   await clients.progress();
   await nodes.shift().stop();
-}
-
-/** Waits until every node has what any has now. */
-async function settle(nodes) {
-  for (const node of nodes) await ok(node, `POST /batch?copies=${nodes.length}&timeout=100`, { changes: [] });
 }
 
 test("no write with two copies is lost, no removed label returns, and no refused one appears", async (t) => {

@@ -11,6 +11,7 @@ use super::keys::{Keys, KeysBuilder};
 use super::names::Names;
 use super::postings::{Postings, PostingsBuilder};
 use super::search::Search;
+use super::steps::Steps;
 use crate::keyspace::place::{name_at, object_at, tag_at};
 use crate::keyspace::tags::TagName;
 use crate::{Dot, Event, MergeReport, Path, Store};
@@ -134,7 +135,7 @@ impl TagIndex {
     /// its parts. A range between two lists visits all lists of that tag name. Only a query that matches objects
     /// without tags, such as [`Query::Not`], scans all keys.
     pub fn find(&self, store: &Store, query: &Query) -> Vec<Vec<u8>> {
-        self.search(store).page(query, None, usize::MAX)
+        self.find_page(store, query, None, usize::MAX)
     }
 
     /// Returns every tag name in use, with the number of objects that have that tag.
@@ -142,8 +143,20 @@ impl TagIndex {
         self.names.iter()
     }
 
+    pub(crate) fn find_page(
+        &self,
+        store: &Store,
+        query: &Query,
+        after: Option<&[u8]>,
+        limit: usize,
+    ) -> Vec<Vec<u8>> {
+        let keys = self.search(store).page(query, after, limit);
+        keys.into_iter().map(Vec::from).collect()
+    }
+
     pub(crate) fn search<'a>(&'a self, store: &'a Store) -> Search<'a> {
         Search {
+            steps: Steps::unlimited(),
             store,
             keys: &self.keys,
             postings: &self.postings,
@@ -175,7 +188,14 @@ impl TagIndex {
 impl PartialEq for TagIndex {
     /// Ignores the numbers of objects and authors, which depend on the order of their arrival.
     fn eq(&self, other: &Self) -> bool {
-        let keys = |index: &Self| index.keys.page(None, usize::MAX, |_| true);
+        let keys = |index: &Self| {
+            let mut keys = Vec::new();
+            index.keys.visit(None, |object| {
+                keys.push(index.keys.key(object).to_vec());
+                true
+            });
+            keys
+        };
         self.names().eq(other.names())
             && keys(self) == keys(other)
             && self.postings.contents(&self.keys) == other.postings.contents(&other.keys)

@@ -3,8 +3,8 @@
 //! - [`expression`]: what can be asked.
 //! - [`scan`]: the answer by looking at every object: the meaning of a query.
 //! - [`index`]: the same answer from sorted lists that follow the store.
-//! - [`postings`], [`keys`] and [`names`]: those lists, stored in a [`byte_set`] of [`block`]s.
-//! - [`search`] and [`facets`]: which [`interval`]s of them a query reads.
+//! - [`postings`], [`keys`] and [`names`]: those lists, stored in a [`byte_set`] of [`block`]s or a [`key_table`].
+//! - [`search`] and [`facets`]: which [`interval`]s of them a query reads, within a limit on its [`steps`].
 
 mod block;
 mod byte_set;
@@ -12,13 +12,17 @@ mod expression;
 mod facets;
 mod index;
 mod interval;
+mod key_table;
 mod keys;
 mod names;
 mod postings;
 mod scan;
 mod search;
+mod steps;
 
 pub use expression::{Query, ValueRange};
 pub use index::TagIndex;
 
 pub(super) use scan::matches;
+pub(crate) use search::Search;
+pub(crate) use steps::Steps;

@@ -6,8 +6,8 @@ use core::fmt::Display;
 
 use super::log::Closure;
 use super::peer::Peer;
-use super::{Fill, LogFiles, LogWrite, TagStore, TagStoreError};
-use crate::{Alarm, Micros, NodeId, PruneOptions, PruneTrigger};
+use super::{Cancellation, LogFiles, LogWrite, TagStore, TagStoreError};
+use crate::{Alarm, Micros, NodeId, PruneOptions, PruneTrigger, Replica};
 
 /// The number of sync intervals between two prunings of confirmed and old tombstones.
 const PRUNE_INTERVALS: u64 = 25;
@@ -32,7 +32,7 @@ impl TagStore {
     ) -> (Result<(), TagStoreError>, Messages) {
         self.log.leave_memory();
         self.prepare(now);
-        let round = self.replica.flow.round;
+        let round = self.replica.round();
         // A host commits after every read, and each attempt writes all changes again.
         self.failure
             .take_if(|(tried_in, _)| *tried_in < round || !self.log.is_failing());
@@ -66,7 +66,7 @@ impl TagStore {
         write: impl FnOnce(LogWrite<'_>) -> Result<(), E>,
     ) -> Result<Vec<(NodeId, Vec<u8>)>, E> {
         self.prepare(now);
-        let mut files = Closure::new(self.log.lend_memory(self.fill.is_some()), write);
+        let mut files = Closure::new(self.log.lend_memory(), write);
         let result = self.write_log(&mut files, |_| String::new());
         self.log.return_memory(files.into_draft());
         let messages = self.release(now);
@@ -80,26 +80,23 @@ impl TagStore {
     /// node restarts before it is done, or if any node is restored from a backup with the value.
     pub fn erase(&mut self) {
         self.log.request_erasure();
-        self.replica.has_work = true;
+        self.replica.set_has_work(true);
     }
 
     fn prepare(&mut self, now: Micros) {
         // A pause of this node, or a jump of its clock, is not silence of its peers.
-        self.uptime = self.uptime
-            + now
-                .since(self.committed_at)
-                .min(Micros(self.config.peer_timeout.0 / 4));
-        self.committed_at = now;
+        let elapsed = now.since(self.committed_at.replace(now).unwrap_or(now));
+        self.uptime = self.uptime + elapsed.min(Micros(self.config.peer_timeout.0 / 4));
         self.run_timers(now);
         if !self.is_stalled() {
             self.advance_fill(now);
             self.merge_early(now);
             self.update_readiness();
-            self.repacker
-                .run(&mut self.replica.store, self.config.budget(0));
+            self.replica
+                .repack(&mut self.repacker, self.config.budget(0));
         }
         // A transfer that was requested earlier could write a deleted value to the new log.
-        if self.fill.is_none() && self.log.begin_erasure() {
+        if self.fill.is_idle() && self.log.begin_erasure() {
             // Tombstones have the keys, the tag names and the elements of sets.
             let everything = PruneOptions {
                 max_tombstones: 0,
@@ -113,13 +110,13 @@ impl TagStore {
 
     /// Returns whether the node takes in no events, because it could not store them.
     pub(super) fn is_stalled(&self) -> bool {
-        self.config.is_named() && self.log.is_failing()
+        self.log.is_failing()
     }
 
     fn run_timers(&mut self, now: Micros) {
-        let round = self.replica.flow.round;
+        let round = self.replica.round();
         self.act(now, |replica| replica.tick(now));
-        if self.replica.flow.round > round && self.config.is_named() {
+        if self.replica.round() > round && self.config.is_named() {
             if round.is_multiple_of(SETTLING_ROUNDS) {
                 self.settled.swap(0, 1);
                 self.settled[1].clone_from(self.replica.durable());
@@ -127,14 +124,14 @@ impl TagStore {
             self.begin_round();
         }
         let interval = self
-            .replica
             .config
+            .replica
             .sync_interval
             .0
             .saturating_mul(PRUNE_INTERVALS);
         if now.0.abs_diff(self.pruned_at.0) >= interval {
             self.pruned_at = now;
-            let options = self.replica.config.prune.clone();
+            let options = self.config.replica.prune.clone();
             self.act(now, |replica| {
                 replica.prune(now, &options, PruneTrigger::Explicit);
             });
@@ -147,18 +144,21 @@ impl TagStore {
         describe: fn(&F::Error) -> String,
     ) -> Result<(), F::Error> {
         // A new log would lack the pieces that the transfer has stored so far.
-        self.fill
-            .take_if(|fill| fill.has_begun() && self.log.must_be_replaced());
-        let may_rewrite = self.fill.is_none();
+        if self.log.must_be_replaced() {
+            self.fill.cancel(Cancellation::LogReplaced);
+        }
+        let may_rewrite = self.fill.is_idle();
         let result = self.log.write(
             files,
-            &mut self.replica.store,
+            &mut self.replica,
             &self.config,
             self.uptime,
             may_rewrite,
         );
         // Its sender would keep a snapshot for as long as the disk is full.
-        self.fill.take_if(|_| result.is_err());
+        if result.is_err() {
+            self.fill.cancel(Cancellation::LogFailed);
+        }
         if let Some(error) = result? {
             self.raise(Alarm::RewriteFailed {
                 reason: describe(&error),
@@ -170,15 +170,10 @@ impl TagStore {
     fn release(&mut self, now: Micros) -> Messages {
         let is_stored = !self.log.is_failing();
         if is_stored {
-            self.act(now, |replica| {
-                replica
-                    .persisted(replica.last_io)
-                    .expect("the write was requested");
-            });
+            self.act(now, Replica::all_persisted);
         }
-        // Events that are not durable may leave, because no later session reuses their dots. Acknowledgements of them
-        // must not. A connection reports the durable version instead, but an unnamed peer would get them as they are.
-        for (_, held) in self.replica.held.drain(..) {
+        // A connection replaces an acknowledgement with the durable version. An unnamed peer would get it as it is.
+        for held in self.replica.take_unpersisted_messages() {
             if let Some(peer) = self
                 .peers
                 .get_mut(&held.to.node)
@@ -189,10 +184,11 @@ impl TagStore {
         }
         self.accept_offer();
         let messages = self.flush();
-        let has_work = self.log.has_work(self.fill.is_none())
-            || self.early.has_work()
-            || self.fill.as_ref().is_some_and(Fill::has_work);
-        self.replica.has_work = is_stored && has_work || self.peers.values().any(Peer::has_work);
+        let has_work =
+            self.log.has_work(self.fill.is_idle()) || self.early.has_work() || self.fill.has_work();
+        // While the log fails, this work cannot advance, and the host would spin.
+        self.replica
+            .set_has_work(is_stored && has_work || self.peers.values().any(Peer::has_work));
         messages
     }
 }

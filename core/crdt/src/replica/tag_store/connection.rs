@@ -12,7 +12,7 @@ use super::envelope::{Packer, Part, Report, Want};
 use super::stream::{Receiver, Sender};
 use crate::replica::{Message, Signal};
 use crate::store::Cutter;
-use crate::{Store, SyncMessage, VersionVector};
+use crate::{Replica, VersionVector};
 
 #[derive(Debug)]
 pub(super) struct Connection {
@@ -51,8 +51,7 @@ enum Serving {
 pub(super) struct Own<'a> {
     pub(super) config: &'a ClusterConfig,
     pub(super) session: u64,
-    pub(super) store: &'a mut Store,
-    pub(super) durable: &'a VersionVector,
+    pub(super) replica: &'a mut Replica,
     pub(super) settled: &'a VersionVector,
     pub(super) is_ready: bool,
     pub(super) transfers: &'a mut u64,
@@ -156,7 +155,7 @@ impl Connection {
     pub(super) fn flush(
         &mut self,
         own: &mut Own<'_>,
-        outbox: Vec<SyncMessage>,
+        outbox: Vec<Message>,
         beats: bool,
         (sent, heard): (u64, u64),
         packer: &mut Packer,
@@ -164,7 +163,7 @@ impl Connection {
         self.has_offered = false;
         // Before that, the replica's messages rest on what an earlier process has acknowledged.
         let mut control = if self.is_linked {
-            self.translate(own.config, outbox, packer)
+            self.pack(own.config, outbox, packer)
         } else {
             Vec::new()
         };
@@ -191,15 +190,15 @@ impl Connection {
     }
 
     /// Packs the replica's deltas, and returns the last of each other kind of message as parts.
-    fn translate(
+    fn pack(
         &mut self,
         config: &ClusterConfig,
-        outbox: Vec<SyncMessage>,
+        outbox: Vec<Message>,
         packer: &mut Packer,
     ) -> Vec<u8> {
         let [mut digest, mut probe, mut reply, mut offer] = [const { None }; 4];
         for message in outbox {
-            match Message::from(message) {
+            match message {
                 Message::Delta(delta) => match Part::Delta(delta).encode() {
                     part if packer.overhead() + part.len() <= config.max_message_bytes => {
                         packer.add(&part);
@@ -211,8 +210,13 @@ impl Connection {
                 Message::Signal(_, Signal::Ping { round }) => probe = Some(Part::Ping { round }),
                 Message::Signal(_, Signal::Pong { round }) => reply = Some(Part::Pong { round }),
                 Message::Signal(_, Signal::Offer { .. }) => offer = Some(Part::Offer),
+                // Its version may not be durable. That of a report is.
                 Message::Ack { .. } => self.due.report = true,
-                _ => {}
+                // Only links without envelopes transfer in this way, and a tag store has no membership table.
+                Message::Signal(_, Signal::Accept | Signal::Done)
+                | Message::State(..)
+                | Message::Readmit { .. }
+                | Message::Admission { .. } => debug_assert!(false, "no part for {message:?}"),
             }
         }
         // The peer judges an offer by this node's version.
@@ -225,7 +229,7 @@ impl Connection {
     }
 
     fn report(&mut self, own: &Own<'_>, beats: bool) -> Report {
-        let version = own.durable;
+        let version = own.replica.durable();
         // Once a round is enough, however many requests are on their way.
         let counters = if beats && mem::take(&mut self.due.all_counters) {
             version.clone()
@@ -246,7 +250,7 @@ impl Connection {
     fn serve(&mut self, own: &mut Own<'_>, serial: u64, packer: &mut Packer) {
         if matches!(self.serving, Serving::Requested) {
             *own.transfers += 1;
-            let cutter = Cutter::since(own.store.snapshot(), &self.version);
+            let cutter = Cutter::since(own.replica.snapshot(), &self.version);
             self.serving =
                 Serving::Snapshot(Sender::new(self.requested, *own.transfers, cutter).into());
         }

@@ -30,8 +30,9 @@ const KINDS: u64 = (2 << ENDED) - 1;
 /// Identifies a sending and a receiving process.
 pub(super) type ConnectionId = [u8; 4];
 
+/// The contents of a received envelope.
 #[derive(Debug)]
-pub(super) struct Envelope<'a> {
+pub(super) struct Unpacked<'a> {
     pub(super) cluster: &'a [u8],
     /// Only a heartbeat counts without the right one.
     pub(super) connection: ConnectionId,
@@ -112,7 +113,7 @@ pub(super) struct Packer {
     closed: Vec<Vec<u8>>,
 }
 
-impl<'a> Envelope<'a> {
+impl<'a> Unpacked<'a> {
     /// Returns `None` for another kind of frame.
     pub(super) fn decode(bytes: &'a [u8]) -> Result<Option<Self>, EncodingError> {
         let Some((body, trailer)) = bytes

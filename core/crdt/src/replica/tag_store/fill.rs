@@ -3,69 +3,209 @@
 //! The pieces are logged, and merged into a copy of the store and of its index. The node goes on with the originals.
 //! The copy then repeats what has happened to them meanwhile, and takes their place.
 
-use alloc::collections::VecDeque;
+use alloc::boxed::Box;
+use alloc::string::ToString;
+use core::mem;
 
-use super::TagStore;
-use super::changes::Changes;
+use super::envelope::Fragment;
+use super::staging::{OVERHEAD, Staging};
 use super::stream::Receiver;
+use super::{Peer, TagStore};
 use crate::codec::Reader;
-use crate::keyspace::{self, Keyspace, TagIndex};
-use crate::store::{Merger, Piece, Repacker};
-use crate::{
-    Alarm, ApplyError, Change, Delta, Dot, EncodingError, Event, Layout, LiveEvent, MergeReport,
-    Micros, NodeId, ReplicaError, Store, TagStoreError,
-};
+use crate::store::{Merger, Piece};
+use crate::{Alarm, Change, EncodingError, Micros, NodeId, TagStoreError};
 
-/// The budget for repeating a change, apart from its contents.
-const CHANGE: usize = 64;
-
-#[derive(Debug)]
+/// The transfer to this node. There is at most one at a time.
+#[derive(Debug, Default)]
 pub(super) struct Fill {
-    pub(super) source: NodeId,
-    pub(super) stream: Receiver,
-    /// `None` before the first piece.
-    copy: Option<Staging>,
+    /// Only [`transition`](Self::transition) replaces it.
+    stage: Stage,
     /// Whether the last commit has used up its budget.
     has_work: bool,
+    /// The last cancellation since a transfer has succeeded.
+    cancelled: Option<(NodeId, Cancellation)>,
+}
+
+/// ```text
+///       Accept              Begin            End              Install
+/// Idle ───────▶ Requested ───────▶ Merging ─────▶ Replaying ─────────▶ Idle
+///                   └─────────────────┴───────────────┴───── Cancel ──▶ Idle
+/// ```
+#[derive(Debug, Default)]
+enum Stage {
+    #[default]
+    Idle,
+    /// The first piece has not arrived.
+    Requested(Source),
+    /// Pieces go into the log and the copy. The copy is inconsistent, so the changes of the original wait.
+    Merging(Source, Box<Staging>, Merger),
+    /// The copy has the whole snapshot, and repeats those changes.
+    Replaying(Source, Box<Staging>),
+}
+
+enum Transition {
+    Accept(Source),
+    Begin(Box<Staging>, Merger),
+    End,
+    Install,
+    Cancel(Cancellation),
 }
 
 #[derive(Debug)]
-struct Staging {
-    store: Store,
-    index: TagIndex,
-    repacker: Repacker,
-    changes: Changes,
-    /// `None` after the last piece.
-    merger: Option<Merger>,
-    /// The changes of the original that the copy lacks.
-    backlog: VecDeque<Change>,
-    /// The cost of those that came since the last commit.
-    arrived: usize,
-    merged_events: u64,
-    expected_events: u64,
+struct Source {
+    node: NodeId,
+    stream: Receiver,
+}
+
+/// Why a transfer was cancelled. [`text`](Self::text) explains each reason.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Cancellation {
+    Removed,
+    Silent,
+    Reconnected,
+    Downgraded,
+    Abandoned,
+    OtherSnapshot,
+    Invalid,
+    LogReplaced,
+    LogFailed,
+}
+
+impl Cancellation {
+    fn text(self) -> &'static str {
+        match self {
+            Self::Removed => "the sender is no longer a member",
+            Self::Silent => "the sender has stopped answering",
+            Self::Reconnected => "the sender has restarted or reconnected",
+            Self::Downgraded => "the sender no longer has the cluster's name",
+            Self::Abandoned => "the sender has dropped its snapshot",
+            Self::OtherSnapshot => "the sender has begun another snapshot",
+            Self::Invalid => "the snapshot is invalid",
+            Self::LogReplaced => "the log had to be replaced",
+            Self::LogFailed => "the log could not be written",
+        }
+    }
 }
 
 impl Fill {
-    pub(super) fn has_begun(&self) -> bool {
-        self.copy.is_some()
+    /// The table of all transitions. `Install` returns the copy.
+    #[track_caller]
+    fn transition(&mut self, transition: Transition) -> Option<Box<Staging>> {
+        use Stage::{Idle, Merging, Replaying, Requested};
+        use Transition::{Accept, Begin, Cancel, End, Install};
+
+        let mut finished = None;
+        self.stage = match (mem::take(&mut self.stage), transition) {
+            (Idle, Accept(source)) => Requested(source),
+            (Requested(source), Begin(copy, merger)) => Merging(source, copy, merger),
+            (Merging(source, copy, merger), End) => {
+                assert!(!merger.has_removals(), "removed events would stay live");
+                Replaying(source, copy)
+            }
+            (Replaying(_, copy), Install) => {
+                assert!(copy.is_current(), "changes of the original would be lost");
+                finished = Some(copy);
+                self.cancelled = None;
+                Idle
+            }
+            (Requested(source) | Merging(source, ..) | Replaying(source, _), Cancel(reason)) => {
+                self.cancelled = Some((source.node, reason));
+                Idle
+            }
+            (Idle, Cancel(_)) => Idle,
+            _ => unreachable!("this stage of a transfer has no such transition"),
+        };
+        self.has_work &= !self.is_idle();
+        finished
+    }
+
+    /// Drops any transfer. That is always safe: without the last piece, those in the log have no effect.
+    pub(super) fn cancel(&mut self, reason: Cancellation) {
+        self.transition(Transition::Cancel(reason));
+    }
+
+    pub(super) fn cancel_from(&mut self, node: NodeId, reason: Cancellation) {
+        if self.sender() == Some(node) {
+            self.cancel(reason);
+        }
+    }
+
+    pub(super) fn receive_fragment(&mut self, from: NodeId, fragment: Fragment<'_>) {
+        if let Some(source) = self.source_mut()
+            && source.node == from
+            && !source.stream.receive(fragment)
+        {
+            self.cancel(Cancellation::OtherSnapshot);
+        }
+    }
+
+    /// Handles a peer's notice that it no longer serves the transfers up to this number.
+    pub(super) fn receive_end(&mut self, from: NodeId, served: u64) {
+        if self
+            .stream_from(from)
+            .is_some_and(|stream| stream.transfer() <= served)
+        {
+            self.cancel(Cancellation::Abandoned);
+        }
+    }
+
+    /// Notes a change of the original store.
+    pub(super) fn follow(&mut self, change: Change) {
+        if let Some(copy) = self.copy_mut() {
+            copy.follow(change);
+        }
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        matches!(self.stage, Stage::Idle)
     }
 
     pub(super) fn has_work(&self) -> bool {
         self.has_work
     }
 
-    pub(super) fn progress(&self) -> (NodeId, u8) {
-        let percent = self.copy.as_ref().map_or(0, |copy| {
-            100 * copy.merged_events / copy.expected_events.max(1)
-        });
-        (self.source, percent.min(100) as u8)
+    pub(super) fn sender(&self) -> Option<NodeId> {
+        self.source().map(|source| source.node)
     }
 
-    /// Notes a change of the original store.
-    pub(super) fn follow(&mut self, change: Change) {
-        if let Some(copy) = &mut self.copy {
-            copy.arrived += cost(&change);
-            copy.backlog.push_back(change);
+    pub(super) fn stream_from(&self, node: NodeId) -> Option<&Receiver> {
+        self.source()
+            .filter(|source| source.node == node)
+            .map(|source| &source.stream)
+    }
+
+    pub(super) fn progress(&self) -> Option<(NodeId, u8)> {
+        match &self.stage {
+            Stage::Idle => None,
+            Stage::Requested(source) => Some((source.node, 0)),
+            Stage::Merging(source, copy, _) | Stage::Replaying(source, copy) => {
+                Some((source.node, copy.percent()))
+            }
+        }
+    }
+
+    pub(super) fn last_cancelled(&self) -> Option<(NodeId, &'static str)> {
+        self.cancelled.map(|(node, reason)| (node, reason.text()))
+    }
+
+    fn source(&self) -> Option<&Source> {
+        match &self.stage {
+            Stage::Idle => None,
+            Stage::Requested(it) | Stage::Merging(it, ..) | Stage::Replaying(it, _) => Some(it),
+        }
+    }
+
+    fn source_mut(&mut self) -> Option<&mut Source> {
+        match &mut self.stage {
+            Stage::Idle => None,
+            Stage::Requested(it) | Stage::Merging(it, ..) | Stage::Replaying(it, _) => Some(it),
+        }
+    }
+
+    fn copy_mut(&mut self) -> Option<&mut Staging> {
+        match &mut self.stage {
+            Stage::Idle | Stage::Requested(_) => None,
+            Stage::Merging(_, copy, _) | Stage::Replaying(_, copy) => Some(copy),
         }
     }
 }
@@ -73,19 +213,16 @@ impl Fill {
 impl TagStore {
     /// Starts a transfer from one of the peers that have just offered one. The others will offer again.
     pub(super) fn accept_offer(&mut self) {
-        let is_idle = self.fill.is_none() && !self.early.has_work() && !self.is_stalled();
-        let mut offers = self
-            .peers
-            .iter()
-            .filter(|(_, peer)| is_idle && peer.has_offered());
-        if let Some((&source, _)) = offers.find(|(node, _)| self.needs_events_from(**node)) {
+        // The early deltas may have the offered events, and a stalled node could not log them.
+        if !self.fill.is_idle() || self.early.has_work() || self.is_stalled() {
+            return;
+        }
+        let mut offers = self.peers.iter().filter(|(_, peer)| peer.has_offered());
+        if let Some((&node, _)) = offers.find(|(node, _)| self.needs_events_from(**node)) {
             self.transfers += 1;
-            self.fill = Some(Fill {
-                source,
-                stream: Receiver::new(self.transfers),
-                copy: None,
-                has_work: false,
-            });
+            let stream = Receiver::new(self.transfers);
+            self.fill
+                .transition(Transition::Accept(Source { node, stream }));
         }
     }
 
@@ -109,220 +246,95 @@ impl TagStore {
         })
     }
 
+    /// Does one commit's share of the transfer.
     pub(super) fn advance_fill(&mut self, now: Micros) {
-        let Some(mut fill) = self.fill.take() else {
+        let Some(node) = self.fill.sender() else {
             return;
         };
-        match self.merge_pieces(now, &mut fill) {
-            Ok(()) => match fill
-                .copy
-                .take_if(|copy| copy.merger.is_none() && copy.backlog.is_empty())
-            {
-                Some(copy) => self.install(now, copy),
-                None => self.fill = Some(fill),
-            },
-            Err(error) => {
-                let reason = alloc::string::ToString::to_string(&error);
-                self.raise(Alarm::InvalidTransfer {
-                    node: fill.source,
-                    reason,
-                });
-            }
+        if let Err(error) = self.work_on_copy(now) {
+            self.fill.cancel(Cancellation::Invalid);
+            let reason = error.to_string();
+            self.raise(Alarm::InvalidTransfer { node, reason });
+        } else if matches!(&self.fill.stage, Stage::Replaying(_, copy) if copy.is_current()) {
+            self.install(now);
         }
     }
 
-    fn merge_pieces(&mut self, now: Micros, fill: &mut Fill) -> Result<(), TagStoreError> {
-        let arrived = fill
-            .copy
-            .as_mut()
-            .map_or(0, |copy| core::mem::take(&mut copy.arrived));
+    fn work_on_copy(&mut self, now: Micros) -> Result<(), TagStoreError> {
+        let arrived = self.fill.copy_mut().map_or(0, Staging::take_arrived);
         let mut budget = self.config.budget(arrived);
         while budget > 0 {
-            match &mut fill.copy {
-                Some(copy) if copy.merger.is_none() => {
-                    let Some(change) = copy.backlog.pop_front() else {
+            match &mut self.fill.stage {
+                Stage::Merging(_, copy, merger) if merger.has_removals() => {
+                    copy.remove_events(merger, &mut budget);
+                }
+                Stage::Requested(source) | Stage::Merging(source, ..) => {
+                    let Some(bytes) = source.stream.next_piece() else {
                         break;
                     };
-                    budget = budget.saturating_sub(cost(&change));
-                    copy.repeat(change)?;
-                }
-                Some(Staging {
-                    merger: Some(merger),
-                    store,
-                    index,
-                    changes,
-                    ..
-                }) if merger.has_removals() => {
-                    let report =
-                        merger.remove(store, &mut budget, &mut |path| changes.note_path(path));
-                    index.note_merge(store, &report);
-                }
-                copy => {
-                    let Some(bytes) = fill.stream.next_piece() else {
-                        break;
-                    };
-                    budget = budget.saturating_sub(self.merge_piece(
-                        now,
-                        copy,
-                        Piece::decode(&bytes)?,
-                    )?);
+                    let cost = self.merge_piece(now, Piece::decode(&bytes)?)?;
+                    budget = budget.saturating_sub(cost);
                     // In the log, the last piece marks the moment at which the copy takes over.
                     if !Piece::is_end(&bytes) {
                         self.log.add_piece(&bytes);
                     }
                 }
+                Stage::Replaying(_, copy) if !copy.is_current() => copy.replay(&mut budget)?,
+                Stage::Replaying(..) | Stage::Idle => break,
             }
         }
-        if let Some(copy) = &mut fill.copy {
+        if let Some(copy) = self.fill.copy_mut() {
             copy.repacker.run(&mut copy.store, self.config.budget(0));
         }
-        fill.has_work = budget == 0;
+        self.fill.has_work = budget == 0;
         Ok(())
     }
 
     /// Returns the cost.
-    fn merge_piece(
-        &mut self,
-        now: Micros,
-        copy: &mut Option<Staging>,
-        piece: Piece,
-    ) -> Result<usize, EncodingError> {
-        let out_of_place = Reader::bad_value(0, "the next piece of a snapshot").into();
-        let Some(Staging {
-            merger: Some(merger),
-            store,
-            index,
-            changes,
-            merged_events,
-            ..
-        }) = copy
-        else {
-            let Piece::Begin {
-                since,
-                upto,
-                floor,
-                events,
-            } = piece
-            else {
-                return Err(out_of_place);
-            };
-            self.replica.store.check_own_events(&upto)?;
-            *copy = Some(self.stage(Merger::begin(self.store(), since, upto, &floor)?, events));
-            return Ok(CHANGE);
-        };
-        match piece {
-            Piece::Begin { .. } => return Err(out_of_place),
-            Piece::Gaps(gaps) => merger.add_gaps(gaps)?,
-            Piece::Events(events) => {
-                Keyspace::check_delta(&events).map_err(ApplyError::from)?;
-                let mut report = MergeReport::default();
-                merger.add_events(store, &events, &mut report)?;
-                index.note_merge(store, &report);
-                changes.note_delta(&events);
-                *merged_events += events.live.len() as u64;
-                keyspace::observe(&mut self.replica.clock, &events.live);
-                if let Some(alarm) = self.replica.clock_skew(now, &events.live) {
+    fn merge_piece(&mut self, now: Micros, piece: Piece) -> Result<usize, EncodingError> {
+        match (&mut self.fill.stage, piece) {
+            (
+                Stage::Requested(_),
+                Piece::Begin {
+                    since,
+                    upto,
+                    floor,
+                    events,
+                },
+            ) => {
+                // Local writes during the transfer would reuse the dots of such events.
+                self.replica.check_own_events(&upto)?;
+                let merger = Merger::begin(self.store(), since, upto, &floor)?;
+                let store = self.replica.snapshot();
+                let copy = Staging::new(store, self.index.clone(), self.repacker, events);
+                self.fill.transition(Transition::Begin(copy.into(), merger));
+            }
+            (Stage::Merging(.., merger), Piece::Gaps(gaps)) => merger.add_gaps(gaps)?,
+            (Stage::Merging(_, copy, merger), Piece::Events(events)) => {
+                copy.add_events(merger, &events)?;
+                if let Some(alarm) = self.replica.observe(now, &events.live) {
                     self.raise(alarm);
                 }
                 return Ok(events.cost());
             }
-            Piece::End => {
-                merger.finish(store)?;
-                if let Some(copy) = copy {
-                    copy.merger = None;
-                }
+            (Stage::Merging(_, copy, merger), Piece::End) => {
+                merger.finish(&mut copy.store)?;
+                self.fill.transition(Transition::End);
             }
+            _ => return Err(Reader::bad_value(0, "the next piece of a snapshot").into()),
         }
-        Ok(CHANGE)
+        Ok(OVERHEAD)
     }
 
-    fn stage(&mut self, merger: Merger, expected_events: u64) -> Staging {
-        Staging {
-            store: self.replica.store.snapshot(),
-            index: self.index.clone(),
-            repacker: self.repacker,
-            changes: Changes::default(),
-            merger: Some(merger),
-            backlog: VecDeque::new(),
-            arrived: 0,
-            merged_events: 0,
-            expected_events,
-        }
-    }
-
-    fn install(&mut self, now: Micros, copy: Staging) {
+    fn install(&mut self, now: Micros) {
+        let copy = *self.fill.transition(Transition::Install).expect("a copy");
         self.log.add_piece(&Piece::End.encode());
         self.index = copy.index;
         self.repacker = copy.repacker;
         self.changes.append(copy.changes);
-        self.has_written_last = false;
         self.early.wake();
-        self.act(now, |replica| {
-            // Otherwise the last local writes would wait on every peer for all events of the snapshot.
-            replica.push();
-            replica.store = copy.store;
-            // The replica reports the new version once this is durable, and with it the last piece.
-            replica.persist(Change::Floor(replica.store.floor().clone()));
-        });
-        self.peers
-            .values_mut()
-            .for_each(super::Peer::request_heartbeat);
+        self.act(now, |replica| replica.install(copy.store));
+        // The sender keeps its snapshot until it hears of the end, and a client may be waiting for this copy.
+        self.peers.values_mut().for_each(Peer::request_heartbeat);
     }
-}
-
-impl Staging {
-    fn repeat(&mut self, change: Change) -> Result<(), ReplicaError> {
-        let store = &mut self.store;
-        let report = match change {
-            // As a delta, because the snapshot may have added siblings, or removed what the event removes.
-            Change::Event(event) => store.replaying(|store| store.apply(&delta_of(event)))?,
-            Change::Delta(delta) => {
-                let report = store.replaying(|store| store.apply(&delta))?;
-                // The original shows these events. If the snapshot has removed one, it vanishes when the copy takes
-                // over, and no piece has named its key.
-                for event in delta.live.iter().filter(|it| store.get(it.dot).is_none()) {
-                    self.changes.note_path(event.path.as_ref());
-                }
-                report
-            }
-            Change::Full(mut state) => {
-                self.changes.note_everything();
-                let omissions = state.take_omissions();
-                store.apply_state(&state, omissions.as_ref())?
-            }
-            change => return crate::Replica::redo(store, &change),
-        };
-        self.index.note_merge(store, &report);
-        Ok(())
-    }
-}
-
-fn cost(change: &Change) -> usize {
-    match change {
-        Change::Event(event) => {
-            let payload = event.payload.as_deref().unwrap_or_default();
-            CHANGE * (1 + event.kills.len()) + event.path.as_bytes().len() + payload.len()
-        }
-        Change::Delta(delta) => CHANGE + delta.cost(),
-        _ => CHANGE,
-    }
-}
-
-fn delta_of(event: Event) -> Delta {
-    let Dot { replica, counter } = event.dot;
-    let mut delta = Delta {
-        records: event.record().into_iter().collect(),
-        ..Delta::default()
-    };
-    delta.since.raise_all(&event.kills);
-    delta.since.raise(replica, counter - 1);
-    delta.upto.clone_from(&delta.since);
-    delta.upto.raise(replica, counter);
-    delta.live.extend(event.payload.map(|payload| LiveEvent {
-        dot: event.dot,
-        at: event.at,
-        path: event.path,
-        payload,
-    }));
-    delta
 }

@@ -1,9 +1,9 @@
 //! A replica together with its log, its index and its housekeeping, so that a host only moves bytes.
 //!
-//! - `write`, `token`, `read`, `changes` and `status` are what clients see.
+//! - `write`, `token`, `read`, `search`, `changes` and `status` are what clients see.
 //! - `commit` runs the timers and the background work, and `log` makes changes durable.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
-//! - `fill` merges a peer's snapshot, which arrives as a `stream`.
+//! - `fill` merges a peer's snapshot, which arrives as a `stream`, into a `staging` copy.
 //!
 //! Nodes with a name never split a write: a delta is sent whole, and a snapshot is merged into a copy. So each version
 //! of such a node is a union of versions that nodes had between two writes. Tokens and atomic writes rest on that.
@@ -19,6 +19,8 @@ mod log;
 mod network;
 mod peer;
 mod read;
+mod search;
+mod staging;
 mod status;
 mod stream;
 mod token;
@@ -32,6 +34,7 @@ pub use config::ClusterConfig;
 pub use error::TagStoreError;
 pub use log::{LogFiles, LogWrite};
 pub use read::TagSnapshot;
+pub use search::TagSearch;
 pub use status::{PeerStatus, TagStatus};
 pub use token::WriteToken;
 pub use write::WriteReceipt;
@@ -41,7 +44,7 @@ use crate::keyspace::TagIndex;
 use crate::store::Repacker;
 use crate::{Dot, Micros, NodeId, ReplicaId, Store, VersionVector};
 use changes::Changes;
-use fill::Fill;
+use fill::{Cancellation, Fill};
 use log::Log;
 use network::Early;
 use peer::Peer;
@@ -95,20 +98,23 @@ pub struct TagStore {
     log: Log,
     peers: BTreeMap<NodeId, Peer>,
     early: Early,
-    fill: Option<Fill>,
+    fill: Fill,
     /// The number of transfers that this process has requested or served.
     transfers: u64,
     /// The durable versions of two earlier rounds. Acknowledgements omit what has not changed since the first.
     settled: [VersionVector; 2],
     /// The size of the local writes since the last push that their size caused.
     unpushed_bytes: usize,
-    /// Whether this session's last event was made after all others here.
-    has_written_last: bool,
+    /// The version after this session's last write, for which that write's token stands.
+    written: VersionVector,
+    /// Whether this process has once had everything that the cluster reported to it.
+    has_caught_up: bool,
     changes: Changes,
     alarms: VecDeque<Alarm>,
     /// The time for which the node has run, without pauses and jumps of its clock.
     uptime: Micros,
-    committed_at: Micros,
+    /// `None` at first, because no peer can answer while the log is being read.
+    committed_at: Option<Micros>,
     /// While commits fail: the round of the last attempt, and its error.
     failure: Option<(u64, TagStoreError)>,
     pruned_at: Micros,
@@ -194,8 +200,7 @@ impl TagStore {
         if !members.contains(&self.node()) {
             return Err(TagStoreError::NotMember { node: self.node() });
         }
-        self.replica.config.contacts = members.iter().copied().map(ReplicaId::first).collect();
-        self.replica.config.fanout = members.len();
+        self.replica.broadcast_to(&members);
         self.config.members = members;
         self.follow_members();
         Ok(())
@@ -228,17 +233,18 @@ impl TagStore {
             log,
             peers: BTreeMap::new(),
             early: Early::default(),
-            fill: None,
+            fill: Fill::default(),
             transfers: 0,
             unpushed_bytes: 0,
-            has_written_last: false,
+            written: VersionVector::new(),
+            has_caught_up: false,
             changes: Changes::default(),
             alarms: (torn > 0)
                 .then_some(Alarm::TornLog { bytes: torn })
                 .into_iter()
                 .collect(),
             uptime: Micros::ZERO,
-            committed_at: now,
+            committed_at: None,
             failure: None,
             pruned_at: now,
         })
@@ -247,7 +253,13 @@ impl TagStore {
     fn follow_members(&mut self) {
         let (own, members) = (self.node(), &self.config.members);
         self.peers.retain(|node, _| members.contains(node));
-        self.fill.take_if(|fill| !members.contains(&fill.source));
+        if self
+            .fill
+            .sender()
+            .is_some_and(|node| !members.contains(&node))
+        {
+            self.fill.cancel(Cancellation::Removed);
+        }
         for &node in members.iter().filter(|&&node| node != own) {
             self.peers
                 .entry(node)
@@ -261,7 +273,7 @@ impl TagStore {
     }
 
     fn store(&self) -> &Store {
-        &self.replica.store
+        self.replica.store()
     }
 
     /// Runs `act` as one step of the replica, and passes its effects to the index, the log and the peers.
@@ -270,42 +282,29 @@ impl TagStore {
         now: Micros,
         act: impl FnOnce(&mut Replica, &mut TagIndex) -> Result<T, ReplicaError>,
     ) -> Result<T, TagStoreError> {
-        self.replica.begin_step(now);
-        let result = act(&mut self.replica, &mut self.index);
-        self.replica.end_step(now);
-        if let Some(alarm) = self.replica.alarm.take() {
+        let (result, outcome) = self
+            .replica
+            .run_step(now, |replica| act(replica, &mut self.index));
+        if let Some(alarm) = outcome.alarm {
             self.raise(alarm);
         }
-        let Replica {
-            store,
-            effects,
-            durable,
-            ..
-        } = &mut self.replica;
-        for report in &effects.merged {
+        let store = self.replica.store();
+        for report in &outcome.merged {
             self.index.note_merge(store, report);
-            self.has_written_last = false;
             self.early.wake();
         }
-        for mut change in effects
-            .persist
-            .take()
-            .into_iter()
-            .flat_map(|persist| persist.changes)
-        {
-            drop_obsolete(&mut change, store, &durable.context);
+        for mut change in outcome.changes {
+            drop_obsolete(&mut change, store, self.replica.durable());
             self.log.add_change(&change);
             self.changes.note(&change);
-            if let Some(fill) = &mut self.fill {
-                fill.follow(change);
+            self.fill.follow(change);
+        }
+        for outgoing in outcome.messages {
+            if let Some(peer) = self.peers.get_mut(&outgoing.to.node) {
+                peer.queue(outgoing.message);
             }
         }
-        for envelope in effects.send.drain(..) {
-            if let Some(peer) = self.peers.get_mut(&envelope.to.node) {
-                peer.queue(envelope.message);
-            }
-        }
-        match effects.diverged_from {
+        match outcome.diverged_from {
             Some(peer) => Err(TagStoreError::Diverged(peer)),
             None => Ok(result?),
         }

@@ -5,10 +5,11 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::connection::Own;
-use super::envelope::{Envelope, Part, Report, connection_id};
+use super::envelope::{Part, Report, Unpacked, connection_id};
+use super::fill::Cancellation;
 use super::{Peer, TagStore, TagStoreError};
 use crate::replica::disguise::HELLO;
-use crate::replica::link::{Link, Release};
+use crate::replica::link::Release;
 use crate::replica::pending::Pending;
 use crate::replica::sync::check_maker;
 use crate::replica::{Message, Signal};
@@ -50,7 +51,7 @@ impl TagStore {
         from: NodeId,
         bytes: &[u8],
     ) -> Result<(), TagStoreError> {
-        let Some(envelope) = Envelope::decode(bytes)? else {
+        let Some(envelope) = Unpacked::decode(bytes)? else {
             return self.receive_unnamed(now, from, SyncMessage::decode(bytes)?);
         };
         if let Some(peer) = self.peers.get_mut(&from).filter(|_| self.config.is_named()) {
@@ -74,7 +75,7 @@ impl TagStore {
             let peer = self.peer(from)?;
             if let Part::Heartbeat(beat) = part {
                 if peer.receive_heartbeat(&beat, own_session, uptime) {
-                    self.fill.take_if(|fill| fill.source == from);
+                    self.fill.cancel_from(from, Cancellation::Reconnected);
                     // Before this process, the node may have filled a peer that had reported no data, and lost its
                     // disk. The two reports together would pass for an empty cluster.
                     self.peers.values_mut().for_each(Peer::outdate_goal);
@@ -115,7 +116,7 @@ impl TagStore {
                 return Ok(());
             }
             if !was_unnamed {
-                self.fill.take_if(|fill| fill.source == from);
+                self.fill.cancel_from(from, Cancellation::Downgraded);
                 self.restart_link(from, Release::Unknown);
             }
         }
@@ -124,7 +125,7 @@ impl TagStore {
         if let Some((peer, version)) = self
             .peers
             .get_mut(&from)
-            .zip(self.replica.flow.link(id).acked())
+            .zip(self.replica.link_to(from).acked())
         {
             peer.acknowledge_unnamed(version);
         }
@@ -150,14 +151,10 @@ impl TagStore {
             Part::Pong { round } => self.handle(now, from, signal(Signal::Pong { round }))?,
             Part::Offer => connection.receive_offer(),
             Part::Want(want) => connection.receive_want(want),
-            Part::Fragment(fragment) => {
-                self.fill
-                    .take_if(|fill| fill.source == from && !fill.stream.receive(fragment));
-            }
+            Part::Fragment(fragment) => self.fill.receive_fragment(from, fragment),
             Part::Ended { fetched, served } => {
                 connection.receive_end(fetched);
-                self.fill
-                    .take_if(|fill| fill.source == from && fill.stream.transfer() <= served);
+                self.fill.receive_end(from, served);
             }
         }
         Ok(())
@@ -170,12 +167,8 @@ impl TagStore {
         report: &Report,
     ) -> Result<(), TagStoreError> {
         // The replica drops a link that is silent for very long.
-        let has_link = self
-            .replica
-            .flow
-            .link(ReplicaId::first(from))
-            .is_enveloped();
-        let is_filled = self.log.is_filled();
+        let has_link = self.replica.link_to(from).is_enveloped();
+        let has_caught_up = self.has_caught_up;
         let peer = self.peer(from)?;
         let received = peer
             .connection_mut()
@@ -183,7 +176,7 @@ impl TagStore {
         let Some((was_linked, Some(durable))) = received else {
             return Ok(());
         };
-        if !is_filled {
+        if !has_caught_up {
             peer.set_goal(&durable, report.is_ready);
         }
         if !(was_linked && has_link) {
@@ -209,7 +202,7 @@ impl TagStore {
         if self.is_stalled() {
             return Ok(());
         }
-        let context = self.replica.store.context();
+        let context = self.replica.store().context();
         if context.covers(&delta.since) {
             return self.merge(now, delta);
         }
@@ -228,7 +221,7 @@ impl TagStore {
             let Some(delta) = self
                 .early
                 .deltas
-                .take_attachable(self.replica.store.context())
+                .take_attachable(self.replica.store().context())
             else {
                 self.early.is_awake = false;
                 return;
@@ -256,9 +249,7 @@ impl TagStore {
 
     /// Forgets what another process has acknowledged, and the messages that rely on it.
     fn restart_link(&mut self, node: NodeId, release: Release) {
-        let id = ReplicaId::first(node);
-        *self.replica.flow.link(id) = Link::new(self.replica.flow.round, release);
-        self.replica.held.retain(|(_, message)| message.to != id);
+        self.replica.restart_link(node, release);
         self.peers.entry(node).and_modify(Peer::clear_queue);
     }
 
@@ -272,7 +263,7 @@ impl TagStore {
             }
             if let Some(silence) = peer.check_silence(now, timeout) {
                 alarms.push(Alarm::SilentPeer { node, silence });
-                self.fill.take_if(|fill| fill.source == node);
+                self.fill.cancel_from(node, Cancellation::Silent);
             }
         }
         for alarm in alarms {
@@ -284,20 +275,15 @@ impl TagStore {
         let mut own = Own {
             config: &self.config,
             session: self.session(),
-            store: &mut self.replica.store,
+            replica: &mut self.replica,
             settled: &self.settled[0],
-            durable: &self.replica.durable.context,
             is_ready: self.log.is_filled_durably(),
             transfers: &mut self.transfers,
             fetching: None,
         };
         let mut messages = Vec::new();
         for (&node, peer) in &mut self.peers {
-            own.fetching = self
-                .fill
-                .as_ref()
-                .filter(|fill| fill.source == node)
-                .map(|fill| &fill.stream);
+            own.fetching = self.fill.stream_from(node);
             messages.extend(peer.flush(&mut own).into_iter().map(|bytes| (node, bytes)));
         }
         messages

@@ -10,8 +10,9 @@ use core::mem;
 use super::ClusterConfig;
 use super::connection::{Connection, Own};
 use super::envelope::{Heartbeat, Packer, Part, connection_id};
+use crate::replica::Message;
 use crate::replica::disguise::HELLO;
-use crate::{Micros, SyncMessage, VersionVector};
+use crate::{Micros, VersionVector};
 
 /// The most processes to remember for one node ID.
 const MOST_PROCESSES: usize = 8;
@@ -34,7 +35,7 @@ pub(super) struct Peer {
     /// The processes that were heard lately. The last is the latest.
     processes: Vec<Process>,
     goal: Option<Goal>,
-    outbox: Vec<SyncMessage>,
+    outbox: Vec<Message>,
 }
 
 #[derive(Debug)]
@@ -59,7 +60,7 @@ struct Process {
     is_echo_due: bool,
 }
 
-/// What a new node must have from this peer. It is fixed once the peer is ready, because writes never stop.
+/// What a starting node must have from this peer. It is fixed once the peer is ready, because writes never stop.
 #[derive(Debug)]
 pub(super) struct Goal {
     pub(super) version: VersionVector,
@@ -142,7 +143,7 @@ impl Peer {
         }
     }
 
-    pub(super) fn queue(&mut self, message: SyncMessage) {
+    pub(super) fn queue(&mut self, message: Message) {
         self.outbox.push(message);
     }
 
@@ -303,7 +304,7 @@ impl Peer {
             return beats
                 .then_some(HELLO)
                 .into_iter()
-                .chain(messages)
+                .chain(messages.map(Message::disguise))
                 .map(|it| it.encode())
                 .collect();
         }

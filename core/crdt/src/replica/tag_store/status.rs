@@ -4,20 +4,25 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::TagStore;
-use super::fill::Fill;
 use super::peer::Peer;
 use crate::{Alarm, Micros, NodeId};
 
 /// The result of [`TagStore::status`]. An *event* is one mutation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[allow(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub struct TagStatus {
     /// Whether the node has received the cluster's data. Until then it refuses writes, and its reads are incomplete.
     ///
     /// A node with an empty log becomes ready when it has caught up with every member that answers. Unless all do, one
     /// of them must be ready and have data. The node then stays ready, also after a restart and while it is cut off.
-    /// Use `behind` and `peers` to judge how current it is.
+    /// Use `is_caught_up`, `behind` and `peers` to judge how current it is.
     pub is_ready: bool,
+    /// Whether the node is ready, and has received what its peers had when they first answered after its start.
+    ///
+    /// It waits a third of [`peer_timeout`](crate::ClusterConfig::peer_timeout) for a peer's first answer. A node that
+    /// reaches no peer then counts as caught up, until one answers. Otherwise this stays `true` until the next start.
+    pub is_caught_up: bool,
     /// Whether the last commit has failed. Until one succeeds, a named node takes no writes from clients or peers.
     pub is_read_only: bool,
     /// Whether the log may still have values that [`TagStore::erase`] is to remove.
@@ -26,6 +31,8 @@ pub struct TagStatus {
     pub behind: u64,
     /// While a snapshot is being received: its sender, and about what percentage of it is merged.
     pub transfer: Option<(NodeId, u8)>,
+    /// The sender of the last transfer that was cancelled, and the reason as text for a log, until one succeeds.
+    pub cancelled_transfer: Option<(NodeId, &'static str)>,
     /// The other members, in order.
     pub peers: Vec<PeerStatus>,
 }
@@ -44,6 +51,16 @@ pub struct PeerStatus {
     pub is_named: bool,
 }
 
+/// How a node that has started compares with its peers.
+#[derive(PartialEq, Eq)]
+enum CatchUp {
+    /// A peer has more, or may still answer.
+    Waiting,
+    /// No peer with the cluster's data answers.
+    Alone,
+    Done,
+}
+
 impl TagStore {
     /// Returns whether this node is ready, and how far it and its peers are behind.
     pub fn status(&self) -> TagStatus {
@@ -60,10 +77,13 @@ impl TagStore {
         };
         TagStatus {
             is_ready: self.log.is_filled(),
+            is_caught_up: self.has_caught_up
+                || self.log.is_filled() && self.catch_up() != CatchUp::Waiting,
             is_read_only: self.log.is_failing(),
             is_erasing: self.log.is_erasing(),
             behind: reported.excess_over(own),
-            transfer: self.fill.as_ref().map(Fill::progress),
+            transfer: self.fill.progress(),
+            cancelled_transfer: self.fill.last_cancelled(),
             peers: self.members().map(status).collect(),
         }
     }
@@ -97,9 +117,13 @@ impl TagStore {
     }
 
     pub(super) fn update_readiness(&mut self) {
-        if self.log.is_filled() {
-            return;
+        self.has_caught_up = self.has_caught_up || self.catch_up() == CatchUp::Done;
+        if self.has_caught_up && !self.log.is_filled() {
+            self.log.set_filled();
         }
+    }
+
+    fn catch_up(&self) -> CatchUp {
         let (mut has_source, mut has_all) = (false, true);
         for peer in self.peers.values() {
             match peer.goal() {
@@ -108,14 +132,20 @@ impl TagStore {
                     has_all &= goal.is_current;
                 }
                 // The ready peer that it has caught up with may come from an old backup.
-                Some(_) if peer.silence(self.uptime) < self.config.peer_timeout => return,
-                None if peer.silence(self.uptime) < self.config.patience() => return,
+                Some(_) if peer.silence(self.uptime) < self.config.peer_timeout => {
+                    return CatchUp::Waiting;
+                }
+                None if peer.silence(self.uptime) < self.config.patience() => {
+                    return CatchUp::Waiting;
+                }
                 _ => has_all = false,
             }
         }
         // Two empty nodes must not take each other for the cluster while a third, which has the data, is down.
         if has_source || has_all {
-            self.log.set_filled();
+            CatchUp::Done
+        } else {
+            CatchUp::Alone
         }
     }
 }

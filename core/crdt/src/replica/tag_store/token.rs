@@ -1,5 +1,6 @@
-//! Tokens, with which a client asks where its write has arrived.
+//! Tokens, with which a client asks where its write, or what it has read, has arrived.
 
+use alloc::vec::Vec;
 use core::fmt;
 use core::str::FromStr;
 
@@ -42,6 +43,29 @@ impl TagStore {
             .chain([self.replica.durable()])
             .filter(|version| version.contains(dot))
             .count())
+    }
+
+    /// Returns tokens that together stand for everything that this node shows. It writes nothing.
+    ///
+    /// A node that [has](Self::has) all of them shows nothing older. There is one for this process's last write, and
+    /// one for each process whose writes have arrived since. After a start, that is every process that ever wrote.
+    ///
+    /// [`apply`](Self::apply) without mutations shortens the list to one token. Do that only if the list is longer
+    /// than the list of members, or the nodes would answer each other's empty writes for ever.
+    pub fn read_tokens(&self) -> Vec<WriteToken> {
+        let (own, version) = (self.token(), self.store().context());
+        let mut tokens: Vec<_> = version
+            .beyond(&self.written)
+            .map(|(author, _)| WriteToken {
+                dot: Dot::new(author, version.get(author)),
+                ..own
+            })
+            .collect();
+        // An empty store returns the token with the counter 0, which every node has.
+        if own.dot.counter > 0 || tokens.is_empty() {
+            tokens.push(own);
+        }
+        tokens
     }
 
     /// The token of this session's last event.

@@ -41,13 +41,9 @@ impl TagStore {
         let written = self.rehearse(mutations)?;
         let changed = self.mutate(now, mutations, &written, bytes)?;
         // A write that did nothing may rely on another node's, such as an earlier attempt at the same removal.
-        if !self.has_written_last {
-            self.step(now, |replica, _| {
-                let marker = replica.store.record_marker().map_err(ReplicaError::Store)?;
-                replica.persist(Change::Delta(marker));
-                Ok(())
-            })?;
-            self.has_written_last = true;
+        if self.written.is_empty() || self.written != *self.store().context() {
+            self.step(now, |replica, _| replica.write_marker())?;
+            self.written = self.store().context().clone();
         }
         Ok(WriteReceipt {
             changed,
@@ -111,7 +107,7 @@ impl TagStore {
     }
 
     fn rehearse(&self, mutations: &[Mutation]) -> Result<Vec<Option<Written>>, ReplicaError> {
-        let mut rehearsal = Rehearsal::new(&self.replica.config.registry, self.store());
+        let mut rehearsal = Rehearsal::new(&self.config.replica.registry, self.store());
         let written = mutations.iter().map(|mutation| match mutation {
             Mutation::Apply { key, operation } => rehearsal.check(key, operation),
             Mutation::SetMergeMode { scope, mode } => rehearsal.check_mode(scope, *mode),
@@ -134,16 +130,18 @@ impl TagStore {
         let changed = self.step(now, |replica, index| {
             let mut changed = 0;
             for (mutation, written) in mutations.iter().zip(written) {
-                let is_same = written.as_ref().is_some_and(|it| it.is_in(&replica.store));
+                let is_same = written.as_ref().is_some_and(|it| it.is_in(replica.store()));
                 if let Some(event) = replica.make_event(now, mutation)? {
                     changed += usize::from(!is_same);
-                    index.note_event(&replica.store, &event);
+                    index.note_event(replica.store(), &event);
                     replica.persist(Change::Event(event));
                 }
             }
             Ok(changed)
         })?;
-        self.has_written_last |= self.store().authored() > before;
+        if self.store().authored() > before {
+            self.written = self.store().context().clone();
+        }
         self.unpushed_bytes += bytes;
         if self.unpushed_bytes > self.config.usual_message_bytes() {
             self.unpushed_bytes = 0;

@@ -1,4 +1,5 @@
 //! The door of a replica: changed messages, and a configuration that makes no sense.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

@@ -2,6 +2,7 @@
 //!
 //! Its owner reads the row back and counts on from there. A row that another replica put there, or
 //! took away, would be the owner's count from then on.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use quorate::crdt::keyspace::{KeyKind, Keyspace, Registry, value_path};
 use quorate::crdt::{

@@ -435,6 +435,30 @@ fn pages_counts_and_values_agree_with_a_scan() {
 }
 
 #[test]
+fn a_search_with_too_few_steps_returns_nothing_instead_of_a_part() {
+    let mut outcomes = BTreeSet::new();
+    for seed in 0..quorate_testing::scaled(60_usize) {
+        let random = &mut Random::new(seed as u64);
+        let store = random_store(random, 700, MergeMode::ALL[seed % 3]);
+        for _ in 0..300 {
+            let (query, limit) = (any_query(random, 2), [2, 7, 300][random.index(3)]);
+            let most = 1 << random.below(18);
+            let steps = random.below(most);
+            let page = store.search(steps).find_page(&query, None, limit);
+            let count = store.search(steps).count(&query);
+            let values = store
+                .search(steps)
+                .values(&name("t:a"), &query, None, limit);
+            outcomes.insert([page.is_some(), count.is_some(), values.is_some()]);
+            assert!(page.is_none_or(|it| it == store.find_page(&query, None, limit)));
+            assert!(count.is_none_or(|it| it == store.count(&query)));
+            assert!(values.is_none_or(|it| it == store.values(&name("t:a"), &query, None, limit)));
+        }
+    }
+    assert!(outcomes.contains(&[false; 3]) && outcomes.contains(&[true; 3]));
+}
+
+#[test]
 fn an_index_that_hears_of_several_merges_at_once_keeps_a_value_that_two_writes_had() {
     let [mut left, mut right] = [1, 2].map(Objects::new);
     left.act(1, "vase", &tag("shop:colour", "red")).unwrap();

@@ -1,4 +1,5 @@
 //! What a replica says when no message will mend it.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

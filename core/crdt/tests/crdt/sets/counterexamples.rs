@@ -2,6 +2,7 @@
 //!
 //! Random search misses some of them, so they are written down. `A1` is the first event of A;
 //! `e` and `f` are elements.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
 //! What a replica keeps to: its budget of metadata, and a clock above all that it has seen.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

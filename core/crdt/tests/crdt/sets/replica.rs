@@ -1,4 +1,5 @@
 //! The door: order of persists and messages, strangers, and gaps.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

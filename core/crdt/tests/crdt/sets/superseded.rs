@@ -2,6 +2,7 @@
 //!
 //! What it makes under that id would share its names with events that others hold. It learns so from
 //! a message that counts events of its own that it never made, and that message need not come twice.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use quorate::crdt::{
     ApplyError, Change, Input, Replica, ReplicaError, ReplicaId, Store, StoreError, SyncMessage,

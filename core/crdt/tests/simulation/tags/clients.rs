@@ -18,6 +18,8 @@ pub(super) struct Clients {
     writes: BTreeMap<Dot, VersionVector>,
     /// Each with the last event and the version of its node when that returned it.
     pub(super) tokens: Vec<(WriteToken, Dot, VersionVector)>,
+    /// The tokens of the last read on each node, with the version that it showed.
+    pub(super) reads: BTreeMap<usize, (Vec<WriteToken>, VersionVector)>,
     snapshot: Option<(TagSnapshot, Contents)>,
 }
 
@@ -180,6 +182,7 @@ impl World {
 
     pub(super) fn check_commit(&mut self, at: usize) {
         self.check_version(at);
+        self.check_read_tokens(at);
         self.follow_changes(at);
         let node = &mut self.nodes[at];
         node.reader.ever_stored.join(&node.on_disk);
@@ -210,6 +213,20 @@ impl World {
                 .filter(|node| node.reader.ever_stored.contains(*dot));
             assert!(store.copies(*token).unwrap() <= holders.count());
         }
+    }
+
+    /// A node has the tokens of a read exactly if it has everything that the read showed.
+    fn check_read_tokens(&mut self, at: usize) {
+        if self.naming != Naming::Named {
+            return;
+        }
+        let store = &self.nodes[at].store;
+        for (tokens, shown) in self.clients.reads.values() {
+            let has_all = tokens.iter().all(|&token| store.has(token) == Ok(true));
+            assert_eq!(has_all, version(store).covers(shown), "{tokens:?}");
+        }
+        let read = (store.read_tokens(), version(store).clone());
+        self.clients.reads.insert(at, read);
     }
 
     /// A node has only whole writes of this cluster, each with everything that its author had seen.

@@ -34,6 +34,8 @@ pub(super) struct Cluster {
     pub(super) now: Micros,
     pub(super) latency: Micros,
     pub(super) loss_permille: u32,
+    /// Two nodes that cannot reach each other.
+    pub(super) cut: Option<[usize; 2]>,
     pub(super) random: Random,
     /// By sender and receiver.
     pub(super) links: BTreeMap<(usize, usize), Link>,
@@ -59,6 +61,7 @@ impl Cluster {
             now: START,
             latency: Micros::ZERO,
             loss_permille: 0,
+            cut: None,
             random: Random::new(seed),
             links: BTreeMap::new(),
         };
@@ -96,6 +99,11 @@ impl Cluster {
         self.nodes[at].store.apply(self.now, &[mutation]).unwrap()
     }
 
+    /// Returns whether a host would commit again at once.
+    pub(super) fn has_work(&self, at: usize) -> bool {
+        self.nodes[at].store.replica().next_deadline() <= self.now
+    }
+
     /// Tags objects on the first node, and prunes a tombstone. Returns the size of one copy.
     pub(super) fn load(&mut self, objects: usize) -> usize {
         for object in (0..objects).chain([0]) {
@@ -111,6 +119,9 @@ impl Cluster {
     pub(super) fn tick(&mut self) {
         self.now = self.now + Micros(1_000_000 / TICKS_PER_SECOND as u64);
         for (&(from, to), link) in &mut self.links {
+            if self.cut == Some([from, to]) || self.cut == Some([to, from]) {
+                link.clear();
+            }
             let arrived = link.partition_point(|(arrival, _)| *arrival <= self.now);
             for (_, bytes) in link.drain(..arrived) {
                 if !self.nodes[to].is_down && !self.random.chance(self.loss_permille) {

@@ -1,4 +1,5 @@
 //! Bytes and counted steps, over seeded rates, latencies, losses and cluster sizes.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

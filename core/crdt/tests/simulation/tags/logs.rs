@@ -3,9 +3,10 @@
 use std::io::Write as _;
 
 use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, ReplicaConfig, TagStore, TagStoreError};
+use quorate::crdt::{Alarm, ChangeLog, ReplicaConfig, Store, Table, TagStore, TagStoreError};
 
-use super::cluster::Cluster;
+use super::cluster::{Cluster, Node};
+use super::wire::fields_of;
 use super::{START, apply, id, tag, untag};
 
 #[test]
@@ -221,4 +222,134 @@ fn a_truncated_backup_is_not_forked_and_commits_after_a_torn_record_are_not_drop
         [0; 8],
     );
     assert!(matches!(opened, Err(TagStoreError::Log(_))));
+}
+
+#[test]
+fn an_unnamed_log_opens_up_to_a_torn_record_and_is_replaced_by_the_first_commit() {
+    let (mut store, mut records) = (open(&[]).unwrap(), Vec::new());
+    for objects in [1, 100, 1] {
+        (0..objects).for_each(|object| store.write(START, tag(object, 0)).unwrap());
+        let mut record = Vec::new();
+        store
+            .commit(START, |write| record.write_all(write.bytes))
+            .unwrap();
+        records.push(record);
+    }
+    records[1].truncate(100);
+    let mut store = open(&records.concat()).unwrap();
+    assert_eq!(store.keyspace().keys().count(), 1);
+    assert_eq!(store.commit(START, |write| Err(write.replaces)), Err(true));
+}
+
+#[test]
+fn a_commit_without_changes_writes_nothing_even_to_a_torn_log() {
+    let mut cluster = Cluster::new(0, 1);
+    cluster.nodes[0].disk.log.extend(b"QR");
+    cluster.restart(0);
+    assert!(
+        cluster.nodes[0]
+            .store
+            .commit(cluster.now, |_| Err(()))
+            .is_ok()
+    );
+}
+
+#[test]
+fn one_failed_write_costs_no_rewrite_and_is_forgotten_after_any_successful_commit() {
+    let mut cluster = Cluster::new(0, 1);
+    cluster.load(100);
+    cluster.restart(0);
+    cluster.write(0, untag(1));
+    let Node { store, disk, .. } = &mut cluster.nodes[0];
+    disk.capacity = 0;
+    assert!(store.commit_to(cluster.now, disk).0.is_err());
+    assert!(disk.written < disk.log.len() / 10);
+    disk.capacity = usize::MAX;
+    store
+        .commit(cluster.now, |write| disk.write(write))
+        .unwrap();
+    assert_eq!(store.commit_to(cluster.now, disk).0, Ok(()));
+}
+
+#[test]
+fn a_closure_that_fails_during_a_rewrite_gets_a_whole_log_next() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(100);
+    cluster.write(0, untag(1));
+    let Node { store, disk, .. } = &mut cluster.nodes[0];
+    store.erase();
+    assert_eq!(
+        store.commit(cluster.now, |write| Err(write.replaces)),
+        Err(false)
+    );
+    store
+        .commit(cluster.now, |write| disk.write(write))
+        .unwrap();
+    cluster.write(0, untag(2));
+    cluster.tick();
+    cluster.restart(0);
+    assert_eq!(cluster.nodes[0].store.keyspace().keys().count(), 98);
+}
+
+#[test]
+fn an_erasure_runs_without_a_pause_even_after_one_has_failed() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(100);
+    for capacity in [0, usize::MAX] {
+        cluster.nodes[0].disk.capacity = capacity;
+        cluster.nodes[0].store.erase();
+        assert!(cluster.has_work(0));
+        cluster.until(|it| !it.has_work(0));
+        assert_eq!(cluster.nodes[0].store.status().is_erasing, capacity == 0);
+    }
+}
+
+/// Node 1 has data, but is not ready, because it still waits to hear from node 2.
+fn with_a_waiting_node() -> Cluster {
+    let mut cluster = Cluster::new(0, 3);
+    cluster.write(0, tag(0, 0));
+    cluster.nodes[2].is_down = true;
+    cluster.wipe(1);
+    cluster.until(|it| it.nodes[1].store.keyspace().keys().count() == 1);
+    assert!(!cluster.nodes[1].store.status().is_ready);
+    cluster
+}
+
+#[test]
+fn a_log_keeps_its_name_once_its_node_has_data_or_is_ready() {
+    for mut cluster in [with_a_waiting_node(), Cluster::new(0, 2)] {
+        cluster.config.name = "other".into();
+        let log = &cluster.nodes[1].disk.log;
+        let opened = TagStore::open_named(cluster.config, id(1).node, log, START, [0; 8]);
+        assert!(matches!(opened, Err(TagStoreError::ForeignLog { .. })));
+    }
+}
+
+#[test]
+fn a_log_is_not_forked_before_its_node_is_ready_or_with_a_membership_table() {
+    let forked = TagStore::fork(&with_a_waiting_node().nodes[1].disk.log, "other");
+    assert!(matches!(forked, Err(TagStoreError::Config { .. })));
+    let member = Store::member(id(0), Table::initial([id(0)]).into());
+    assert_eq!(
+        TagStore::fork(&ChangeLog::start(&member), "other"),
+        Err(TagStoreError::Managed)
+    );
+}
+
+#[test]
+fn a_node_tells_its_peers_that_it_is_ready_only_once_its_log_says_so() {
+    let mut cluster = with_a_waiting_node();
+    for (capacity, flags) in [(0, 0), (usize::MAX, 1)] {
+        cluster.nodes[1].disk.capacity = capacity;
+        cluster.run(6);
+        cluster.until(|it| {
+            let mut reports = it.links[&(1, 0)]
+                .iter()
+                .flat_map(|(_, message)| fields_of(message, "report"));
+            reports
+                .next()
+                .inspect(|report| assert_eq!(report[0], flags))
+                .is_some()
+        });
+    }
 }

@@ -4,11 +4,13 @@ mod clients;
 mod cluster;
 mod costs;
 mod disk;
+mod fills;
 mod ledger;
 mod logs;
 mod mistakes;
 mod network;
 mod operator;
+mod readers;
 mod replicas;
 mod transfers;
 mod wire;
@@ -25,12 +27,6 @@ const YEAR: Micros = Micros::from_secs(365 * 86_400);
 #[test]
 fn no_seed_loses_an_accepted_write_unless_its_only_copy_is_destroyed() {
     sweep(400, world::run);
-}
-
-/// In this seed, a late delta adds an event during a transfer whose snapshot has removed it.
-#[test]
-fn an_event_that_vanishes_at_the_end_of_a_transfer_is_reported_as_a_change() {
-    world::run(4_713);
 }
 
 #[test]

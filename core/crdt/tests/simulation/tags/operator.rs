@@ -196,7 +196,9 @@ impl World {
         while self.network.next(quorate::Micros(u64::MAX)).is_some() {}
         self.restore(0, log);
         (1..self.nodes.len()).for_each(|at| self.restore(at, Vec::new()));
-        for (token, ..) in self.clients.tokens.drain(..) {
+        let reads = std::mem::take(&mut self.clients.reads).into_values();
+        let writes = self.clients.tokens.drain(..).map(|(token, ..)| token);
+        for token in writes.chain(reads.flat_map(|(tokens, _)| tokens)) {
             assert_eq!(
                 self.nodes[0].store.has(token),
                 Err(TagStoreError::ForeignToken)

@@ -1,4 +1,5 @@
 //! Members of one table, with meters on their links.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -288,3 +288,22 @@ fn a_log_that_is_replaced_with_the_first_piece_of_a_transfer_stays_readable() {
     cluster.restart(1);
     assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), 500);
 }
+
+#[test]
+fn the_report_after_three_lost_rounds_still_confirms_a_write() {
+    let mut cluster = Cluster::new(0, 2);
+    cluster.run(1);
+    let token = cluster.write(0, tag(0, 0)).token;
+    cluster.converge();
+    for _ in 0..4 {
+        cluster.links.clear();
+        cluster.until(|it| {
+            let link = it.links.entry((1, 0)).or_default();
+            link.retain(|(_, message)| kinds_of(message).contains(&"heartbeat"));
+            !link.is_empty()
+        });
+    }
+    assert_eq!(cluster.nodes[0].store.copies(token), Ok(1));
+    cluster.tick();
+    assert_eq!(cluster.nodes[0].store.copies(token), Ok(2));
+}

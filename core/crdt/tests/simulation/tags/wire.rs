@@ -66,3 +66,37 @@ fn split(envelope: &[u8]) -> (&[u8], Vec<Part>) {
     }
     (header, parts)
 }
+
+/// Joins the fragments among the envelopes into one, with other pieces.
+pub(super) fn edit_pieces(
+    envelopes: &[Vec<u8>],
+    change: impl FnOnce(&mut Vec<Vec<u8>>),
+) -> Vec<u8> {
+    // In a short transfer, the three numbers before a fragment's bytes take one byte each.
+    const NUMBERS: usize = 3;
+    let fragments: Vec<_> = envelopes
+        .iter()
+        .flat_map(|envelope| fields_of(envelope, "fragment"))
+        .collect();
+    let stream: Vec<u8> = fragments
+        .iter()
+        .flat_map(|fields| Reader::new(&fields[NUMBERS..]).bytes().unwrap())
+        .copied()
+        .collect();
+    let mut reader = Reader::new(&stream);
+    let mut pieces = std::iter::from_fn(|| reader.bytes().ok().map(Vec::from)).collect();
+    change(&mut pieces);
+    let mut changed = Vec::new();
+    for piece in pieces {
+        quorate::codec::put_bytes(&mut changed, &piece);
+    }
+    let mut fields = fragments[0][..NUMBERS].to_vec();
+    quorate::codec::put_bytes(&mut fields, &changed);
+    edit(envelopes.last().unwrap(), |parts| parts[0].1 = fields)
+}
+
+/// Returns the fields of each part of one kind.
+pub(super) fn fields_of(envelope: &[u8], kind: &str) -> impl Iterator<Item = Vec<u8>> {
+    let parts = split(envelope).1.into_iter();
+    parts.filter_map(move |(number, fields)| (NAMED[number] == kind).then_some(fields))
+}

@@ -412,6 +412,7 @@ impl World {
                 status.behind,
                 status.transfer,
             ) == (true, false, 0, None)
+            && status.is_caught_up
             && status.peers.len() + 1 == self.nodes.len()
             && status
                 .peers

@@ -13,7 +13,7 @@ pub(super) use files::Closure;
 pub use files::{LogFiles, LogWrite};
 
 use super::{ClusterConfig, TagStoreError};
-use crate::{Change, Micros, ReplicaId, Store};
+use crate::{Change, Micros, Replica, ReplicaId, Store};
 use format::{Entries, Header};
 use rewrite::Rewrite;
 
@@ -110,7 +110,7 @@ impl Log {
     }
 
     pub(super) fn fork(bytes: &[u8], name: &str) -> Result<Vec<u8>, TagStoreError> {
-        let (mut header, mut store, whole) = format::read(bytes)?;
+        let (mut header, store, whole) = format::read(bytes)?;
         // No peer will supply what is missing, as it would after a restore.
         if whole < bytes.len() {
             return Err(TagStoreError::TornBackup { whole });
@@ -129,7 +129,7 @@ impl Log {
         header.names.push(name.into());
         header.is_filled = true;
         let budget = ClusterConfig::new(name, []).budget(0);
-        let (mut rewrite, mut log) = (Rewrite::of(&header, &mut store), Vec::new());
+        let (mut rewrite, mut log) = (Rewrite::of(&header, store), Vec::new());
         while !rewrite.is_done() {
             log.extend(rewrite.next(budget));
         }
@@ -189,9 +189,9 @@ impl Log {
     }
 
     /// Prepares for a write through a [`Closure`], and returns its draft.
-    pub(super) fn lend_memory(&mut self, expects_pieces: bool) -> Vec<u8> {
+    pub(super) fn lend_memory(&mut self) -> Vec<u8> {
         // It cannot truncate, and a record after a torn one would make the log unreadable.
-        if matches!(self.end, End::Torn(_)) && (expects_pieces || !self.unwritten.is_empty()) {
+        if matches!(self.end, End::Torn(_)) && !self.unwritten.is_empty() {
             self.end = End::Unknown;
         }
         let Draft::Memory(draft) = mem::replace(&mut self.draft, Draft::Memory(Vec::new())) else {
@@ -212,11 +212,11 @@ impl Log {
         }
     }
 
-    /// Stores the unwritten entries, which `store` has. On success, returns the error that has stopped a rewrite.
+    /// Stores the unwritten entries, which the replica has. On success, returns the error that has stopped a rewrite.
     pub(super) fn write<F: LogFiles>(
         &mut self,
         files: &mut F,
-        store: &mut Store,
+        replica: &mut Replica,
         config: &ClusterConfig,
         uptime: Micros,
         may_rewrite: bool,
@@ -229,9 +229,9 @@ impl Log {
         if let Some(rewrite) = &mut self.rewrite {
             rewrite.follow(&record);
         } else if self.must_be_replaced()
-            || may_rewrite && uptime >= self.retry_at && self.is_due(store, &record)
+            || may_rewrite && uptime >= self.retry_at && self.is_due(replica.store(), &record)
         {
-            self.rewrite = Some(Rewrite::of(&self.header, store));
+            self.rewrite = Some(Rewrite::of(&self.header, replica.snapshot()));
         }
         let was_rewriting = self.rewrite.is_some();
         let mut result = self.write_record(files, &record, config.budget(record.len()));
@@ -242,7 +242,7 @@ impl Log {
             && matches!((self.end, &self.draft), (End::Torn(_), Draft::File))
         {
             self.retry_at = uptime + RETRY;
-            self.rewrite = Some(Rewrite::of(&self.header, store));
+            self.rewrite = Some(Rewrite::of(&self.header, replica.snapshot()));
             match self.advance_rewrite(files, config.budget(0), true) {
                 Ok(_) => result = Ok(None),
                 Err(_) => self.drop_rewrite(files),

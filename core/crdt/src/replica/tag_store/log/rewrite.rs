@@ -20,7 +20,7 @@ pub(super) struct Rewrite {
 }
 
 impl Rewrite {
-    pub(super) fn of(header: &Header, store: &mut Store) -> Self {
+    pub(super) fn of(header: &Header, snapshot: Store) -> Self {
         let mut rewrite = Self {
             header: Entries::default(),
             cutter: None,
@@ -29,10 +29,10 @@ impl Rewrite {
         };
         if header.names.is_empty() {
             // Version 0.4.0 can read this, but it is one piece.
-            rewrite.tail.push_back(ChangeLog::start(store));
+            rewrite.tail.push_back(ChangeLog::start(&snapshot));
         } else {
             rewrite.header = Entries::of(header);
-            rewrite.cutter = Some(Cutter::for_empty_store(store.snapshot()));
+            rewrite.cutter = Some(Cutter::for_empty_store(snapshot));
         }
         rewrite
     }

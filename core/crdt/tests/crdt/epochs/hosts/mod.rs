@@ -3,6 +3,7 @@
 //!
 //! The other histories of this folder have bare stores, and decide themselves which store gets what. Here
 //! the replicas decide which peers they ask, what they forget, and what they want in the log.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 mod budgets;
 mod change_logs;

@@ -1,4 +1,5 @@
 //! Pruning: each history runs on the classic OR-Set, and then on ours.
+#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 

@@ -1,0 +1,78 @@
+// What a client has written and read, as the tokens that its next request waits for.
+//
+// The first three parts of a token name a server process, and the fourth counts its writes. A token covers the
+// earlier ones of its process, and the tokens of an answer cover those that its request has waited for.
+
+export class Tokens {
+  /** The number of times that the tokens of reads were given up. */
+  losses = 0;
+  /** @type {string[]} */
+  #written = [];
+  /** @type {string[]} */
+  #read = [];
+  /** @type {number | undefined} The start of the first request that was `behind` since the last answer. */
+  #behindSince;
+  #forgetReadsMs;
+
+  /** @param {number} forgetReadsMs */
+  constructor(forgetReadsMs) {
+    this.#forgetReadsMs = forgetReadsMs;
+  }
+
+  /** @returns {string[]} */
+  get all() {
+    return union(this.#written, this.#read);
+  }
+
+  set all(tokens) {
+    [this.#written, this.#read, this.#behindSince] = [tokens, [], undefined];
+  }
+
+  /**
+   * @param {string} token
+   * @param {string[]} covered
+   */
+  addWrite(token, covered) {
+    this.#written = union(without(this.#written, covered), [token]);
+    this.addRead([], covered);
+  }
+
+  /**
+   * @param {string[]} tokens
+   * @param {string[]} covered
+   */
+  addRead(tokens, covered) {
+    this.#read = union(without(this.#read, covered), tokens);
+    this.#behindSince = undefined;
+  }
+
+  /**
+   * Gives up the tokens of reads if they seem lost, and returns whether it did. They also stand for other clients'
+   * writes, so one lost write would otherwise stop every reader of its node for good.
+   * @param {string} code The error of a request.
+   * @param {number} start When that request began.
+   */
+  giveUpReads(code, start) {
+    const isOverdue = code === "behind" && performance.now() - (this.#behindSince ??= start) >= this.#forgetReadsMs;
+    if (this.#read.length === 0 || !(isOverdue || code === "foreign_token")) return false;
+    this.all = this.#written;
+    this.losses++;
+    return true;
+  }
+}
+
+/** @type {(token: string, other: string) => boolean} */
+function covers(token, other) {
+  const process = `${token.split("-", 3).join("-")}-`;
+  const count = (/** @type {string} */ it) => parseInt(it.slice(process.length), 16);
+  return token === other || (other.startsWith(process) && count(token) >= count(other));
+}
+
+/** @type {(tokens: string[], covering: string[]) => string[]} */
+const without = (tokens, covering) => tokens.filter((token) => !covering.some((it) => covers(it, token)));
+
+/** @type {(first: string[], second: string[]) => string[]} */
+function union(first, second) {
+  const kept = without(first, second);
+  return [...kept, ...without(second, kept)];
+}

@@ -1,0 +1,43 @@
+//! The signals that stop the nodes, and the one that reloads their certificates.
+
+use std::io;
+
+use tokio::sync::watch;
+
+use crate::http::Shutdown;
+
+/// Takes `shutdown` through its stages on SIGTERM or SIGINT. The result changes with each SIGHUP.
+#[cfg(unix)]
+pub(super) fn handle(shutdown: Shutdown) -> io::Result<watch::Receiver<()>> {
+    use tokio::signal::unix::{SignalKind, signal};
+
+    let mut terminate = signal(SignalKind::terminate())?;
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    tokio::spawn(async move {
+        tokio::select! {
+            _ = terminate.recv() => {}
+            _ = interrupt.recv() => {}
+        }
+        shutdown.draining.cancel();
+        if !shutdown.drain.is_zero() {
+            tracing::info!("draining for {:?}; Ctrl-C skips this", shutdown.drain);
+            let _ = tokio::time::timeout(shutdown.drain, interrupt.recv()).await;
+        }
+        tracing::info!("stopping");
+        shutdown.stopping.cancel();
+    });
+
+    let mut hangup = signal(SignalKind::hangup())?;
+    let (sender, reloads) = watch::channel(());
+    tokio::spawn(async move {
+        while hangup.recv().await.is_some() {
+            sender.send_replace(());
+        }
+    });
+    Ok(reloads)
+}
+
+#[cfg(not(unix))]
+pub(super) fn handle(_: Shutdown) -> io::Result<watch::Receiver<()>> {
+    Err(io::Error::other("a node needs a Unix system, such as WSL"))
+}
