@@ -66,13 +66,15 @@ pub(crate) fn restore(
     let snapshots = names.iter().filter_map(|name| File::snapshot_index(name));
     let journal = source.read(File::Journal).map_err(unreadable)?;
     let backup = source.read(Backup::JOURNAL).map_err(unreadable)?;
+    let roster = source.read(File::Roster).unwrap_or_default();
     let mut stored = Stored::read_source(
         journal.as_deref(),
         backup.as_deref(),
         snapshots,
         config.restore_up_to,
     )
-    .map_err(|reason| rejected(from, reason))?;
+    .map_err(|reason| rejected(from, reason))?
+    .with_source_roster(roster.as_deref());
     let has_state = attach(&mut stored);
     let stored = stored
         .into_new_group(options)

@@ -37,6 +37,8 @@ pub(crate) enum Event {
     /// Sets or removes the address of a peer.
     Address(NodeId, Option<String>),
     Committed(host::Commit),
+    /// The state machine is still executing a batch.
+    Progress,
     SnapshotFailed(String),
     /// A snapshot has failed, but may succeed without field names.
     UnreadableNames(String),
@@ -187,6 +189,7 @@ impl<M> Driver<M> {
                 self.network.start_link(*connection)
             }
             Event::Committed(commit) => return self.host.finish_commit(now, commit),
+            Event::Progress => return self.host.report_progress(),
             Event::SnapshotFailed(reason) => return self.host.abandon_snapshot(now, reason),
             Event::UnreadableNames(reason) => {
                 return drop(self.machine.work.send(Work::CheckNames(reason)));
@@ -332,20 +335,23 @@ impl<M> Driver<M> {
         };
         let (mut machine, storage) = (self.machine.close(), self.storage);
         self.network.close().await;
-        let is_in_use = time::timeout(patience, &mut machine).await.is_err();
+        let in_time = time::timeout(patience, &mut machine).await;
         let released = tokio::spawn(async move {
-            if is_in_use {
-                machine.await;
-            }
+            let failure = match in_time {
+                Ok(failure) => failure,
+                Err(_) => machine.await,
+            };
             storage.close().await;
+            failure
         });
-        if time::timeout(DISK_PATIENCE.saturating_sub(stall), released)
-            .await
-            .is_err()
-        {
-            reason = Stop::Storage(
-                "the disk hangs, and the directory stays locked until it answers".into(),
-            );
+        match time::timeout(DISK_PATIENCE.saturating_sub(stall), released).await {
+            Ok(Ok(Some(failure))) if reason == Stop::Closed => reason = failure,
+            Ok(_) => {}
+            Err(_) => {
+                reason = Stop::Storage(
+                    "the disk hangs, and the directory stays locked until it answers".into(),
+                );
+            }
         }
         self.lifecycle.send_modify(|it| it.stopped = Some(reason));
     }

@@ -3,17 +3,21 @@
 use std::panic::{self, AssertUnwindSafe};
 use std::pin::Pin;
 use std::sync::{Arc, mpsc};
+use std::time::{Duration, Instant};
 use std::{io, thread};
 
 use quorate_host::machine::{
     Executor, STACK_BYTES, StateStore, is_unknown_name, panic_message, verify_snapshot,
 };
 use quorate_host::{Batch, Commit, File, Input, Report, Stop};
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 
 use crate::directory::Directory;
 use crate::driver::{Event, Events};
 use crate::storage::PacedFile;
+
+/// How often the host hears that a long batch is still running.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Where a node's state comes from.
 pub(crate) enum Initial<M> {
@@ -27,18 +31,26 @@ pub(crate) struct Machine<M> {
     pub(crate) work: mpsc::Sender<Work<M>>,
     /// For the application's own store, a channel of which each thread holds a receiver.
     users: Option<watch::Sender<()>>,
+    /// Why the thread has failed. A driver that has stopped receives no events.
+    failure: oneshot::Receiver<Stop>,
     pub(crate) is_durable: bool,
 }
 
 impl<M> Machine<M> {
     /// Returns a future that ends when the application's store is dropped. A late command would corrupt it for the next
-    /// node that uses it.
-    pub(crate) fn close(self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        let users = self.users;
+    /// node that uses it. Its result is the failure that kept a durable store from its last commit.
+    pub(crate) fn close(self) -> Pin<Box<dyn Future<Output = Option<Stop>> + Send>> {
+        let Self {
+            users,
+            failure,
+            is_durable,
+            ..
+        } = self;
         Box::pin(async move {
             if let Some(users) = users {
                 users.closed().await;
             }
+            if is_durable { failure.await.ok() } else { None }
         })
     }
 }
@@ -84,6 +96,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
     let (users, in_use) = watch::channel(());
     let users = matches!(initial, Initial::Store(_) | Initial::Durable(_)).then_some(users);
     let is_durable = matches!(initial, Initial::Durable(_));
+    let (report_failure, failure) = oneshot::channel();
     let run = move || {
         let result = guarded(|| {
             let executor = match initial {
@@ -115,6 +128,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
             )))
         };
         if let Err(reason) = result.unwrap_or_else(failed) {
+            let _ = report_failure.send(reason.clone());
             events.blocking_send(Input::Stop(reason));
         }
     };
@@ -125,6 +139,7 @@ pub(crate) fn start<M: StateStore + Send + 'static>(
     Ok(Machine {
         work,
         users,
+        failure,
         is_durable,
     })
 }
@@ -133,7 +148,13 @@ impl<M: StateStore + Send + 'static> Worker<M> {
     fn perform(&mut self, work: Work<M>) -> Result<(), Stop> {
         match work {
             Work::Apply(batch) => {
-                let report = self.executor.apply(&batch);
+                let mut reported = Instant::now();
+                let report = self.executor.apply_with_progress(&batch, || {
+                    if reported.elapsed() >= PROGRESS_INTERVAL {
+                        self.events.blocking_send(Event::Progress);
+                        reported = Instant::now();
+                    }
+                });
                 self.changed(report.map_err(|error| Stop::Machine(error.to_string()))?);
             }
             Work::Commit(commit) => {

@@ -11,6 +11,7 @@ use crate::entry::encode_founding;
 use crate::error::OpenError;
 use crate::journal;
 use crate::options::Options;
+use crate::roster_file::RosterFile;
 use crate::stored::{Stored, index_set};
 
 /// The committed state of a running node. A backup is a directory with a copy of its snapshot, and its journal.
@@ -73,6 +74,15 @@ impl Stored {
         up_to: Option<u64>,
     ) -> Result<Self, OpenError> {
         Self::read_part(journal, backup, &Vec::from_iter(snapshots), up_to)
+    }
+
+    /// Takes the application version from the [roster](crate::File::Roster) of a restore's source, for
+    /// [`Warning::Rollback`](crate::Warning::Rollback). A missing or damaged roster does not prevent a restore.
+    #[must_use]
+    pub fn with_source_roster(mut self, roster: Option<&[u8]>) -> Self {
+        let roster = roster.and_then(|bytes| RosterFile::decode(bytes).ok());
+        self.last_version = roster.as_ref().map_or(0, RosterFile::version);
+        self
     }
 
     /// It is not generic, so that the WebAssembly module has one copy.

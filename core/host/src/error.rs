@@ -115,7 +115,7 @@ pub enum Stop {
     #[error("the node was closed")]
     Closed,
     /// A file could not be written, synced or read.
-    #[error("storage failed ({0}): fix the disk, and restart the node")]
+    #[error("storage failed ({0}): fix the cause, and restart the node")]
     Storage(String),
     /// The node was removed from its group, or has lost data.
     #[error("{0}: add a node with a new ID")]
@@ -208,7 +208,8 @@ pub enum Warning {
     TimeAhead(Micros),
     /// A write has taken six election timeouts, and at least three seconds.
     #[error(
-        "the disk or the store hangs; this node gives up the lead, and accepts no entries until it recovers"
+        "the disk or the store hangs; this node accepts no entries until it recovers, and gives up the lead \
+         if another member can continue"
     )]
     DiskHangs,
     /// Commands are delayed, because snapshots cannot keep the log within its limit. It repeats at most once a minute.
@@ -222,4 +223,16 @@ pub enum Warning {
     /// A member has waited for half a minute while its snapshot is written. It repeats at most once a minute.
     #[error("node {} is still waiting for a snapshot to be written", .0.0)]
     SlowSnapshot(NodeId),
+    /// The directory, or the source of a restore, last ran at a higher [application version](crate::Options::version).
+    #[error(
+        "the data last ran at application version {previous}, and this node has version {own}, which may misread it: \
+         unless you planned this rollback, stop the node, and repeat the start or the restore with version {previous}"
+    )]
+    #[non_exhaustive]
+    Rollback {
+        /// The version of this node.
+        own: u32,
+        /// The version at which the data last ran.
+        previous: u32,
+    },
 }

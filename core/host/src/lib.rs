@@ -18,7 +18,8 @@
 //! 5. Wait for the next event, or until [`Node::deadline`], and continue with step 3.
 //!
 //! Also give the node its [address](Node::advertise) and the [time of day](Node::set_clock), and dial the addresses in
-//! [`Node::profiles`]. A state that survives restarts needs [`Stored::attach_state`] and [`Node::poll_commit`].
+//! [`Node::profiles`]. A state that survives restarts needs [`Stored::attach_state`], [`Node::poll_commit`] and
+//! [`Node::report_progress`].
 //!
 //! This driver runs a group of one node. Its files are in memory, and its state machine echoes each command:
 //!

@@ -14,6 +14,8 @@ use crate::task::{Applied, Batch, Report};
 const GROUP_HEADER: &[u8] = b"group\x01";
 /// Takes its place once the group has committed an application version.
 const VERSION_HEADER: &[u8] = b"group\x02";
+/// The approximate size of an encoded session, apart from its replies.
+const SESSION_BYTES: u64 = 8;
 
 /// Session IDs from this one on depend on the ID of the group. They stay below 2^53, for JavaScript.
 pub(crate) const FIRST_SCRAMBLED: u64 = 1 << 52;
@@ -158,6 +160,7 @@ impl Replicated {
             group: self.group(),
             time: self.time,
             version: self.version,
+            session_bytes: self.sessions.reply_bytes() + SESSION_BYTES * self.sessions.len() as u64,
         }
     }
 

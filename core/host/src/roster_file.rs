@@ -33,6 +33,12 @@ pub(crate) struct RosterFile {
 }
 
 impl RosterFile {
+    /// Returns the application version at which the node last ran.
+    pub(crate) fn version(&self) -> u32 {
+        let own = self.profiles.iter().find(|it| it.id == self.id);
+        own.map_or(0, |it| it.version)
+    }
+
     pub(crate) fn encode(&self) -> Vec<u8> {
         let (id, disk, has_log) = (self.id.0, self.disk.0, self.has_log);
         let active = self.disks.iter();

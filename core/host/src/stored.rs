@@ -21,6 +21,8 @@ pub struct Stored {
     pub(crate) is_new_group: bool,
     pub(crate) torn_bytes: usize,
     pub(crate) state: State,
+    /// The application version at which the directory last ran, or 0 if that is unknown.
+    pub(crate) last_version: u32,
 }
 
 /// What a node does with the state that it finds at its start.
@@ -73,6 +75,7 @@ impl Stored {
         }
         Ok(Self {
             restored,
+            last_version: roster.as_ref().map_or(0, RosterFile::version),
             roster,
             snapshots,
             is_created: intact_bytes > 0,

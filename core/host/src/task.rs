@@ -83,4 +83,6 @@ pub struct Applied {
     pub(crate) group: Option<u64>,
     pub(crate) time: Micros,
     pub(crate) version: u32,
+    /// The approximate size of the encoded session table.
+    pub(crate) session_bytes: u64,
 }

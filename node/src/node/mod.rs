@@ -221,6 +221,9 @@ impl<M> Node<M> {
         let name = path.display().to_string();
         let failed = |error| Error::Backup(format!("{name}: {error}"));
         self.perform(Request::Read).await?;
+        if self.divergence().is_some() {
+            tracing::warn!("this node has diverged from another, so its backup may be wrong");
+        }
         let mut has_replaced_snapshot = false;
         loop {
             self.with_timeout(Duration::MAX)
@@ -312,12 +315,13 @@ impl<M> Node<M> {
     /// port.
     ///
     /// New commands are refused. After four election timeouts, it fails the requests that are still open, and does not
-    /// wait for an `apply` that is still running. It does wait until your own [`StateStore`] is dropped.
+    /// wait for an `apply` that is still running. It does wait until your own [`StateStore`] is dropped, and commits
+    /// a durable one first.
     ///
     /// # Errors
     ///
-    /// If the node had already stopped because of a failure, or a write has hung for ten seconds. The directory then
-    /// stays locked until that write ends. The snapshot of a durable store gets a minute more.
+    /// If the node had already stopped because of a failure, or that commit fails. Also if a write has hung for ten
+    /// seconds: the directory then stays locked until that write ends. A durable store that is busy gets a minute more.
     pub async fn close(&self) -> Result<(), Stop> {
         let _ = self
             .with_timeout(4 * self.shared.election_timeout)

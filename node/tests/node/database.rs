@@ -9,6 +9,7 @@ use std::io::{self, Read, Write};
 use std::sync::{Arc, mpsc};
 
 use quorate_node::{Context, Node, NodeId, StateStore};
+use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
 
 use self::metrics::Metrics;
 use self::store::Store;
@@ -33,7 +34,7 @@ fn store(group: &Group, number: u64) -> Store {
     Store::open(&file).unwrap()
 }
 
-/// A group of one that has dropped the start of its log. Its last write is not committed to the database.
+/// A group of one that has dropped the start of its log.
 async fn filled(group: &Group) -> Node<Store> {
     let config = group.config(1).snapshot_bytes(100_000);
     let node = Node::create_with(config, [NodeId(1)], store(group, 1))
@@ -57,7 +58,7 @@ async fn a_database_and_its_sessions_survive_a_restart_without_a_snapshot() {
     put(&node, "b").await;
     node.close().await.unwrap();
     assert_eq!(group.directory(1).read_dir().unwrap().count(), 2);
-    assert_eq!(store(&group, 1).revision, 3);
+    assert_eq!(store(&group, 1).revision, 4);
 
     let node = Node::open_with(group.config(1), store(&group, 1))
         .await
@@ -87,14 +88,14 @@ async fn a_wrong_database_is_refused_and_the_right_one_founds_a_new_group() {
         let message = result.unwrap_err().to_string();
         assert!(message.contains(expected), "{message}");
     }
-    assert_eq!(store(&other, 1).revision, 1);
+    assert_eq!(store(&other, 1).revision, 2);
     restore(store(&group, 1))
         .await
         .unwrap()
         .close()
         .await
         .unwrap();
-    // The snapshot of the restore has the write that the database had not committed.
+    // The snapshot of the restore has every write.
     let rebuilt = Node::open_with(group.config(3), store(&group, 9)).await;
     assert_eq!(keys(&rebuilt.unwrap()).await, "ab");
 }
@@ -155,44 +156,138 @@ async fn a_database_writes_a_snapshot_for_a_new_member() {
 }
 
 #[tokio::test]
-async fn a_node_whose_database_hangs_can_be_closed() {
-    struct Hanging(mpsc::Receiver<()>);
+async fn a_database_with_data_but_no_bookmark_is_refused_and_unchanged() {
+    let group = Group::empty();
+    let node = filled(&group).await;
+    node.backup(group.directory(100)).await.unwrap();
+    node.close().await.unwrap();
+    for (number, name) in [(8, "values"), (9, "customers")] {
+        let table = TableDefinition::<&str, &str>::new(name);
+        let file = group.directory(number).with_extension("redb");
+        let database = Database::create(&file).unwrap();
+        let transaction = database.begin_write().unwrap();
+        transaction
+            .open_table(table)
+            .unwrap()
+            .insert("ada", "1")
+            .unwrap();
+        transaction.commit().unwrap();
+        drop(database);
 
-    impl StateStore for Hanging {
-        type Command = ();
-        type Reply = ();
-
-        fn apply_command(&mut self, (): (), _: Context) -> io::Result<()> {
-            Ok(())
+        let used = || store(&group, number);
+        for result in [
+            Node::create_with(group.config(2), [NodeId(2)], used()).await,
+            Node::join_with(group.config(2), used()).await,
+            Node::restore_with(group.config(2), group.directory(100), used()).await,
+            Node::open_with(group.config(1), used()).await,
+        ] {
+            let message = result.unwrap_err().to_string();
+            assert!(message.contains("data but no bookmark"), "{message}");
         }
+        assert!(!group.directory(2).exists());
+        let database = Database::open(&file).unwrap();
+        let view = database.begin_read().unwrap();
+        assert_eq!(view.list_tables().unwrap().count(), 1);
+        assert!(
+            view.open_table(table)
+                .unwrap()
+                .get("ada")
+                .unwrap()
+                .is_some()
+        );
+    }
+}
 
-        fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
-            Ok(Some(Vec::new()))
-        }
+/// A durable store. Each command and each commit waits for a message, and fails if its channel is closed.
+struct Hanging {
+    commands: mpsc::Receiver<()>,
+    commits: mpsc::Receiver<()>,
+}
 
-        fn commit_state(&mut self, bookmark: &[u8]) -> io::Result<()> {
-            if bookmark.is_empty() {
-                return Ok(());
-            }
-            self.0.recv().map_err(io::Error::other)
-        }
+impl Hanging {
+    fn without_commands(commits: mpsc::Receiver<()>) -> Self {
+        let (_, commands) = mpsc::channel();
+        Self { commands, commits }
+    }
+}
 
-        fn clear_state(&mut self) -> io::Result<()> {
-            Ok(())
-        }
+impl StateStore for Hanging {
+    type Command = ();
+    type Reply = ();
 
-        fn write_state(&self, _: &mut dyn Write) -> io::Result<()> {
-            unreachable!("there is no snapshot")
-        }
-
-        fn restore_state(&mut self, _: &mut dyn Read) -> io::Result<()> {
-            unreachable!("there is no snapshot")
-        }
+    fn apply_command(&mut self, (): (), _: Context) -> io::Result<()> {
+        self.commands.recv().map_err(io::Error::other)
     }
 
+    fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
+        Ok(Some(Vec::new()))
+    }
+
+    fn commit_state(&mut self, bookmark: &[u8]) -> io::Result<()> {
+        if bookmark.is_empty() {
+            return Ok(());
+        }
+        self.commits.recv().map_err(io::Error::other)
+    }
+
+    fn clear_state(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn write_state(&self, _: &mut dyn Write) -> io::Result<()> {
+        unreachable!("there is no snapshot")
+    }
+
+    fn restore_state(&mut self, _: &mut dyn Read) -> io::Result<()> {
+        unreachable!("there is no snapshot")
+    }
+}
+
+#[tokio::test]
+async fn close_reports_that_its_commit_has_failed() {
+    let (group, (_, answers)) = (Group::empty(), mpsc::channel());
+    let node = Node::create_with(
+        group.config(1),
+        [NodeId(1)],
+        Hanging::without_commands(answers),
+    )
+    .await
+    .unwrap();
+    wait_for(&node, |it| it.applied_index > 0).await;
+    let reason = node.close().await.unwrap_err().to_string();
+    assert!(reason.contains("cannot commit"), "{reason}");
+}
+
+#[tokio::test]
+async fn progress_within_one_entry_ends_a_stall() {
+    let group = Group::empty();
+    let (disk, commits) = mpsc::channel();
+    let (finish, commands) = mpsc::channel();
+    (0..100).for_each(|_| disk.send(()).unwrap());
+    let node = Node::create_with(group.config(1), [NodeId(1)], Hanging { commands, commits })
+        .await
+        .unwrap();
+    finish.send(()).unwrap();
+    node.propose(()).await.unwrap();
+    let before = node.status().applied_index;
+    let recovery = async {
+        wait_for(&node, |it| it.commit_index > before && it.disk_stall.0 > 0).await;
+        finish.send(()).unwrap();
+        wait_for(&node, |it| it.disk_stall.0 == 0).await;
+        let applied = node.status().applied_index;
+        finish.send(()).unwrap();
+        applied
+    };
+    let (first, second, applied) = tokio::join!(node.propose(()), node.propose(()), recovery);
+    first.and(second).unwrap();
+    assert_eq!(applied, before);
+}
+
+#[tokio::test]
+async fn a_node_whose_database_hangs_can_be_closed() {
     let (group, (_disk, answers)) = (Group::empty(), mpsc::channel());
     let config = group.config(1).snapshot_bytes(1);
-    let node = Node::create_with(config, [NodeId(1)], Hanging(answers))
+    let node = Node::create_with(config, [NodeId(1)], Hanging::without_commands(answers))
         .await
         .unwrap();
     wait_for(&node, |it| it.disk_stall.0 > 0).await;

@@ -26,6 +26,7 @@ const PREFIX = "lock-";
 const SOCKET_PATH_BYTES = 103;
 const RENEW_MS = 10_000;
 const STALE_MS = 60_000;
+const HELD = "another process uses it, or this process has opened it already. Close it there first.";
 
 /** @type {Promise<{ host: string, kernel: string }> | undefined} */
 let machine;
@@ -60,10 +61,15 @@ export async function lock(directory) {
       await requireStale(directory, short.path, other);
       await rm(join(directory, other), { force: true });
     }
+    // Between `bind` and `listen` the socket looks stale, so another process may have removed it.
+    await stat(file);
     return { release };
   } catch (error) {
     await release();
-    throw error;
+    // `listen` notices that removal too, if it comes before the socket's mode is set.
+    const { code, syscall } = /** @type {NodeJS.ErrnoException} */ (error);
+    const isRemoved = code === "ENOENT" && (syscall === "stat" || syscall === "uv_pipe_chmod");
+    throw isRemoved ? inUse(directory, HELD) : error;
   } finally {
     await short.close();
   }
@@ -90,7 +96,15 @@ export async function requireUnlocked(directory) {
 async function requireStale(directory, alias, name) {
   const file = join(directory, name);
   const objection = (await checkSocket(join(alias, name), file)) ?? (await checkMachine(name, file));
-  if (objection) throw new QuorateError("directory-in-use", `cannot lock ${directory}: ${objection}`);
+  if (objection) throw inUse(directory, objection);
+}
+
+/**
+ * @param {string} directory
+ * @param {string} reason
+ */
+function inUse(directory, reason) {
+  return new QuorateError("directory-in-use", `cannot lock ${directory}: ${reason}`);
 }
 
 /**
@@ -104,7 +118,7 @@ async function checkSocket(address, file) {
   const socket = connect(address);
   try {
     await once(socket, "connect");
-    return "another process uses it, or this process has opened it already. Close it there first.";
+    return HELD;
   } catch (error) {
     const { code } = /** @type {NodeJS.ErrnoException} */ (error);
     if (code === "ECONNREFUSED" || code === "ENOENT") return undefined;

@@ -119,11 +119,25 @@ impl<M: StateStore> Executor<M> {
     ///
     /// If a command cannot be decoded, the state machine fails or panics, or a reply cannot be encoded.
     pub fn apply(&mut self, batch: &Batch) -> Result<Report, ApplyError> {
+        self.apply_with_progress(batch, || {})
+    }
+
+    /// Applies a batch like [`Executor::apply`], and calls `executed` after each command, so that you can
+    /// [report progress](crate::Node::report_progress).
+    ///
+    /// # Errors
+    ///
+    /// As for [`Executor::apply`].
+    pub fn apply_with_progress(
+        &mut self,
+        batch: &Batch,
+        mut executed: impl FnMut(),
+    ) -> Result<Report, ApplyError> {
         self.is_dirty |= !batch.entries.is_empty();
         let machine = &mut self.machine;
         self.sessions
             .apply_with_context(batch, |commands, context| {
-                execute(machine, commands, context)
+                execute(machine, commands, context, &mut executed)
             })
     }
 
@@ -185,6 +199,7 @@ fn execute<M: StateStore>(
     machine: &mut M,
     commands: &[u8],
     mut context: Context,
+    executed: &mut impl FnMut(),
 ) -> Result<Execution, String> {
     let mut replies = Vec::new();
     let mut digest = 0;
@@ -206,6 +221,7 @@ fn execute<M: StateStore>(
         put_bytes(&mut replies, &encoded.bytes);
         digest = hash_with_seed(&encoded.compared, digest);
         context.position += 1;
+        executed();
     }
     Ok(Execution {
         replies,

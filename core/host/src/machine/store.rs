@@ -15,7 +15,8 @@ use crate::replicated::Context;
 /// node **clears it**, and rebuilds it from its snapshot and its log.
 ///
 /// To make it *durable*, implement [`StateStore::state_bookmark`] and [`StateStore::commit_state`]. The node then
-/// continues from the store, and takes snapshots only for transfers, backups and checkpoints.
+/// continues from the store, and takes snapshots only for transfers, backups and checkpoints. It still clears a
+/// store whose bookmark is empty, and one that it rebuilds from a snapshot or its log.
 ///
 /// For a state in memory, implement [`StateMachine`], which supplies this trait.
 pub trait StateStore: Sized {
@@ -70,24 +71,31 @@ pub trait StateStore: Sized {
     /// Returns a view that no later change affects, such as a read transaction. Another thread calls
     /// [`StateStore::write_state`] on it. A durable store is frozen only directly after a commit.
     ///
+    /// In SQLite, `BEGIN` alone freezes nothing: also read a row before you return.
+    ///
     /// By default there is none, and commands wait until the snapshot is written.
     fn freeze_state(&self) -> Option<Self> {
         None
     }
 
-    /// Returns the bookmark of the last [commit](StateStore::commit_state), or an empty one before the first.
+    /// Returns the bookmark of the last [commit](StateStore::commit_state), or an empty one if the store is new.
     ///
     /// By default it returns `None`, which means that the store is not durable.
     ///
     /// # Errors
     ///
-    /// If the store fails. The node then does not start.
+    /// If the store fails. The node then does not start, and changes nothing.
+    ///
+    /// **Also return an error if the store has data, but no bookmark was ever stored,** or the node erases that data.
+    /// A node commits a bookmark, if only an empty one, before it writes anything else.
     fn state_bookmark(&self) -> io::Result<Option<Vec<u8>>> {
         Ok(None)
     }
 
     /// Makes all changes since the last call durable, atomically with `bookmark`. That holds the applied index, the
     /// sessions, and the group's time and version.
+    ///
+    /// The node calls it about a second after a change, after about 1 MiB of log, and when it is closed.
     ///
     /// **No command's changes may survive a crash or a drop without this call,** or the command would run twice. So
     /// keep one transaction open between two calls. Only `clear_state` and `restore_state` may commit by themselves.

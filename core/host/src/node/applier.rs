@@ -107,7 +107,8 @@ impl Node {
             return Ok(());
         }
         let (first, mut entries) = (applier.assigned + 1, Vec::new());
-        let mut last_index = applier.committed.min(applier.assigned + BATCH_ENTRIES);
+        let waiting = BATCH_ENTRIES.min(applier.committed - applier.assigned);
+        let mut last_index = applier.assigned + self.durable.size_batch(waiting);
         let is_routine = self.takes_routine_snapshots();
         for (index, entry) in self.raft.log().range(first..last_index + 1) {
             if entry.kind() != EntryKind::Command {
@@ -153,6 +154,7 @@ impl Node {
                     if let Err(outdated) = self.adopt_version(&entry) {
                         return self.stop(Stop::Outdated(outdated));
                     }
+                    self.durable.session_bytes = entry.session_bytes;
                     self.adopt_group(entry.group);
                     self.clock.observe(self.now, entry.time);
                     self.audit(AuditKind::Result, entry.index, entry.digest);

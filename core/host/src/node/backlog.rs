@@ -52,15 +52,15 @@ impl Node {
     pub(super) fn sheds_proposal(&mut self) -> bool {
         let is_full = self.backlog.is_full && self.raft.role() == Role::Leader;
         if is_full {
-            self.give_up_lead();
+            self.give_up_lead(0);
         }
         is_full
     }
 
-    /// Hands over to a voter that has room for entries, if this node leads and there is one.
-    pub(super) fn give_up_lead(&mut self) {
+    /// Hands over to a voter that has room for entries and has applied `index`, if this node leads and there is one.
+    pub(super) fn give_up_lead(&mut self, index: u64) {
         if self.raft.transferring_to().is_none()
-            && let Some(to) = self.best_successor()
+            && let Some(to) = self.best_successor(index)
         {
             self.tell(raft::Input::TransferLeadership { to });
         }

@@ -67,7 +67,7 @@ impl Node {
     }
 
     pub(super) fn start_transfer(&mut self, request: RequestId, to: Option<NodeId>) {
-        let target = to.or_else(|| self.best_successor());
+        let target = to.or_else(|| self.best_successor(0));
         let Some(target) = target.filter(|target| self.raft.leader() != Some(*target)) else {
             return self.succeed(request, Output::Done(request));
         };
@@ -212,8 +212,8 @@ impl Node {
         }
     }
 
-    /// Returns the responsive voter with the longest log, if this node leads.
-    pub(super) fn best_successor(&self) -> Option<NodeId> {
+    /// Returns the responsive voter with the longest log among those that have applied `index`, if this node leads.
+    pub(super) fn best_successor(&self, index: u64) -> Option<NodeId> {
         let voters = self.raft.membership().voters().into_iter();
         let others = voters.filter(|voter| *voter != self.identity.id && self.responds(*voter));
         others
@@ -221,7 +221,7 @@ impl Node {
                 !self
                     .peers
                     .announced(*voter)
-                    .is_some_and(|it| it.is_backlogged)
+                    .is_some_and(|it| it.is_backlogged || it.applied < index)
             })
             .max_by_key(|voter| self.raft.progress(*voter).map(|it| it.match_index))
     }

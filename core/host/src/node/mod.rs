@@ -178,6 +178,7 @@ impl Node {
         options.ignores_version =
             options.version == 0 && stored.roster.is_none() && random_id.is_some();
         let mut version = Version::recover(&raft, &options)?;
+        version.previous = stored.last_version;
         let reads = Reads::new(read * u64::from(options.keeps(Rule::UniqueReadIds)), &raft);
         let mut profiles = Vec::new();
         if let Some(file) = stored.roster {
@@ -308,6 +309,7 @@ impl Node {
             self.audits.deadline(),
             self.group.report_due,
             self.snapshots.planned,
+            self.durable.deadline(self.now),
             self.stalls.deadline(),
             self.throttle.until,
         ];
@@ -392,6 +394,7 @@ impl Node {
             && !self.durable.is_behind(self.applier.restoring)
         {
             self.phase = Phase::Running;
+            self.warn_of_rollback();
             self.outputs.push_back(Output::Ready);
             // The first step hands out the entries that were committed before the restart.
             self.tell(raft::Input::Tick);
@@ -452,6 +455,7 @@ impl Node {
 
     fn stop(&mut self, reason: Stop) {
         self.phase = Phase::Stopped;
+        self.durable.is_closed = reason == Stop::Closed;
         self.fail_requests();
         self.send_digests();
         self.outputs.push_back(Output::Stopped(reason));

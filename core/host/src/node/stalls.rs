@@ -78,7 +78,14 @@ impl Node {
         if !was_hung {
             self.outputs.push_back(Output::Warning(Warning::DiskHangs));
         }
-        self.give_up_lead();
+        // A command may be slow on every node. An election then helps only if the successor is past it.
+        let is_in_command = self.stalls.journal.checks.max(self.stalls.roster.checks) < PATIENCE
+            && !self.is_in_commit();
+        self.give_up_lead(if is_in_command {
+            self.applier.assigned
+        } else {
+            0
+        });
     }
 }
 

@@ -9,7 +9,8 @@ use quorate_raft::{self as raft, EntryKind, Raft, Role};
 use super::Node;
 use super::commands::Waiter;
 use crate::entry::{self, Contents, Entry};
-use crate::error::Outdated;
+use crate::error::{Outdated, Warning};
+use crate::events::Output;
 use crate::options::{Options, Rule};
 use crate::request::{Refusal, RequestId};
 use crate::task::Applied;
@@ -19,6 +20,8 @@ pub(super) struct Version {
     /// The committed version, as of `index`.
     committed: u32,
     index: u64,
+    /// The version at which the data last ran. It is used only until the node is ready.
+    pub(super) previous: u32,
     /// The term and the index of this node's last proposal.
     proposed: (u64, u64),
     /// Whether the version was lowered while this process ran. It must not rise again before the rollback.
@@ -85,7 +88,7 @@ impl Node {
     #[doc(hidden)]
     pub fn defer_version(&mut self, is_deferred: bool) {
         // The status must not fall until the version is committed.
-        self.version.is_derived |= self.version.is_deferred && self.version.committed == 0;
+        self.version.is_derived |= self.version.is_deferred;
         self.version.is_deferred = is_deferred;
     }
 
@@ -102,10 +105,23 @@ impl Node {
         check_version(applied.version, &self.options)?;
         let version = &mut self.version;
         if applied.index >= version.index {
+            // A restore without a version lowers that of its source at the end of the log.
+            if applied.index == self.raft.last_index() {
+                version.previous = version.previous.max(version.committed);
+            }
             version.awaits_rollback |= applied.version < version.committed;
             (version.committed, version.index) = (applied.version, applied.index);
         }
         Ok(())
+    }
+
+    /// Only a committed version is refused. Newer code may have written the data without one.
+    pub(super) fn warn_of_rollback(&mut self) {
+        let (own, previous) = (self.options.version, self.version.previous);
+        if own < previous {
+            self.outputs
+                .push_back(Output::Warning(Warning::Rollback { own, previous }));
+        }
     }
 
     pub(super) fn advance_version(&mut self) {
@@ -161,5 +177,18 @@ impl Node {
             self.peers.heard(*id)?.announced?.version
         });
         versions.min().flatten()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_command_raises_the_version() {
+        let payload = || entry::encode(0, &entry::raise_version(7));
+        let required = |kind| required_version(&raft::Entry::new(0, 1, kind, payload()));
+        assert_eq!(required(EntryKind::Command), Some(7));
+        assert_eq!(required(EntryKind::Membership), None);
     }
 }

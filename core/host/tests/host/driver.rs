@@ -21,15 +21,23 @@ pub(crate) struct Driver {
     pub(crate) is_stuck: bool,
     /// While it is set, snapshot tasks are returned instead of performed.
     pub(crate) holds_snapshots: bool,
+    /// While it is set, jobs are returned instead of performed.
+    pub(crate) holds_jobs: bool,
     pub(crate) time: Micros,
     /// The digests that it reports for every result and for every snapshot.
     pub(crate) digests: [Option<u64>; 2],
-    sessions: Replicated,
+    pub(crate) sessions: Replicated,
     requests: u64,
 }
 
 pub(crate) fn options(id: u64) -> Options {
     Options::new(NodeId(id), id)
+}
+
+pub(crate) fn release(version: u32) -> Options {
+    let mut options = options(1);
+    options.version = version;
+    options
 }
 
 pub(crate) fn read(files: &Files) -> Result<Stored, OpenError> {
@@ -54,6 +62,7 @@ impl Driver {
             executions: 0,
             is_stuck: false,
             holds_snapshots: false,
+            holds_jobs: false,
             time: Micros::ZERO,
             digests: [None; 2],
             sessions: Replicated::default(),
@@ -73,6 +82,42 @@ impl Driver {
         driver.wait(Micros::from_secs(1));
         assert_eq!(driver.node.status().leader, Some(NodeId(1)));
         driver
+    }
+
+    /// A founder whose state is durable. It commits only in [`Driver::commit`].
+    pub(crate) fn durable(options: Options, voters: &[u64]) -> Self {
+        let voters: Vec<_> = voters.iter().copied().map(NodeId).collect();
+        let mut stored = Stored::default();
+        stored.attach_state(&[]);
+        let node = Node::create(options, stored, &voters, Micros::ZERO);
+        Self::new(node.unwrap(), Files::new())
+    }
+
+    /// Opens a copy of the directory, with a state in memory.
+    pub(crate) fn restart(&self, options: Options) -> Self {
+        let node = Node::open(options, read(&self.files).unwrap(), Micros::ZERO);
+        Self::unstarted(node.unwrap(), self.files.clone())
+    }
+
+    /// The leader of a group of one that has no ID, as in version 0.2.0.
+    #[cfg(feature = "mutants")]
+    pub(crate) fn legacy(mut options: Options) -> Self {
+        options.broken_rule = Some(quorate_host::Rule::RandomGroupId);
+        Self::leader(options)
+    }
+
+    /// Performs the commit that the node asks for, and returns its bookmark.
+    pub(crate) fn commit(&mut self) -> Option<Vec<u8>> {
+        let commit = self.node.poll_commit()?;
+        let bookmark = commit.bookmark(&self.sessions);
+        self.node.finish_commit(self.now, commit);
+        self.settle();
+        Some(bookmark)
+    }
+
+    /// Proposes a command of this size.
+    pub(crate) fn write(&mut self, bytes: usize) {
+        self.request(Request::Propose(vec![7; bytes]));
     }
 
     /// Queues a request without running a turn. Requests are numbered from 1.
@@ -112,7 +157,7 @@ impl Driver {
         let mut outputs = Vec::new();
         while let Some(output) = self.node.poll(self.now) {
             let input = match output {
-                Output::Store(job) => {
+                Output::Store(job) if !self.holds_jobs => {
                     job.operations.into_iter().for_each(|it| self.perform(it));
                     Input::Stored(job.id)
                 }

@@ -24,19 +24,25 @@ struct Group {
 impl Group {
     /// Node 0 leads.
     fn new(configure: impl Fn(&mut Options)) -> Self {
-        let mut group = Self::connected(configure);
-        group.run(2_000);
-        group.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(0))));
-        group.run(100);
-        group
+        Self::connected(configure).led_by_node_0()
+    }
+
+    fn led_by_node_0(mut self) -> Self {
+        self.run(2_000);
+        self.nodes[0].enqueue(Request::TransferLeadership(Some(NodeId(0))));
+        self.run(100);
+        self
     }
 
     fn connected(configure: impl Fn(&mut Options)) -> Self {
-        let mut nodes = [0, 1, 2].map(|id| {
+        Self::of([0, 1, 2].map(|id| {
             let mut options = options(id);
             configure(&mut options);
             Driver::create(options, &[0, 1, 2])
-        });
+        }))
+    }
+
+    fn of(mut nodes: [Driver; 3]) -> Self {
         for (own, other) in [(0, 1), (1, 0), (0, 2), (2, 0), (1, 2), (2, 1)] {
             let (link, peer) = (LinkId(other as u64), nodes[other].node.identity());
             nodes[own]
@@ -239,4 +245,39 @@ fn a_node_that_diverges_is_outvoted_if_its_digests_are_comparable() {
         }
         assert_eq!(outvoted(kind, |options| options.audits = false), 0);
     }
+}
+
+#[test]
+fn a_leader_hands_over_to_a_member_that_is_no_further_only_if_a_write_hangs() {
+    for (hanging, hands_over) in [("command", false), ("commit", true), ("journal", true)] {
+        let nodes = [
+            Driver::durable(options(0), &[0, 1, 2]),
+            Driver::create(options(1), &[0, 1, 2]),
+            Driver::create(options(2), &[0, 1, 2]),
+        ];
+        let mut group = Group::of(nodes).led_by_node_0();
+        group.write(0, 2);
+        for (id, driver) in group.nodes.iter_mut().enumerate() {
+            driver.is_stuck = id > 0 || hanging != "commit";
+        }
+        group.write(0, 1);
+        group.nodes[0].holds_jobs = hanging == "journal";
+        group.write(1, 1);
+        for _ in 0..60 {
+            group.nodes[0].node.poll_commit();
+            group.run(100);
+        }
+        let leader = group.nodes[1].node.status().leader;
+        assert_eq!(leader != Some(NodeId(0)), hands_over, "{hanging}");
+    }
+}
+
+#[test]
+fn only_the_leader_proposes_a_version() {
+    let entries = |version| {
+        let mut group = Group::connected(|options| options.version = version);
+        group.run(2_000);
+        group.nodes[0].node.raft().last_index()
+    };
+    assert_eq!(entries(2), entries(0) + 1);
 }

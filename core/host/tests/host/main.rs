@@ -1,6 +1,8 @@
 //! The node's rules for single situations. `quorate-simtest` tests whole groups under faults.
 #![expect(clippy::unwrap_used, reason = "the helpers of tests may panic too")]
 
+mod bookmarks;
+mod commits;
 mod directories;
 mod driver;
 #[cfg(feature = "machine")]
@@ -11,3 +13,4 @@ mod links;
 mod machines;
 mod mistakes;
 mod requests;
+mod versions;

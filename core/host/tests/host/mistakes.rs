@@ -6,15 +6,9 @@ use quorate_host::{
     RequestId, Stop, Stored, Warning,
 };
 
-use crate::driver::{Driver, Files, TIMEOUT, options, read};
+use crate::driver::{Driver, Files, TIMEOUT, options, read, release};
 
 const TODAY: Micros = Micros::from_secs(1_800_000_000);
-
-fn release(version: u32) -> Options {
-    let mut options = options(1);
-    options.version = version;
-    options
-}
 
 fn write(driver: &mut Driver) {
     driver.enqueue(Request::Propose(vec![7; 100]));
@@ -87,6 +81,51 @@ fn older_code_refuses_newer_data_until_the_version_is_lowered() {
     write(&mut again);
     again.request(Request::ChangeMembers(Change::Learner(NodeId(9))));
     assert_eq!(again.node.status().version, 2);
+}
+
+/// Returns the previous and the own version in each warning of a rollback.
+fn rollbacks(driver: &mut Driver) -> Vec<(u32, u32)> {
+    let versions = |output| match output {
+        Output::Warning(Warning::Rollback { own, previous, .. }) => Some((previous, own)),
+        _ => None,
+    };
+    driver
+        .wait(TIMEOUT)
+        .into_iter()
+        .filter_map(versions)
+        .collect()
+}
+
+#[test]
+fn a_start_warns_once_if_the_directory_last_ran_at_a_higher_version() {
+    let uncommitted = Driver::create(release(3), &[1, 2]);
+    for (version, expected) in [
+        (0, vec![(3, 0)]),
+        (2, vec![(3, 2)]),
+        (3, vec![]),
+        (4, vec![]),
+    ] {
+        let mut driver = open(&uncommitted.files, version).unwrap();
+        assert_eq!(rollbacks(&mut driver), expected);
+        assert_eq!(rollbacks(&mut open(&driver.files, version).unwrap()), []);
+    }
+}
+
+#[test]
+fn a_restore_warns_if_it_lowers_the_version() {
+    let mut source = Driver::leader(release(3));
+    let restored = |source: &Driver, version| {
+        rollbacks(&mut restore(source, release(version), None, TODAY).unwrap())
+    };
+    assert_eq!(restored(&source, 0), [(3, 0)]);
+    source.request(Request::Checkpoint);
+    assert_eq!(restored(&source, 0), [(3, 0)]);
+    assert_eq!(restored(&source, 3), []);
+    // The lowering stays in the log, after a snapshot of version 3.
+    source.holds_snapshots = true;
+    source.node.lower_version(RequestId(99), 2, Micros::MAX);
+    source.settle();
+    assert_eq!(restored(&source, 0), [(2, 0)]);
 }
 
 #[test]

@@ -10,6 +10,9 @@ use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
 pub enum Command<'a> {
     /// Opens a session, whose ID is the index of the log entry. If this command is sent twice, it opens two sessions,
     /// and the client uses one of them.
+    ///
+    /// It has the same bytes for every client. Put a unique request ID before each payload, and remove it before
+    /// [`Command::decode`]. Otherwise two clients can take the same session, and the commands of one never run.
     Open,
     /// A command for the state machine.
     Call(Call<'a>),

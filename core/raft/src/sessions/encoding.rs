@@ -67,6 +67,7 @@ impl Sessions {
             if !(ascends && is_past && is_alone) {
                 return Err(Reader::bad_value(offset, "a session in valid order"));
             }
+            sessions.reply_bytes += session.reply_bytes;
             sessions.by_name.insert(name, session);
         }
         reader.finish()?;

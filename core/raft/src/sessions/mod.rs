@@ -76,6 +76,8 @@ pub struct Sessions {
     by_name: BTreeMap<u64, Session>,
     /// The name of every session by the index at which it was last used.
     by_use: BTreeMap<u64, u64>,
+    /// The sum over all sessions.
+    reply_bytes: u64,
     /// Breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
     #[cfg(feature = "mutants")]
     applies_repeats: bool,
@@ -186,6 +188,7 @@ impl Sessions {
             last_index: 0,
             by_name: BTreeMap::new(),
             by_use: BTreeMap::new(),
+            reply_bytes: 0,
             #[cfg(feature = "mutants")]
             applies_repeats: false,
         }
@@ -252,6 +255,11 @@ impl Sessions {
         Some((session.replies.len(), session.reply_bytes))
     }
 
+    /// Returns the total bytes of the stored replies of all sessions, in constant time.
+    pub fn reply_bytes(&self) -> u64 {
+        self.reply_bytes
+    }
+
     fn open(&mut self, index: u64) -> Outcome {
         let is_full = self.by_name.len() as u64 >= self.limits.max_sessions;
         let expired = if is_full {
@@ -260,8 +268,8 @@ impl Sessions {
             None
         };
         let expired = expired.map(|(_, session)| session);
-        if let Some(expired) = expired {
-            self.by_name.remove(&expired);
+        if let Some(dropped) = expired.and_then(|session| self.by_name.remove(&session)) {
+            self.reply_bytes -= dropped.reply_bytes;
         }
         self.by_use.insert(index, index);
         self.by_name.insert(index, Session::opened(index));
@@ -275,6 +283,7 @@ impl Sessions {
         let closed = self.by_name.remove(&session);
         let closed = closed.ok_or(SessionError::Expired { session })?;
         self.by_use.remove(&closed.last_used);
+        self.reply_bytes -= closed.reply_bytes;
         Ok(Outcome::Closed)
     }
 
@@ -290,7 +299,9 @@ impl Sessions {
         self.by_use.remove(&session.last_used);
         self.by_use.insert(index, name);
         session.last_used = index;
+        let kept_bytes = session.reply_bytes;
         session.acknowledge(call.acknowledged)?;
+        self.reply_bytes -= kept_bytes - session.reply_bytes;
         let (sequence, expected) = (call.sequence, session.last_sequence + 1);
         if sequence > expected {
             return Err(SessionError::OutOfOrder { expected });
@@ -308,6 +319,7 @@ impl Sessions {
         session.admit_reply(self.limits)?;
         let reply = execute(call.payload);
         session.keep(&reply);
+        self.reply_bytes += reply.len() as u64;
         Ok(Outcome::Executed { reply })
     }
 }

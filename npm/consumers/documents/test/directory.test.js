@@ -2,8 +2,9 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { constants, truncateSync } from "node:fs";
+import { constants, rmSync, truncateSync } from "node:fs";
 import { appendFile, cp, mkdir, readFile, readdir, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
+import { Server } from "node:net";
 import { join } from "node:path";
 import { before, test } from "node:test";
 
@@ -204,6 +205,21 @@ test("a lock that cannot be checked counts as held", async (t) => {
   await symlink("lock-0", join(dir, "lock-0"));
   await assert.rejects(read(dir), { code: "directory-in-use", message: /ELOOP.*delete/ });
   assert.deepEqual(await readdir(dir), ["lock-0"]);
+});
+
+test("a process whose lock was removed before it listened does not get the directory", async (t) => {
+  const dir = await scratch(t);
+  const { listen } = Server.prototype;
+  // A rival has taken the new socket for a stale one, and has ended before this process looks for other locks.
+  const { mock } = t.mock.method(Server.prototype, "listen", function (options) {
+    listen.call(this, options);
+    rmSync(options.path);
+    return this;
+  });
+  await assert.rejects(read(dir), { code: "directory-in-use" });
+  assert.deepEqual(await readdir(dir), []);
+  mock.restore();
+  assert.deepEqual(await read(dir), {});
 });
 
 test("a failure while opening releases the lock", async (t) => {

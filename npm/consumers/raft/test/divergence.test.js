@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { QuorateError } from "quorate/raft/node";
+
 import { LIMIT, Nodes, counter } from "../nodes.js";
 
 /** Starts three nodes. The third has a machine with other methods. */
@@ -24,7 +26,24 @@ test("a command that fails on one node is reported on all, and none stops", LIMI
   for (const id of [1, 2]) await nodes.warning(new RegExp(`^${id}: node ${id} has diverged from node 3`));
   const [{ index }] = nodes.all[2].divergences();
   assert.deepEqual(nodes.all[0].divergences(), [{ kind: "result", index, peer: 3, outvoted: false }]);
-  await nodes.all[2].read(() => {});
+  await nodes.all[2].backup(nodes.path("backup"));
+  await nodes.warning(/^3: .*its backup may be wrong/);
+});
+
+test("a storage failure in `apply` stops the node, which executes the command after its repair", LIMIT, async (t) => {
+  const full = new QuorateError("storage-failed", "the database is full");
+  function apply() {
+    throw full;
+  }
+  const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply } });
+  await assert.rejects(nodes.all[0].propose(5), (error) => error.code !== "command-refused");
+  await assert.rejects(nodes.all[0].closed, full);
+  for (const expected of [6, 7]) {
+    await assert.rejects(nodes.open(1).then((node) => node.closed), full);
+    const repaired = await nodes.open(1, { machine: counter() });
+    assert.equal(await repaired.propose(1), expected);
+    await repaired.close();
+  }
 });
 
 test("the snapshots of a checkpoint are compared, and only the outvoted node stops", LIMIT, async (t) => {

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { cert, key, otherCert } from "../certificate.js";
-import { LIMIT, Nodes, counter } from "../nodes.js";
+import { LIMIT, Nodes, counter, until } from "../nodes.js";
 
 function damage(directory, prefix, fraction) {
   const path = join(directory, fs.readdirSync(directory).find((name) => name.startsWith(prefix)));
@@ -34,6 +34,38 @@ test("older code refuses a newer log, snapshot and backup, until the version is 
   await node.lowerVersion(1);
   await node.close();
   assert.equal(await (await nodes.open(1, { version: 1 })).propose(1), 6);
+});
+
+test("a rollback before the first committed version is reported with both versions", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { version: 3 });
+  const [node] = nodes.all;
+  await node.propose(5);
+  await node.backup(nodes.path("backup"));
+  await node.close();
+  for (const [id, source] of [[2, nodes.path("backup")], [3, nodes.path(1)], [1]]) {
+    const older = await nodes.open(id, { version: 2, peers: {} }, source);
+    await nodes.warning(new RegExp(`^${id}: .*version 3, and this node has version 2`));
+    assert.equal(await older.propose(1), 6);
+  }
+});
+
+test("a group that grew from one founder refuses a rollback once each member has restarted", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { version: 2 });
+  const members = new Map([[1, nodes.all[0]]]);
+  for (const id of [2, 3]) {
+    members.set(id, await nodes.open(id));
+    await members.get(1).changeMembers({ voter: id });
+  }
+  for (const [id, node] of members) {
+    await node.close();
+    members.set(id, await nodes.open(id));
+    await members.get(id).read(() => {});
+  }
+  for (const node of members.values()) await until(node, () => node.status().version === 2);
+  for (const [id, node] of members) {
+    await node.close();
+    await assert.rejects(nodes.open(id, { version: 1 }), { code: "outdated" });
+  }
 });
 
 test("a restore skips ahead in indexes, and can reset the time", LIMIT, async (t) => {

@@ -8,7 +8,7 @@ import { lock } from "../../disk/lock.js";
 import { QuorateError } from "../../error.js";
 import { refuse } from "./options.js";
 import { SnapshotFiles, readSnapshot, snapshotName } from "./snapshot-files.js";
-import { Storage } from "./storage.js";
+import { ROSTER, Storage } from "./storage.js";
 
 /** The name of a backup's journal. */
 export const BACKUP = "backup";
@@ -40,6 +40,11 @@ export async function writeBackup(host, storage, to, checkpoint) {
         continue;
       }
       files.requireSpace(journal.length);
+      // Until the group commits a version, only the roster shows which one wrote the data.
+      if (host.version > 0) {
+        const bytes = await readFile(storage.path(ROSTER));
+        await target.run([{ do: "write", file: TEMPORARY, bytes }, ...commit(ROSTER)]);
+      }
       return await target.run([{ do: "write", file: TEMPORARY, bytes: journal }, ...commit(BACKUP)]);
     }
   } finally {
@@ -61,7 +66,9 @@ export async function lockSource(source) {
 export async function readSource(source) {
   const names = await readdir(source);
   const read = (/** @type {string} */ name) => (names.includes(name) ? readFile(join(source, name)) : undefined);
-  return { names, backup: await read(BACKUP), journal: (await read(JOURNAL)) ?? new Uint8Array() };
+  // It serves only for a warning, so a failing disk need not give it.
+  const roster = await read(ROSTER)?.catch(() => undefined);
+  return { names, roster, backup: await read(BACKUP), journal: (await read(JOURNAL)) ?? new Uint8Array() };
 }
 
 /** @param {Storage} target */

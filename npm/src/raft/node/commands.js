@@ -18,7 +18,8 @@ import { getsContext } from "./second-parameter.js";
  * @template Command, Result
  * @typedef {object} StateMachine
  * @property {Apply<Command, Result>} apply Executes a command. Commands and results are JSON values. To reject
- *   a command, throw deterministically before you change the state.
+ *   a command, throw deterministically before you change the state. If your storage fails, throw a `QuorateError`
+ *   with the code `storage-failed`, which stops this node.
  * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. Without it, the node
  *   guesses from the source of an `apply` whose second parameter has a default.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
@@ -63,6 +64,8 @@ export function execute(machine, command, context) {
     if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
     return JSON.stringify({ value });
   } catch (error) {
+    // Other nodes execute this command, so a rejection would lose it here.
+    if (error instanceof QuorateError && error.is("storage-failed")) throw error;
     return JSON.stringify({ error: String(error instanceof Error ? error.message : error), executed });
   }
 }

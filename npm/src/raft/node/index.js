@@ -164,6 +164,9 @@ export class RaftNode {
   async backup(directory) {
     refuse(typeof directory !== "string" || directory === "", "a backup needs the name of a directory");
     await this.read(() => {});
+    if (this.#driver.divergences.found.some((it) => it.outvoted)) {
+      this.#options.warn("this node has diverged from the majority, so its backup may be wrong: back up another node");
+    }
     await this.#driver.backup(directory, () => this.checkpoint());
   }
 

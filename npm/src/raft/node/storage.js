@@ -12,6 +12,8 @@ import { promisify } from "node:util";
 
 import { Directory } from "../../disk/directory.js";
 
+export const ROSTER = "node.json";
+
 /** What the operator does about a node that cannot run again. */
 export const REPLACE = "remove this node from its group, and add one with a new ID";
 /** The default mode of a file: only this user can read it. */
@@ -54,7 +56,7 @@ export class Storage {
   /** @returns {Promise<import("../../quorate_host.js").Contents>} */
   async read() {
     const directory = this.#directory;
-    const [journal, roster] = [await directory.readJournal(), await directory.read("node.json")];
+    const [journal, roster] = [await directory.readJournal(), await directory.read(ROSTER)];
     return { names: await readdir(directory.path), journal, roster };
   }
 

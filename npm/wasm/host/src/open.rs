@@ -137,6 +137,7 @@ fn read(settings: &Settings, contents: &Contents) -> Result<Stored, JsValue> {
             snapshots,
             up_to,
         )
+        .map(|stored| stored.with_source_roster(roster.as_deref()))
     } else {
         Stored::read(journal.as_deref(), roster.as_deref(), snapshots)
     }

@@ -84,6 +84,9 @@ impl Sessions {
     }
 
     /// Returns the payload that opens a session. The index of its log entry becomes the session ID.
+    ///
+    /// It is the same for every client. To find your own entry, put a unique request ID before each payload, and
+    /// remove it before `apply`.
     #[wasm_bindgen(js_name = openPayload, unchecked_return_type = "Bytes")]
     pub fn open_payload() -> Vec<u8> {
         Command::Open.encode().to_vec()

@@ -1,13 +1,16 @@
 //! A durable state. The end of a process loses every command since its last commit.
 
-use quorate_base::NodeId;
-use quorate_host::{Commit, Replicated, Stored};
+use quorate_base::{Micros, NodeId};
+use quorate_host::{Commit, Replicated, Stored, Task};
 
 use super::drawn::op;
 use super::machine::{Machine, Work};
-use super::process::Life;
-use super::{Checked, World};
+use super::process::{Life, Process};
+use super::{Checked, ELECTION_TIMEOUT, Event, FAULTS_END, World};
 use crate::run::Instance;
+
+/// The age of a change at which its commit must have been requested.
+const COMMIT_DELAY: Micros = Micros::from_secs(1);
 
 /// What was committed last.
 #[derive(Clone, Default)]
@@ -15,7 +18,9 @@ pub(super) struct Database {
     is_used: bool,
     pub(super) bookmark: Vec<u8>,
     instance: Instance,
-    executed: usize,
+    pub(super) executed: usize,
+    /// The size of all bookmarks so far.
+    pub(super) written_bytes: usize,
 }
 
 impl Database {
@@ -53,13 +58,98 @@ impl World {
     }
 
     pub(super) fn poll_commit(&mut self, life: Life) {
-        if self.server(life.node).database.is_durable()
-            && let Some(commit) = self
-                .process(life)
-                .and_then(|it| op!(it.node, poll_commit()))
+        if let Some(process) = self.durable_process(life)
+            && let Some(commit) = op!(process.node, poll_commit())
         {
             self.queue_work(life, Work::Commit(commit));
         }
+    }
+
+    pub(super) fn check_commit_age(&mut self, life: Life) -> Checked {
+        let now = self.now;
+        let Some(process) = self.durable_process(life) else {
+            return Ok(());
+        };
+        let Machine {
+            changed_at, tasks, ..
+        } = &process.machine;
+        if changed_at.is_some_and(|at| now.since(at) > COMMIT_DELAY)
+            && !tasks.iter().any(|it| matches!(it, Work::Commit(_)))
+            && !is_being_replaced(process)
+        {
+            return Err(format!("{} has left a change without a commit", life.node));
+        }
+        Ok(())
+    }
+
+    /// Finishes the work of a closed node as a driver does, after which no change may be left without a commit.
+    pub(super) fn close_database(&mut self, life: Life) -> Checked {
+        let now = self.now;
+        while let Some(output) = self.durable_process(life).and_then(|it| it.node.poll(now)) {
+            self.carry_out(life, output)?;
+        }
+        self.poll_commit(life);
+        let Some(process) = self.durable_process(life) else {
+            return Ok(());
+        };
+        process.machine.slow_entries.clear();
+        process.machine.busy_until = None;
+        for _ in 0..process.machine.tasks.len() {
+            self.perform_task(life)?;
+        }
+        let process = self.process(life).expect("it runs");
+        if process.machine.changed_at.is_some() && !is_being_replaced(process) {
+            return Err(format!("{} was closed without a commit", life.node));
+        }
+        Ok(())
+    }
+
+    /// Returns when the next task can end, if it is a batch that takes longer than until now.
+    pub(super) fn end_of_slow_batch(&mut self, life: Life) -> Option<Micros> {
+        let now = self.now;
+        let machine = &mut self.durable_process(life)?.machine;
+        if machine.busy_until.is_some() {
+            machine.busy_until.take_if(|end| *end <= now);
+            return machine.busy_until;
+        }
+        let Work::Task(Task::Apply(batch)) = machine.tasks.front()? else {
+            return None;
+        };
+        let count = batch.entries.len().min(machine.slow_entries.len());
+        let durations: Vec<_> = machine.slow_entries.drain(..count).collect();
+        let mut end = None;
+        for duration in durations {
+            let at = end.unwrap_or(now) + duration;
+            self.at(at, Event::Progress(life));
+            end = Some(at);
+        }
+        self.process(life)?.machine.busy_until = end;
+        end
+    }
+
+    pub(super) fn report_progress(&mut self, life: Life) {
+        if let Some(process) = self.durable_process(life) {
+            op!(process.node, report_progress());
+            self.wake_at(life, self.now);
+        }
+    }
+
+    /// Sometimes cuts the power when a leader's snapshot has just cleared the database.
+    pub(super) fn interrupt_load(&mut self, life: Life) {
+        if self
+            .durable_process(life)
+            .is_some_and(|it| it.is_ready && !it.node.is_stopped())
+            && self.setup.faults.power_failures
+            && self.now < FAULTS_END
+            && self.random.chance(300)
+        {
+            self.lose_power(life.node, ELECTION_TIMEOUT);
+        }
+    }
+
+    fn durable_process(&mut self, life: Life) -> Option<&mut Process> {
+        let is_durable = self.server(life.node).database.is_durable();
+        self.process(life).filter(|_| is_durable)
     }
 
     pub(super) fn commit(&mut self, life: Life, commit: Commit) -> Checked {
@@ -70,9 +160,12 @@ impl World {
         let Machine {
             instance, executed, ..
         } = process.machine;
+        let bookmark = commit.bookmark(&process.machine.sessions);
+        process.machine.changed_at = None;
         server.database = Database {
             is_used: true,
-            bookmark: commit.bookmark(&process.machine.sessions),
+            written_bytes: server.database.written_bytes + bookmark.len(),
+            bookmark,
             instance,
             executed,
         };
@@ -82,4 +175,10 @@ impl World {
         self.wake_at(life, now);
         self.check_release(life.node, executed)
     }
+}
+
+/// Returns whether a restore or a leader's snapshot is taking the place of the state.
+fn is_being_replaced(process: &Process) -> bool {
+    let status = process.node.status();
+    !process.is_ready || status.applied_index < status.snapshot_index
 }

@@ -20,8 +20,13 @@ pub(super) struct Machine {
     /// The whole state: the number of executed commands.
     pub(super) executed: usize,
     pub(super) sessions: Replicated,
-    tasks: VecDeque<Work>,
+    pub(super) tasks: VecDeque<Work>,
     pub(super) stalled_until: Micros,
+    /// How long each of the next entries takes in a durable state, and when the slow batch in progress ends.
+    pub(super) slow_entries: VecDeque<Micros>,
+    pub(super) busy_until: Option<Micros>,
+    /// When it executed the first command since its last commit.
+    pub(super) changed_at: Option<Micros>,
 }
 
 pub(super) enum Work {
@@ -37,6 +42,9 @@ impl Machine {
             sessions: Replicated::default(),
             tasks: VecDeque::new(),
             stalled_until: Micros::ZERO,
+            slow_entries: VecDeque::new(),
+            busy_until: None,
+            changed_at: None,
         }
     }
 
@@ -54,6 +62,7 @@ impl Machine {
         let origin = decode(&mut reader).ok()?;
         self.executed = decode(&mut reader).ok()?;
         self.sessions = Replicated::decode(reader.ahead().get(4..)?).ok()?;
+        self.changed_at = None;
         Some(origin)
     }
 }
@@ -113,6 +122,10 @@ impl World {
     }
 
     pub(super) fn perform_task(&mut self, life: Life) -> Checked {
+        if let Some(end) = self.end_of_slow_batch(life) {
+            self.at(end, Event::Task(life));
+            return Ok(());
+        }
         let Some(machine) = self.process(life).map(|process| &mut process.machine) else {
             return Ok(());
         };
@@ -196,7 +209,7 @@ impl World {
 
     fn apply(&mut self, life: Life, batch: &Batch) -> Checked {
         self.oracle.applying(batch);
-        let framing = self.framing;
+        let (framing, now) = (self.framing, self.now);
         let machine = &mut self.process(life).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
         let report = machine.sessions.apply_with_context(batch, |list, context| {
@@ -214,6 +227,9 @@ impl World {
             Ok(Execution { replies, digest })
         });
         machine.executed += commands.len();
+        if !commands.is_empty() {
+            machine.changed_at.get_or_insert(now);
+        }
         for (position, (command, context)) in (first..).zip(commands) {
             self.oracle
                 .execute(instance, position, command, context.index)?;
@@ -240,6 +256,7 @@ impl World {
         self.process(life).expect("it runs").machine.instance = instance;
         let bytes = contents.len() as u64;
         self.input(life, Input::Report(Report::Restored { index, bytes }));
+        self.interrupt_load(life);
         Ok(())
     }
 }

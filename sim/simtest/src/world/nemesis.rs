@@ -189,7 +189,10 @@ impl World {
             (Fault::Cut, _) => self.cut(node, other, until),
             (Fault::Stall, _) => self.stall(node, other, until),
             (Fault::Pause, Some(process)) => process.paused_until = until,
-            (Fault::SlowMachine, Some(process)) => process.machine.stalled_until = until,
+            (Fault::SlowMachine, Some(process)) => {
+                process.machine.stalled_until = until;
+                process.machine.slow_entries = [Micros::from_millis(100); 3].into();
+            }
             (Fault::LocalRead, Some(process)) => {
                 let floor = process.machine.executed;
                 self.read_locally(node, floor);

@@ -215,6 +215,7 @@ impl World {
             self.count_output(life.node);
         }
         self.poll_commit(life);
+        self.check_commit_age(life)?;
         let Some(process) = self.process(life) else {
             return Ok(());
         };
@@ -257,7 +258,7 @@ impl World {
         }
     }
 
-    fn carry_out(&mut self, life: Life, output: Output) -> Checked {
+    pub(super) fn carry_out(&mut self, life: Life, output: Output) -> Checked {
         let process = self
             .process(life)
             .expect("the process has just been polled");
@@ -290,12 +291,19 @@ impl World {
             Output::Warning(Warning::SlowMember(_)) => self.coverage.repeated_transfers += 1,
             Output::Warning(Warning::OtherGroup(_)) if self.coverage.restores > 0 => {}
             Output::Warning(Warning::TimeAhead(_)) if self.nemesis.has_slow_clock => {}
+            Output::Warning(Warning::Rollback { own, previous, .. })
+                if (own, previous) == (Release::Old.version(), Release::New.version()) => {}
             Output::Warning(warning) if is_expected(&warning) => {}
             Output::Warning(warning) => return Err(format!("{} {warning}", life.node)),
             Output::Diverged(found) => {
                 return Err(format!("{} has diverged from {}", life.node, found.peer));
             }
-            Output::Stopped(reason) => self.stopped(life.node, &reason)?,
+            Output::Stopped(reason) => {
+                if reason == Stop::Closed {
+                    self.close_database(life)?;
+                }
+                self.stopped(life.node, &reason)?;
+            }
         }
         Ok(())
     }

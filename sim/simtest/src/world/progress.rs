@@ -177,3 +177,102 @@ fn a_durable_state_needs_a_snapshot_only_for_a_new_member() {
         assert_eq!(world.coverage.installed_snapshots, 1);
     });
 }
+
+#[cfg(feature = "machine")]
+mod durable {
+    use quorate_host::Request;
+
+    use super::super::clients::Caller;
+    use super::super::machine::Machine;
+    use super::*;
+
+    fn machine(world: &mut World, node: NodeId) -> &mut Machine {
+        &mut world.server_mut(node).process.as_mut().unwrap().machine
+    }
+
+    #[test]
+    fn a_long_replay_is_committed_in_steps_and_is_no_hung_disk() {
+        sweep(SEEDS, |seed| {
+            let mut world = calm(seed, true);
+            world.nemesis.snapshot_bytes = 1 << 20;
+            world.run_to(9);
+            let node = world.follower();
+            world.kill(node, Micros::ZERO);
+            world.server_mut(node).database = Database::new(true);
+            world.start(node).unwrap();
+            machine(&mut world, node).slow_entries = [Micros::from_millis(100); 100].into();
+            for second in [12, 14, 16] {
+                let before = world.server(node).database.executed;
+                world.run_to(second);
+                assert!(world.server(node).database.executed > before);
+            }
+            assert_eq!(world.coverage.hung_disks, 0);
+        });
+    }
+
+    #[test]
+    fn a_long_load_is_no_hung_disk() {
+        sweep(SEEDS, |seed| {
+            let mut world = calm(seed, true);
+            world.run_to(3);
+            world.replace(world.follower());
+            let newcomer = NodeId(4);
+            world.server_mut(newcomer).database = Database::new(true);
+            world.start(newcomer).unwrap();
+            machine(&mut world, newcomer).stalled_until = Micros::from_secs(9);
+            world.run().unwrap();
+            assert!(world.coverage.installed_snapshots > 0);
+            assert_eq!(world.coverage.hung_disks, 0);
+        });
+    }
+
+    #[test]
+    fn a_command_that_is_slow_everywhere_causes_no_election() {
+        sweep(SEEDS, |seed| {
+            let mut world = calm(seed, true);
+            world.run_to(2);
+            let leader = world.leader().unwrap();
+            let term = world.status(leader).term;
+            let nodes = world.active_nodes();
+            let last = world.status(leader).commit_index + 5;
+            // A slow command ends a little later on the followers, which hear of it later.
+            for node in nodes {
+                let assigned = world.status(node).applied_index;
+                let millis = if node == leader { 5_000 } else { 5_200 };
+                let entries = &mut machine(&mut world, node).slow_entries;
+                entries.extend((assigned..last).map(|_| Micros::ZERO));
+                entries.push_back(Micros::from_millis(millis));
+            }
+            world.run_to(9);
+            assert_eq!(world.coverage.hung_disks, 3);
+            assert_eq!(world.status(leader).term, term);
+        });
+    }
+
+    #[test]
+    fn a_large_session_table_is_not_stored_faster_than_the_log_grows() {
+        sweep(SEEDS, |seed| {
+            let mut world = calm(seed, true);
+            world.run_to(2);
+            let leader = world.leader().unwrap();
+            while world.now < Micros::from_secs(6) {
+                for node in world.active_nodes() {
+                    world.request(node, Request::OpenSession, Caller::Fault);
+                }
+                world
+                    .run_until(world.now + Micros::from_millis(20))
+                    .unwrap();
+            }
+            world.run_to(7);
+            let written = world.server(leader).database.written_bytes;
+            let index = world.status(leader).commit_index;
+            world.run_to(10);
+            let database = &world.server(leader).database;
+            assert!(database.bookmark.len() > 1_500);
+            // An entry takes less than 100 bytes, and three commits are due by time.
+            let log_bytes = 100 * (world.status(leader).commit_index - index);
+            let allowed = log_bytes + 3 * database.bookmark.len() as u64;
+            assert!((database.written_bytes - written) as u64 <= allowed);
+        });
+    }
+}

@@ -77,14 +77,12 @@ fn every_broken_rule_is_caught() {
         let mut setup = Setup::new(3);
         setup.broken_rule = Some(*rule);
         let recorded = match rule {
-            Rule::UniqueReadIds | Rule::RetriesInSession | Rule::ExcludesLostDisks => 1,
+            Rule::UniqueReadIds | Rule::RetriesInSession | Rule::StampsMajorityTime => 1,
             Rule::IgnoresStrangers | Rule::PromotesAfterLoading => 2,
-            Rule::StopsOnFailure => 5,
-            Rule::StampsMajorityTime => 6,
-            Rule::ClearsAfterJournal => 10,
+            Rule::StopsOnFailure | Rule::ExcludesLostDisks | Rule::RaisesVersionWithAll => 5,
+            Rule::ClearsAfterJournal => 9,
             Rule::ReservesDiskSpace => 11,
             Rule::AbandonsCommands => 12,
-            Rule::RaisesVersionWithAll => 13,
             _ => 0,
         };
         let caught = quorate_testing::catch_bug(rule, recorded, 0..10 * SEEDS, |seed| {

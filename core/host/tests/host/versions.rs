@@ -1,0 +1,140 @@
+//! When a leader raises the group's application version, and which version it reports until then.
+
+use quorate_base::{Micros, NodeId};
+use quorate_host::{
+    Change, File, Frame, Input, Laboratory, LinkId, Node, Output, Refusal, Request, RequestError,
+    RequestId, Stored,
+};
+
+use crate::driver::{Driver, Files, options, read, release};
+
+/// Encoded announcements: flags, group, applied index and version.
+const OF_QUORATE_0_3: &[u8] = &[0, 0, 0];
+const AT_VERSION_1: &[u8] = &[32, 0, 0, 1];
+const AT_VERSION_2: &[u8] = &[32, 0, 0, 2];
+const AWAITING_ROLLBACK: &[u8] = &[48, 0, 0, 2];
+
+const LEARNER: u64 = 2;
+const STRANGER: u64 = 3;
+
+fn deferring() -> Driver {
+    let mut node = Node::create(release(2), Stored::default(), &[NodeId(1)], Micros::ZERO).unwrap();
+    node.defer_version(true);
+    Driver::new(node, Files::new())
+}
+
+/// A leader of version 2 whose group has no version, and a learner that is down.
+fn with_learner() -> Driver {
+    let mut old = Driver::leader(release(0));
+    old.request(Request::ChangeMembers(Change::Learner(NodeId(LEARNER))));
+    let mut driver = old.restart(release(2));
+    driver.settle();
+    driver
+}
+
+/// A peer connects again, and sends an announcement.
+fn announce(driver: &mut Driver, id: u64, announcement: &[u8]) {
+    let (link, peer) = (LinkId(id), Driver::create(options(id), &[]).node.identity());
+    driver.handle(Input::Disconnected(link));
+    let outputs = driver.handle(Input::Connected { link, peer });
+    let Some(Output::Send { frame: own, .. }) = outputs.first() else {
+        panic!("{outputs:?}");
+    };
+    let announcement = Frame::decode(own.kind(), announcement).unwrap().unwrap();
+    for frame in [announcement, Frame::Roster(Vec::new())] {
+        driver.node.handle(driver.now, Input::Frame { link, frame });
+    }
+    driver.settle();
+}
+
+fn is_derived(driver: &Driver) -> bool {
+    !String::from_utf8_lossy(&driver.files[&File::Roster]).contains("commitsVersion")
+}
+
+#[test]
+fn the_version_rises_with_one_entry_when_every_member_is_ready_for_it() {
+    let mut driver = with_learner();
+    let start = driver.node.raft().last_index();
+    announce(&mut driver, STRANGER, AWAITING_ROLLBACK);
+    for (announcement, version) in [(AWAITING_ROLLBACK, 0), (AT_VERSION_1, 1), (AT_VERSION_2, 2)] {
+        announce(&mut driver, LEARNER, announcement);
+        assert_eq!(driver.node.status().version, version);
+        assert_eq!(driver.node.raft().last_index(), start + u64::from(version));
+        // Only the first version can be deferred.
+        driver.node.defer_version(version > 0);
+    }
+}
+
+#[test]
+fn a_deferred_version_is_reported_and_does_not_fall_while_it_is_committed() {
+    let mut driver = deferring();
+    let index = driver.node.raft().last_index();
+    assert_eq!(driver.node.status().version, 2);
+    driver.node.defer_version(false);
+    driver.is_stuck = true;
+    driver.request(Request::Read);
+    assert_eq!(driver.node.raft().last_index(), index + 1);
+    assert_eq!(driver.node.status().version, 2);
+}
+
+#[test]
+fn the_version_is_derived_and_cannot_be_lowered_while_a_member_cannot_read_one() {
+    let mut driver = with_learner();
+    announce(&mut driver, LEARNER, AWAITING_ROLLBACK);
+    announce(&mut driver, STRANGER, OF_QUORATE_0_3);
+    assert!(!is_derived(&driver));
+    announce(&mut driver, LEARNER, OF_QUORATE_0_3);
+    assert!(is_derived(&driver));
+    driver.node.lower_version(RequestId(99), 0, Micros::MAX);
+    assert!(matches!(
+        driver.settle()[..],
+        [Output::Failed {
+            error: RequestError::Refused(Refusal::NeedsUpgrade(_)),
+            ..
+        }]
+    ));
+    announce(&mut driver, LEARNER, AT_VERSION_2);
+    assert!(!is_derived(&driver));
+}
+
+#[test]
+fn a_restart_reports_the_version_in_its_log_and_can_raise_it() {
+    let mut first = Driver::leader(release(1));
+    first.request(Request::Checkpoint);
+    let mut second = first.restart(release(2));
+    second.settle();
+    second.write(1);
+    let mut third = second.restart(release(3));
+    assert_eq!(third.node.status().version, 2);
+    // The lower version of the snapshot must not look like the preparation of a rollback.
+    third.settle();
+    assert_eq!(third.node.status().version, 3);
+}
+
+#[test]
+fn a_committed_version_can_be_lowered_while_a_member_is_down() {
+    let mut driver = with_learner();
+    announce(&mut driver, LEARNER, AT_VERSION_2);
+    driver.handle(Input::Disconnected(LinkId(LEARNER)));
+    driver.node.lower_version(RequestId(99), 1, Micros::MAX);
+    assert_eq!(driver.settle(), [Output::Done(RequestId(99))]);
+}
+
+/// Its snapshots have no place for one.
+#[cfg(feature = "mutants")]
+#[test]
+fn a_group_without_an_id_commits_no_version() {
+    assert_eq!(Driver::legacy(release(2)).node.status().version, 0);
+}
+
+#[test]
+fn the_entries_of_a_laboratory_are_never_read_as_versions() {
+    let mut old = Driver::leader(release(2));
+    old.write(1);
+    let mut options = release(0);
+    options.laboratory = Some(Laboratory {
+        snapshot_after: 0,
+        keep_entries: 0,
+    });
+    assert!(Node::open(options, read(&old.files).unwrap(), Micros::ZERO).is_ok());
+}
