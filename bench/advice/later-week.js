@@ -10,6 +10,8 @@ import { basename, join } from "node:path";
 const WEEK = 7 * 86_400;
 /** The busiest row of the recording uses the CPU request of this many pods. */
 const PEAK_PODS = 20;
+/** The most overload that a harmless change adds to a day. */
+const HARMLESS_MINUTES = 5;
 const POD = ["--cpu-request", "1", "--cpu-limit", "1"];
 const HPAS = [
   { target: 30, min: 2 },
@@ -83,12 +85,11 @@ function trial(trace, [recording, later], hpa) {
   const proposal = join(mkdtempSync(join(scratch, "proposal-")), "cheapest");
   // With `--json`, the command would also search for a frontier, which takes several times as long.
   const printed = quorate("advise", recording, "--policy", today, "--write-cheapest", proposal);
-  const range = Number(/expect 0 to ([\d.]+) min/.exec(printed)[1]);
   const before = replay(today);
   const judge = (file) => {
     const after = replay(file);
     const added = (after.under_provisioned_min - before.under_provisioned_min) / 7;
-    return { saved: saving(before, after), added, isInRange: added <= range };
+    return { saved: saving(before, after), added, isHarmless: added <= HARMLESS_MINUTES };
   };
   const changes = /could be saved in the end \((.*)\)/.exec(printed)?.[1] ?? "";
   const target = /target \d+% → (\d+)/.exec(changes)?.[1] ?? hpa.target;
@@ -112,13 +113,13 @@ function printRow(name, trials) {
     trials.length / HPAS.length,
     spread("step"),
     spread("possible"),
-    `${savings.filter((it) => it.isInRange).length} of ${savings.length}`,
+    `${savings.filter((it) => it.isHarmless).length} of ${savings.length}`,
     Math.max(0, ...savings.map((it) => it.added)).toFixed(1),
   ];
   console.log(`| ${cells.join(" | ")} |`);
 }
 
-console.log("| trace | periods | first step | possible saving | within the range | most added, min a day |");
+console.log("| trace | periods | first step | possible saving | harmless | most added, min a day |");
 console.log("|---|---:|---:|---:|---:|---:|");
 const all = [];
 for (const file of traces) {

@@ -25,6 +25,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         throttled: None,
         has_replicas: true,
         hot: 1.0,
+        earlier_target: None,
     };
     let workloads: Vec<_> = (0..50).map(workload).collect();
     let directory = std::env::temp_dir().join(format!("quorate-namespace-{}", process::id()));

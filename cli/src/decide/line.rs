@@ -8,6 +8,8 @@ use quorate_json::without_position;
 use serde::Deserialize;
 use serde_json::error::Category;
 
+const NO_TIME: &str = "`executed` needs `at_micros`, because there has been no decision yet";
+
 /// What a line says.
 #[derive(Debug)]
 pub(super) enum Line {
@@ -36,12 +38,12 @@ struct Unchecked {
 struct Change {
     from: u32,
     to: u32,
-    at_micros: Micros,
+    at_micros: Option<Micros>,
 }
 
 impl Line {
     /// Reads a line; `Err` says what is wrong, with the column if there is one.
-    pub(super) fn parse(bytes: &[u8]) -> Result<Self, String> {
+    pub(super) fn parse(bytes: &[u8], last_evaluation: Option<Micros>) -> Result<Self, String> {
         let unchecked: Unchecked =
             serde_json::from_slice(bytes).map_err(|error| unreadable(&error))?;
         match unchecked {
@@ -51,13 +53,12 @@ impl Line {
                 metrics: None,
                 ordered: None,
                 reachable: None,
-                executed:
-                    Some(Change {
-                        from,
-                        to,
-                        at_micros: at,
-                    }),
-            } => Ok(Self::Executed(Executed { from, to, at })),
+                executed: Some(change),
+            } => Ok(Self::Executed(Executed {
+                from: change.from,
+                to: change.to,
+                at: change.at_micros.or(last_evaluation).ok_or(NO_TIME)?,
+            })),
             Unchecked {
                 at_micros: Some(at),
                 nodes: Some(nodes),

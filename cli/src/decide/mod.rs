@@ -86,7 +86,7 @@ fn answer_all(
         if bytes.trim_ascii().is_empty() {
             continue;
         }
-        match Line::parse(bytes.trim_ascii_end()) {
+        match Line::parse(bytes.trim_ascii_end(), state.last_evaluation()) {
             Ok(Line::Executed(change)) => state.executed(policy, change),
             Ok(Line::Observed(at, observation)) => {
                 clock.show(number, at);

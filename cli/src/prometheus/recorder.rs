@@ -18,6 +18,7 @@ pub(crate) const STEP: i64 = 60;
 /// The step for values that rarely change.
 const COARSE: i64 = 900;
 const HOUR: i64 = 3_600;
+const DAY: i64 = 24 * HOUR;
 /// The seconds for which a ready pod may still use CPU to warm up. That must not pass for usage that it can sustain.
 const WARM_UP: u64 = 600;
 
@@ -41,8 +42,12 @@ pub(crate) struct Recorder<'a> {
 struct Usage {
     cores: Containers,
     pods: Series,
+    replicas: Series,
     has_readiness: bool,
 }
+
+/// A column of the recording, with its name.
+type Column = (&'static str, Series);
 
 impl Recorder<'_> {
     /// Returns the recording as CSV, and corrects `workload` wherever the cluster knows better than the template.
@@ -54,37 +59,23 @@ impl Recorder<'_> {
         );
         let samples = self.matrix(&query, 3 * HOUR)?;
         let is_one_cluster = self.check_clusters(&samples)?;
+        let start = *self.times.start();
         let resources = if is_one_cluster {
             self.start_at_last_change()?
         } else {
             Matrix::new()
         };
         let windows = windows(&samples);
-        let replicas = self.series(&with_window(&self.source.replicas_query, windows[0]))?;
-        let mut usage = Usage::default();
-        for &window in &windows {
-            let finer = self.usage(window, &replicas)?;
-            usage.pods.extend(finer.pods);
-            usage.has_readiness |= finer.has_readiness;
-            for (name, series) in finer.cores {
-                usage.cores.entry(name).or_default().extend(series);
-            }
-        }
+        let usage = self.finest_usage(&windows)?;
         if is_one_cluster {
             self.measure(workload, &usage, &resources)?;
         }
-        let [mut busiest, mut throttled] = [Series::new(), Series::new()];
-        // The user's own query may measure other pods.
+        let [busiest, throttled] = self.extremes(workload, &windows, usage.has_readiness)?;
         if self.source.cpu_query.is_none() {
-            for window in windows {
-                let [cores, percent] = self.extremes(workload, window, usage.has_readiness)?;
-                busiest.extend(cores);
-                throttled.extend(percent);
-            }
             self.note_missing(&[
                 (
                     "kube_horizontalpodautoscaler_status_current_replicas",
-                    replicas.is_empty(),
+                    usage.replicas.is_empty(),
                 ),
                 ("kube_pod_status_ready", !usage.has_readiness),
                 ("kube_pod_container_resource_requests", resources.is_empty()),
@@ -94,7 +85,80 @@ impl Recorder<'_> {
             }
         }
         let cores = pods::total(&usage.cores, self.measured(workload, "cpu"));
-        self.csv(&cores, &replicas, [&usage.pods, &busiest, &throttled])
+        let mut columns = vec![
+            ("ready", usage.pods),
+            ("busiest_cores", busiest),
+            ("throttled_percent", throttled),
+        ];
+        if *self.times.start() > start {
+            let earlier = Recorder {
+                times: self.times.start() - 7 * DAY..=*self.times.start(),
+                notes: &mut Vec::new(),
+                ..self
+            };
+            columns.extend(earlier.before_change(workload, &windows, &cores)?);
+        }
+        self.csv(&cores, &usage.replicas, &columns)
+    }
+
+    /// The columns for the time before a change of the CPU target, at which `self.times` ends. Each of `rows` gets
+    /// the values from the same time of day, and from the same weekday if the earlier settings lasted a week.
+    fn before_change(
+        mut self,
+        workload: &Workload,
+        windows: &[u32],
+        rows: &Series,
+    ) -> Result<Vec<Column>, String> {
+        let (start, change) = (*self.times.start(), *self.times.end());
+        let [mut settings, _, requests] = self.settings()?;
+        let target = settings.iter().find_map(|(labels, series)| {
+            let (_, &old) = series.range(..change).next_back()?;
+            let has_changed = series.get(&change)?.total_cmp(&old).is_ne();
+            (label(labels, "metric_name") == "cpu" && has_changed).then_some(old)
+        });
+        for series in settings.values_mut() {
+            series.remove(&change);
+        }
+        // With another CPU request, the earlier target meant another usage.
+        let known = settings.values().flat_map(Series::keys).min().copied();
+        let since = last_change(&settings, &requests).or(known).unwrap_or(start);
+        let Some(target) = target.filter(|_| since < change) else {
+            return Ok(Vec::new());
+        };
+        self.times = since..=change - COARSE;
+        let usage = self.finest_usage(windows)?;
+        let [busiest, _] = self.extremes(workload, windows, usage.has_readiness)?;
+        let cores = pods::total(&usage.cores, self.measured(workload, "cpu"));
+        // A weekly change that comes a few hours early must still compare the same weekdays.
+        let period = ((change - since + 6 * HOUR) / DAY).max(1) * DAY;
+        let shifted = |series: Series| {
+            let earlier = |time| series.get(&(change - period + (time - change) % period));
+            rows.keys()
+                .filter_map(|&time| Some((time, *earlier(time)?)))
+                .collect()
+        };
+        let targets = cores.keys().map(|&time| (time, target)).collect();
+        Ok(vec![
+            ("earlier_target", shifted(targets)),
+            ("earlier_cores", shifted(cores)),
+            ("earlier_replicas", shifted(usage.replicas)),
+            ("earlier_busiest_cores", shifted(busiest)),
+        ])
+    }
+
+    /// The usage at each time, from the shortest of the `windows` that has it.
+    fn finest_usage(&self, windows: &[u32]) -> Result<Usage, String> {
+        let replicas = self.series(&with_window(&self.source.replicas_query, windows[0]))?;
+        let mut usage = Usage::default();
+        for &window in windows {
+            let finer = self.usage(window, &replicas)?;
+            usage.pods.extend(finer.pods);
+            usage.has_readiness |= finer.has_readiness;
+            for (name, series) in finer.cores {
+                usage.cores.entry(name).or_default().extend(series);
+            }
+        }
+        Ok(Usage { replicas, ..usage })
     }
 
     fn note_missing(&mut self, series: &[(&str, bool)]) {
@@ -130,10 +194,12 @@ impl Recorder<'_> {
         }
     }
 
-    /// Leaves out the time that today's settings cannot explain. Returns the requests and limits of the containers.
-    fn start_at_last_change(&mut self) -> Result<Matrix, String> {
+    /// The settings of the HPA, the requests and limits of the containers, and only their CPU requests.
+    fn settings(&self) -> Result<[Matrix; 3], String> {
         let names = "kube_horizontalpodautoscaler_spec_(min_replicas|max_replicas|target_metric)";
-        let query = format!(r#"max by (__name__, metric_name) ({{__name__=~"{names}", {HPA}}})"#);
+        let query = format!(
+            r#"max by (__name__, metric_name, metric_target_type) ({{__name__=~"{names}", {HPA}}})"#
+        );
         let settings = self.matrix(&query, COARSE)?;
         let names = "kube_pod_(init_)?container_resource_(requests|limits)";
         let query = format!(
@@ -145,8 +211,13 @@ impl Recorder<'_> {
             label(it, "__name__") == "kube_pod_container_resource_requests"
                 && label(it, "resource") == "cpu"
         });
-        // A vertical autoscaler makes small changes all the time.
-        let change = pods::last_change(&settings, 0.0).max(pods::last_change(&requests, 0.1));
+        Ok([settings, resources, requests])
+    }
+
+    /// Leaves out the time that today's settings cannot explain. Returns the requests and limits of the containers.
+    fn start_at_last_change(&mut self) -> Result<Matrix, String> {
+        let [settings, resources, requests] = self.settings()?;
+        let change = last_change(&settings, &requests);
         if let Some(time) = change.and_then(|it| jiff::Timestamp::from_second(it).ok()) {
             let event = format!("its settings or CPU requests changed at {time}");
             self.times = time.as_second()..=*self.times.end();
@@ -201,6 +272,7 @@ impl Recorder<'_> {
             cores,
             pods: ready,
             has_readiness,
+            ..Usage::default()
         })
     }
 
@@ -221,26 +293,30 @@ impl Recorder<'_> {
     fn extremes(
         &self,
         workload: &Workload,
-        window: u32,
+        windows: &[u32],
         has_readiness: bool,
     ) -> Result<[Series; 2], String> {
         let level = match self.measured(workload, "cpu") {
             Some(name) => format!(r#"container="{}""#, queries::escaped(name)),
             None => LEVELS[usize::from(!workload.is_by_container)].to_owned(),
         };
-        let settled = self.settled(u64::from(window) + WARM_UP, has_readiness);
-        let [usage, throttled, periods] =
-            ["usage_seconds", "cfs_throttled_periods", "cfs_periods"].map(|it| rate(it, window));
         let highest =
             |query: String| self.series(&format!("max({query})").replace("$level", &level));
-        Ok([
-            highest(format!(
+        let [mut cores, mut percent] = [Series::new(), Series::new()];
+        // The user's own query may measure other pods.
+        for &window in windows.iter().filter(|_| self.source.cpu_query.is_none()) {
+            let settled = self.settled(u64::from(window) + WARM_UP, has_readiness);
+            let [usage, throttled, periods] =
+                ["usage_seconds", "cfs_throttled_periods", "cfs_periods"]
+                    .map(|it| rate(it, window));
+            cores.extend(highest(format!(
                 "sum by (pod) (max by (pod, container) ({usage} and {settled}))"
-            ))?,
-            highest(format!(
+            ))?);
+            percent.extend(highest(format!(
                 "100 * {throttled} / ({periods} > 0) and on (pod) ({settled})"
-            ))?,
-        ])
+            ))?);
+        }
+        Ok([cores, percent])
     }
 
     /// Sets the resources of the containers, the load that fills a pod, its memory and its start-up time.
@@ -310,7 +386,7 @@ impl Recorder<'_> {
         &mut self,
         cores: &Series,
         replicas: &Series,
-        others: [&Series; 3],
+        others: &[Column],
     ) -> Result<String, String> {
         if cores.len() < 2 {
             return Err(
@@ -330,10 +406,12 @@ impl Recorder<'_> {
         if cores.range(..first).count() > 60 {
             notes.push("The CPU usage before the first replica count was left out.".to_owned());
         }
-        let mut csv = "time,cpu_cores,replicas,ready,busiest_cores,throttled_percent\n".to_owned();
+        let names: Vec<_> = others.iter().map(|(name, _)| *name).collect();
+        let mut csv = format!("time,cpu_cores,replicas,{}\n", names.join(","));
         for (time, cores) in cores.range(first..) {
             let count = replicas.get(time).map(f64::to_string).unwrap_or_default();
-            let cells = others.map(|it| format!("{:.3}", it.get(time).unwrap_or(&0.0)));
+            let cell = |(_, series): &Column| format!("{:.3}", series.get(time).unwrap_or(&0.0));
+            let cells: Vec<_> = others.iter().map(cell).collect();
             let _ = writeln!(csv, "{time},{cores:.3},{count},{}", cells.join(","));
         }
         Ok(csv)
@@ -374,6 +452,11 @@ impl Recorder<'_> {
         }
         self.client.range(&query, &self.times, step)
     }
+}
+
+fn last_change(settings: &Matrix, requests: &Matrix) -> Option<i64> {
+    // A vertical autoscaler makes small changes all the time.
+    pods::last_change(settings, 0.0).max(pods::last_change(requests, 0.1))
 }
 
 fn rate(counter: &str, window: u32) -> String {

@@ -134,9 +134,10 @@ impl fmt::Display for Text<'_> {
         let Self(outcome, advice) = self;
         let findings = &outcome.findings;
         writeln!(f, "{}\n", findings.headline[0].replace(". ", ".\n"))?;
-        if findings.fit.as_ref().is_none_or(study::Fit::is_close) {
-            proposals(f, advice)?;
+        if findings.fit.as_ref().is_none_or(study::Fit::is_close) && !advice.is_demand_unknown {
+            figures(f, advice)?;
         }
+        diff(f, advice)?;
         if !advice.caveats.is_empty() {
             writeln!(f, "{}\n", advice.caveats.join("\n"))?;
         }
@@ -176,16 +177,25 @@ fn row(name: &str, outcome: study::Outcome, change: String) -> [String; 7] {
     ]
 }
 
-/// One table of today and the proposals, and the diff of the first.
-fn proposals(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
+/// One table of today and the proposals.
+fn figures(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
     let mut table = table(&format!("in {:.0} h", advice.tested_on.hours));
     table.0.push(row("today", advice.today, String::new()));
-    table.0.extend(
-        advice
-            .proposals()
-            .map(|(kind, it)| row(kind, it.tested, it.summary.clone())),
-    );
-    writeln!(f, "{table}\n{} (--overload-budget)\n", advice.method())?;
+    for (kind, proposal) in advice.proposals() {
+        let mut cells = row(kind, proposal.tested, proposal.summary.clone());
+        if proposal.is_untested {
+            cells[3..5].fill("untested".to_owned());
+        }
+        table.0.push(cells);
+    }
+    if advice.cheapest.proposal.is_none() && !advice.is_kept {
+        return writeln!(f, "{table}");
+    }
+    writeln!(f, "{table}\n{} (--overload-budget)\n", advice.method())
+}
+
+/// The changes of the first proposal.
+fn diff(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
     let Some((_, first)) = advice.proposals().next() else {
         return Ok(());
     };

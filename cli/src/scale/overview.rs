@@ -49,7 +49,10 @@ impl Judged {
     /// A measure for one day, today and after the first proposal. `None` if the replay cannot be trusted.
     fn daily(&self, measure: fn(Outcome) -> f64) -> Option<[f64; 2]> {
         let fit = self.findings.as_ref()?.fit.as_ref();
-        let advice = self.advice().filter(|_| fit.is_none_or(Fit::is_close))?;
+        let is_close = fit.is_none_or(Fit::is_close);
+        let advice = self
+            .advice()
+            .filter(|it| is_close && !it.is_demand_unknown)?;
         let after = advice
             .proposals()
             .next()
@@ -69,6 +72,13 @@ impl Judged {
     fn saving(&self) -> Option<f64> {
         let [today, after] = self.daily(|it| it.billed_node_hours)?;
         self.advice()?.reason.is_none().then_some(today - after)
+    }
+
+    /// The headline, if it takes back the last change.
+    fn undoing(&self) -> Option<&String> {
+        self.advice()
+            .filter(|it| it.is_demand_unknown && it.reason.is_none())?;
+        self.findings.as_ref()?.headline.first()
     }
 
     /// The row ends with the remarks that are not `shared` by all autoscalers.
@@ -91,7 +101,7 @@ impl Judged {
         }
         let reason = advice.reason.as_deref().unwrap_or_default();
         *change = match advice.proposals().next() {
-            Some((_, it)) if it.is_untested => format!("{}, untested", it.summary),
+            Some((_, it)) if advice.is_demand_unknown => format!("undo: {}", it.summary),
             Some((_, it)) => it.summary.clone(),
             None if advice.is_kept => format!("keep: {reason}"),
             None => format!("no advice: {reason}"),
@@ -104,7 +114,10 @@ impl Judged {
             *overload = format!("{before:.1}");
             if let Some(hours) = self.saving() {
                 *saving = share(hours, today);
-                *overload = format!("{before:.1} → {after:.1}");
+                *overload = match advice.cheapest.proposal {
+                    Some(_) => format!("{before:.1} → untested"),
+                    None => format!("{before:.1} → {after:.1}"),
+                };
             }
         }
         let own = self.remarks().into_iter().filter(|it| !shared.contains(it));
@@ -192,11 +205,12 @@ pub(super) struct Overview<'a> {
 }
 
 impl<'a> Overview<'a> {
-    /// Sorts the autoscalers by their saving. Those without a proposal come last.
+    /// Sorts the autoscalers by their saving. Harmful changes come first, and those without a proposal come last.
     pub(super) fn new(mut autoscalers: Vec<Judged>, saved_in: Option<&'a Path>) -> Self {
         let saving = |it: &Judged| it.saving().unwrap_or(f64::NEG_INFINITY);
         autoscalers.sort_by_key(|it| (it.error.is_some(), it.name.clone()));
         autoscalers.sort_by(|one, other| saving(other).total_cmp(&saving(one)));
+        autoscalers.sort_by_key(|it| it.undoing().is_none());
         let mut total = Total::default();
         for [today, after] in autoscalers
             .iter()
@@ -244,7 +258,8 @@ impl fmt::Display for Overview<'_> {
         let total = ["total", &cost, &saving, "-", "-", "-", "-", ""];
         table.0.push(total.map(str::to_owned));
         writeln!(f, "{table}")?;
-        let mut lines: Vec<_> = shared.into_iter().map(|it| it.line).collect();
+        let mut lines: Vec<_> = judged().filter_map(Judged::undoing).cloned().collect();
+        lines.extend(shared.into_iter().map(|it| it.line));
         lines.extend(judged().flat_map(Judged::caveats));
         for (index, line) in lines.iter().enumerate() {
             if !lines[..index].contains(line) {
@@ -253,7 +268,8 @@ impl fmt::Display for Overview<'_> {
         }
         writeln!(
             f,
-            "By default, overload is the busiest pod above 80% of its request or of a container's limit. (--slo)"
+            "`saving` is that of this change. `possible` is that of all further steps too, if the pods keep up.\n\
+             By default, overload is the busiest pod above 80% of its request or of a container's limit. (--slo)"
         )?;
         writeln!(f, "{} (--overload-budget)", advice.method())?;
         match self.saved_in {

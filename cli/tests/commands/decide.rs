@@ -233,7 +233,7 @@ fn nomad_pauses_after_a_way_up_as_long_as_after_any_other() {
         "nomad.json",
         "{\"strategy\": {\"kind\": \"nomad\", \"cooldown_micros\": 60000000}}",
     );
-    let executed = "{\"executed\": {\"from\": 3, \"to\": 4, \"at_micros\": 100000000}}\n";
+    let executed = "{\"executed\": {\"from\": 3, \"to\": 4}}\n";
     let input = [
         &four(100, 910, "]"),
         executed,

@@ -29,8 +29,7 @@ fn the_recorded_decisions_are_those_of_this_program() {
 #[test]
 fn the_recorded_figures_are_those_of_this_program() {
     let figures: Value = serde_json::from_str(&recorded("flash_day.json")).unwrap();
-    // The package uses the library's default timing.
-    let printed = json(&["scale", FLASH_DAY, "--timing", "prompt", "--json"]);
+    let printed = json(&["scale", FLASH_DAY, "--json"]);
     for field in ["trace", "oracle", "policies"] {
         assert_eq!(printed[field], figures[field]);
     }

@@ -23,6 +23,7 @@ fn workload(name: &str, kind: &'static str, cores: f64, target: u32) -> Workload
         target,
         is_meshed: false,
         hot: 1.0,
+        earlier_target: None,
         throttled: None,
         has_replicas: true,
     }
@@ -143,18 +144,21 @@ fn throttling_and_pods_are_recorded_without_kube_state_metrics() {
 }
 
 #[test]
-fn the_command_for_details_repeats_the_options_that_matter() {
+fn a_harmful_step_is_taken_back_also_by_the_command_for_details() {
     if Command::new("promtool").arg("--version").output().is_err() {
         return quorate_testing::skip("it needs Prometheus; run `cargo xtask test native`");
     }
-    let workloads = [workload("web", "Deployment", 2.0, 40)];
+    let mut workloads = [workload("web", "Deployment", 2.0, 40)];
+    workloads[0].earlier_target = Some(35);
     let server =
-        Prometheus::start(Path::new(&folder("prometheus-details")), &workloads, 1, END).unwrap();
+        Prometheus::start(Path::new(&folder("prometheus-details")), &workloads, 2, END).unwrap();
     let saved = folder("details");
-    let options = "--start-up 45s --days 1 --slo=70 --header X-Token:s3cret --metric other=rps --min-nodes 4 --save";
+    let options = "--start-up 45s --days 2 --slo=70 --header X-Token:s3cret --metric other=rps --min-nodes 4 --save";
     let options: Vec<_> = options.split(' ').chain([&*saved]).collect();
     let ran = advise(&server.url, &workloads, &options);
-    assert!(ran.stdout.contains("\ntotal "), "{ran:?}");
+    for text in ["\ntotal ", "undo: CPU target 40% → 35%", "fall in traffic"] {
+        assert!(ran.stdout.contains(text), "{ran:?}");
+    }
     let (_, command) = ran.stdout.trim_end().split_once("run: quorate ").unwrap();
     assert!(
         command.ends_with(" --start-up 45s --slo 70 --min-nodes 4"),
@@ -163,14 +167,14 @@ fn the_command_for_details_repeats_the_options_that_matter() {
     assert!(!command.contains("s3cret"), "{command}");
 
     let [csv, yaml, patched] =
-        ["csv", "yaml", "cheapest.yaml"].map(|end| format!("{saved}/shop_web.{end}"));
+        ["csv", "yaml", "trade-off.yaml"].map(|end| format!("{saved}/shop_web.{end}"));
     let repeated = command[command.find("--start-up").unwrap()..].split(' ');
     let words: Vec<_> = ["advise", &csv, "--policy", &yaml, "--json"]
         .into_iter()
         .chain(repeated)
         .collect();
     assert_eq!(
-        json(&words)["advice"]["cheapest"]["proposal"]["policy"],
+        json(&words)["advice"]["trade_off"]["proposal"]["policy"],
         json(&["import", &patched])
     );
 }
@@ -212,7 +216,7 @@ fn https_needs_a_trusted_certificate_and_never_shows_the_password() {
     // `me:s3cret` and `me:wrong`, in Base64.
     let [right, wrong] = ["bWU6czNjcmV0", "bWU6d3Jvbmc="];
     for (trusted, credentials, code, message) in [
-        ("ca.pem", right, 0, "CPU target 40% →"),
+        ("ca.pem", right, 0, "0.0 → untested"),
         ("ca.pem", wrong, 2, "401 Unauthorized"),
         ("cert.pem", right, 2, "trusted authority; set SSL_CERT_FILE"),
         ("missing.pem", right, 2, "missing.pem"),

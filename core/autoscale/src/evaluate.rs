@@ -58,6 +58,7 @@ fn propose<T>(
     now: Micros,
     guard: impl FnOnce(&mut State, &GuardInput<'_>, Size, StrategyRecord) -> T,
 ) -> T {
+    state.correct_early_change(policy, now);
     let corrected;
     let observation = if observation.is_ahead_of(now)
         && policy.rules().keep(Rule::ReadingsFromTheFutureAreStale)

@@ -49,7 +49,16 @@ impl State {
 
     /// Records that the fleet was resized, whether or not `policy` asked for it. This starts
     /// cooldowns, charges budgets and makes `change.to` the requested size.
-    pub fn executed(&mut self, policy: &Policy, change: Executed) {
+    ///
+    /// A time below a hundredth of the last evaluation's has the wrong unit, such as milliseconds. The change then
+    /// counts from that evaluation.
+    pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
+        // Taken literally, such a change would be so old that its cooldown and its charge had already expired.
+        if let Some(last) = self.last_evaluation
+            && change.at.0 < last.0 / 100
+        {
+            change.at = last;
+        }
         self.last_action = Some(change);
         self.ordered = Some(Ordered::exactly(change.to));
         policy.strategy.executed(&mut self.strategy, change);
@@ -73,6 +82,24 @@ impl State {
             .last_action
             .is_some_and(|change| change.from == 0 && self.last_evaluation <= Some(change.at));
         !is_waking && self.ordered.is_some_and(|ordered| ordered.expects_nodes())
+    }
+
+    /// Converts the time of a change from before the first evaluation, if it is Unix time in milliseconds or seconds.
+    ///
+    /// It cannot count from `now`: a program that reports its last change at every start would never scale again.
+    #[inline]
+    pub(super) fn correct_early_change(&mut self, policy: &Policy, now: Micros) {
+        const YEAR: u64 = 365 * 86_400 * 1_000_000;
+        if self.last_evaluation.is_none()
+            && let Some(change) = self.last_action
+            && now.since(change.at).0 > 30 * YEAR
+            && let Some(at) = [1_000, 1_000_000]
+                .into_iter()
+                .map(|factor| Micros(change.at.0.saturating_mul(factor)))
+                .find(|at| at.0.abs_diff(now.0) < YEAR)
+        {
+            self.executed(policy, Executed { at, ..change });
+        }
     }
 
     /// An order was taken back: the size is what is seen next.

@@ -43,7 +43,7 @@ export interface Offer {
   text: string;
   proposal: {
     summary: string;
-    /** Whether this is a small step to a usage that no pod in the recording has sustained. */
+    /** Whether the replay cannot vouch for the overload. This is true of every proposal in `cheapest`. */
     is_untested?: boolean;
     changes: { setting: string; from: string; to: string }[];
     tested: Outcome;
@@ -74,16 +74,19 @@ export interface Findings {
     cheapest: Offer;
     safest: Offer;
     trade_off: Offer | null;
-    /** The overload that `cheapest` may add on the recording, and the most to expect on later load. */
+    /** The overload that `cheapest` may add on the recording. */
     budget_min_per_day: number;
+    /** The added overload above which later advice takes a step back. It is no promise. */
     expected_min_per_day: number;
     /** The reason why there is no proposal. */
     reason: string | null;
     /** Whether the advice is to keep today's settings. */
     is_kept: boolean;
+    /** Whether the pods may be saturated. Every replayed figure would then understate the demand. */
+    is_demand_unknown?: boolean;
     /** The busiest pod's usual usage as a multiple of the mean, if the recording has `busiest_cores`. */
     busiest_ratio?: number | null;
-    /** A larger saving that the recording does not support. It has no diff. */
+    /** A larger saving that needs further steps. It has no diff. */
     possibility?: {
       summary: string;
       changes: { setting: string; from: string; to: string }[];

@@ -114,8 +114,8 @@ export interface Fleet {
   /** From 1 to 100 nodes by default. */
   bounds?: { min_nodes?: number; max_nodes?: number };
   /**
-   * Whether a decision takes effect at the start of the row that it observed (`prompt`, the default) or at its end.
-   * With `exact`, a node also serves as soon as it is ready, instead of from the next row.
+   * Whether a decision takes effect at the start of the row that it observed (`prompt`) or at its end.
+   * With `exact`, the default, a node also serves as soon as it is ready, instead of from the next row.
    */
   timing?: "prompt" | "strict" | "exact";
   /** Two opposite changes within this time count as a flip. 15 minutes by default. */

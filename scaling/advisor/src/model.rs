@@ -33,12 +33,12 @@ pub struct Model {
 pub enum Timing {
     /// The decision takes effect at the start of the observed tick, so a node is ready `start_up` after that. A scaler
     /// thus acts on load that has not happened yet, which understates overload unless ticks are short.
-    #[default]
     Prompt,
     /// The decision takes effect at the end of the observed tick.
     Strict,
     /// The decision takes effect at the end of the observed tick, and a node serves from the moment at which it is
     /// ready. With the other timings, it waits for the next tick.
+    #[default]
     Exact,
 }
 

@@ -96,7 +96,7 @@ impl Workload {
                 memory_request: request("memory"),
                 ..Container::of(spec)
             },
-            full_at: number(FULL_AT),
+            full_at: annotation(FULL_AT).and_then(|it| it.trim_end_matches('m').parse().ok()),
             start_up_seconds: number(START_UP),
             memory: number(MEMORY[0]).zip(number(MEMORY[1])).map(Into::into),
             is_by_container: annotation(BY_CONTAINER) == Some("true"),

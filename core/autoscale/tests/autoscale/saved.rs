@@ -221,3 +221,22 @@ fn a_memory_with_strange_numbers_is_answered() {
         }
     }
 }
+
+#[test]
+fn a_change_in_the_wrong_unit_still_starts_the_cooldown() {
+    let policy = Policy::default();
+    let start = Micros::from_secs(1_740_960_000);
+    let later = start + Micros::from_secs(15);
+    for has_decided in [true, false] {
+        for divisor in [1, 1_000, 1_000_000] {
+            let (mut day, mut state) = (fleets::Day::new(11), State::new());
+            if has_decided {
+                decide(&policy, &mut state, &day.observe(4, start), start);
+            }
+            let at = Micros(start.0 / divisor);
+            state.executed(&policy, Executed { from: 4, to: 6, at });
+            decide(&policy, &mut state, &day.observe(6, later), later);
+            assert_eq!(state.last_action().unwrap().at, start, "{divisor}");
+        }
+    }
+}

@@ -37,7 +37,7 @@ test("what is unclear or missing is an error that names it", async () => {
   assert.throws(() => advise(recording("cpu_cores"), "kind: Pod"), { code: "bad-manifest" });
 });
 
-test("the overload budget is an option, and a step beyond the evidence is small and says so", async () => {
+test("the overload budget is an option, and a saving is a small step and says so", async () => {
   await init();
   const options = { cpu_request: "200m", overload_budget_micros: 120e6 };
   const { headline, advice } = advise(recording("cpu_cores"), MANIFEST, options);

@@ -174,7 +174,7 @@ test("a refused call changes nothing", () => {
     [() => autoscaler.decide({ nodes, ordered: -1 }), /^seen\.ordered: /],
     [() => autoscaler.decide({ nodes }, -1), /^now must be/],
     [() => autoscaler.decide({ nodes }, 1.5), /^now must be/],
-    [() => autoscaler.executed({ from: 1, to: 2 }), /^change\.at_micros must be/],
+    [() => autoscaler.executed({ from: 1, to: 2, at_micros: "now" }), /^change\.at_micros must be/],
     [() => autoscaler.executed({ from: 1, to: 2 ** 33, at_micros: 1 }), /^change\.to must be at most/],
     [
       () => autoscaler.executed({ from: 1, to: 2, at: 1 }),
@@ -191,4 +191,15 @@ test("a refused call changes nothing", () => {
   assert.equal(autoscaler.save(), saved);
   autoscaler.free();
   assert.equal(refusal(() => autoscaler.save()).code, "freed");
+});
+
+test("a change without a time, or with one in milliseconds, starts the cooldown", () => {
+  const millis = 1_740_960_000_000;
+  for (const time of [{}, { at_micros: millis }]) {
+    const autoscaler = new Autoscaler("threshold");
+    const target = (count, seconds) =>
+      autoscaler.decide({ nodes: [{ count, cpu: 950 }] }, millis * 1000 + seconds * 1e6).target;
+    autoscaler.executed({ from: 4, to: target(4, 0), ...time });
+    assert.deepEqual([target(6, 59), target(6, 60)], [6, 9]);
+  }
 });

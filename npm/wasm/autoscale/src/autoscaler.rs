@@ -72,9 +72,12 @@ impl Autoscaler {
     }
 
     /// Records that the fleet was resized, whether by your program or by something else.
+    ///
+    /// `at_micros` defaults to the time of the last decision, or to the system clock before the first.
     pub fn executed(
         &mut self,
-        #[wasm_bindgen(unchecked_param_type = "Executed")] change: &JsValue,
+        #[wasm_bindgen(unchecked_param_type = "Executed | Omit<Executed, 'at_micros'>")]
+        change: &JsValue,
     ) -> Result<(), QuorateError> {
         let fields = Fields::of(change, "change", &["from", "to", "at_micros"])?;
         let nodes = |name: &str| {
@@ -85,13 +88,16 @@ impl Autoscaler {
                 QuorateError::bad_argument(format!("{path} must be at most {most}, not {nodes}"))
             })
         };
+        let time = fields.get("at_micros")?;
+        let at = match self.saved.memory.last_evaluation() {
+            _ if !time.is_undefined() => Micros(argument::whole(&time, "change.at_micros")?),
+            Some(last) => last,
+            None => moment(&time, Micros::ZERO)?,
+        };
         let change = Executed {
             from: nodes("from")?,
             to: nodes("to")?,
-            at: Micros(argument::whole(
-                &fields.get("at_micros")?,
-                "change.at_micros",
-            )?),
+            at,
         };
         self.saved.memory.executed(&self.policy, change);
         Ok(())

@@ -50,7 +50,7 @@ fn advice(advice: &Advice, out: &mut Markup) {
         Escaped(&advice.policy),
         Escaped(method.trim_start())
     ));
-    offer("Cheapest within the overload budget", &advice.cheapest, out);
+    offer("Cheaper by one untested step", &advice.cheapest, out);
     offer("Safest with no more cost", &advice.safest, out);
     if let Some(trade_off) = &advice.trade_off {
         offer("Much safer, at a price", trade_off, out);

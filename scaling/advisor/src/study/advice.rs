@@ -7,7 +7,6 @@ use super::dials::Dials;
 use super::player::{Bill, Player};
 use super::scope::Scope;
 use super::selection::{Candidate, MIN_SAVING_PERCENT, Selection};
-use super::verdict::minutes;
 use super::{
     Advice, Findings, Offer, Period, Point, Proposal, Study, Subject, WarningKind, headline,
 };
@@ -54,14 +53,15 @@ impl<'a> Advising<'a> {
     pub(super) fn report(&self, player: &Player<'_>, findings: &mut Findings) {
         let subject = self.scope.subject;
         let mut advice = self.without_proposals(player);
-        let answer = match &self.selection {
-            Ok(selection) => {
+        let answer = match (self.take_back(player, &mut advice), &self.selection) {
+            (Some(headline), _) => Ok(headline),
+            (None, Ok(selection)) => {
                 let answer = self.propose(player, selection, &mut advice);
                 let warnings = self.warnings(player, &selection.dials, &advice);
                 findings.warnings.extend(warnings);
                 answer.ok_or_else(|| self.explain(player, selection, &mut advice))
             }
-            Err(reason) => {
+            (None, Err(reason)) => {
                 advice.cheapest = refusal(format!("There is no advice, because {reason}."));
                 advice.safest = advice.cheapest.clone();
                 Err(reason.clone())
@@ -75,12 +75,12 @@ impl<'a> Advising<'a> {
             Err(reason) => format!("No advice for {}: {reason}.", subject.title()),
         });
         advice.reason = answer.err();
-        for caveat in self.caveats(&advice) {
+        for caveat in self.caveats(player, &advice) {
             advice.caveats.push(caveat.text.clone());
             findings.warnings.push(caveat);
         }
         // Someone who has to record again after a mismatch needs to know this too.
-        if (MIN_DURATION..FOUR_DAYS).contains(&player.duration()) {
+        if (MIN_DURATION..FOUR_DAYS).contains(&player.duration()) && !self.scope.study.is_invented {
             let text =
                 "The recording has less than four days of load. Record two weeks if you can.";
             findings
@@ -112,10 +112,10 @@ impl<'a> Advising<'a> {
             ),
             trade_off: None,
             budget_min_per_day: budget,
-            // Later load has bursts that the recording lacks. This bound is empirical: `bench/advice` checks it.
-            expected_min_per_day: 2.0 * (budget + 1.5),
+            expected_min_per_day: self.tolerated().0 as f64 / 6e7,
             reason: None,
             is_kept: false,
+            is_demand_unknown: false,
             busiest_ratio: self
                 .scope
                 .study
@@ -125,6 +125,49 @@ impl<'a> Advising<'a> {
             possibility: None,
             caveats: Vec::new(),
         }
+    }
+
+    /// The overload that a step may add to a later day, whose bursts the recording lacks. `bench/advice` checks it.
+    fn tolerated(&self) -> Micros {
+        let budget = self.scope.study.overload_budget;
+        budget + budget + Micros::from_secs(180)
+    }
+
+    /// Proposes the earlier CPU target if the fleet has done worse since it was raised, and returns the headline.
+    ///
+    /// This needs no close replay, because saturated pods can be the reason for a mismatch.
+    fn take_back(&self, player: &Player<'_>, advice: &mut Advice) -> Option<String> {
+        let Scope { study, subject, .. } = self.scope;
+        let dials = Dials::of(subject);
+        let (index, earlier) = self.scope.earlier_target(&dials)?;
+        let mut values = dials.values();
+        if earlier >= values[index] || check_manifest(subject).is_err() {
+            return None;
+        }
+        values[index] = earlier;
+        let target = self.scope.cpu_target(&subject.policy)? / 100;
+        let tolerated = self.tolerated().as_secs() / 60;
+        let history = &study.evidence.history;
+        let harm = history.harm(target, study.levels.overload.into(), tolerated)?;
+        let instruction = headline::instruction(subject.title(), &dials, &values);
+        let edited = dials.apply(&values)?;
+        let bill = player.play(&subject.name, &edited.policy);
+        let mut offer = self.offer(
+            &dials,
+            &Candidate {
+                values,
+                edited,
+                bill,
+            },
+            false,
+        );
+        offer.text = format!("Since the target was raised, {harm}.");
+        let headline = format!("{instruction} {}", offer.text);
+        advice.cheapest = refusal("Undo the last change first.".to_owned());
+        advice.safest = advice.cheapest.clone();
+        advice.trade_off = Some(offer);
+        advice.is_demand_unknown = true;
+        Some(headline)
     }
 
     /// Adds the proposals to `advice`, and returns the headline for the first.
@@ -139,11 +182,12 @@ impl<'a> Advising<'a> {
         let instruction =
             |it: &Candidate| headline::instruction(self.scope.subject.title(), dials, &it.values);
         let relief = |it: &Candidate| {
-            format!(
-                "{} {}",
-                instruction(it),
-                headline::relief(it.bill.outcome(), today)
-            )
+            let gain = headline::relief(it.bill.outcome(), today);
+            let mut text = format!("{} {gain}", instruction(it));
+            if self.scope.study.levels.is_cut_off {
+                text += " Its pods seem saturated, so the real cost can be far higher.";
+            }
+            text
         };
         let may_spend = self.scope.holds_cost().is_none();
         if let Some(candidate) = selection.higher_maximum(player) {
@@ -152,7 +196,7 @@ impl<'a> Advising<'a> {
                 "The maximum is too low for the replayed peak. Settle that first.".to_owned(),
             );
             advice.safest = advice.cheapest.clone();
-            advice.trade_off = may_spend.then(|| self.offer(dials, &candidate));
+            advice.trade_off = may_spend.then(|| self.offer(dials, &candidate, false));
             return may_spend.then(|| relief(&candidate));
         }
         let mut first = None;
@@ -165,15 +209,15 @@ impl<'a> Advising<'a> {
             .filter(is_larger)
             .map(|it| Point::new(dials, &it.values, it.bill));
         if let Some(candidate) = cheapest {
-            advice.cheapest = self.offer(dials, candidate);
-            let saving = headline::saving(candidate, advice);
+            advice.cheapest = self.offer(dials, candidate, true);
+            let saving = headline::saving(candidate.bill.outcome(), today);
             first = Some(format!("{} {saving}", instruction(candidate)));
         }
         if let Some(candidate) = selection.safest(0) {
-            advice.safest = self.offer(dials, candidate);
+            advice.safest = self.offer(dials, candidate, false);
             first.get_or_insert(relief(candidate));
         } else if may_spend && let Some(candidate) = selection.safest(selection.max_price()) {
-            advice.trade_off = Some(self.offer(dials, candidate));
+            advice.trade_off = Some(self.offer(dials, candidate, false));
             first.get_or_insert(relief(candidate));
         }
         first
@@ -192,6 +236,8 @@ impl<'a> Advising<'a> {
             format!(
                 "memory decides its size, and causes {percent}% of its cost; check the memory request and target"
             )
+        } else if !self.scope.is_safe(policy) && self.scope.study.levels.is_cut_off {
+            "its CPU target is too close to the usage at which its pods seem saturated. Lower the target".to_owned()
         } else if !self.scope.is_safe(policy) {
             "its CPU target is too close to its CPU limit. Lower the target, or raise the limit"
                 .to_owned()
@@ -205,10 +251,21 @@ impl<'a> Advising<'a> {
                 advice.today.under_provisioned_min * 24.0 / advice.tested_on.hours,
                 selection.max_price()
             )
+        } else if let Some(size) = self.scope.stuck_at() {
+            advice.is_demand_unknown = true;
+            format!(
+                "it has not scaled up from {size} replicas. Either its load is steady, or its pods are saturated; \
+                 if latency is high, lower the target"
+            )
         } else if advice.possibility.is_some() {
             advice.is_kept = true;
-            "a saving needs more usage than its pods have sustained, so test them under load first"
-                .to_owned()
+            let reason = if self.scope.rejected_target(&selection.dials).is_some() {
+                advice.possibility = None;
+                "its last change lowered the CPU target"
+            } else {
+                "a saving needs a large step, or more CPU than a pod may be able to use"
+            };
+            format!("{reason}, so test its pods under load first")
         } else {
             advice.is_kept = true;
             let bounds = if self.scope.is_within_bounds(policy) {
@@ -216,24 +273,28 @@ impl<'a> Advising<'a> {
             } else {
                 " and the given bounds"
             };
-            format!("no safe change saves {MIN_SAVING_PERCENT}% within the overload budget{bounds}")
+            format!("no change saves {MIN_SAVING_PERCENT}% within the overload budget{bounds}")
         }
     }
 
-    fn offer(&self, dials: &Dials, candidate: &Candidate) -> Offer {
+    fn offer(&self, dials: &Dials, candidate: &Candidate, is_untested: bool) -> Offer {
         let Candidate {
             values,
             edited,
             bill,
-            is_untested,
         } = candidate;
         let manifest = self.scope.subject.manifest.as_ref();
         let files = manifest.zip(edited.manifest.as_ref());
+        let gain = if is_untested {
+            headline::saving
+        } else {
+            headline::relief
+        };
         Offer {
-            text: format!("On the recording: {}.", comparison(*bill, self.today)),
+            text: gain(bill.outcome(), self.today.outcome()),
             proposal: Some(Proposal {
                 summary: headline::summary(dials, values),
-                is_untested: *is_untested,
+                is_untested,
                 changes: dials.changes(values),
                 tested: bill.outcome(),
                 whole: bill.outcome(),
@@ -247,11 +308,14 @@ impl<'a> Advising<'a> {
 
 /// Fails with the reason why the autoscaler or its recording allows no advice.
 fn check(scope: Scope<'_>, player: &Player<'_>) -> Result<(), String> {
-    if let Some(manifest) = &scope.subject.manifest
-        && let Some(reason) =
-            quorate_manifests::obstacle(&manifest.text, manifest.autoscaler.as_deref())
-    {
-        return Err(reason);
+    check_manifest(scope.subject)?;
+    // Ignoring a history would turn the advice to undo a step into another step.
+    let history = &scope.study.evidence.history;
+    let has_target = scope.earlier_target(&Dials::of(scope.subject)).is_some();
+    if history.target.is_some() && (history.before.is_empty() || !has_target) {
+        let reason = "its last change cannot be judged. That needs its manifest and CPU request, values in \
+            `earlier_cores`, and `earlier_target` in the manifest's unit";
+        return Err(reason.to_owned());
     }
     let rows = player.recording.trace().rows().len();
     match &scope.study.findings.fit {
@@ -270,15 +334,11 @@ fn check(scope: Scope<'_>, player: &Player<'_>) -> Result<(), String> {
     }
 }
 
-fn comparison(new: Bill, today: Bill) -> String {
-    let [new, today] = [new, today].map(Bill::outcome);
-    format!(
-        "{:.1} replica-hours and {} of overload, against {:.1} and {} today",
-        new.billed_node_hours,
-        minutes(new.under_provisioned_min),
-        today.billed_node_hours,
-        minutes(today.under_provisioned_min)
-    )
+fn check_manifest(subject: &Subject) -> Result<(), String> {
+    let manifest = subject.manifest.as_ref();
+    manifest
+        .and_then(|it| quorate_manifests::obstacle(&it.text, it.autoscaler.as_deref()))
+        .map_or(Ok(()), Err)
 }
 
 const fn refusal(text: String) -> Offer {

@@ -1,6 +1,10 @@
 //! The warnings on advice, and the assumptions that stand beside its diff.
 
+use quorate_autoscale::Policy;
+use quorate_base::Micros;
+
 use super::advice::Advising;
+use super::cpu::scale_up_percent;
 use super::dials::Dials;
 use super::metrics::MEMORY;
 use super::player::Player;
@@ -10,17 +14,20 @@ use super::verdict::percent_less;
 use super::{Advice, Warning, WarningKind};
 use crate::Source;
 use crate::feed::Formula;
+use crate::number::Span;
 
-const UNTESTED: &str = "No pod has used as much CPU as an untested step needs. Undo the step if latency rises, or \
-    else run this again in a week.";
+/// Overloaded rows that are less than this apart belong to one episode.
+const PAUSE: Micros = Micros::from_secs(3_600);
+
+const TRAFFIC: &str = "A fall in traffic looks the same as saturated pods, and a rise in traffic can also add \
+    overload. Compare latency and the request rate before and after the change.";
 const EVEN: &str =
     "The recording has no data on single pods, so this assumes that they share the load evenly.";
 const UNEVEN: &str =
     "The load is uneven. More replicas help only if they take load from the busiest pod.";
 const UNCHECKED: &str = "The replay is unchecked, and is assumed to match your service. To check it, give your \
     autoscaler's manifest and a column `replicas`.";
-const THROTTLED: &str =
-    "Pods were throttled, so there is no untested step. Check their CPU limits.";
+const THROTTLED: &str = "Pods were throttled, so no saving is proposed. Check their CPU limits.";
 
 impl Advising<'_> {
     pub(super) fn warning(&self, kind: WarningKind, text: &str) -> Warning {
@@ -32,12 +39,28 @@ impl Advising<'_> {
     }
 
     /// What a reader must know before applying a proposal.
-    pub(super) fn caveats(&self, advice: &Advice) -> Vec<Warning> {
+    pub(super) fn caveats(&self, player: &Player<'_>, advice: &Advice) -> Vec<Warning> {
         let (study, subject) = (self.scope.study, self.scope.subject);
         let mut caveats = Vec::new();
         let mut warn = |kind, text: &str| caveats.push(self.warning(kind, text));
-        if advice.proposals().any(|(_, it)| it.is_untested) {
-            warn(WarningKind::Untested, UNTESTED);
+        if let Some(step) = &advice.cheapest.proposal {
+            warn(WarningKind::Untested, &self.risk(&step.policy));
+        }
+        let is_taken_back = advice.is_demand_unknown && advice.trade_off.is_some();
+        if is_taken_back {
+            warn(WarningKind::HarmfulChange, TRAFFIC);
+        } else if advice.trade_off.is_some() && !study.levels.is_cut_off {
+            if let Some(text) = self.episodes(player) {
+                warn(WarningKind::PossibleIncident, &text);
+            }
+            if subject.pod.is_unlimited && subject.pod.cpu_limit_milli.is_none() {
+                let text = format!(
+                    "The pods of {} have no CPU limit, so their overload may only mean that the CPU request is too \
+                     small. If latency is fine, raise the request instead.",
+                    subject.title()
+                );
+                warn(WarningKind::SmallRequest, &text);
+            }
         }
         if let Some(it) = &advice.possibility {
             let saving = percent_less(it.outcome.billed_node_hours, advice.today.billed_node_hours);
@@ -47,10 +70,11 @@ impl Advising<'_> {
             );
             warn(WarningKind::Possibility, &text);
         }
-        if study.levels.is_cut_off {
+        if study.levels.is_cut_off && !is_taken_back {
             let text = format!(
                 "The usage of {} stops at {}% of the CPU request, so its pods seem to be saturated there. Keep the \
-                 CPU target at {}% or less. The demand above that level is unknown, so the cost can rise further. \
+                 CPU target at {}% or less, and give that usage as the CPU limit in later \
+                 runs, which will not show it. \
                  If it is only the load that is capped, give the real CPU limit.",
                 subject.title(),
                 study.levels.ceiling / 10,
@@ -81,6 +105,47 @@ impl Advising<'_> {
             warn(WarningKind::CopiedAutoscaler, &text);
         }
         caveats
+    }
+
+    /// What can go wrong after a step to `policy`.
+    fn risk(&self, policy: &Policy) -> String {
+        let title = self.scope.subject.title();
+        let has_tolerance = matches!(policy.strategy().kind(), "hpa" | "keda");
+        let Some(target) = self.scope.cpu_target(policy).filter(|_| has_tolerance) else {
+            return format!(
+                "If the replicas of {title} are saturated before they exceed its target, it may never scale up again."
+            );
+        };
+        let needed = scale_up_percent(target, policy);
+        let shown = match self.scope.study.evidence.sustained / 10 {
+            0 => "does not show whether they can".to_owned(),
+            seen if seen < needed => format!("has not shown that usage, only {seen}%"),
+            seen => format!("has shown {seen}%, but that can include background work"),
+        };
+        format!(
+            "If the pods of {title} cannot reach {needed}% of their CPU request, it will never scale up on CPU \
+             again. The recording {shown}."
+        )
+    }
+
+    /// When the recorded overload happened, so that the reader can recognize an incident.
+    fn episodes(&self, player: &Player<'_>) -> Option<String> {
+        let trace = player.recording.trace();
+        let rows = self.scope.study.evidence.rows_above(player.levels.overload);
+        let times: Vec<_> = rows.map(|row| trace.rows()[row].offset).collect();
+        let episodes = || times.chunk_by(|one, next| next.since(*one) <= PAUSE);
+        let worst = episodes().max_by_key(|it| it.len())?;
+        let how_often = match episodes().count() {
+            1 => "once,".to_owned(),
+            count => format!("{count} times, at worst"),
+        };
+        Some(format!(
+            "The pods of {} were overloaded {how_often} for {} from {}. If that was an incident, use a recording \
+             without it.",
+            self.scope.subject.title(),
+            Span(Micros(trace.step().0 * worst.len() as u64)),
+            trace.date_time(worst[0])
+        ))
     }
 
     pub(super) fn warnings(

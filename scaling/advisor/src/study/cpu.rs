@@ -22,7 +22,6 @@ pub(super) struct Levels {
     pub(super) follows_target: bool,
     /// Whether the recording shows a lower ceiling than the manifest.
     pub(super) is_cut_off: bool,
-    sustained: u32,
 }
 
 impl Levels {
@@ -78,37 +77,20 @@ impl Levels {
             ceiling,
             overload: overload.min(evidence.throttled_at.map_or(ceiling, level)),
             is_cut_off: seen.is_some(),
-            sustained: level(evidence.sustained),
             follows_target: limit.is_none() && (bursting.is_some() || overload > 1_000) && is_guess,
         })
     }
 
-    /// The usage that a replica can count on, its full capacity, and what one has sustained. Without a limit, the
-    /// first two are the same.
-    pub(super) fn capacities(self) -> [u32; 3] {
+    /// The usage that a replica can count on, and its full capacity. Without a limit, they are the same.
+    pub(super) fn capacities(self) -> [u32; 2] {
         let reserved = self.overload.max(1_000).min(self.ceiling);
         let limit = (self.ceiling != MAX_UTILIZATION).then_some(self.ceiling);
-        [reserved, limit.unwrap_or(reserved), self.sustained]
-    }
-
-    /// Like [`Self::can_exceed`], for replicas that can use no more than one has sustained.
-    pub(super) fn has_exceeded(mut self, target: u64, policy: &Policy) -> bool {
-        self.ceiling = self.sustained;
-        self.can_exceed(target, policy)
+        [reserved, limit.unwrap_or(reserved)]
     }
 
     /// Whether replicas at their limit exceed `target` by more than the tolerance. If not, the policy never scales up.
     pub(super) fn can_exceed(self, target: u64, policy: &Policy) -> bool {
-        let json = quorate_json::policy_tree(policy);
-        let tolerance = [
-            "/strategy/behavior/scale_up/tolerance_millionths",
-            "/strategy/tolerance_millionths",
-        ]
-        .into_iter()
-        .find_map(|pointer| json.pointer(pointer)?.as_u64())
-        .unwrap_or(100_000);
-        // Kubernetes rounds the utilization down to a whole percentage.
-        scaled(target, 1_000_000 + tolerance, 1_000_000) < u64::from(self.ceiling / 10) * 1_000
+        scale_up_percent(target, policy) <= u64::from(self.ceiling / 10)
     }
 
     pub(super) fn assumption(self, pod: Pod, inputs: &Inputs) -> Option<Assumption> {
@@ -147,6 +129,20 @@ impl Levels {
         };
         Some(Assumption::new(Topic::CpuLimit, basis, text))
     }
+}
+
+/// The lowest utilization at which a policy with this CPU target scales up.
+pub(super) fn scale_up_percent(target: u64, policy: &Policy) -> u64 {
+    let json = quorate_json::policy_tree(policy);
+    let tolerance = [
+        "/strategy/behavior/scale_up/tolerance_millionths",
+        "/strategy/tolerance_millionths",
+    ]
+    .into_iter()
+    .find_map(|pointer| json.pointer(pointer)?.as_u64())
+    .unwrap_or(100_000);
+    // Kubernetes rounds the utilization down to a whole percentage.
+    scaled(target, 1_000_000 + tolerance, 1_000_000) / 1_000 + 1
 }
 
 /// The pod with the user's values in place of the manifest's.

@@ -2,17 +2,41 @@
 //!
 //! All levels are in thousandths of a replica's CPU request.
 
+use std::ops::RangeInclusive;
+
 use quorate_base::Micros;
 use quorate_manifests::Pod;
 use quorate_traces::arithmetic::scaled;
 use quorate_traces::{LoadUnit, Trace, counts_replicas};
 
+use super::history::{History, Sample, quantile, settled_size};
 use super::{Assumption, Basis, Columns, StudyError, Topic, metrics};
 
 /// A shorter peak can be a garbage collection or a warm-up, which says nothing about serving load.
 const SUSTAINED: Micros = Micros::from_secs(900);
+/// The time in which a fleet must have scaled up. Earlier rows may be from before an unrecorded change.
+const RECENT: Micros = Micros::from_secs(2 * 86_400);
 /// A pod counts as throttled above this share of its scheduling periods, in thousandths of a percent.
 const THROTTLED: u64 = 10_000;
+
+/// The quantile that counts as the highest usage, per mille.
+const TOP: usize = 998;
+/// Below this level, pods are steady because they are idle.
+const IDLE: u64 = 150;
+/// The widths of a plateau that are tried, as fractions of its level.
+const WIDTH_DIVISORS: [u64; 4] = [400, 100, 25, 12];
+/// A plateau has this many times the rows of the band below it.
+const DENSER: usize = 4;
+/// It varies this many times less than lower usage. A steady load also piles up, but is no quieter there.
+const QUIETER: u64 = 3;
+/// This many rows can be a coincidence.
+const FEW_ROWS: usize = 8;
+/// A plateau that lasts for this share of the recording is no background job.
+const LONG_PERCENT: usize = 25;
+/// Load climbs through this band below a ceiling, in thousandths of it. A job of a fixed size jumps over it.
+const APPROACH: [u64; 2] = [800, 938];
+/// A long plateau at these millicores is a single thread, even if it is noisy.
+const ONE_CORE: RangeInclusive<u64> = 975..=1_050;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Evidence {
@@ -29,6 +53,9 @@ pub(super) struct Evidence {
     pub(super) throttled_at: Option<u64>,
     /// The level of one core, unless pods were seen to use more.
     pub(super) one_core: Option<u64>,
+    /// The replicas, if the fleet has not scaled up recently.
+    pub(super) settled_size: Option<u64>,
+    pub(super) history: History,
     /// The mean level in each row, and that of the busiest pod. A missing one is 0.
     means: Vec<u64>,
     peaks: Vec<u64>,
@@ -42,31 +69,31 @@ impl Evidence {
         pod: Pod,
         rate_milli: u64,
     ) -> Result<Self, StudyError> {
-        let mut read = |is_meant: fn(&str) -> bool| match columns
+        let counted = columns
             .names()
             .iter()
-            .find(|it| is_meant(it))
-            .cloned()
-        {
-            Some(name) => metrics::read(columns, &name),
-            None => Ok(Vec::new()),
-        };
-        let (ready, replicas) = (read(|it| it == "ready")?, read(counts_replicas)?);
-        let busiest = read(|it| it == "busiest_cores")?;
-        let throttling = read(|it| it == "throttled_percent")?;
+            .find(|it| counts_replicas(it))
+            .cloned();
+        let replicas = counted.map_or(Ok(Vec::new()), |name| read(columns, &name))?;
+        let ready = read(columns, "ready")?;
+        let busiest = read(columns, "busiest_cores")?;
+        let throttling = read(columns, "throttled_percent")?;
         let request = pod.cpu_request_milli;
-        let (mut ratios, mut means, mut peaks) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut ratios, mut means, mut samples) = (Vec::new(), Vec::new(), Vec::new());
         for (index, row) in trace.rows().iter().enumerate() {
             let load = scaled(trace.rate_at(row.offset), 1_000_000, rate_milli.max(1));
             let pods = cell(&ready, index).or(cell(&replicas, index));
             let mean = pods.map_or(0, |pods| load / pods);
-            let peak = request.map_or(0, |it| {
-                scaled(cell(&busiest, index).unwrap_or(0), 1_000, it)
-            });
+            let peak = level(&busiest, index, request);
             ratios.push(peak.saturating_mul(1_000).checked_div(mean).unwrap_or(0));
             means.push(mean);
-            peaks.push(peak);
+            samples.push(Sample {
+                usage: load / 1_000,
+                replicas: cell(&replicas, index).unwrap_or(0) / 1_000,
+                busiest: peak,
+            });
         }
+        let peaks: Vec<_> = samples.iter().map(|it| it.busiest).collect();
         let usual_ratio = quantile(&ratios, 500).map(|it| it.max(1_000));
         let filled =
             |&it: &u64| usual_ratio.map(|usual| if it == 0 { usual } else { it.max(1_000) });
@@ -77,8 +104,8 @@ impl Evidence {
         let mut levels: Vec<_> = means.iter().zip(&peaks).map(proven).collect();
         let is_cpu =
             usual_ratio.is_some() || trace.unit().is_some_and(|it| it != LoadUnit::Requests);
-        let ceiling = plateau(&peaks, request, true)
-            .or_else(|| plateau(&means, request, false).filter(|_| is_cpu));
+        let ceiling =
+            plateau(&peaks, request).or_else(|| plateau(&means, request).filter(|_| is_cpu));
         let mut throttled = Vec::new();
         for (index, level) in levels.iter_mut().enumerate() {
             if cell(&throttling, index) > Some(THROTTLED) {
@@ -88,7 +115,8 @@ impl Evidence {
         let is_throttled = throttled.len() > levels.len() / 100;
         // A small sidecar can be throttled at any load, and more replicas would not help it.
         let is_high = |level: &u64| quantile(&levels, 750).is_some_and(|free| free < *level);
-        let rows = usize::try_from(SUSTAINED.0.div_ceil(trace.step().0)).unwrap_or(usize::MAX);
+        let [rows, recent] = [SUSTAINED, RECENT]
+            .map(|it| usize::try_from(it.0.div_ceil(trace.step().0)).unwrap_or(usize::MAX));
         let held = levels.windows(rows).step_by(rows.div_ceil(15));
         Ok(Self {
             ratios: ratios.iter().filter_map(filled).collect(),
@@ -99,7 +127,9 @@ impl Evidence {
             throttled_at: quantile(&throttled, 100).filter(|it| is_throttled && is_high(it)),
             one_core: request
                 .map(|it| 1_000_000 / it)
-                .filter(|core| quantile(&levels, 998) <= Some(core * 21 / 20)),
+                .filter(|core| quantile(&levels, TOP) <= Some(core * 21 / 20)),
+            settled_size: settled_size(&samples[samples.len().saturating_sub(recent)..], rows),
+            history: history(columns, &samples, request, rows)?,
             means,
             peaks,
         })
@@ -121,14 +151,16 @@ impl Evidence {
             && self.throttled_at.is_none()
     }
 
+    /// The rows in which a pod was above `level`.
+    pub(super) fn rows_above(&self, level: u32) -> impl Iterator<Item = usize> {
+        (0..self.means.len())
+            .filter(move |&row| self.means[row].max(self.peaks[row]) > level.into())
+    }
+
     pub(super) fn assumption(&self) -> Option<Assumption> {
         let tenths = self.usual_ratio?.saturating_add(50) / 100;
-        let text = format!(
-            "The busiest pod usually uses {}.{} times the mean. It has sustained {}% of its request unthrottled.",
-            tenths / 10,
-            tenths % 10,
-            self.sustained / 10
-        );
+        let (whole, tenth) = (tenths / 10, tenths % 10);
+        let text = format!("The busiest pod usually uses {whole}.{tenth} times the mean.");
         Some(Assumption::new(Topic::BusiestPod, Basis::Derived, text))
     }
 }
@@ -137,19 +169,49 @@ fn cell(column: &[Option<u64>], row: usize) -> Option<u64> {
     column.get(row)?.filter(|&it| it > 0)
 }
 
-/// A quantile of the values other than 0, which stands for a missing one.
-fn quantile(values: &[u64], per_mille: usize) -> Option<u64> {
-    let mut sorted: Vec<u64> = values.iter().copied().filter(|&it| it > 0).collect();
-    sorted.sort_unstable();
-    sorted
-        .get(sorted.len().saturating_mul(per_mille) / 1_000)
-        .copied()
+/// A cell with cores, as a level.
+fn level(column: &[Option<u64>], row: usize, request: Option<u64>) -> u64 {
+    request.map_or(0, |it| scaled(cell(column, row).unwrap_or(0), 1_000, it))
+}
+
+/// A column that the recording lacks is empty.
+fn read(columns: &mut dyn Columns, name: &str) -> Result<Vec<Option<u64>>, StudyError> {
+    if !columns.names().iter().any(|it| it == name) {
+        return Ok(Vec::new());
+    }
+    metrics::read(columns, name)
+}
+
+fn history(
+    columns: &mut dyn Columns,
+    samples: &[Sample],
+    request: Option<u64>,
+    lasting: usize,
+) -> Result<History, StudyError> {
+    let cores = read(columns, "earlier_cores")?;
+    let replicas = read(columns, "earlier_replicas")?;
+    let busiest = read(columns, "earlier_busiest_cores")?;
+    let earlier = (0..).map(|row| Sample {
+        usage: level(&cores, row, request),
+        replicas: cell(&replicas, row).unwrap_or(0) / 1_000,
+        busiest: level(&busiest, row, request),
+    });
+    let pairs = earlier.zip(samples.iter().copied());
+    let (before, after) = pairs.filter(|(old, _)| old.usage > 0).unzip();
+    let target = quantile(read(columns, "earlier_target")?.iter().flatten(), 500);
+    Ok(History {
+        target,
+        before,
+        after,
+        lasting,
+    })
 }
 
 /// Finds a level that the usage keeps hitting. Usage that is free to rise thins out toward its highest values.
-fn plateau(levels: &[u64], request: Option<u64>, is_of_one_pod: bool) -> Option<u64> {
-    // Idle pods are steady too.
-    let top = quantile(levels, 998).filter(|&it| it >= 150)?;
+///
+/// This misses most ceilings with 2% of noise. It serves a service that was saturated before any recorded change.
+fn plateau(levels: &[u64], request: Option<u64>) -> Option<u64> {
+    let top = quantile(levels, TOP).filter(|&it| it >= IDLE)?;
     // The relative changes between neighbouring rows within a range, plus one so that none counts as missing.
     let changes = |low: u64, high: u64| -> Vec<u64> {
         let pairs = levels
@@ -159,32 +221,20 @@ fn plateau(levels: &[u64], request: Option<u64>, is_of_one_pod: bool) -> Option<
             .map(|pair| 1 + scaled(pair[0].abs_diff(pair[1]), 10_000, pair[0]))
             .collect()
     };
-    // Load climbs to a ceiling. A short job of a fixed size jumps to its level.
-    let is_approached = changes(top / 5 * 4, top - top / 16).len() >= 10;
-    let is_cut_off = |width: u64| {
-        let next = *levels
-            .iter()
-            .filter(|&&it| it < top - width)
-            .max()
-            .unwrap_or(&0);
-        let (at_top, below) = (
-            changes(top - width, top),
-            changes(next.saturating_sub(width), next),
-        );
-        // A steady load also piles up, but it is no quieter there than elsewhere.
-        let is_quiet = quantile(&at_top, 500).map(|it| it * 3) < quantile(&changes(0, next), 500);
-        // Hours at one core are a single thread, even if the measurements are noisy.
+    let [low, high] = APPROACH.map(|it| scaled(top, it, 1_000));
+    let is_approached = changes(low, high).len() > FEW_ROWS;
+    let is_cut_off = |divisor: u64| {
+        let width = top / divisor;
+        let lower = levels.iter().filter(|&&it| it < top - width);
+        let next = *lower.max().unwrap_or(&0);
+        let at_top = changes(top - width, top);
+        let below = changes(next.saturating_sub(width), next);
+        let is_quiet =
+            quantile(&at_top, 500).map(|it| it * QUIETER) < quantile(changes(0, next), 500);
         let millicores = scaled(top - width / 2, request.unwrap_or(0), 1_000);
-        let is_long = at_top.len() > levels.len() / 4;
-        let is_one_core = is_long && (975..=1_050).contains(&millicores);
-        at_top.len() > 4 * below.len() + 8
-            && (is_quiet && (is_long || is_approached) || is_one_core)
+        let is_long = at_top.len() * 100 > levels.len() * LONG_PERCENT;
+        at_top.len() > DENSER * below.len() + FEW_ROWS
+            && (is_quiet && (is_long || is_approached) || is_long && ONE_CORE.contains(&millicores))
     };
-    // A pod that is saturated for seconds at a time has no flat rows, but its peaks vary far less than its noise.
-    let spread = scaled((top - quantile(levels, 985)?).max(1), 10_000, top);
-    let is_clipped = is_of_one_pod
-        && levels.len() >= 1_000
-        && Some(3 * spread) < quantile(&changes(top / 10 * 8, top), 500);
-    let widths = [top / 400, top / 100, top / 25, top / 12];
-    (is_clipped && is_approached || widths.into_iter().any(is_cut_off)).then_some(top)
+    WIDTH_DIVISORS.into_iter().any(is_cut_off).then_some(top)
 }

@@ -153,7 +153,7 @@ pub enum WarningKind {
     ReplayMismatch,
     /// The search left the minimum and the maximum alone, because the number of replicas rests on an assumption.
     FixedBounds,
-    /// A saving needs a usage that no replica in the recording has sustained.
+    /// A saving needs a usage that the replicas may be unable to reach.
     Untested,
     /// A saving assumes that memory does not grow with the load.
     ConstantMemory,
@@ -167,12 +167,18 @@ pub enum WarningKind {
     UncheckedReplay,
     /// The usage stops at a level that the manifest does not declare.
     CpuCeiling,
-    /// A larger saving is possible at a usage that no replica has sustained.
+    /// A larger saving is possible after further steps.
     Possibility,
     /// Replicas were throttled.
     Throttled,
     /// The autoscaler is a copy, and the change belongs in its source.
     CopiedAutoscaler,
+    /// The fleet has done worse since its target was raised, which a change in traffic could also explain.
+    HarmfulChange,
+    /// A proposal pays to avoid overload that may have been an incident.
+    PossibleIncident,
+    /// Replicas without a CPU limit count as overloaded, but their request may only be too small.
+    SmallRequest,
 }
 
 /// A policy that gets no score, because the replay lacks one of its metrics.
@@ -201,18 +207,19 @@ pub struct Advice {
     pub tested_on: Period,
     /// The result of today's settings.
     pub today: Outcome,
-    /// The cheapest settings within the overload budget.
+    /// An untested step toward the cheapest settings within the overload budget.
     pub cheapest: Offer,
     /// Settings with at most half of the overload and no more cost, for a policy that is overloaded 1% of the time.
     pub safest: Offer,
     /// The same for up to 50% more cost. Present only if `safest` has no proposal.
     ///
     /// If the maximum causes the overload, this is a higher maximum instead, at any cost, and the only proposal.
+    /// So is the earlier target, if the last change did harm.
     pub trade_off: Option<Offer>,
     /// The overload that `cheapest` may add on the recording, in minutes a day.
     #[serde(default)]
     pub budget_min_per_day: f64,
-    /// The most overload that `cheapest` is expected to add on later load, in minutes a day.
+    /// The added overload above which later advice takes a step back, in minutes a day. It is no promise.
     #[serde(default)]
     pub expected_min_per_day: f64,
     /// The reason why there is no proposal, as a clause.
@@ -220,9 +227,12 @@ pub struct Advice {
     /// Whether the advice is to keep today's settings.
     #[serde(default)]
     pub is_kept: bool,
+    /// Whether the replicas may be saturated. Every replayed figure would then understate the demand.
+    #[serde(default)]
+    pub is_demand_unknown: bool,
     /// The busiest replica's usual usage as a multiple of the mean, if the recording has it.
     pub busiest_ratio: Option<f64>,
-    /// Settings that save more than `cheapest` in the replay, at a usage that no replica has sustained.
+    /// Settings that save more than `cheapest` in the replay, but are more than one step away.
     pub possibility: Option<Point>,
     /// The [warnings](Findings::warnings) that belong beside the diff.
     #[serde(default)]
@@ -230,12 +240,11 @@ pub struct Advice {
 }
 
 impl Advice {
-    /// Returns the sentences that state the overload budget, and the range to expect.
+    /// Returns the sentence that states the overload budget.
     pub fn method(&self) -> String {
-        let [budget, most] = [self.budget_min_per_day, self.expected_min_per_day].map(minutes);
+        let budget = minutes(self.budget_min_per_day);
         format!(
-            "A saving may add {budget} of overload a day to the replay. On later load, expect 0 to {most} a day, \
-             unless it is untested."
+            "A saving may add {budget} of overload a day to the replay, and real pods can do far worse."
         )
     }
 
@@ -278,7 +287,7 @@ pub struct Proposal {
     /// The changes in brief, such as `CPU target 50% → 58%`.
     #[serde(default)]
     pub summary: String,
-    /// Whether this is a small step to a usage that no replica has sustained. No range is promised for it.
+    /// Whether the replay cannot vouch for the overload. This is true of every proposal in [`Advice::cheapest`].
     #[serde(default)]
     pub is_untested: bool,
     /// The values to change.

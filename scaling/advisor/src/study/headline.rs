@@ -4,10 +4,9 @@ use std::fmt::Write as _;
 
 use quorate_manifests::edit::Role;
 
+use super::Outcome;
 use super::dials::Dials;
-use super::selection::Candidate;
 use super::verdict::{minutes, percent_less};
-use super::{Advice, Outcome};
 
 /// Such as `Raise the CPU target of shop/web from 50% to 58%.`
 pub(super) fn instruction(title: &str, dials: &Dials, values: &[u64]) -> String {
@@ -58,16 +57,11 @@ pub(super) fn summary(dials: &Dials, values: &[u64]) -> String {
         .join(", ")
 }
 
-pub(super) fn saving(candidate: &Candidate, advice: &Advice) -> String {
-    let new = candidate.bill.outcome();
-    let percent = percent_less(new.billed_node_hours, advice.today.billed_node_hours);
-    if candidate.is_untested {
-        return format!(
-            "That saves {percent} of its replica-hours, but is untested; run this again in a week."
-        );
-    }
-    let most = minutes(advice.expected_min_per_day);
-    format!("That saves {percent} of its replica-hours; expect 0 to {most} more overload a day.")
+pub(super) fn saving(new: Outcome, old: Outcome) -> String {
+    let percent = percent_less(new.billed_node_hours, old.billed_node_hours);
+    format!(
+        "That saves {percent} of its replica-hours, but is untested. Watch latency, and run this again after the next peak."
+    )
 }
 
 pub(super) fn relief(new: Outcome, old: Outcome) -> String {
@@ -76,7 +70,7 @@ pub(super) fn relief(new: Outcome, old: Outcome) -> String {
         None => "at no more cost".to_owned(),
     };
     let [from, to] = [old, new].map(|it| minutes(it.under_provisioned_min));
-    format!("That cuts the overload in the recording from {from} to {to}, {price}.")
+    format!("That cuts the overload in the replay from {from} to {to}, {price}.")
 }
 
 fn percent_more(new: Outcome, old: Outcome) -> Option<f64> {

@@ -143,7 +143,7 @@ impl Manifest {
 }
 
 /// The user's knowledge of their service. A study derives or assumes whatever is `None`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct Inputs {
@@ -182,24 +182,6 @@ impl Inputs {
     pub const OVERLOAD_BUDGET: Micros = Micros::from_secs(60);
 }
 
-impl Default for Inputs {
-    fn default() -> Self {
-        Self {
-            capacity: None,
-            cpu_request_milli: None,
-            cpu_limit_milli: None,
-            request_duration: None,
-            mappings: Vec::new(),
-            slo_utilization: None,
-            start_up: None,
-            min_nodes: None,
-            max_nodes: None,
-            overload_budget: None,
-            timing: Timing::Exact,
-        }
-    }
-}
-
 /// The load that one replica can serve at full utilization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -228,7 +210,7 @@ pub trait Columns {
         false
     }
 
-    /// Returns whether this is a sample with no service behind it, so that the replay needs no evidence.
+    /// Returns whether this is a sample with no service behind it, so that the replay needs no check.
     #[doc(hidden)]
     fn is_invented(&self) -> bool {
         false

@@ -32,6 +32,7 @@ mod evidence;
 mod findings;
 mod fit;
 mod headline;
+mod history;
 mod inputs;
 mod metrics;
 mod player;
@@ -74,8 +75,8 @@ use crate::{Model, Source};
 pub struct Study {
     refinement: Refinement,
     model: Model,
-    /// The bounds of the fleet if the user gave none. They restrict no policy.
-    free_bounds: Bounds,
+    /// The fleet without the user's bounds. It restricts no policy.
+    free_model: Model,
     /// The bounds that the user gave, within which every proposal stays.
     given_bounds: Bounds,
     overload_budget: Micros,
@@ -165,7 +166,7 @@ impl Study {
         let mut study = Self {
             refinement,
             model,
-            free_bounds: free.bounds,
+            free_model: free,
             given_bounds: Bounds::new(
                 inputs.min_nodes.unwrap_or(0),
                 inputs.max_nodes.unwrap_or(u32::MAX),
@@ -228,8 +229,13 @@ impl Study {
     /// A player that ignores the user's bounds. The real autoscaler knows only its own, today and after a change.
     fn free_player<'a>(&self, trace: &'a Trace) -> Result<Player<'a>, StudyError> {
         let mut player = self.player(trace)?;
-        player.model.bounds = self.free_bounds;
+        player.model = self.advice_model();
         Ok(player)
+    }
+
+    /// Returns the model from which the figures of the advice come. The bounds in [`Inputs`] do not restrict it.
+    pub const fn advice_model(&self) -> Model {
+        self.free_model
     }
 
     /// Returns the model of the fleet. Use it together with [`Study::recording`].

@@ -23,9 +23,7 @@ pub(super) struct Bill {
     flips: u64,
     work: u128,
     /// The work above each of the [`Levels::capacities`].
-    excess: [u128; 3],
-    /// The time in which the busiest replica used more than any has sustained.
-    untested: Micros,
+    excess: [u128; 2],
     /// The mean utilization that is exceeded for 1% of the time, per mille.
     pub(super) peak: u64,
 }
@@ -35,19 +33,13 @@ impl Bill {
     pub(super) fn is_within(self, budget: Micros, today: Self, duration: Micros) -> bool {
         self.overload.since(today.overload) <= budget
             && self.saturated.since(today.saturated) <= budget
-            && self.added_work(1, today, duration) <= budget.0.into()
+            && self.added_work(today, duration) <= budget.0.into()
     }
 
-    /// Whether this would keep the budget even if no replica could use more than one has sustained.
-    pub(super) fn is_supported(self, budget: Micros, today: Self, duration: Micros) -> bool {
-        self.untested.since(today.untested) <= budget
-            && self.added_work(2, today, duration) <= budget.0.into()
-    }
-
-    /// The added work above a capacity, in microseconds of the mean load. Without this measure, minutes that are
+    /// The added work above full capacity, in microseconds of the mean load. Without this measure, minutes that are
     /// overloaded already could turn into an outage for free.
-    fn added_work(self, capacity: usize, today: Self, duration: Micros) -> u128 {
-        let added = self.excess[capacity].saturating_sub(today.excess[capacity]);
+    fn added_work(self, today: Self, duration: Micros) -> u128 {
+        let added = self.excess[1].saturating_sub(today.excess[1]);
         added
             .saturating_mul(duration.0.into())
             .div_ceil(self.work.max(1))
@@ -132,10 +124,6 @@ impl Player<'_> {
                 if excess[1] > 0 {
                     bill.excess[1] += u128::from(excess[1]);
                     bill.saturated = bill.saturated + tick.interval;
-                }
-                if excess[2] > 0 {
-                    bill.excess[2] += u128::from(excess[2]);
-                    bill.untested = bill.untested + tick.interval;
                 }
                 let level = scaled(tick.load, 1_000, product(tick.node_capacity, ready.max(1)));
                 ticks_by_level[usize::try_from(level).map_or(MAX_PEAK, |it| it.min(MAX_PEAK))] += 1;

@@ -95,7 +95,30 @@ impl Scope<'_> {
             );
         }
         evidence.is_one_pod_busy(levels.overload, levels.ceiling)
-            .then_some("at most its busiest pod is overloaded, and more replicas may not help it; balance the load")
+            .then_some("at most its busiest pod is overloaded, and more replicas may not help it; check how even the load is")
+    }
+
+    /// The size of a fleet that has not scaled up although it could have. Its pods may be saturated.
+    pub(super) fn stuck_at(&self) -> Option<u64> {
+        let bounds = self.subject.policy.bounds();
+        let between = u64::from(bounds.min_nodes()) + 1..bounds.max_nodes().into();
+        let size = self.study.evidence.settled_size;
+        size.filter(|it| self.is_checked() && between.contains(it))
+    }
+
+    /// The index of the CPU target among `dials`, and its value before the last change.
+    pub(super) fn earlier_target(&self, dials: &Dials) -> Option<(usize, u64)> {
+        let index = dials.all.iter().position(Dial::is_cpu)?;
+        let earlier = self.study.evidence.history.target?;
+        // A far smaller number has another unit, such as cores instead of percent.
+        (!self.subject.is_built_in && earlier > dials.all[index].value_milli / 10)
+            .then_some((index, earlier))
+    }
+
+    /// The CPU target before the last change, if that change lowered it.
+    pub(super) fn rejected_target(&self, dials: &Dials) -> Option<u64> {
+        let (index, earlier) = self.earlier_target(dials)?;
+        (earlier > dials.all[index].value_milli).then_some(earlier)
     }
 
     /// The highest CPU target, in thousandths of a percent.

@@ -8,7 +8,6 @@ use quorate_base::Micros;
 use quorate_manifests::edit::{Role, Unit};
 use quorate_traces::arithmetic::{scaled, scaled_up};
 
-use super::Study;
 use super::dials::{Dial, Dials, Edited};
 use super::metrics::MEMORY;
 use super::player::{Bill, Player};
@@ -24,7 +23,7 @@ pub(super) const MAX_PRICE_PERCENT: u64 = 50;
 /// Settings that are overloaded for this share of the time are not recommended, or made cheaper.
 pub(super) const HEAVY_OVERLOAD_PERCENT: u64 = 10;
 
-/// The most that an untested proposal may add to the mean utilization, per mille.
+/// The most that a saving may add to a target, or to the mean utilization, per mille.
 const UNTESTED_STEP: u64 = 50;
 
 const MAX_STEPS: usize = 16;
@@ -37,8 +36,6 @@ pub(super) struct Candidate {
     pub(super) values: Vec<u64>,
     pub(super) edited: Edited,
     pub(super) bill: Bill,
-    /// Whether this saves by taking replicas to a usage that none has sustained.
-    pub(super) is_untested: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,7 +85,7 @@ impl<'a> Selection<'a> {
             walks.push((direction, steps.rev().collect()));
         };
         let overload_percent = player.percent(today.overload);
-        if overload_percent < HEAVY_OVERLOAD_PERCENT {
+        if overload_percent < HEAVY_OVERLOAD_PERCENT && scope.stuck_at().is_none() {
             // No minimum goes below two, because the replay knows nothing of failures.
             for minimum in successors(Some(own), |&it| (it > 2).then(|| it - it.div_ceil(3))) {
                 walk(Direction::Cheaper, minimum, None);
@@ -139,10 +136,7 @@ impl<'a> Selection<'a> {
         ));
         let dearest = scaled(today.node_seconds, 100 + self.max_price(), 100);
         let goes_on = match (direction, steps.pop().and_then(|it| self.play(player, it))) {
-            (Direction::Cheaper, Some(mut it)) if it.bill.is_within(budget, today, duration) => {
-                let is_supported =
-                    it.bill.is_supported(budget, today, duration) && self.was_seen_to_scale(&it);
-                it.is_untested = !is_supported && !self.scope.study.is_invented;
+            (Direction::Cheaper, Some(it)) if it.bill.is_within(budget, today, duration) => {
                 self.cheaper.push(it);
                 true
             }
@@ -170,21 +164,16 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// The cheapest settings within the overload budget, whatever the evidence.
+    /// The cheapest settings within the overload budget, however large the change.
     pub(super) fn possible(&self) -> Option<&Candidate> {
         self.best(&self.cheaper, &|it| self.saves(it, MIN_SAVING_PERCENT))
     }
 
-    /// The cheapest settings that the recording supports, or else a small step toward the possible ones.
+    /// A small step toward the possible settings. No recording shows how pods behave in a smaller fleet.
     pub(super) fn cheapest(&self) -> Option<&Candidate> {
         self.possible()?;
-        let supported = self.best(&self.cheaper, &|it| {
-            !it.is_untested && self.saves(it, MIN_SAVING_PERCENT)
-        });
-        supported.or_else(|| {
-            self.best(&self.cheaper, &|it| {
-                self.is_small_step(it) && self.saves(it, 1)
-            })
+        self.best(&self.cheaper, &|it| {
+            self.is_small_step(it) && self.saves(it, 1)
         })
     }
 
@@ -192,30 +181,24 @@ impl<'a> Selection<'a> {
         candidate.bill.node_seconds < scaled(self.today.node_seconds, 100 - percent, 100)
     }
 
-    fn cpu_targets(&self, candidate: &Candidate) -> [u64; 2] {
-        [&self.scope.subject.policy, &candidate.edited.policy]
-            .map(|it| self.scope.cpu_target(it).unwrap_or(u64::MAX))
-    }
-
-    /// A target that pods cannot exceed shrinks the fleet at night, and never grows it again.
-    fn was_seen_to_scale(&self, candidate: &Candidate) -> bool {
-        let Study {
-            levels, evidence, ..
-        } = self.scope.study;
-        let [old, new] = self.cpu_targets(candidate);
-        evidence.sustained > 0
-            && (new <= old || levels.has_exceeded(evidence.busiest(new), &candidate.edited.policy))
-    }
-
     fn is_small_step(&self, candidate: &Candidate) -> bool {
         let study = self.scope.study;
-        let [old, new] = self.cpu_targets(candidate).map(|it| it / 100);
+        let [old, new] = [&self.scope.subject.policy, &candidate.edited.policy]
+            .map(|it| self.scope.cpu_target(it).unwrap_or(u64::MAX) / 100);
+        // A return to a target that was taken back would repeat its harm in every other round.
+        let rejected = self.scope.rejected_target(&self.dials);
+        let is_too_far = |(dial, value): (&Dial, u64)| {
+            dial.unit == Unit::Percent
+                && value.saturating_sub(dial.value_milli) > UNTESTED_STEP * 100
+                || dial.is_cpu() && rejected.is_some_and(|it| value >= it)
+        };
         // A single thread could never trigger a scale-up at such a target, so this one step would be an outage.
         let needs_threads = |core| old * 11 / 10 < core && core <= new * 11 / 10;
         // Pods that struggle already have failed the test. A lower minimum can raise the usage as a target does.
         !study.evidence.is_throttled
             && !study.levels.is_cut_off
             && !study.evidence.one_core.is_some_and(needs_threads)
+            && !self.dials.changed(&candidate.values).any(is_too_far)
             && new <= old + UNTESTED_STEP
             && new.min(candidate.bill.peak) <= old.min(self.today.peak) + UNTESTED_STEP
     }
@@ -306,7 +289,6 @@ impl<'a> Selection<'a> {
             values,
             edited,
             bill,
-            is_untested: false,
         })
     }
 }
@@ -317,7 +299,7 @@ fn factors(target: Option<&Dial>, direction: Direction) -> Vec<u64> {
     let today = percent.map_or(ONE, |it| it.value_milli.max(1));
     let step = today.div_ceil(100_000) * 5_000;
     let next = |&value: &u64| match (percent, direction) {
-        // The first step is small enough to go untested.
+        // Only the first step is small enough to be proposed.
         (Some(_), Direction::Cheaper) if value == today => value.checked_add(5_000),
         (None, Direction::Cheaper) if value == today => Some(value * 21 / 20),
         (Some(_), Direction::Cheaper) => (value / step + 1).checked_mul(step),

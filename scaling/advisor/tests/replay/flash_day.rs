@@ -2,10 +2,11 @@
 
 use quorate::autoscale::Strategy;
 use quorate::autoscale::quorate::Quorate;
-use quorate_advisor::{Model, QuorateScaler, Scaler, Score, replay};
+use quorate_advisor::{QuorateScaler, Scaler, Score, replay};
 use quorate_traces::Trace;
 
 use crate::contenders::{CONTENDERS, Service, shipped};
+use crate::model::prompt;
 
 const FLASH_DAY: &[u8] = include_bytes!("../../../traces/data/flash_day.csv");
 
@@ -22,14 +23,7 @@ fn service(trace: &Trace) -> Service {
 
 fn play(trace: &Trace, scaler: &mut dyn Scaler) -> Score {
     let counts = trace.rows().iter().map(|row| row.count_milli);
-    replay(
-        Model::default(),
-        trace.peak_milli(),
-        trace.step(),
-        counts,
-        scaler,
-    )
-    .unwrap()
+    replay(prompt(), trace.peak_milli(), trace.step(), counts, scaler).unwrap()
 }
 
 /// Minutes, node-hours, flips, actions.

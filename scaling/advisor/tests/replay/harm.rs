@@ -126,22 +126,59 @@ fn the_headline_names_only_what_hurts() {
     }
 }
 
+/// The headline and the caveats, for a recording whose first `rows` differ from the rest.
+fn said(columns: &str, rows: u64, [first, rest]: [&str; 2], manifest: &str) -> String {
+    let csv = table(columns, |row| if row < rows { first } else { rest }.into());
+    let findings = advise(&csv, manifest);
+    findings.headline.concat() + &findings.advice.unwrap().caveats.concat()
+}
+
 #[test]
-fn only_usage_that_was_sustained_without_throttling_supports_a_target() {
+fn a_step_is_small_whatever_pods_have_sustained_and_names_its_risk() {
+    let columns = "cores,replicas,ready,busiest_cores,throttled_percent";
     for (rows, cells, expected) in [
-        (3, "14,0.143,0", "to 60%"),
-        (2, "14,0.143,0", "to 35%"),
-        (3, "14,0.143,40", "Keep"),
+        (3, "2,33,14,0.143,0", "from 30% to 35%"),
+        (3, "2,33,14,0.143,0", "cannot reach 39%"),
+        (3, "2,33,14,0.143,0", "has shown 71%"),
+        (2, "2,33,14,0.143,0", "only 30%"),
+        (3, "2,33,14,0.143,40", "Keep"),
         // A job in one pod is neither evidence, nor a reason to pay for more pods.
-        (8, "33,0.12,0", "to 35%"),
-        (144, "33,0.18,0", "its busiest pod"),
+        (8, "2,33,33,0.12,0", "only 30%"),
+        (144, "2,33,33,0.18,0", "its busiest pod"),
     ] {
-        let cells = |row| format!("2,33,{}", if row < rows { cells } else { "33,0.061,0" });
-        let csv = table(
-            "cores,replicas,ready,busiest_cores,throttled_percent",
-            cells,
-        );
-        let said = &advise(&csv, &manifest("30", 200, [2, 60])).headline[0];
+        let text = manifest("30", 200, [2, 33]);
+        let said = said(columns, rows, [cells, "2,33,33,0.061,0"], &text);
+        assert!(said.contains(expected), "{said}");
+    }
+}
+
+#[test]
+fn a_change_is_judged_by_the_time_before_it() {
+    let columns = "cores,replicas,earlier_target,earlier_cores,earlier_replicas";
+    for (cells, expected) in [
+        (["2,20,45,1,11", "2,20,45,2.2,24"], "stopped scaling up"),
+        (["1,10,45,1,11", "2,20,45,3,33"], "fallen by 33%"),
+        (["1,10,45,1,11", "2,12,45,2,22"], "from 0 to 720 min"),
+        (["1,10,45,1,11", "2,12,45,2,22"], "from 50% to 45%"),
+        (["2,20,45,2,22", "2.3,23,45,2.5,28"], "from 50% to 55%"),
+        (["2,20,55,2,19", "2.3,23,55,2,19"], "change lowered"),
+        (["2,20,0.45,2,22"; 2], "cannot be judged"),
+        (["2,20,45,0,0"; 2], "cannot be judged"),
+        (["2,20,0,0,0", "2,20,0,0,0"], "not scaled up from 20"),
+    ] {
+        let said = said(columns, 72, cells, &manifest("50", 200, [2, 60]));
+        assert!(said.contains(expected), "{cells:?}: {said}");
+    }
+}
+
+#[test]
+fn a_higher_maximum_says_when_the_overload_was_and_doubts_the_request() {
+    let text = manifest("50", 200, [2, 11]).replace(", limits: {cpu: 200m}", "");
+    let said = said("cores,replicas", 24, ["3,11", "1.1,11"], &text);
+    for expected in [
+        "once, for 2 h from 2025-03-03T00:00",
+        "request is too small",
+    ] {
         assert!(said.contains(expected), "{said}");
     }
 }
@@ -149,7 +186,7 @@ fn only_usage_that_was_sustained_without_throttling_supports_a_target() {
 #[test]
 fn no_untested_step_needs_a_second_core() {
     let csv = table("cores", |row| (5 + row / 8).to_string());
-    for (target, expected) in [("40", "to 45%"), ("45", "test them under load")] {
+    for (target, expected) in [("40", "to 45%"), ("45", "under load")] {
         let text = manifest(target, 4_000, [2, 60]).replace("200m", "2");
         assert!(advise(&csv, &text).headline[0].contains(expected));
     }
@@ -159,7 +196,7 @@ fn no_untested_step_needs_a_second_core() {
 fn the_budget_decides_how_far_a_burst_holds_the_target_down() {
     let csv = table("cores", |row| if row == 135 { "3.4" } else { "2" }.into());
     let text = manifest("25", 400, [2, 90]);
-    for (seconds, target, range) in [(60, "→ 45%", "0 to 5 min"), (600, "→ 70%", "0 to 23 min")]
+    for (seconds, target, budget) in [(60, "→ 45%", "add 1 min"), (600, "→ 70%", "add 10 min")]
     {
         let mut inputs = Inputs::default();
         inputs.overload_budget = Some(Micros::from_secs(seconds));
@@ -167,7 +204,7 @@ fn the_budget_decides_how_far_a_burst_holds_the_target_down() {
         let tuning = Tuning::new(&study, &trace, Some("web")).unwrap();
         let advice = tuning.advice_only().finish().advice.unwrap();
         let said = advice.method() + &advice.possibility.unwrap().summary;
-        assert!(said.contains(target) && said.contains(range), "{said}");
+        assert!(said.contains(target) && said.contains(budget), "{said}");
     }
 }
 

@@ -22,11 +22,19 @@ impl Scaler for Scripted {
     }
 }
 
+/// The default model with the timing for which scores are pinned.
+pub(crate) fn prompt() -> Model {
+    Model {
+        timing: Timing::Prompt,
+        ..Model::default()
+    }
+}
+
 /// Ten nodes do the largest count, 1,000 requests, so one node does 100 per tick.
 fn ten_nodes() -> Model {
     Model {
         peak_nodes: 10,
-        ..Model::default()
+        ..prompt()
     }
 }
 

@@ -169,6 +169,9 @@ fn a_pod_adds_up_its_requests_but_is_full_when_its_main_container_is() {
         (pod.cpu_request_milli, pod.cpu_limit_milli),
         (Some(350), Some(400))
     );
+    let annotated = "{name: web, annotations: {quorate/full-at-millicores: 300m}}";
+    let pod = Pod::of(&text.replace("{name: web}", annotated), None);
+    assert_eq!(pod.cpu_limit_milli, Some(300));
     let elsewhere = text.replace("{name: web}", "{name: web, namespace: test}");
     assert_eq!(Pod::of(&elsewhere, None), Pod::default());
 }

@@ -1,4 +1,4 @@
-//! Pinned scores of every strategy on the public traces, with the library's default model.
+//! Pinned scores of every strategy on the public traces, with prompt timing.
 //!
 //! A strategy or the model that drifts by one node in one minute of 88 days is seen here.
 
@@ -12,6 +12,7 @@ use quorate_advisor::{Model, Scaler, Score, Tick, Timing, replay};
 use quorate_testing::sampled;
 
 use crate::contenders::{CONTENDERS, quorate, shipped};
+use crate::model::prompt;
 use crate::seasons::SEASONS;
 use crate::traces::{self, Part, Series, WORLD_CUP_SPLIT};
 
@@ -37,11 +38,7 @@ fn contender(contender: &str, name: &str) -> Box<dyn Scaler> {
 }
 
 fn default_on(name: &str) -> Score {
-    play(
-        name,
-        Model::default(),
-        &mut quorate(QuorateSettings::default()),
-    )
+    play(name, prompt(), &mut quorate(QuorateSettings::default()))
 }
 
 fn axes(score: &Score) -> String {
@@ -163,7 +160,7 @@ fn every_cell_of_the_table_is_as_published() {
     for (name, oracle, cells) in sampled(ROWS.into_iter().rev()) {
         let service = series(name).service();
         for (contender, expected) in CONTENDERS.iter().zip(cells) {
-            let score = play(name, Model::default(), &mut *(contender.fresh)(service));
+            let score = play(name, prompt(), &mut *(contender.fresh)(service));
             assert_eq!(axes(&score), expected, "{} on {name}", contender.name);
             assert_eq!(score.oracle_node_hours(), oracle, "the oracle on {name}");
         }
@@ -174,7 +171,7 @@ fn every_cell_of_the_table_is_as_published() {
 fn the_other_scores_are_as_published() {
     let whole_percent = |score: &Score| (score.regret() + 50) / 100;
     let mut threshold = contender("threshold", "WC-B");
-    let score = play("WC-B", Model::default(), &mut *threshold);
+    let score = play("WC-B", prompt(), &mut *threshold);
     assert_eq!((score.actions, whole_percent(&score)), (1_110, 62));
     let shares = score.elasticity;
     assert_eq!(shares.theta_under.to_string(), "0.04");
@@ -193,7 +190,7 @@ fn the_other_scores_are_as_published() {
 fn decisions_at_the_end_of_a_tick_are_dearer_for_everyone() {
     let strict = Model {
         timing: Timing::Strict,
-        ..Model::default()
+        ..prompt()
     };
     let looking_further = QuorateSettings {
         start_up: Micros::from_secs(180),
@@ -226,7 +223,7 @@ fn start_up_times_matter_as_published() {
         let start_up = Micros::from_secs(seconds);
         let model = Model {
             start_up,
-            ..Model::default()
+            ..prompt()
         };
         let settings = QuorateSettings {
             start_up,
@@ -327,7 +324,7 @@ fn every_part_of_the_policy_is_worth_what_was_published() {
         ),
     ];
     for (part, expected, settings) in sampled(without) {
-        let score = play("WC whole", Model::default(), &mut quorate(settings));
+        let score = play("WC whole", prompt(), &mut quorate(settings));
         assert_eq!(axes_rounded_down(&score), expected, "without {part}");
     }
 }
@@ -351,7 +348,7 @@ impl Scaler for WithoutQueue {
 #[test]
 fn without_a_queue_a_full_fleet_is_taken_for_half_as_much_again() {
     let mut blind = WithoutQueue(Quorate::default(), QuorateState::default());
-    let score = play("WC whole", Model::default(), &mut blind);
+    let score = play("WC whole", prompt(), &mut blind);
     assert_eq!(axes_rounded_down(&score), "85/7028/243");
 }
 
@@ -361,7 +358,7 @@ fn the_policy_decides_alike_behind_observations_and_guards() {
         let strategy = Strategy::Quorate(Quorate::default());
         let mut behind = shipped(series(name).service(), strategy);
         assert_eq!(
-            play(name, Model::default(), &mut *behind),
+            play(name, prompt(), &mut *behind),
             default_on(name),
             "{name}"
         );
@@ -394,7 +391,7 @@ fn ten_minutes_to_start_take_more_cover() {
     let start_up = Micros::from_secs(600);
     let model = Model {
         start_up,
-        ..Model::default()
+        ..prompt()
     };
     let settings = QuorateSettings {
         start_up,
@@ -414,12 +411,12 @@ fn the_goals_are_reached() {
     assert!(whole.flips <= 260, "{whole:?}");
     for name in ["WC whole", "WC-B", "AAPL", "taxi"] {
         let own = default_on(name);
-        let threshold = play(name, Model::default(), &mut *contender("threshold", name));
+        let threshold = play(name, prompt(), &mut *contender("threshold", name));
         assert!(own.minutes() < threshold.minutes(), "minutes on {name}");
         assert!(own.node_time < threshold.node_time, "node-hours on {name}");
     }
     let own = default_on("elb");
-    let threshold = play("elb", Model::default(), &mut *contender("threshold", "elb"));
+    let threshold = play("elb", prompt(), &mut *contender("threshold", "elb"));
     assert!(own.minutes() < threshold.minutes());
     assert!(own.node_time * 100 <= threshold.node_time * 102);
 }
@@ -458,7 +455,7 @@ fn the_daily_season_gives_its_published_numbers() {
     for (name, cells) in sampled(rows) {
         for (contender, published) in SEASONS.iter().zip(cells) {
             let mut scaler = (contender.fresh)(series(name).service());
-            let score = play(name, Model::default(), &mut *scaler);
+            let score = play(name, prompt(), &mut *scaler);
             assert_eq!(axes(&score), published, "{} on {name}", contender.name);
         }
     }

@@ -1,7 +1,7 @@
 //! Follows the advice for several rounds, on a model of pods and the HPA that shares no code with the advisor.
 
+use std::collections::BTreeMap;
 use std::f64::consts::TAU;
-use std::fmt::Write as _;
 
 use quorate::Random;
 use quorate_testing::scaled;
@@ -24,36 +24,53 @@ struct Service {
     /// The usage of a pod in its first ready minute, beyond its load.
     warm_up: f64,
     fixed: f64,
-    /// The share of the pods that a drained node takes away for half an hour of the first recording.
-    drained: f64,
+    /// The standard deviation of a pod's usage for the same work, also at its ceiling. It is drawn each minute.
+    jitter: f64,
+    /// The number of equal parts of the load, each of which goes to one pod, or 0.
+    partitions: f64,
+    /// The usage of a job that runs in every pod for half an hour each night.
+    job: f64,
 }
 
 #[derive(Default)]
 struct Day {
-    csv: String,
+    /// The total usage, the replicas, the busiest pod's usage and the ready pods in each minute.
+    rows: Vec<[f64; 4]>,
     hours: f64,
+    /// The share of the load that is not served.
+    unserved: f64,
     /// The minutes in which a pod is above 80% of its request, and those in which one is saturated.
     minutes: [f64; 2],
+}
+
+/// A random number with a mean of 0 and a standard deviation of 1.
+fn bell(random: &mut Random) -> f64 {
+    let sum: u64 = (0..3).map(|_| random.below(1_001)).sum();
+    f64::from(u32::try_from(sum).unwrap()) / 500.0 - 3.0
 }
 
 impl Service {
     fn draw(random: &mut Random) -> Self {
         let mut pick = |values: &[f64]| values[random.index(values.len())];
+        let peak = pick(&[3.0, 8.0, 20.0]);
         Self {
-            peak: pick(&[3.0, 8.0, 20.0]),
+            peak,
             hot: pick(&[1.0, 1.0, 1.3, 2.0]),
             hot_share: pick(&[1.0, 0.3]),
             ceiling: pick(&[1.0, 1.0, 1.0, 0.35, 0.5, 0.62]),
             sidecar: pick(&[0.0, 0.3]),
             warm_up: pick(&[0.0, 0.5]),
             fixed: pick(&[0.0, 0.02, 0.08]),
-            drained: pick(&[0.0, 0.3, 0.5]),
+            jitter: pick(&[0.02, 0.03, 0.04, 0.05]),
+            partitions: peak * pick(&[0.0, 0.0, 0.0, 0.0, 3.0, 6.0]),
+            job: pick(&[0.0, 0.0, 0.0, 0.3]),
         }
     }
 
-    fn run(&self, target: f64, seed: u64, drained: f64) -> Day {
+    fn run(&self, target: f64, seed: u64) -> Day {
         let (mut random, mut day) = (Random::new(seed), Day::default());
-        day.csv += "time,cpu_cores,replicas,ready,busiest_cores\n";
+        let level = self.peak * (1.0 + 0.05 * bell(&mut random));
+        let mut costs = [0.0; 2];
         let (mut sizes, mut wishes, mut sums) = (vec![self.peak.ceil(); 12], Vec::new(), [0.0; 2]);
         let lowest = |sizes: &[f64], ticks| {
             sizes
@@ -65,23 +82,37 @@ impl Service {
         // The first day lets the fleet settle.
         for tick in 0..2 * DAY {
             let phase = f64::from(tick % DAY) / f64::from(DAY);
-            let noise = f64::from(u32::try_from(random.below(1_000)).unwrap()) / 1e4 - 0.05;
-            let demand = self.peak * (0.65 - 0.35 * (phase * TAU).cos()) * (1.0 + noise);
-            let is_drained = drained > 0.0 && (0.5..0.52).contains(&phase);
-            let [size, started, warm] = [1, 8, 12].map(|ticks| lowest(&sizes, ticks));
-            let ready = (started * (1.0 - drained * f64::from(is_drained))).ceil();
+            let noise = 1.0 + 0.03 * bell(&mut random);
+            let demand = level * (0.65 - 0.35 * (phase * TAU).cos()) * noise;
+            let [size, ready, warm] = [1, 8, 12].map(|ticks| lowest(&sizes, ticks));
             let hot = if phase < self.hot_share {
                 self.hot
             } else {
                 1.0
             };
-            let each = demand / (ready + hot - 1.0);
-            let usage = |load: f64| load.min(self.ceiling) * (1.0 + self.sidecar) + self.fixed;
-            let total = usage(each) * (ready - 1.0) + usage(each * hot);
-            let needed = (total + (started - warm) * self.warm_up) * 100.0 / target;
-            let acts = !is_drained && (needed > size * 1.1 || needed < ready * 0.9);
+            // There are two groups of pods, each with a size and a load for each pod. The first is busier.
+            let groups = if self.partitions > 0.0 {
+                let (part, each) = (demand / self.partitions, (self.partitions / ready).ceil());
+                let busy = self.partitions - ready * (each - 1.0);
+                [(busy, part * each), (ready - busy, part * (each - 1.0))]
+            } else {
+                let each = demand / (ready + hot - 1.0);
+                [(1.0, each * hot), (ready - 1.0, each)]
+            };
+            if tick % 4 == 0 {
+                costs = costs.map(|_| self.jitter * bell(&mut random));
+            }
+            let other = self.fixed + self.job * f64::from((0.1..0.12).contains(&phase));
+            let usage = |load: f64| load.min(self.ceiling) * (1.0 + self.sidecar) + other;
+            let sum = |(&(pods, load), cost): (&(f64, f64), f64)| {
+                usage(load) * (pods + cost * pods.sqrt())
+            };
+            let total: f64 = groups.iter().zip(costs).map(sum).sum();
+            let highest = groups[0].1;
+            let needed = (total + (ready - warm) * self.warm_up) * 100.0 / target;
+            let acts = needed > size * 1.1 || needed < ready * 0.9;
             wishes.push(if acts {
-                needed.ceil().min(2.0 * size)
+                needed.ceil().min(2.0 * size).min(250.0)
             } else {
                 size
             });
@@ -89,98 +120,90 @@ impl Service {
             if tick < DAY {
                 continue;
             }
+            for (pods, load) in groups {
+                day.unserved +=
+                    pods * (load - self.ceiling).max(0.0) / (0.65 * level * f64::from(DAY));
+            }
             day.hours += size / 240.0;
-            day.minutes[0] += f64::from(usage(each * hot) > 0.8) / 4.0;
-            day.minutes[1] += f64::from(each * hot > self.ceiling) / 4.0;
-            sums = [sums[0] + total, sums[1] + usage(each * hot)];
+            day.minutes[0] += f64::from(usage(highest) > 0.8) / 4.0;
+            day.minutes[1] += f64::from(highest > self.ceiling) / 4.0;
+            sums = [sums[0] + total, sums[1] + usage(highest) * (1.0 + costs[0])];
             if tick % 4 == 3 {
                 let [cores, busiest] = std::mem::take(&mut sums).map(|it| it / 4.0);
-                let time = 1_740_960_000 + tick * 15;
-                writeln!(day.csv, "{time},{cores:.3},{size},{ready},{busiest:.3}").unwrap();
+                day.rows.push([cores, size, busiest, ready]);
             }
         }
         day
     }
 }
 
+/// The target that the advice gives after `day`. `earlier` is the target and the day before the last change.
+fn advised(target: f64, day: &Day, earlier: Option<&(f64, Day)>) -> f64 {
+    let header = "time,cpu_cores,replicas,busiest_cores,ready,\
+        earlier_target,earlier_cores,earlier_replicas,earlier_busiest_cores";
+    let mut lines = vec![header.to_owned()];
+    for (minute, row) in day.rows.iter().enumerate() {
+        let (old_target, old) = earlier.map_or((0.0, [0.0; 4]), |it| (it.0, it.1.rows[minute]));
+        let values = row.iter().chain([&old_target]).chain(&old[..3]);
+        let cells: Vec<_> = values.map(|it| format!("{it:.4}")).collect();
+        let time = 1_740_960_000 + minute * 60;
+        lines.push(format!("{time},{}", cells.join(",")));
+    }
+    let text = manifest(&target.to_string(), 4_000, [2, 250]).replace("200m", "1");
+    let advice = advise(&lines.join("\n"), &text).advice.unwrap();
+    let mut changes = advice.proposals().take(1).flat_map(|(_, it)| &it.changes);
+    changes
+        .find_map(|it| it.to.strip_suffix('%')?.parse().ok())
+        .unwrap_or(target)
+}
+
 #[test]
-fn supported_advice_keeps_its_range_and_a_harmful_step_is_taken_back() {
-    let (mut supported, mut untested, mut harmful, mut undone) = (0, 0, 0, 0);
-    let mut savings = [0.0; 2];
-    for seed in 0..scaled(100_u64).max(4) {
+fn a_healthy_service_saves_and_most_outages_are_taken_back() {
+    // For each outcome of a step: how often it happened, and how often the next round took the step back.
+    let mut steps = BTreeMap::<&str, [u32; 2]>::new();
+    let mut healthy = [0.0; 2];
+    // The rules were developed on seeds below 1,000.
+    for seed in 1_000..1_000 + scaled(200_u64).max(20) {
         let mut random = Random::new(seed);
         let service = Service::draw(&mut random);
         let first = [20.0, 27.0, 40.0][random.index(3)];
-        let (mut target, mut harm, mut boldest) = (first, None, first);
-        for round in 0..12 {
-            let recording = service.run(
-                target,
-                random.below(1 << 32),
-                service.drained * f64::from(round == 0),
-            );
-            let text = manifest(&target.to_string(), 4_000, [2, 500]).replace("200m", "1");
-            let findings = advise(&recording.csv, &text);
-            let context = format!("seed {seed}, {service:?}: {:?}", findings.headline);
-            let advice = findings.advice.unwrap();
-            let target_of = |changes: &[quorate_advisor::study::Change]| {
-                changes
-                    .iter()
-                    .find_map(|it| it.to.strip_suffix('%')?.parse().ok())
-                    .unwrap_or(target)
-            };
-            let proposal = advice.proposals().next().map(|(_, it)| it);
-            let next = proposal.map_or(target, |it| target_of(&it.changes));
-            if round == 0 {
-                boldest = advice
-                    .possibility
-                    .as_ref()
-                    .map_or(next, |it| target_of(&it.changes));
-            }
-            if let Some((earlier, minutes)) = harm {
-                // If saturation also spoils the replay, a warning gives the target instead of a diff.
-                let is_told = proposal.is_none() && advice.caveats.concat().contains("saturated");
-                undone += u32::from(next <= earlier || is_told);
-                // Rows of a minute can hide a pod that is saturated for seconds at a time.
-                assert!(next <= earlier || is_told || minutes < 120.0, "{context}");
-            }
-            assert!(
-                next >= target || service.ceiling < 1.0 || recording.minutes[0] > 0.0,
-                "{context}"
-            );
-            let Some(proposal) = proposal.filter(|_| next > target) else {
-                break;
-            };
-            let [before, after] =
-                [target, next].map(|it| service.run(it, seed + round, 0.0).minutes);
-            let is_harm = (0..2).any(|it| after[it] > before[it] + advice.expected_min_per_day);
-            assert!(
-                if proposal.is_untested {
-                    next <= target + 5.0
+        let (mut target, mut earlier) = (first, None);
+        loop {
+            let load = random.below(1 << 32);
+            let day = service.run(target, load);
+            let next = advised(target, &day, earlier.as_ref());
+            assert!(next <= target + 5.0, "seed {seed}: {service:?}");
+            if let Some((old, _)) = earlier {
+                let without = service.run(old, load);
+                let added = [0, 1].map(|it| day.minutes[it] - without.minutes[it]);
+                let outcome = if day.unserved > without.unserved + 0.1 {
+                    "outage"
+                } else if added[1] > 5.0 {
+                    "saturation"
+                } else if added[0] > 5.0 {
+                    "overload"
                 } else {
-                    !is_harm
-                },
-                "{context}"
-            );
-            *(if proposal.is_untested {
-                &mut untested
-            } else {
-                &mut supported
-            }) += 1;
-            harmful += u32::from(is_harm);
-            (harm, target) = (is_harm.then_some((target, after[1])), next);
+                    "harmless"
+                };
+                let [count, undone] = steps.entry(outcome).or_default();
+                *count += 1;
+                *undone += u32::from(next <= old);
+            }
+            earlier = Some((target, day));
+            if next <= std::mem::replace(&mut target, next) {
+                break;
+            }
         }
-        if service.hot <= 1.0 && service.ceiling >= 1.0 {
-            let [old, reached, possible] =
-                [first, target, boldest].map(|it| service.run(it, seed, 0.0).hours);
-            savings = [
-                savings[0] + 1.0 - reached / old,
-                savings[1] + 1.0 - possible / old,
-            ];
+        if service.hot <= 1.0 && service.ceiling >= 1.0 && service.partitions + service.job == 0.0 {
+            let [old, new] = [first, target].map(|it| service.run(it, seed).hours);
+            healthy = [healthy[0] + 1.0, healthy[1] + new / old];
         }
     }
-    let reached = 100.0 * savings[0] / savings[1];
-    println!(
-        "{supported} supported, {untested} untested, {harmful} harmful, {undone} undone; {reached:.0}% of the saving"
-    );
-    assert!(supported > 0 && undone > 0 && reached > 90.0);
+    let [services, costs] = healthy;
+    let saving = 100.0 - 100.0 * costs / services;
+    println!("[steps, taken back]: {steps:?}; {services} healthy services save {saving:.0}%");
+    assert!(saving > 35.0);
+    let [outages, undone] = steps.get("outage").copied().unwrap_or_default();
+    assert!(undone >= outages * 3 / 4);
+    assert!(steps["harmless"][1] * 10 <= steps["harmless"][0]);
 }

@@ -7,7 +7,7 @@ use quorate_advisor::comparison::{
     Comparing, Comparison, ComparisonError, ComparisonOptions, Progress, Recording, compare,
     explain, explain_each,
 };
-use quorate_advisor::{Model, PolicyScaler, Replay, Scaler, Tick};
+use quorate_advisor::{Model, PolicyScaler, Replay, Scaler, Tick, Timing};
 use quorate_traces::Refinement;
 
 use crate::support::{compared, contender, contenders, flash_day};
@@ -31,6 +31,13 @@ fn ticks(recording: &Recording<'_>, model: Model, index: usize) -> (Replay, Vec<
         replay.step(count, &mut kept);
     }
     (replay, kept.1)
+}
+
+/// Options with which a tick is short of nodes either wholly or not at all.
+fn whole_ticks() -> ComparisonOptions {
+    let mut options = ComparisonOptions::default();
+    options.model.timing = Timing::Strict;
+    options
 }
 
 fn demanded(tick: &Tick) -> u32 {
@@ -80,12 +87,12 @@ fn no_peak_is_lost_in_a_bucket() {
     for points in [1, 7, 100, 287, 288, 4_096] {
         let options = ComparisonOptions {
             points,
-            ..ComparisonOptions::default()
+            ..whole_ticks()
         };
         let found = compared(&trace, options);
         assert!(found.buckets() <= points && found.buckets() <= 288);
         let width = usize::try_from(found.bucket_ticks).unwrap();
-        let (_, ticks) = ticks(&recording, Model::default(), 1);
+        let (_, ticks) = ticks(&recording, options.model, 1);
         let series = &found.policies[1].series;
         for (bucket, ticks) in ticks.chunks(width).enumerate() {
             let most = |of: fn(&Tick) -> u32| ticks.iter().map(of).max().unwrap();
@@ -112,14 +119,14 @@ fn moments_are_bounded_and_the_worst_are_kept() {
         &trace,
         ComparisonOptions {
             kept: 1_000,
-            ..ComparisonOptions::default()
+            ..whole_ticks()
         },
     );
     let few = compared(
         &trace,
         ComparisonOptions {
             kept: 2,
-            ..ComparisonOptions::default()
+            ..whole_ticks()
         },
     );
     for (many, few) in many.policies.iter().zip(&few.policies) {

@@ -90,6 +90,7 @@ fn only_usage(question: &Question) -> Option<String> {
         .filter_map(|answer| match &answer.choice {
             Choice::Column(name) if counts_replicas(name) || mentions(name, &["mem"]) => None,
             Choice::Column(name) if ["ready", "busiest_cores"].contains(&name.as_str()) => None,
+            Choice::Column(name) if name.starts_with("earlier_") => None,
             Choice::Column(name) if is_usage(name) && is_reservation(name) => None,
             Choice::Column(name) => Some(name),
             _ => None,

@@ -135,6 +135,7 @@ pub fn counts_replicas(name: &str) -> bool {
         "replica_count",
         "pod_count",
     ]) && !has(&["min", "max", "per", "cpu", "core", "unavailable"])
+        && !name.starts_with("earlier_")
 }
 
 /// What a column measures, if its name says that it is not a load.
