@@ -29,6 +29,8 @@ export function refuseFreed({ name: className, prototype }, toJSON) {
     if (!isFreed(this)) free.call(this);
   };
   if (Symbol.dispose) prototype[Symbol.dispose] = prototype.free;
+  // This keeps Vue from wrapping the object in a proxy. Freed through one, its finalizer would free it a second time.
+  Object.defineProperty(prototype, Symbol.toStringTag, { value: className, configurable: true });
   if (!toJSON) return;
   // However an object is made, the first thing it gets is its address.
   Object.defineProperty(prototype, "__wbg_ptr", {

@@ -153,9 +153,9 @@ impl<'a> Attempt<'a> {
             wire::RENEW if !self.session.token.is_fixed => {
                 self.renewals.spawn((self.session.token.fetch)());
             }
-            wire::READ_ONLY => self.session.report(|state| state.is_read_only = true),
+            wire::READ_ONLY => self.session.report_read_only(true),
             wire::IDS => {
-                self.session.report(|state| state.is_read_only = false);
+                self.session.report_read_only(false);
                 self.lends_ids = true;
                 if !mem::replace(&mut self.session.has_asked_for_id, true) {
                     self.channel.push_text(wire::IDS.to_owned());

@@ -71,6 +71,11 @@ impl Session {
         }
     }
 
+    pub(super) fn report_read_only(&self, is_read_only: bool) {
+        self.shared.lock().is_read_only = is_read_only;
+        self.report(|state| state.is_read_only = is_read_only);
+    }
+
     pub(super) fn report_edits(&self) {
         let last_edit = self.shared.lock().last_edit.max(self.initial);
         let stored = self.progress.borrow().stored;

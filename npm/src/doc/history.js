@@ -89,6 +89,11 @@ export class History {
     for (const origin of this.#held.splice(0)) origin.release();
     if (this.#session.history === this) this.#session.history = undefined;
   }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "History";
+  }
 }
 
 /** @param {HistoryOptions} options */

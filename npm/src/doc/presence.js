@@ -92,4 +92,9 @@ export class Presence {
     this.#origins.get(origin)?.release();
     this.#origins.delete(origin);
   }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "Presence";
+  }
 }

@@ -47,6 +47,19 @@ export function checkArguments(text, { undo, groupWithin = 0, history }) {
   }
 }
 
+/**
+ * Returns whether an editor must refuse an edit because its document was freed, and logs that reason.
+ *
+ * @param {SharedText} text
+ */
+export function refusesFreed(text) {
+  if (!locate(text).session.isFreed) return false;
+  console.error(
+    "quorate: the editor refuses edits, because its document was freed. Close the editor before you call doc.free().",
+  );
+  return true;
+}
+
 export class Binding {
   #text;
   #session;

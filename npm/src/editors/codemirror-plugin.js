@@ -4,6 +4,7 @@ import { Annotation, EditorState, Transaction } from "@codemirror/state";
 import { EditorView, ViewPlugin } from "@codemirror/view";
 
 import { locate } from "../doc/container.js";
+import { refusesFreed } from "./binding.js";
 import { agree, configOf } from "./codemirror-config.js";
 import { Echoes, isFromComponent, replacesAll } from "./codemirror-echoes.js";
 import { ViewSync, fromText } from "./codemirror-sync.js";
@@ -129,6 +130,11 @@ export const plugin = ViewPlugin.fromClass(BindingPlugin, {
 export const binding = [
   plugin,
   EditorView.updateListener.of(({ view }) => view.plugin(plugin)?.sync.afterUpdate()),
+  EditorState.transactionFilter.of((transaction) => {
+    // A component may fill the view on its way to another text.
+    if (!transaction.docChanged || transaction.reconfigured || isFromComponent(transaction)) return transaction;
+    return refusesFreed(configOf(transaction.startState).text) ? [] : transaction;
+  }),
   // An echo that never reaches the view disturbs neither the selection nor an input method.
   EditorState.transactionFilter.of((transaction) => {
     const { startState, effects, selection } = transaction;

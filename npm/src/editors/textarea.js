@@ -4,7 +4,7 @@
 // as a space. The text keeps them as they are, so an *offset* in the element can differ from an *index* in the text.
 
 import { QuorateError } from "../error.js";
-import { Binding, checkArguments } from "./binding.js";
+import { Binding, checkArguments, refusesFreed } from "./binding.js";
 import { between, diff, isHigh, mapRange, rebase } from "./edits.js";
 import { GuardedValue } from "./textarea-value.js";
 
@@ -98,13 +98,14 @@ class Field {
   }
 
   close() {
+    if (this.#subscriptions.length === 0) return;
     try {
       this.#endComposition();
     } catch (error) {
       // An application closes the field of a deleted item, possibly in the middle of a composition.
       if (!(error instanceof QuorateError && error.is("deleted"))) throw error;
     } finally {
-      for (const unsubscribe of this.#subscriptions) unsubscribe();
+      for (const unsubscribe of this.#subscriptions.splice(0)) unsubscribe();
       this.#guard.close();
       this.#binding.close();
     }
@@ -166,7 +167,8 @@ class Field {
 
   /** Setting the value would cancel a composition, so both directions wait for its end. */
   #sync() {
-    if (this.#isComposing || this.#isWriting || !this.#binding.ready()) return;
+    if (this.#isComposing || this.#isWriting) return;
+    if (!this.#binding.ready()) return this.#revertIfFreed();
     const shown = this.#guard.read();
     let selection = convert(shown.selection, (offset) => indexAt(this.#base, offset));
     this.#isWriting = true;
@@ -177,6 +179,12 @@ class Field {
       // Listeners may have edited the text meanwhile. If the write failed, this takes the edit back.
       if (this.#binding.ready()) this.#render(this.#incoming.splice(0).reduce(mapRange, selection));
     }
+  }
+
+  /** Takes back an edit that can never be written. */
+  #revertIfFreed() {
+    const { value, selection } = this.#guard.read();
+    if (value !== this.#value && refusesFreed(this.#text)) this.#guard.write(this.#value, this.#before ?? selection);
   }
 
   /** Writes the user's edit, and returns the selection after it. @param {string} value @param {Range} selection */

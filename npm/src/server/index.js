@@ -319,6 +319,11 @@ class DocumentServer {
     this.#context.report({ type: "refused", address, code: REFUSED, reason });
     return undefined;
   }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "DocumentServer";
+  }
 }
 
 /** @param {string} text */

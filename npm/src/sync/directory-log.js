@@ -216,6 +216,11 @@ export class DirectoryLog {
       await this.#directory.close();
     }
   }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "DirectoryLog";
+  }
 }
 
 /**

@@ -50,4 +50,9 @@ export class Exchange {
   close() {
     this.#link.close();
   }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "Exchange";
+  }
 }

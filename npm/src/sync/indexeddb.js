@@ -285,4 +285,9 @@ class BrowserStore {
     this.#database?.close();
     this.#database = undefined;
   }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "BrowserStore";
+  }
 }

@@ -350,7 +350,10 @@ class ServerConnection {
 
   /** @param {string} text */
   #receiveText(text) {
-    if (text === IDS || text === READ_ONLY) this.#isReadOnly = text === READ_ONLY;
+    if (text === IDS || text === READ_ONLY) {
+      this.#isReadOnly = text === READ_ONLY;
+      sessionOf(this.#doc).isReadOnly = this.#isReadOnly;
+    }
     if (text === IDS) {
       this.#server.lendsIds = true;
       this.#askForId();
@@ -383,5 +386,10 @@ class ServerConnection {
     for (const last of [this.#doc.handOver(), this.#lentId]) if (last) attempt.sendText(last);
     this.#lentId = undefined;
     this.#hasAskedForId = false;
+  }
+
+  /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */
+  get [Symbol.toStringTag]() {
+    return "ServerConnection";
   }
 }

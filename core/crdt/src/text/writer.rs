@@ -187,7 +187,8 @@ impl Writer {
                     // A passage under a distant rank counts as a descendant of the character before it.
                     (false, _) if from.lane == 0 && to.rank - from.rank >= ROOM => false,
                     (true, true) => left.rank.abs() > right.rank.abs(),
-                    (false, false) => left.group.depth <= right.group.depth,
+                    // The left one may end a passage that this user began before a reload.
+                    (false, false) => left.group.depth <= right.group.depth + SHORTCUT,
                     (is_own, _) => is_own,
                 };
                 let (neighbour, sign) = if takes_left { (left, 1) } else { (right, -1) };
@@ -359,9 +360,13 @@ mod tests {
             [&[(1, 1)], &[(1, 2), (-5, -2)], &[(1, 2), (-5, -50)]],
             [&[(5, 1)], &[(5, 2)], &[(5, 2), (-5, -50)]],
             [&[(5, 1), (5, 9)], &[(5, 2)], &[(5, 1), (5, 50)]],
-            // The shallower, or else the left.
+            // The left, even if it is deeper.
             [&[(1, 1)], &[(1, 2)], &[(1, 1), (5, 50)]],
-            [&[(1, 1), (2, 1)], &[(1, 2)], &[(1, 2), (-5, -50)]],
+            [
+                &[(1, 1), (2, 1)],
+                &[(1, 2)],
+                &[(1, 1), (2, DISTANT), (5, 50)],
+            ],
             [
                 &[(1, 1), (2, 1)],
                 &[(1, 1), (3, 1)],

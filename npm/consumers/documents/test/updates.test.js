@@ -236,3 +236,12 @@ test("a session that took over an ID keeps only its addition when the counter is
   bob.counter("c").add(1);
   assert.deepEqual(sync(ada, bob), { c: 1 });
 });
+
+test("apply takes the result of deltaSince, also if nothing is new", () => {
+  const [one, other] = replicas(2);
+  one.map("m").set("k", 1);
+  send(one, other);
+  const [updates, nothing] = [updatesOf(one), other.deltaSince(one.version())];
+  assert.deepEqual([nothing, one.apply(nothing), updates], [undefined, true, []]);
+  assert.throws(() => one.apply(null), { code: "bad-argument" });
+});

@@ -32,6 +32,22 @@ export const anyEditor = {
     editor.close();
   },
 
+  async "refuses typing after the document is freed, and says why"(kind) {
+    const [text, doc] = textOf("ab");
+    const editor = await mount(kind, text);
+    const [errors, log] = [[], console.error];
+    editor.select(1);
+    doc.free();
+    console.error = (message) => errors.push(/document was freed/.test(message));
+    try {
+      editor.type("x");
+    } finally {
+      console.error = log;
+    }
+    equal([editor.value(), editor.selection(), errors], ["ab", [1, 1], [true]]);
+    editor.close();
+  },
+
   async "keeps a backward selection, and undo restores it"(kind) {
     const [text] = textOf("one two");
     const editor = await mount(kind, text);

@@ -248,3 +248,17 @@ test("an edit that waits for `transact` outlasts its editor", async () => {
   await null;
   assert.equal(`${texts[0]}`, "ab\n");
 });
+
+test("an editor whose document was freed refuses typing, and says why", async (t) => {
+  const { mock } = t.mock.method(console, "error", () => {});
+  const replica = new Doc();
+  const extensions = [StarterKit.configure({ undoRedo: false }), Collaboration.configure({ text: replica.text("t") })];
+  const editor = new Editor({ extensions });
+  await settle();
+  editor.commands.insertContent("kept");
+  replica.free();
+  editor.commands.insertContent("lost");
+  assert.equal(editor.getText(), "kept");
+  assert.match(mock.calls[0].arguments[0], /document was freed/);
+  editor.destroy();
+});

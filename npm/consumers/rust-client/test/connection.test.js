@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
 
+import { Doc } from "quorate";
 import { WebSocketServer } from "ws";
 
 import { TOKEN, connectNode, scratch, serve, startRust } from "../programs.js";
@@ -87,6 +88,20 @@ test("a reader's edits stay local until it may write", async (t) => {
   await server.disconnect({ name: "list" });
   await rust("saved");
   assert.deepEqual(await rust("state"), { status: "Open", error: null, access, edits: "saved" });
+});
+
+test("a reader that prunes a deleted counter makes no edit", async (t) => {
+  const { server, url } = await serve(t, { authorize: () => "read" });
+  const { doc, release } = await server.open("list");
+  const voter = new Doc();
+  voter.map("votes").counter("tea").add(1);
+  doc.apply(voter.deltaSince());
+  doc.map("votes").delete("tea");
+  await release();
+  const rust = await connectRust(t, url, TOKEN);
+  await rust("prune");
+  await rust("saved");
+  assert.equal(await rust("replicas"), 2);
 });
 
 test("heartbeats keep a connection open, and silence makes the client reconnect", async (t) => {

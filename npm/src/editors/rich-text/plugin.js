@@ -4,6 +4,7 @@ import { keydownHandler } from "prosemirror-keymap";
 import { Plugin } from "prosemirror-state";
 import { DecorationSet } from "prosemirror-view";
 
+import { refusesFreed } from "../binding.js";
 import { isSameText } from "../identity.js";
 import { Carets } from "./carets.js";
 import { ViewSync, key, transitions } from "./sync.js";
@@ -41,6 +42,7 @@ export function createPlugin(text, options) {
     state: field,
     filterTransaction(transaction, state) {
       if (!transaction.docChanged || transaction.getMeta(key)) return true;
+      if (refusesFreed(text)) return false;
       // The state of an earlier plugin can already ask for the positions of cursors.
       noteTransition(transaction, state);
       return !followsRemote(state) && ![...views].some((view) => attachments.get(view)?.sync.refusesEdits(state));

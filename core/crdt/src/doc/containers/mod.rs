@@ -114,7 +114,7 @@ impl Doc {
                 self.restore_order(now, saved, place)
             }
             Shape::Set => self.restore_elements(now, saved, place),
-            Shape::Counter => self.restore_count(saved, place),
+            Shape::Counter => self.restore_count(now, saved, place),
             Shape::Flag if self.is_up(place) == saved.is_up(place) => Ok(()),
             Shape::Flag => self.raise(now, place, saved.is_up(place)),
             Shape::Text => {

@@ -14,6 +14,8 @@ pub(in crate::doc) struct Form {
     pub(in crate::doc) kind: Kind,
     pub(in crate::doc) role: Role,
     pub(in crate::doc) is_some: bool,
+    /// Whether serde has hidden its type, so that what looks like a tag may be an ordinary string.
+    pub(in crate::doc) is_copied: bool,
     pub(in crate::doc) parts: Vec<Self>,
 }
 
@@ -112,6 +114,7 @@ impl Compound {
         let mut is_tag = is_literal::<T>() || name.ends_with("AdjacentlyTaggedEnumVariant");
         // Serde copies a flattened variant. That turns its tuple into a sequence, and hides the types of tags.
         if name.starts_with("serde") && name.ends_with("::Content") && self.role == Role::Field {
+            part.is_copied = true;
             is_tag = self.form.kind == Kind::Struct && self.form.parts.is_empty();
             if (self.form.kind, part.kind) == (Kind::Map, Kind::Sequence) {
                 part.kind = Kind::Tuple;

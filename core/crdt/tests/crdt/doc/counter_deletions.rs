@@ -6,17 +6,17 @@ use quorate::crdt::sync::{Origin, SyncedDoc};
 
 use super::{test, *};
 
-const NOW: Micros = Micros(1);
+pub(super) const NOW: Micros = Micros(1);
 
 fn card() -> Place {
     place("card", Shape::Map)
 }
 
-fn votes() -> Place {
+pub(super) fn votes() -> Place {
     within(&card(), "votes", Shape::Counter)
 }
 
-fn users() -> [Doc; 3] {
+pub(super) fn users() -> [Doc; 3] {
     [1, 2, 3].map(|node| {
         let mut doc = doc(node);
         doc.watch(true);
@@ -24,28 +24,28 @@ fn users() -> [Doc; 3] {
     })
 }
 
-fn add(doc: &mut Doc, amount: i64) -> Undo {
+pub(super) fn add(doc: &mut Doc, amount: i64) -> Undo {
     doc.increment(NOW, &votes(), amount).unwrap();
     doc.changes().1
 }
 
-fn clear(doc: &mut Doc) -> Undo {
+pub(super) fn clear(doc: &mut Doc) -> Undo {
     doc.clear(NOW, &votes()).unwrap();
     doc.changes().1
 }
 
-fn delete(doc: &mut Doc) -> Undo {
+pub(super) fn delete(doc: &mut Doc) -> Undo {
     doc.remove(NOW, &card(), Key::Name("votes")).unwrap();
     doc.changes().1
 }
 
-fn undo(doc: &mut Doc, step: &Undo) -> Undo {
+pub(super) fn undo(doc: &mut Doc, step: &Undo) -> Undo {
     doc.undo(NOW, step).unwrap();
     doc.changes().1
 }
 
 /// Returns what the receiver then shows.
-fn send(from: &Doc, to: &mut Doc) -> i128 {
+pub(super) fn send(from: &Doc, to: &mut Doc) -> i128 {
     to.merge(from).unwrap();
     to.check_invariants();
     to.count(&votes())
@@ -181,4 +181,128 @@ fn the_tombstone_of_an_adjustment_does_not_remove_a_sum_with_the_same_dot() {
     let outcome = twin.apply(NOW, &removal.encode(), Origin::NONE);
     assert!(outcome.is_err_and(|refusal| refusal.is_reused_id()));
     assert!(twin.doc().store().get(reused).is_some());
+}
+
+/// The number of cutoff events, whose labels begin with one of three bytes.
+fn cutoffs(doc: &Doc) -> usize {
+    let kinds = doc.store().iter().map(|event| event.at.0 >> 56);
+    kinds.filter(|kind| (0x29..=0x2b).contains(kind)).count()
+}
+
+#[test]
+fn each_deletion_removes_exactly_what_it_has_seen_of_a_sum() {
+    for amounts in [[1, 10, 100, 1_000], [-1, -10, -100, -1_000], [5, -5, 7, -7]] {
+        for seen in [[1, 1], [1, 2], [2, 2], [2, 3], [1, 3]] {
+            let [mut adder, mut deleter, _] = users();
+            for (number, amount) in (1..).zip(amounts) {
+                add(&mut adder, amount);
+                for _ in seen.iter().filter(|&&it| it == number) {
+                    send(&adder, &mut deleter);
+                    delete(&mut deleter);
+                    let written = cutoffs(&deleter);
+                    add(&mut deleter, 50_000);
+                    assert_eq!(cutoffs(&deleter), written, "nothing new was deleted");
+                }
+            }
+            let unseen: i64 = amounts[seen[1]..].iter().sum();
+            assert_eq!(
+                send(&adder, &mut deleter),
+                (50_000 + unseen).into(),
+                "{amounts:?}, {seen:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_deletion_leaves_cutoffs_only_where_a_counter_can_be_created_again() {
+    let list = place("list", Shape::List);
+    let [mut adder, mut deleter, _] = users();
+    let counter = Held::Container(Shape::Counter);
+    let item = adder.insert(NOW, &list, 0, counter).unwrap();
+    let key = Key::Item(&item);
+    let stock = list.within(key, Shape::Counter).unwrap();
+    adder.increment(NOW, &stock, 1).unwrap();
+    send(&adder, &mut deleter);
+    deleter.increment(NOW, &stock, 5).unwrap();
+    deleter.put(NOW, &list, key, counter).unwrap();
+    assert_eq!(
+        cutoffs(&deleter),
+        2,
+        "the total and the first addition of the other user"
+    );
+    for amount in [10, 100] {
+        adder.increment(NOW, &stock, amount).unwrap();
+    }
+    send(&adder, &mut deleter);
+    assert_eq!(deleter.count(&stock), 110);
+    deleter.remove(NOW, &list, key).unwrap();
+    assert_eq!(cutoffs(&deleter), 0);
+}
+
+#[test]
+fn an_undo_in_a_deleted_item_takes_back_one_addition() {
+    let list = place("list", Shape::List);
+    let [mut adder, mut deleter, _] = users();
+    let item = adder
+        .insert(NOW, &list, 0, Held::Container(Shape::Counter))
+        .unwrap();
+    let stock = list.within(Key::Item(&item), Shape::Counter).unwrap();
+    adder.increment(NOW, &stock, 1_000).unwrap();
+    send(&adder, &mut deleter);
+    for _ in 0..40 {
+        adder.changes();
+        adder.increment(NOW, &stock, 1).unwrap();
+    }
+    deleter.remove(NOW, &list, Key::Item(&item)).unwrap();
+    let [addition, deletion] = [&mut adder, &mut deleter].map(|doc| doc.changes().1);
+    send(&deleter, &mut adder);
+    undo(&mut adder, &addition);
+    send(&adder, &mut deleter);
+    undo(&mut deleter, &deletion);
+    assert_eq!(deleter.count(&stock), 1_039);
+}
+
+/// A replica with a counter of 3 that a template or an old release wrote, so that its sum has no name.
+pub(super) fn with_unnamed_sum(mut user: Doc) -> Doc {
+    let mut template = SyncedDoc::template(b"poll", 1);
+    template.transact(NOW, Origin::NONE, |doc| {
+        doc.increment(NOW, &votes(), 3).unwrap();
+    });
+    template.finish_template();
+    send(template.doc(), &mut user);
+    user
+}
+
+#[test]
+fn a_sum_without_versions_needs_no_cutoff() {
+    let [mut deleter, ..] = users().map(with_unnamed_sum);
+    delete(&mut deleter);
+    assert_eq!(deleter.store().iter().count(), 0);
+
+    // Only a baseline is left of this sum.
+    let [mut adder, mut deleter, _] = users();
+    add(&mut deleter, 1);
+    let addition = add(&mut adder, 10);
+    send(&adder, &mut deleter);
+    clear(&mut deleter);
+    undo(&mut adder, &addition);
+    send(&adder, &mut deleter);
+    delete(&mut deleter);
+    assert_eq!(cutoffs(&deleter), 0);
+}
+
+#[test]
+fn a_sum_whose_cutoff_was_erased_gets_another() {
+    let [mut adder, mut deleter, _] = users();
+    add(&mut adder, 1);
+    send(&adder, &mut deleter);
+    delete(&mut deleter);
+    deleter.sweep(NOW).unwrap();
+    add(&mut adder, 10);
+    send(&adder, &mut deleter);
+    // Creating the counter deletes the hidden addition.
+    add(&mut deleter, 1_000);
+    add(&mut adder, 100);
+    assert_eq!(send(&adder, &mut deleter), 1_100);
 }

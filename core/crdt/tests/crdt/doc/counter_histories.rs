@@ -1,34 +1,14 @@
 //! Random histories of one counter, judged by a ledger of calls, and repeated with differently split amounts.
 //!
-//! The addition with the number `n` adds 2ⁿ, so the bits of the value show which additions count.
+//! The nth addition adds ±4ⁿ, so the digits of the value show how often each addition counts.
 
 use quorate::crdt::doc::Undo;
 use quorate_testing::sweep;
 
+use super::counter_ledger::{Call, Calls, Kind, counts};
 use super::{test, *};
 
-/// A set of calls, with a bit for each.
-type Calls = u64;
 const STEPS: usize = 48;
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-enum Kind {
-    Add,
-    Clear,
-    Delete,
-    /// An undo or a redo of this call.
-    Revert(usize),
-    Merge,
-}
-
-struct Call {
-    kind: Kind,
-    seen: Calls,
-    /// The additions that its user saw count.
-    shown: Calls,
-    /// Whether the counter was missing. Creating it deletes the additions that were hidden there.
-    was_missing: bool,
-}
 
 struct User {
     doc: Doc,
@@ -57,147 +37,251 @@ impl User {
     }
 }
 
-/// Whether an addition counts for a replica with these calls, or `None` where the conflict rules allow both.
-fn counts(ledger: &[Call], seen: Calls, addition: usize) -> Option<bool> {
-    let bit = 1 << addition;
-    if seen & bit == 0 || ledger[addition].kind != Kind::Add {
-        return Some(false);
+/// A counter in a card, which is a list item or lies under a key.
+struct Board {
+    cards: Place,
+    item: Option<Vec<u8>>,
+    card: Place,
+    counter: Place,
+}
+
+impl Board {
+    fn new(doc: &mut Doc, is_list: bool) -> Self {
+        let cards = place("cards", if is_list { Shape::List } else { Shape::Map });
+        let item = is_list.then(|| {
+            doc.insert(Micros(1), &cards, 0, Held::Container(Shape::Map))
+                .unwrap()
+        });
+        let key = item.as_deref().map_or(Key::Name("card"), Key::Item);
+        let card = cards.within(key, Shape::Map).unwrap();
+        let counter = within(&card, "votes", Shape::Counter);
+        Self {
+            cards,
+            item,
+            card,
+            counter,
+        }
     }
-    let calls = || (0..ledger.len()).filter(|id| seen >> id & 1 == 1);
-    let later = || calls().filter(|&id| ledger[id].seen & bit != 0);
-    let reverts = |id| {
-        calls()
-            .filter(|&it| ledger[it].kind == Kind::Revert(id))
-            .count()
-    };
-    let deletes = |id: usize| match ledger[id].kind {
-        Kind::Add => ledger[id].was_missing,
-        Kind::Revert(call) => ledger[call].kind == Kind::Delete,
-        kind => kind == Kind::Delete,
-    };
-    let clears = |id: usize| ledger[id].kind == Kind::Clear;
-    let is_undone = reverts(addition) % 2 == 1;
-    let is_deleted = later().any(deletes);
-    // Undoing a deletion is a write. It brings back what its user had seen, whatever others did at the same time.
-    if later().any(|id| deletes(id) && matches!(ledger[id].kind, Kind::Revert(_))) {
-        let deletions: Vec<usize> = later().filter(|&id| deletes(id)).collect();
-        let is_restored = matches!(deletions[..], [deletion, undo]
-            if ledger[undo].kind == Kind::Revert(deletion)
-                && ledger[deletion].shown & bit != 0
-                && ledger[undo].seen == ledger[deletion].seen | 1 << deletion);
-        return (is_restored && reverts(addition) == 0 && !later().any(clears)).then_some(true);
+
+    /// An edit cannot create a deleted item again.
+    fn is_writable(&self, doc: &Doc) -> bool {
+        self.item.is_none() || doc.exists(&self.card)
     }
-    // So is a redo.
-    if is_deleted && reverts(addition) > 1 {
-        return None;
-    }
-    let clearings: Vec<usize> = later().filter(|&id| clears(id)).collect();
-    let removes =
-        |id: usize| (clears(id) || deletes(id)) && reverts(id) == 0 && ledger[id].shown & bit != 0;
-    if is_undone || later().any(removes) {
-        return Some(false);
-    }
-    match clearings[..] {
-        _ if is_deleted => None,
-        [] => Some(true),
-        [only] if reverts(only) % 2 == 1 => Some(true),
-        _ => None,
+
+    fn delete(&self, doc: &mut Doc, now: Micros, way: u64) -> Kind {
+        let key = Key::Name("votes");
+        match (way, &self.item) {
+            (0 | 1, Some(item)) => {
+                doc.remove(now, &self.cards, Key::Item(item)).unwrap();
+                return Kind::DeleteItem;
+            }
+            (0, _) => doc.remove(now, &self.cards, Key::Name("card")).map(drop),
+            (1, _) => doc.clear(now, &self.card),
+            (2, _) => doc.remove(now, &self.card, key).map(drop),
+            _ => doc.put(now, &self.card, key, Held::Container(Shape::Counter)),
+        }
+        .unwrap();
+        Kind::Delete
     }
 }
 
-/// Runs a history in which each amount is added in up to `most_parts` calls. Returns what each step showed.
-fn run(seed: u64, most_parts: u64) -> Vec<String> {
-    let (mut random, mut splits) = (Random::new(seed), Random::new(!seed ^ most_parts));
-    let cards = place("cards", Shape::Map);
-    let card = within(&cards, "card", Shape::Map);
-    let (counter, key) = (within(&card, "votes", Shape::Counter), Key::Name("votes"));
-    let [deletes, clears, has_undo] = [(); 3].map(|()| random.chance(700));
-    let mut users = [1, 2, 3].map(|node| User::new(doc(node), 0));
-    let (mut ledger, mut story) = (Vec::new(), Vec::new());
-    for id in 0..STEPS {
-        let [who, other] = [(); 2].map(|()| random.index(3));
-        let (theirs, their_calls) = (users[other].doc.clone(), users[other].seen);
-        let (user, now) = (&mut users[who], Micros(1 + id as u64));
-        let (known, displayed) = (
-            user.seen,
-            Calls::try_from(user.doc.count(&counter)).unwrap(),
-        );
-        let was_missing = !user.doc.exists(&counter);
-        let (action, mut steps) = (random.below(24), Vec::new());
-        let kind = match action {
-            0..6 => {
-                let mut rest = 1 << id;
-                for _ in 0..splits.below(most_parts) {
-                    let part = [-5, 3, 11][splits.index(3)];
-                    user.doc.increment(now, &counter, part).unwrap();
-                    steps.extend(splits.chance(500).then(|| user.doc.changes().1));
+struct History {
+    random: Random,
+    splits: Random,
+    /// Each amount is added in up to so many calls.
+    most_parts: u64,
+    sign: i64,
+    /// Whether users delete, clear, undo and restore.
+    habits: [bool; 4],
+    board: Board,
+    users: [User; 3],
+    ledger: Vec<Call>,
+    additions: Vec<usize>,
+    /// The document after each call.
+    versions: Vec<Doc>,
+    story: Vec<String>,
+    /// The ledger's verdict in each check of an addition that the replica has seen.
+    verdicts: Vec<Option<bool>>,
+}
+
+impl History {
+    fn run(seed: u64, is_list: bool, most_parts: u64) -> Self {
+        let (mut random, mut start) = (Random::new(seed), doc(9));
+        let board = Board::new(&mut start, is_list);
+        let mut history = Self {
+            splits: Random::new(!seed ^ most_parts),
+            most_parts,
+            sign: [1, -1][random.index(2)],
+            habits: [700, 700, 700, 500].map(|share| random.chance(share)),
+            random,
+            board,
+            users: [1, 2, 3].map(|node| User::new(reload(&start, node), 0)),
+            ledger: Vec::new(),
+            additions: Vec::new(),
+            versions: Vec::new(),
+            story: Vec::new(),
+            verdicts: Vec::new(),
+        };
+        for id in 0..STEPS {
+            history.step(id);
+        }
+        history
+    }
+
+    fn step(&mut self, id: usize) {
+        let [who, other] = [(); 2].map(|()| self.random.index(3));
+        let (seen, before) = (self.users[who].seen, self.shown(who));
+        let mut steps = Vec::new();
+        let kind = self.act(id, [who, other], &mut steps);
+        let user = &mut self.users[who];
+        steps.push(user.doc.changes().1);
+        if !matches!(kind, Kind::Revert(_) | Kind::Merge) {
+            user.stacks[0].push((id, steps));
+            user.stacks[1].clear();
+        }
+        user.seen |= 1 << id;
+        user.doc.check_invariants();
+        self.versions.push(user.doc.clone());
+        self.story
+            .push(format!("{id}: user {who} {kind:?} {other}"));
+        let after = self.shown(who);
+        self.ledger.push(Call {
+            kind,
+            user: who,
+            seen,
+            before,
+            after,
+        });
+        if let Kind::Restore(saved) = kind {
+            assert_eq!(after, self.ledger[saved].after, "{}", self.story.join("\n"));
+        }
+        if let Some(shown) = after {
+            self.judge(id, self.users[who].seen, shown);
+        }
+    }
+
+    fn judge(&mut self, id: usize, seen: Calls, shown: Calls) {
+        let mut counting = self.additions.clone();
+        counting.retain(|addition| shown >> addition & 1 == 1);
+        self.story[id] = format!("{} {counting:?}", self.story[id]);
+        for &addition in &self.additions {
+            let verdict = counts(&self.ledger, seen, addition);
+            let is_right = verdict.is_none_or(|it| it == counting.contains(&addition));
+            assert!(
+                is_right,
+                "addition {addition} is wrong:\n{}",
+                self.story.join("\n")
+            );
+            if seen >> addition & 1 == 1 {
+                self.verdicts.push(verdict);
+            }
+        }
+    }
+
+    fn act(&mut self, id: usize, [who, other]: [usize; 2], steps: &mut Vec<Undo>) -> Kind {
+        let (theirs, their_calls) = (self.users[other].doc.clone(), self.users[other].seen);
+        let (user, now) = (&mut self.users[who], Micros(2 + id as u64));
+        let (counter, is_writable) = (&self.board.counter, self.board.is_writable(&user.doc));
+        let [deletes, clears, has_undo, restores] = self.habits;
+        match self.random.below(27) {
+            0..6 if is_writable => {
+                let mut rest = self.sign << (2 * self.additions.len());
+                for _ in 0..self.splits.below(self.most_parts) {
+                    let part = [-5, 3, 11][self.splits.index(3)];
+                    user.doc.increment(now, counter, part).unwrap();
+                    steps.extend(self.splits.chance(500).then(|| user.doc.changes().1));
                     rest -= part;
                 }
-                user.doc.increment(now, &counter, rest).unwrap();
+                user.doc.increment(now, counter, rest).unwrap();
+                self.additions.push(id);
                 Kind::Add
             }
-            6 | 7 if clears => user.doc.clear(now, &counter).map(|()| Kind::Clear).unwrap(),
-            8..11 if deletes => {
-                match random.below(4) {
-                    0 => user.doc.remove(now, &card, key).map(drop),
-                    1 => user.doc.remove(now, &cards, Key::Name("card")).map(drop),
-                    2 => user.doc.clear(now, &card),
-                    _ => user
-                        .doc
-                        .put(now, &card, key, Held::Container(Shape::Counter)),
-                }
-                .unwrap();
-                Kind::Delete
+            6 | 7 if clears => user.doc.clear(now, counter).map(|()| Kind::Clear).unwrap(),
+            8..11 if deletes && is_writable => {
+                self.board.delete(&mut user.doc, now, self.random.below(4))
             }
-            11..17 if has_undo => user
+            action @ 11..17 if has_undo => user
                 .revert(now, usize::from(action > 14))
                 .unwrap_or(Kind::Merge),
             17 => {
-                let replica = ReplicaId::first(NodeId(10 + id as u64));
-                *user = User::new(Doc::load(&user.doc.encode(), replica).unwrap(), known);
+                *user = User::new(reload(&user.doc, 10 + id as u64), user.seen);
                 Kind::Merge
+            }
+            18..21 if restores => {
+                let is_known = |&call: &usize| {
+                    user.seen >> call & 1 == 1 && self.board.is_writable(&self.versions[call])
+                };
+                let known: Vec<usize> = (0..id).filter(is_known).collect();
+                let Some(&saved) = known.get(self.random.index(known.len() + 1)) else {
+                    return Kind::Merge;
+                };
+                user.doc.restore(now, &self.versions[saved]).unwrap();
+                Kind::Restore(saved)
             }
             _ => {
                 user.doc.merge(&theirs).unwrap();
                 user.seen |= their_calls;
                 Kind::Merge
             }
-        };
-        steps.push(user.doc.changes().1);
-        if matches!(kind, Kind::Add | Kind::Clear | Kind::Delete) {
-            user.stacks[0].push((id, steps));
-            user.stacks[1].clear();
-        }
-        user.seen |= 1 << id;
-        ledger.push(Call {
-            kind,
-            seen: known,
-            shown: displayed,
-            was_missing,
-        });
-        user.doc.check_invariants();
-        let value = user.doc.exists(&counter).then(|| user.doc.count(&counter));
-        story.push(format!(
-            "{id}: {who} {kind:?} ({action}, {other}) {value:x?}"
-        ));
-        if let Some(value) = value {
-            let is_wrong =
-                |&it: &usize| counts(&ledger, user.seen, it) == Some(value >> it & 1 == 0);
-            let wrong = (0..64).find(is_wrong);
-            assert_eq!(wrong, None, "seed {seed}, {most_parts} parts: {story:#?}");
         }
     }
-    story
+
+    /// The additions that count for a user. Fails if one counts twice, negatively or in part.
+    fn shown(&self, who: usize) -> Option<Calls> {
+        let (doc, counter) = (&self.users[who].doc, &self.board.counter);
+        let (mut rest, mut shown) = (doc.count(counter) * i128::from(self.sign), 0);
+        for (number, addition) in self.additions.iter().enumerate() {
+            let amount = rest & 1 << (2 * number);
+            shown |= Calls::from(amount != 0) << addition;
+            rest -= amount;
+        }
+        assert!(rest == 0, "{rest} is left over:\n{}", self.story.join("\n"));
+        doc.exists(counter).then_some(shown)
+    }
+
+    /// How many verdicts allowed both results, and how many there were.
+    fn precision(&self) -> [usize; 2] {
+        [
+            self.verdicts.iter().filter(|it| it.is_none()).count(),
+            self.verdicts.len(),
+        ]
+    }
+}
+
+fn reload(doc: &Doc, node: u64) -> Doc {
+    Doc::load(&doc.encode(), ReplicaId::first(NodeId(node))).unwrap()
+}
+
+fn assert_precise(runs: &[[usize; 2]]) {
+    let [open, all] = [0, 1].map(|column| runs.iter().map(|run| run[column]).sum::<usize>());
+    println!("{open} of {all} verdicts allowed both results");
+    assert!(runs.len() < 100 || 7 * open < all);
 }
 
 #[test]
 fn a_counter_follows_its_calls_however_amounts_are_split() {
-    sweep(300, |seed| {
-        let whole = run(seed, 1);
+    assert_precise(&sweep(300, |seed| {
+        let whole = History::run(seed, false, 1);
         for most_parts in [2, 4] {
-            for (step, split) in run(seed, most_parts).iter().enumerate() {
-                assert_eq!(*split, whole[step], "seed {seed}: {:#?}", &whole[..step]);
+            let split = History::run(seed, false, most_parts);
+            // If a restore races with an undo, the ledger allows both results, and the split can decide between them.
+            if let [.., true, true] = whole.habits {
+                continue;
+            }
+            for (step, line) in split.story.iter().enumerate() {
+                assert_eq!(
+                    *line,
+                    whole.story[step],
+                    "\n{}",
+                    whole.story[..step].join("\n")
+                );
             }
         }
-    });
+        whole.precision()
+    }));
+}
+
+#[test]
+fn a_counter_in_a_list_item_follows_its_calls() {
+    assert_precise(&sweep(300, |seed| History::run(seed, true, 1).precision()));
 }

@@ -10,6 +10,8 @@ mod bare;
 mod cost;
 mod counter_deletions;
 mod counter_histories;
+mod counter_ledger;
+mod counter_restores;
 mod counters;
 mod histories;
 mod link_limits;
@@ -42,6 +44,8 @@ mod sessions;
 mod shared_log;
 #[cfg(feature = "serde")]
 mod struct_merges;
+#[cfg(feature = "serde")]
+mod struct_targets;
 #[cfg(feature = "serde")]
 mod structs;
 mod text;

@@ -266,7 +266,7 @@ fn the_updates_and_patches_of_concurrent_edits_and_undo_are_stable() {
     assert_eq!(
         actual,
         [
-            (673_509, 0x0b01_f80f_302c_3e43),
+            (673_553, 0x40d9_4e25_c5a4_fbfe),
             (9_515, 0x29fb_90f7_5417_71a7)
         ]
     );

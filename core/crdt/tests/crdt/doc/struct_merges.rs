@@ -26,7 +26,24 @@ struct Task {
     inner: Option<Internal>,
     strict: Option<Adjacent>,
     outer: Option<External>,
+    route: Option<Several<Vec<u32>>>,
+    owners: Option<Several<BTreeSet<String>>>,
     children: Vec<Task>,
+}
+
+/// A collection that refuses to be read with fewer than two elements.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub(super) struct Several<T>(pub(super) T);
+
+impl<'de, T: Deserialize<'de> + Clone + IntoIterator> Deserialize<'de> for Several<T> {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let all = T::deserialize(deserializer)?;
+        match all.clone().into_iter().nth(1) {
+            Some(_) => Ok(Self(all)),
+            // It imitates one of serde's own errors.
+            None => Err(serde::de::Error::custom("duplicate field `title`")),
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -145,7 +162,7 @@ impl Users {
             let index = self.random.index(count);
             return self.change_task(&mut task.children[index]);
         }
-        match self.random.below(17) {
+        match self.random.below(19) {
             0 => task.title = self.random.chance(700).then(|| self.word()),
             1 => task.weight = f64::from_bits(self.random.next_u64() >> 2),
             2 => task
@@ -176,6 +193,11 @@ impl Users {
             }
             13 => task.outer = self.random.chance(800).then(|| self.external()),
             14 => task.children.reverse(),
+            15 => task.route.get_or_insert(Several(vec![1])).0.push(2),
+            16 => {
+                let owners = task.owners.get_or_insert(Several(BTreeSet::new()));
+                owners.0.extend([self.word(), self.word()]);
+            }
             _ => {
                 let mut child = Task {
                     id: self.kept_word(),
@@ -220,7 +242,7 @@ impl Users {
     }
 }
 
-fn draft<T: Serialize + DeserializeOwned>(doc: &Doc) -> Draft<T> {
+pub(super) fn draft<T: Serialize + DeserializeOwned>(doc: &Doc) -> Draft<T> {
     doc.map("board")
         .draft()
         .unwrap_or_else(|error| panic!("{error}: {}", doc.to_json().text))
@@ -314,7 +336,7 @@ fn plain_arrays_keep_the_edits_that_arrived_after_a_draft() {
 }
 
 /// Merges two changes of a stored value: in both orders, with the second user online and offline.
-fn assert_merges<T>(start: &T, changes: [fn(&mut T); 2], expected: &T)
+pub(super) fn assert_merges<T>(start: &T, changes: [fn(&mut T); 2], expected: &T)
 where
     T: Serialize + DeserializeOwned + PartialEq + std::fmt::Debug,
 {
@@ -498,7 +520,7 @@ fn the_items_of_a_default_appear_once() {
 }
 
 /// From each value, two users switch to any two. One wins, and any later value reads back.
-fn assert_switches<T>(values: &[T])
+pub(super) fn assert_switches<T>(values: &[T])
 where
     T: Clone + Serialize + DeserializeOwned + PartialEq + std::fmt::Debug + Sync,
 {

@@ -88,3 +88,27 @@ fn passages_that_are_appended_over_several_sessions_stay_whole() {
         );
     }
 }
+
+#[test]
+fn a_passage_inside_a_text_stays_whole_when_its_author_reloads() {
+    for seed in 0..scaled(400) {
+        let mut random = Random::new(seed);
+        let (mut typist, mut other, _) = users(seed);
+        let tail = random.index(read(&typist).len() + 1);
+        let sessions = [2, 3, 4, 6][random.index(4)];
+        for (doc, keys) in [(&mut typist, "ab"), (&mut other, "12")] {
+            for _ in 0..sessions {
+                press(doc, tail, keys);
+                *doc = copy(doc, random.next_u64());
+            }
+        }
+        sync(&mut typist, &mut other);
+        let merged = read(&typist);
+        for keys in ["ab", "12"] {
+            assert!(
+                merged.contains(&keys.repeat(sessions)),
+                "seed {seed}: {merged}"
+            );
+        }
+    }
+}

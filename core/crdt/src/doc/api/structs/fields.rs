@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 
 use super::Method;
 use super::diff::Fields;
-use super::probe::{Site, Tagged};
+use super::probe::{SharedBy, Site, Tagged};
 use super::value::Value;
-use crate::doc::containers::survey::{Kind, Role};
+use crate::doc::containers::survey::Kind;
 
 /// Gives the variants of a nested enum their own indices, which order switches at the same time.
 const NESTED_STRIDE: usize = 11;
@@ -22,6 +22,8 @@ pub(super) struct FieldEdit<'a> {
     pub(super) new: Option<Cow<'a, Value>>,
     /// Whether nothing of the stored value may stay, because it belongs to another variant.
     pub(super) replaces: bool,
+    /// Set if a switch of variant changes neither the value nor the type of the field, so that other edits can stay.
+    pub(super) carried: Option<SharedBy>,
     /// For a tag, and a field that several variants have: the tag's key, and the index of the variant.
     pub(super) variant: Option<(&'a str, usize)>,
 }
@@ -56,13 +58,21 @@ pub(super) fn edits<'a>(
         let owner = new_enums.iter().chain(&old_enums).find(|it| it.has(key));
         let tags = || owner.into_iter().flat_map(|it| it.tags.iter().copied());
         let switches = tags().any(|tag| !is_same(tag));
-        // Someone else has switched the variant, which wins over an edit inside it.
+        // Someone else has switched the variant, which wins over an edit of a field that it has not carried over.
         let is_outdated = tags().any(|tag| {
             let current = stored.current.get(tag).copied();
             current != stored.seen.get(tag).copied() && current != news.get(tag).map(|it| &*it.json)
         });
         let is_due = !is_same(key) || method != Method::Update;
-        if !switches && (is_outdated || !is_due) {
+        let shared_by = || match owner?.tags[..] {
+            [tag] if tag != key && stored.current.contains_key(key) => {
+                new.shared_by(news.get(tag)?, news.get(key)?)
+            }
+            _ => None,
+        };
+        let is_carried =
+            || stored.current.get(key) == stored.seen.get(key) && shared_by().is_some();
+        if !switches && (!is_due || is_outdated && !is_carried()) {
             continue;
         }
         let site = if news.contains_key(key) {
@@ -90,12 +100,13 @@ pub(super) fn edits<'a>(
             && !olds.contains_key(key)
             && stored.seen.contains_key(key)
             && old.is_object()
-            && new.with(old).ignores(key, &field.sample());
+            && new.with(old).ignores(key, &field.json);
         edits.push(FieldEdit {
             key: stored_key,
             old: version(&olds),
             new: version(&news),
             replaces: switches || is_unread,
+            carried: (switches && is_same(key)).then(shared_by).flatten(),
             variant: owner
                 .filter(|it| it.variant.fields.get(key) != Some(&false))
                 .map(|it| (it.tags[0], it.variant.index)),
@@ -117,9 +128,7 @@ fn unknown_keys<'a>(
         .chain(&new.value.parts)
         .map(|it| &it.key)
         .collect();
-    let may_switch = !outline(old.value).eq(outline(new.value)) && old.value.is_object()
-// A type that rejects the sample gives no answer, which must not cost a key.
-&& new.read(&new.value.sample()).is_ok();
+    let may_switch = !old.value.outline().eq(new.value.outline()) && old.value.is_object();
     let (mut removals, mut others) = (Vec::new(), Vec::new());
     for (key, json) in stored
         .current
@@ -127,24 +136,17 @@ fn unknown_keys<'a>(
         .filter(|(key, _)| !known.contains(key))
     {
         let is_alias = || new.value.fields().any(|field| new.is_alias(key, field));
-        if may_switch && old.ignores(key, json) && !new.ignores(key, json) && !is_alias() {
+        // One answer covers a key that the type does not know, whatever its value in each item of a list.
+        let is_unknown = || ["0", "[[]]"].iter().all(|json| new.ignores(key, json));
+        // A type that rejects its own value gives no answer, which must not cost a key.
+        let is_read = || !new.ignores(key, json) && new.accepts(&new.value.json);
+        if may_switch && !is_unknown() && old.ignores(key, json) && is_read() && !is_alias() {
             removals.push(FieldEdit::removal(key));
         } else {
             others.push(&**key);
         }
     }
     (removals, others)
-}
-
-/// The names of the fields, and the values of the tags.
-fn outline(object: &Value) -> impl Iterator<Item = &str> {
-    object.fields().map(|it| {
-        if it.role == Role::Tag {
-            &*it.json
-        } else {
-            &*it.key
-        }
-    })
 }
 
 fn enums(site: Site<'_>) -> Vec<Enum<'_>> {
@@ -185,6 +187,7 @@ impl<'a> FieldEdit<'a> {
             old: None,
             new: None,
             replaces: true,
+            carried: None,
             variant: None,
         }
     }

@@ -8,6 +8,49 @@ use super::diff::{ascending, sources};
 use super::probe::Site;
 use super::value::Value;
 
+/// How the elements of two versions of a sequence are matched.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Matching {
+    Set,
+    /// Numbers, booleans and arrays of those. Equal values say little, so they are matched by index where that fits.
+    Cells,
+    Items,
+}
+
+impl Matching {
+    pub(super) fn of(old: &Value, new: Site<'_>) -> Self {
+        if new.is_set() || new.value.parts.is_empty() && new.with(old).is_set() {
+            Self::Set
+        } else if old.json.contains('"') || new.value.json.contains('"') {
+            Self::Items
+        } else {
+            Self::Cells
+        }
+    }
+
+    /// Whether each element of `new` continues the one at its index, and not the one that the diff has `found`.
+    fn keeps_indices(self, old: &[&str], new: &[&str], found: &[Option<usize>]) -> bool {
+        if self != Self::Cells || old.len() != new.len() {
+            return false;
+        }
+        // Distinct values in another order, such as IDs, were moved. Concurrent overwrites would lose one of them.
+        let values: BTreeSet<_> = old.iter().collect();
+        if values.len() == old.len() && values == new.iter().collect() {
+            return false;
+        }
+        let (mut writes, mut edits, mut displaced) = (0, 0, 0);
+        for (index, stays) in ascending(found).into_iter().enumerate() {
+            let is_kept = stays && found[index].is_some_and(|source| old[source] == new[index]);
+            writes += usize::from(old[index] != new[index]);
+            edits += usize::from(!is_kept);
+            displaced += usize::from(old[index] == new[index] && found[index] != Some(index));
+        }
+        // The diff wins only if it is much shorter, as for a sliding window. Each of its edits is a removal and an
+        // insertion, and each unchanged element that it would shift counts against it.
+        writes <= 2 * edits + displaced
+    }
+}
+
 /// Indices refer to the sequence as it was stored when the draft was read.
 pub(super) struct ItemEdits<'a> {
     pub(super) removed: Vec<usize>,
@@ -32,18 +75,29 @@ impl Source<'_> {
 pub(super) fn edits<'a>(
     seen: &[&str],
     old: &'a Value,
-    new: Site<'_>,
+    new: &Value,
+    matching: Matching,
     is_text: &dyn Fn(usize) -> bool,
 ) -> ItemEdits<'a> {
-    let is_set = new.is_set() || new.value.parts.is_empty() && new.with(old).is_set();
-    let (olds, news) = (old.texts(), new.value.texts());
+    let is_set = matching == Matching::Set;
+    let (olds, news) = (old.texts(), new.texts());
     // A struct may know only some fields, so its contents say less than its index. But a set has its own order.
-    let indices = if !is_set && seen.len() == olds.len() && old.parts.iter().all(Value::is_object) {
-        (0..seen.len()).map(Some).collect()
-    } else {
-        sources(seen, &olds)
+    let is_in_place = |(stored, read): (&&str, &Value)| {
+        // JavaScript writes `8` where Rust writes `8.0`.
+        read.is_object()
+            || matching == Matching::Cells
+                && stored.trim_end_matches(".0") == read.json.trim_end_matches(".0")
     };
+    let indices =
+        if !is_set && seen.len() == olds.len() && seen.iter().zip(&old.parts).all(is_in_place) {
+            (0..seen.len()).map(Some).collect()
+        } else {
+            sources(seen, &olds)
+        };
     let mut found = sources(&olds, &news);
+    if matching.keeps_indices(&olds, &news, &found) {
+        found = (0..news.len()).map(Some).collect();
+    }
     for (source, item) in found.iter_mut().zip(news) {
         // If two users replaced the same string by overwriting it, one of their strings would be lost.
         let is_other = |index| is_set || item.starts_with('"') && !is_text(index);
@@ -81,11 +135,19 @@ pub(super) fn edits<'a>(
 }
 
 /// For the items of a plain array that are still there, their indices in its current version.
-pub(super) fn follow(seen: &[&str], current: &[&str]) -> BTreeMap<usize, usize> {
+pub(super) fn follow(
+    seen: &[&str],
+    current: &[&str],
+    matching: Matching,
+) -> BTreeMap<usize, usize> {
+    let found = sources(seen, current);
+    if matching.keeps_indices(seen, current, &found) {
+        return (0..seen.len()).zip(0..).collect();
+    }
     let is_same = |earlier: usize, later: usize| {
         seen[earlier] == current[later] || seen[earlier].starts_with(['{', '['])
     };
-    sources(seen, current)
+    found
         .into_iter()
         .enumerate()
         .filter_map(|(later, earlier)| Some((earlier?, later)))

@@ -8,6 +8,7 @@ mod items;
 mod plain;
 mod probe;
 mod reader;
+mod rejection;
 mod value;
 mod variants;
 mod writer;

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::diff::{array, fields, object};
 use super::fields::Stored;
+use super::items::Matching;
 use super::probe::Site;
 use super::value::Value;
 use super::{Method, fields, items};
@@ -67,10 +68,11 @@ fn patch_object(
             patched.remove(edit.key);
             continue;
         };
+        let replaces = edit.replaces && edit.carried.is_none();
         let versions = [&stored.current, &stored.seen].map(|side| {
             side.get(edit.key)
                 .copied()
-                .filter(|_| !edit.replaces)
+                .filter(|_| !replaces)
                 .unwrap_or_default()
         });
         let json = patch(
@@ -87,9 +89,8 @@ fn patch_object(
         .collect();
     let json = object(kept.into_iter().chain(patched));
     // The fields of a variant that arrived after the draft can be in the way.
-    let is_mixed = current != seen
-        && new.value.fields().any(|it| it.role == Role::Tag)
-        && new.read(&json).is_err();
+    let is_mixed =
+        current != seen && new.value.fields().any(|it| it.role == Role::Tag) && !new.accepts(&json);
     Some(if is_mixed {
         new.value.json.clone()
     } else {
@@ -125,8 +126,9 @@ fn patch_array(
     if old.kind == Kind::Bytes {
         return Some(new.value.json.clone());
     }
-    let edits = items::edits(&seen, old, new, &|_| false);
-    let indices = items::follow(&seen, &current);
+    let matching = Matching::of(old, new);
+    let edits = items::edits(&seen, old, new.value, matching, &|_| false);
+    let indices = items::follow(&seen, &current, matching);
     let mut kept: Vec<_> = current
         .iter()
         .map(|&item| Some(String::from(item)))

@@ -1,11 +1,12 @@
 //! Deserializes containers in which a merge has left a field twice, or a field of another variant.
 
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::de::DeserializeOwned;
 
 use super::diff::{array, object};
+use super::rejection::{Rejection, parse};
 use crate::Path;
 use crate::doc::api::deserialize::ReadError;
 use crate::doc::json::{elements, members, text};
@@ -27,7 +28,7 @@ impl Doc {
                         .map(|(key, it)| (key, self.without_leftovers(&it))),
                 ),
             };
-            let error_of = |json: &str| serde_json::from_str::<T>(json).err();
+            let error_of = |json: &str| parse::<T>(json).err();
             while let Some(repaired) = without_duplicate(&json, &error_of) {
                 json = repaired;
             }
@@ -69,27 +70,19 @@ impl Doc {
 }
 
 /// If an object has a field under its name and under an alias, drops the name. Older programs know only the alias.
-fn without_duplicate(
-    json: &str,
-    error_of: &dyn Fn(&str) -> Option<serde_json::Error>,
-) -> Option<String> {
-    let duplicate = |json: &str| {
-        let message = error_of(json)?.to_string();
-        Some(String::from(
-            message
-                .strip_prefix("duplicate field `")?
-                .rsplit_once('`')?
-                .0,
-        ))
+fn without_duplicate(json: &str, error_of: &dyn Fn(&str) -> Option<Rejection>) -> Option<String> {
+    let duplicate = |json: &str| match error_of(json)? {
+        Rejection::DuplicateField(name) => Some(name),
+        _ => None,
     };
     let name = duplicate(json)?;
-    let without = |drops: &dyn Fn(usize) -> bool| without_key(json, &name, &mut 0, drops);
+    let without = |drops: &dyn Fn(usize) -> bool| without_key(json, name, &mut 0, drops);
     let mut count = 0;
-    without_key(json, &name, &mut count, &|_| false);
+    without_key(json, name, &mut count, &|_| false);
     // With `flatten` or `tag`, the error has no exact position. So this finds the first key that causes it.
-    let culprit = (0..count).collect::<Vec<_>>().partition_point(|&last| {
-        duplicate(&without(&|number| number > last)).as_ref() != Some(&name)
-    });
+    let culprit = (0..count)
+        .collect::<Vec<_>>()
+        .partition_point(|&last| duplicate(&without(&|number| number > last)) != Some(name));
     (culprit < count).then(|| without(&|number| number == culprit))
 }
 

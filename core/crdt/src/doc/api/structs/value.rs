@@ -20,6 +20,8 @@ pub(super) struct Value {
     pub(super) kind: Kind,
     pub(super) role: Role,
     is_some: bool,
+    /// See [`Form::is_copied`].
+    pub(super) is_copied: bool,
     /// Whether any part is a field.
     has_fields: bool,
     pub(super) parts: Vec<Self>,
@@ -61,6 +63,7 @@ impl Value {
                 role => role,
             },
             is_some: form.is_some,
+            is_copied: form.is_copied,
             has_fields: parts.iter().any(Self::is_field),
             parts,
         }
@@ -88,6 +91,17 @@ impl Value {
             .iter()
             .take_while(|_| self.has_fields)
             .filter(|part| part.is_field())
+    }
+
+    /// The names of the fields, and the values of the tags.
+    pub(super) fn outline(&self) -> impl Iterator<Item = &str> {
+        self.fields().map(|it| {
+            if it.role == Role::Tag {
+                &*it.json
+            } else {
+                &*it.key
+            }
+        })
     }
 
     /// Whether this is an edit inside `old`, and does not replace it by `None` or another variant.
@@ -170,7 +184,7 @@ impl Value {
         }
     }
 
-    pub(super) fn sample_entry(&self) -> (String, String) {
+    fn sample_entry(&self) -> (String, String) {
         (self.key.clone(), self.sample())
     }
 

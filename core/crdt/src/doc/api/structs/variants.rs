@@ -1,10 +1,13 @@
 //! Keeps the variants of an enum with `#[serde(tag)]` apart, although its fields merge one by one.
 //!
-//! A field that several variants have is always written with the *time of its tag*. Whichever tag wins a merge, its
+//! A field that several variants have is written with the *time of its tag*. Whichever tag wins a merge, its
 //! fields then win too, in every release. The counter of the stamp holds a flag, the index of the variant, and the age
 //! of the tag at the write, which orders concurrent edits within one variant. The tag itself has the age zero.
 //!
 //! A field that the winning variant lacks is left over. Its stamp shows that.
+//!
+//! A switch *carries over* a field that it does not change, if no variant gives it another type. It writes the value
+//! again without the flag and no later than the old tag, so that any concurrent edit of the field wins.
 
 use alloc::vec::Vec;
 
@@ -62,10 +65,38 @@ impl Doc {
         held: Held<'_>,
         stamp: Stamp,
     ) -> Result<(), DocError> {
+        self.write_value(entry, &held.to_value(), stamp)
+    }
+
+    /// Carries a field over to another variant. Returns `false` if the field or the old tag is not stored.
+    ///
+    /// Without a new write, a concurrent switch to a variant that lacks the field would delete it, even by losing.
+    pub(super) fn carry_field(&mut self, entry: &Path, tag: &Path) -> Result<bool, DocError> {
+        let (Some(held), Some(own), Some(tag)) = (
+            self.held(entry),
+            self.stamp_of(entry.as_ref()),
+            self.stamp_of(tag.as_ref()),
+        ) else {
+            return Ok(false);
+        };
+        // The age stays, so that of two concurrent switches, the one that carries the newer value provides it.
+        let stamp = Stamp {
+            time: own.time.min(tag.time),
+            logical: if own.time > tag.time {
+                FLAG - 1
+            } else {
+                own.logical & !FLAG
+            },
+        };
+        let value = Vec::from(&*held.to_value());
+        self.write_value(entry, &value, stamp).map(|()| true)
+    }
+
+    fn write_value(&mut self, entry: &Path, value: &[u8], stamp: Stamp) -> Result<(), DocError> {
         let register = register_path(entry.as_ref());
         let mut payload = Vec::from([0]);
         put_varint(&mut payload, stamp.logical.into());
-        payload.extend_from_slice(&held.to_value());
+        payload.extend_from_slice(value);
         self.record(stamp.time, &register, Some(&payload), ALL)
     }
 
@@ -89,6 +120,15 @@ impl Doc {
             .collect();
         // Another kind of writer may have set the tag, and relies on the fields.
         stamped.retain(|&(_, stamp)| !tags.is_empty() && !tags.contains(&tag_of(stamp)));
+        // An edit of a field that was carried over has the stamp of the old variant, but belongs to the new one too.
+        stamped.retain(|&(entry, _)| {
+            let register = register_path(entry);
+            let mut writes = self
+                .store
+                .live_in(register.as_ref())
+                .filter_map(Written::of);
+            writes.all(|write| write.stamp.logical >= FLAG)
+        });
         stamped.iter().map(|(entry, _)| entry.to_path()).collect()
     }
 

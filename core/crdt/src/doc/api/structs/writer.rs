@@ -8,7 +8,8 @@ use serde_json::from_str;
 
 use super::diff::{fields, splices};
 use super::fields::{FieldEdit, Stored};
-use super::probe::Site;
+use super::items::Matching;
+use super::probe::{SharedBy, Site};
 use super::value::Value;
 use super::variants::field_stamp;
 use super::{Method, fields, items, plain};
@@ -69,7 +70,13 @@ impl Writer<'_> {
             current: fields(&current),
             seen: fields(change.seen),
         };
-        let edits = fields::edits(self.method, &stored, change.old, change.new);
+        let mut edits = Vec::new();
+        // Fields are carried over first, while the old tag is still there.
+        for edit in fields::edits(self.method, &stored, change.old, change.new) {
+            if !self.carry_over(map, &edit)? {
+                edits.push(edit);
+            }
+        }
         for (edit, stamp) in edits.iter().zip(self.stamps(map, &edits)) {
             let entry = map.entry(Key::Name(edit.key));
             let shape = match self.doc.held(&entry) {
@@ -112,6 +119,24 @@ impl Writer<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Keeps a field through a switch of variant. Returns `false` if the field has to be written.
+    fn carry_over(&mut self, map: &Place, edit: &FieldEdit<'_>) -> Result<bool, DocError> {
+        let (Some(shared_by), Some((tag, _))) = (edit.carried, edit.variant) else {
+            return Ok(false);
+        };
+        // Every release has to derive the same events from a template.
+        if self.is_as_released() || self.doc.is_template {
+            return Ok(false);
+        }
+        let entry = map.entry(Key::Name(edit.key));
+        // A concurrent switch to a variant without the field would empty the container, even if that switch loses.
+        if shared_by == SharedBy::Some && matches!(self.doc.held(&entry), Some(Held::Container(_)))
+        {
+            return Ok(false);
+        }
+        self.doc.carry_field(&entry, &map.entry(Key::Name(tag)))
     }
 
     /// Whether to write the events of version 0.4.0, which templates depend on.
@@ -394,14 +419,19 @@ impl Writer<'_> {
         change: Change<'_>,
     ) -> Result<(), DocError> {
         let stored = elements(change.seen).unwrap_or_else(|| change.old.texts());
-        let ids = self.item_ids(list, seen, &stored);
+        let matching = match Matching::of(change.old, change.new) {
+            // Every release has to derive the same events from a template.
+            Matching::Cells if self.doc.is_template => Matching::Items,
+            matching => matching,
+        };
+        let ids = self.item_ids(list, seen, &stored, matching);
         let is_text = |index| {
             let held = ids
                 .get(&index)
                 .and_then(|id| self.doc.get(list, Key::Item(id)));
             held == Some(Held::Container(Shape::Text))
         };
-        let edits = items::edits(&stored, change.old, change.new, &is_text);
+        let edits = items::edits(&stored, change.old, change.new.value, matching, &is_text);
         for id in edits.removed.iter().filter_map(|index| ids.get(index)) {
             self.doc.remove(self.now, list, Key::Item(id))?;
         }
@@ -444,12 +474,13 @@ impl Writer<'_> {
         list: &Place,
         seen: Option<&Seen>,
         stored: &[&str],
+        matching: Matching,
     ) -> BTreeMap<usize, Vec<u8>> {
         if let Some(seen) = seen {
             return seen.items.iter().cloned().enumerate().collect();
         }
         let current = self.doc.json(list).with_arrays();
-        items::follow(stored, &elements(&current).unwrap_or_default())
+        items::follow(stored, &elements(&current).unwrap_or_default(), matching)
             .into_iter()
             .filter_map(|(earlier, index)| Some((earlier, self.doc.item(list, index)?.into())))
             .collect()

@@ -82,7 +82,7 @@ impl Doc {
 }
 
 /// Whether there is a list item between an event and one of its ancestors.
-fn is_in_item_under(event: PathRef<'_>, ancestor: PathRef<'_>) -> bool {
+pub(super) fn is_in_item_under(event: PathRef<'_>, ancestor: PathRef<'_>) -> bool {
     entries_around(event).any(|entry| {
         entry.as_bytes().len() > ancestor.as_bytes().len()
             && entry.after(entry.above(1)).as_bytes().first() == Some(&ITEM)

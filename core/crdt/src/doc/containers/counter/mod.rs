@@ -5,6 +5,7 @@ mod deletion;
 pub(in crate::doc) mod handle;
 pub(in crate::doc) mod index;
 pub(in crate::doc) mod label;
+mod restore;
 pub(in crate::doc) mod sums;
 mod undo_rows;
 
@@ -15,11 +16,10 @@ use self::sums::{
     Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums,
 };
 use crate::by_path::ByPath;
-use crate::codec::hash;
 use crate::doc::notes::ALL;
 use crate::doc::paths::layout::{parent, row_path};
 use crate::doc::{Doc, DocError, Place, Shape};
-use crate::numbers::{narrow, sort};
+use crate::numbers::sort;
 use crate::{Live, LiveEvent, Micros, Path, Store};
 
 /// What tells this session's additions from those of another session with the same replica ID. Only a reconciliation
@@ -51,30 +51,6 @@ impl Doc {
             return 0;
         }
         self.total(&counter.path).unwrap_or(0)
-    }
-
-    /// Adds the difference to the counter's value in `saved` as a new sum.
-    pub(super) fn restore_count(&mut self, saved: &Self, counter: &Place) -> Result<(), DocError> {
-        let mut missing = saved.count(counter) - self.count(counter);
-        // A top-level counter shows in the JSON if it has any sum, even one of zero.
-        let mut needs_sum = self.is_blank(counter) && !saved.is_blank(counter);
-        while core::mem::take(&mut needs_sum) || missing != 0 {
-            let amount: i64 = narrow(missing.clamp((-i64::MAX).into(), i64::MAX.into()));
-            // Equal replicas derive the same name, so the sum counts once however many of them restore.
-            let mut name = hash(&amount.to_le_bytes()) % NAMES;
-            while name == 0 || name == LAST_NAME || !self.group(&counter.path, name).is_empty() {
-                name = (name + 1) % NAMES;
-            }
-            let label = Label::First {
-                name,
-                is_copy: true,
-                upto: WHOLE,
-            };
-            self.keep(counter)?;
-            self.write_row(&counter.path, label, amount)?;
-            missing -= i128::from(amount);
-        }
-        Ok(())
     }
 
     /// One named sum of a counter.
@@ -179,10 +155,24 @@ impl Doc {
     ) -> Result<(), DocError> {
         let mut uncleared = self.sums(counter);
         uncleared.retain(|sum| sum.value(counter).is_some());
+        self.clear_sums(now, counter, &uncleared, true)?;
+        self.repairs.request(counter.clone());
+        self.repairs.note_edit();
+        self.repair(now)
+    }
+
+    /// Gives each of these sums a baseline at its newest version.
+    fn clear_sums(
+        &mut self,
+        now: Micros,
+        counter: &Path,
+        uncleared: &[Sum],
+        removes_unnamed: bool,
+    ) -> Result<(), DocError> {
         self.remove_rows(now, counter, &|label| match label {
             // An older release changes its sum without a version, so no baseline could follow it.
-            Label::Unnamed | Label::Restored(_) => true,
-            Label::Baseline { name, .. } => find(&uncleared, name).baseline.is_some(),
+            Label::Unnamed | Label::Restored(_) => removes_unnamed,
+            Label::Baseline { name, .. } => find(uncleared, name).baseline.is_some(),
             _ => false,
         })?;
         for sum in uncleared.iter().filter(|sum| sum.name < NAMES) {
@@ -192,9 +182,23 @@ impl Doc {
             };
             self.write_row(counter, label, sum.total().wrapping_neg())?;
         }
-        self.repairs.request(counter.clone());
-        self.repairs.note_edit();
-        self.repair(now)
+        Ok(())
+    }
+
+    /// Takes the additions after `start`, up to `end`, out of a sum.
+    fn write_retraction(
+        &mut self,
+        counter: &Path,
+        name: u64,
+        [start, end]: [Versioned; 2],
+    ) -> Result<(), DocError> {
+        let label = |version, is_end| Label::Retraction {
+            name,
+            version,
+            is_end,
+        };
+        self.write_row(counter, label(start.version, false), start.amount)?;
+        self.write_row(counter, label(end.version, true), end.amount.wrapping_neg())
     }
 
     /// Adds an event to this replica's row.
@@ -264,14 +268,10 @@ impl Doc {
         counter: &Path,
         events: &[Live<'_>],
     ) -> Result<(), DocError> {
-        let identity = |row: Live<'_>| u128::from(Label::of_copy(row).to_time().0);
-        let mut present = Vec::new();
-        for row in rows(&self.store, counter) {
-            present.push(identity(row));
-        }
+        let mut present = identities(&rows(&self.store, counter));
         sort(&mut present);
-        for &event in events {
-            if present.binary_search(&identity(event)).is_err() {
+        for (&event, identity) in events.iter().zip(identities(events)) {
+            if present.binary_search(&identity).is_err() {
                 self.write_row(counter, Label::of_copy(event), amount_of(event))?;
             }
         }
@@ -345,6 +345,25 @@ impl Doc {
         }
         Ok(())
     }
+}
+
+/// For each event of some rows, a number that it shares with its copies.
+///
+/// The two ends of a retraction follow each other, and each is identified together with the other. Two ranges can
+/// share one end, and a range that lost an end would take out additions that no one has removed.
+fn identities(events: &[Live<'_>]) -> Vec<u128> {
+    let label = |index: usize| events.get(index).map(|&event| Label::of_copy(event));
+    let bits = |label: Option<Label>| u128::from(label.map_or(0, |it| it.to_time().0));
+    let mut identities = Vec::new();
+    for index in 0..events.len() {
+        let other_end = match label(index) {
+            Some(Label::Retraction { is_end: false, .. }) => label(index + 1),
+            Some(Label::Retraction { is_end: true, .. }) => index.checked_sub(1).and_then(label),
+            _ => None,
+        };
+        identities.push(bits(other_end) << 64 | bits(label(index)));
+    }
+    identities
 }
 
 fn is_same_counter(one: &Live<'_>, other: &Live<'_>) -> bool {

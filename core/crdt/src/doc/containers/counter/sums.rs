@@ -42,6 +42,8 @@ pub(in crate::doc) struct Sum {
     deleted_first: Option<i64>,
     /// The newest version that no cutoff can remove. `None` while the first addition is deleted.
     pub(super) restored: Option<u16>,
+    /// The range of versions after that one which a cutoff removes.
+    pub(super) unrestored: Option<[Versioned; 2]>,
     /// The total of the retracted additions that still count towards `rest`.
     retracted: i64,
     /// The amount of `rest` up to which `retracted` is complete, and whether a range starts there.
@@ -123,8 +125,11 @@ impl Sum {
             }
         }
         if start.version < cutoff.version {
+            let first = self.deleted_first.unwrap_or(0);
+            let amount = cutoff.amount.wrapping_sub(first);
+            self.unrestored = Some([start, Versioned { amount, ..cutoff }]);
             // Like the cutoff, a baseline includes the first addition.
-            start.amount = start.amount.wrapping_add(self.deleted_first.unwrap_or(0));
+            start.amount = start.amount.wrapping_add(first);
             let after = |baseline| {
                 Self::read(rows, ranks, Some(baseline))
                     .value(&Path::root())

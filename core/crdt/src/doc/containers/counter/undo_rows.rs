@@ -5,6 +5,8 @@
 
 use alloc::vec::Vec;
 
+use super::deletion::is_in_item_under;
+use super::identities;
 use super::label::{Label, WHOLE};
 use super::sums::{Sum, Versioned, amount_of, find, rows, sums};
 use crate::doc::notes::{Note, events};
@@ -23,7 +25,7 @@ impl Doc {
     ) -> Result<(), DocError> {
         let counter = counter_of(notes);
         // If another replica has restored a sum too, its copies stay.
-        let shared = self.restored_twice(&counter, notes);
+        let shared = self.shared_sums(&counter, notes);
         let is_shared = |name: u64| shared.binary_search(&name.into()).is_ok();
         // Baselines go first, because they decide whether an addition still counts.
         self.remove_added(now, &counter, notes, &|label| {
@@ -87,21 +89,29 @@ impl Doc {
         Ok(())
     }
 
-    /// The sorted names of the sums that a step restored, and that have another first addition than that step's.
-    fn restored_twice(&self, counter: &Path, notes: &[Note]) -> Vec<u128> {
-        let mut own = Vec::new();
+    /// The sorted names of the sums that a step restored, and from which undo removes only that step's copies. Another
+    /// first addition or a cutoff then decides what counts.
+    fn shared_sums(&self, counter: &Path, notes: &[Note]) -> Vec<u128> {
+        let (mut own, mut begun) = (Vec::new(), Vec::new());
         for added in events(notes, true) {
             own.push(added.dot);
+            if let Label::First { name, .. } = Label::from_time(added.at) {
+                begun.push(u128::from(name));
+            }
         }
         let own = sorted(own);
+        sort(&mut begun);
         let is_other = |event: &Live<'_>| {
-            matches!(Label::from_time(event.at), Label::First { .. })
-                && own.binary_search(&event.dot).is_err()
+            matches!(
+                Label::from_time(event.at),
+                Label::First { .. } | Label::Cutoff { .. }
+            ) && own.binary_search(&event.dot).is_err()
         };
         let mut names = Vec::new();
         for added in events(notes, true) {
             if let Some(name) = restored_sum(notes, added)
-                && self.store.get(added.dot) == Some(added)
+                // If the step's first addition was deleted and restored, the other one is only its copy.
+                && (self.store.get(added.dot) == Some(added) || begun.binary_search(&name.into()).is_err())
                 && self.group(counter, name).iter().any(is_other)
             {
                 names.push(name.into());
@@ -122,11 +132,15 @@ impl Doc {
     ) -> Result<(), DocError> {
         let mut dots = Vec::new();
         let mut labels = Vec::new();
+        let mut selected = Vec::new();
         for added in events(notes, true).filter(|added| selects(Label::from_time(added.at))) {
+            selected.push(added);
+        }
+        for (&added, identity) in selected.iter().zip(identities(&selected)) {
             if self.store.get(added.dot) == Some(added) {
                 dots.push(added.dot);
-            } else if Label::from_time(added.at).sum().is_none() {
-                labels.push(u128::from(added.at.0));
+            } else if !matches!(Label::from_time(added.at), Label::First { .. }) {
+                labels.push(identity);
             }
         }
         if !labels.is_empty() {
@@ -145,8 +159,13 @@ impl Doc {
     fn find_copies(&self, counter: &Path, mut labels: Vec<u128>, copies: &mut Vec<Dot>) {
         sort(&mut labels);
         let mut found_in = alloc::vec![None; labels.len()];
-        for event in rows(&self.store, counter) {
-            let (row, label) = (event.dot.replica, u128::from(event.at.0));
+        let events = rows(&self.store, counter);
+        for (&event, label) in events.iter().zip(identities(&events)) {
+            let row = event.dot.replica;
+            // An original is not the copy of anything.
+            if Label::of_copy(event) != Label::from_time(event.at) {
+                continue;
+            }
             // All markers of a kind are equal, and another replica's may be the last that shows its container.
             if row != self.store.replica() && Label::from_time(event.at).is_marker() {
                 continue;
@@ -171,6 +190,9 @@ impl Doc {
         is_own: bool,
     ) -> Result<(), DocError> {
         let sum = self.sum(counter, name);
+        // A deleted list item leaves neither a first addition nor a cutoff, but undo can bring the sum back.
+        let may_count =
+            sum.first.is_some() || is_in_item_under(counter.as_ref(), Path::root().as_ref());
         // A deletion has taken the version that undo had put back. The redo is a new write on top of its cutoff.
         let is_cut_off = sum.rest < written
             && written < replaced
@@ -184,7 +206,7 @@ impl Doc {
                     if version > replaced.version || Some(version) != sum.restored)
                     && label.sum() == Some(name)
             })?;
-            if sum.first.is_some() {
+            if may_count {
                 let label = Label::Rest {
                     name,
                     version: replaced.version,
@@ -194,16 +216,9 @@ impl Doc {
             }
         } else if written > replaced {
             // Otherwise the sum was deleted, or another undo has taken the addition out already.
-            let is_present = sum.first.is_some() || sum.value(counter).is_some();
+            let is_present = may_count || sum.value(counter).is_some();
             if is_present && sum.rest.version >= written.version {
-                let end = |version, is_end| Label::Retraction {
-                    name,
-                    version,
-                    is_end,
-                };
-                self.write_row(counter, end(replaced.version, false), replaced.amount)?;
-                let negated = written.amount.wrapping_neg();
-                self.write_row(counter, end(written.version, true), negated)?;
+                self.write_retraction(counter, name, [replaced, written])?;
             }
         } else if sum.value(counter).is_some()
             && !sum.is_cleared(replaced.version)

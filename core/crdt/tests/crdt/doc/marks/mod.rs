@@ -1,5 +1,6 @@
 //! Formatted text: seeded [`histories`] against a [`model`], and the cases that they do not reach.
 
+mod conflicts;
 mod histories;
 mod lines;
 mod malformed;

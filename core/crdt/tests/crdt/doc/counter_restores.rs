@@ -1,0 +1,94 @@
+//! Restoring a counter beside undo, clearings and other restores.
+
+use quorate::crdt::doc::Undo;
+
+use super::counter_deletions::{NOW, add, clear, delete, send, undo, users, with_unnamed_sum};
+use super::{test, *};
+
+fn restore(doc: &mut Doc, saved: &Doc) -> Undo {
+    doc.restore(NOW, saved).unwrap();
+    doc.changes().1
+}
+
+#[test]
+fn undoing_a_step_that_a_restore_has_reverted_changes_nothing() {
+    for step in [clear, delete, |doc: &mut Doc| add(doc, 7)] {
+        for author in 0..2 {
+            let mut docs = users();
+            add(&mut docs[author], 2);
+            add(&mut docs[author], 3);
+            let [user, server, _] = &mut docs;
+            exchange(user, server);
+            let saved = server.clone();
+            let edit = step(user);
+            send(user, server);
+            restore(server, &saved);
+            assert_eq!(send(server, user), 5);
+            undo(user, &edit);
+            assert_eq!(send(user, server), 5);
+        }
+    }
+}
+
+#[test]
+fn concurrent_restores_and_clearings_remove_an_amount_once() {
+    let [mut adder, mut server, mut clearer] = users();
+    add(&mut adder, 3);
+    let saved = adder.clone();
+    add(&mut adder, 7);
+    send(&adder, &mut server);
+    send(&adder, &mut clearer);
+    restore(&mut server, &saved);
+    clear(&mut clearer);
+    assert_eq!(send(&server, &mut clearer), 0);
+    add(&mut adder, 1);
+    assert_eq!(send(&server, &mut adder.clone()), 4);
+    restore(&mut adder, &saved);
+    assert_eq!(send(&server, &mut adder), 3);
+}
+
+#[test]
+fn undoing_a_restore_leaves_a_later_restore_whole() {
+    let [mut adder, mut early, mut late] = users();
+    add(&mut adder, 1);
+    add(&mut adder, 10);
+    let saved = adder.clone();
+    add(&mut adder, 100);
+    send(&adder, &mut early);
+    let first = restore(&mut early, &saved);
+    add(&mut adder, 1_000);
+    send(&adder, &mut late);
+    send(&early, &mut late);
+    restore(&mut late, &saved);
+    send(&late, &mut early);
+    undo(&mut early, &first);
+    assert_eq!(send(&early, &mut adder), 11);
+}
+
+#[test]
+fn repeated_restores_do_not_grow_a_counter() {
+    let [mut adder, mut server, _] = users();
+    add(&mut adder, 3);
+    let saved = adder.clone();
+    let sizes = [(); 40].map(|()| {
+        add(&mut adder, 1);
+        send(&adder, &mut server);
+        restore(&mut server, &saved);
+        assert_eq!(send(&server, &mut adder), 3);
+        server.store().iter().count()
+    });
+    assert_eq!(sizes[39], sizes[3]);
+}
+
+#[test]
+fn the_amount_of_a_template_counts_once() {
+    for step in [clear, delete] {
+        let [mut user, mut server, saved] = users().map(with_unnamed_sum);
+        let removal = step(&mut user);
+        send(&user, &mut server);
+        restore(&mut server, &saved);
+        assert_eq!(send(&server, &mut user), 3);
+        undo(&mut user, &removal);
+        assert_eq!(send(&user, &mut server), 3);
+    }
+}
