@@ -128,4 +128,5 @@ fn dropping_a_document_writes_its_edits_and_releases_the_directory() {
 fn the_guide_shows_the_example() {
     let guide = std::fs::read_to_string("../docs/guides/rust-client.md").unwrap();
     assert!(guide.contains(include_str!("../examples/todos.rs")));
+    assert!(guide.contains(include_str!("../examples/board.rs")));
 }
