@@ -21,7 +21,7 @@ import { generator, mainThreadTime, median } from "./measure.js";
 /** @typedef {Record<string, number>} Figures */
 
 /** The further runs of an application with listeners, by their column. */
-const LISTENERS = { "no listeners, ms": "none", "listening elsewhere, ms": "elsewhere", "with values, ms": "values" };
+const LISTENERS = { "no listeners, µs": "none", "listening elsewhere, µs": "elsewhere", "with values, µs": "values" };
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -56,7 +56,7 @@ function compare() {
   const command = ["node applications.js", ...process.argv.slice(2)].join(" ");
   console.log(`\`${command}\` on ${cpus()[0]?.model}, Node ${process.versions.node}.`);
   console.log(`Each cell is ${chosen.join(" / ")}.\n`);
-  const columns = ["editing, ms", "bytes per step", "saved, kB", "opening, ms", "memory, MB"];
+  const columns = ["steps", "one step, µs", "bytes per step", "saved, kB", "opening, ms", "memory, MB"];
   const dragging = ["catching up, kB", "slowest frame, ms"];
   const head = (/** @type {string[]} */ titles) => `| | ${titles.join(" | ")} |\n|---|${"---:|".repeat(titles.length)}`;
   const [later, listening] = [[], []];
@@ -67,12 +67,15 @@ function compare() {
       // The libraries take turns, so that a slow period of the machine affects all of them.
       const rounds = Array.from({ length }, () => chosen.map((library) => run(name, scale, library)));
       const runs = chosen.map((_, index) => rounds.map((round) => round[index]));
+      // Every library performs the same steps.
       const cell = (/** @type {string} */ title) =>
-        runs.map((all) => shown(median(all.map((it) => it[title])))).join(" / ");
+        (title === "steps" ? runs.slice(0, 1) : runs)
+          .map((all) => shown(median(all.map((it) => it[title]))))
+          .join(" / ");
       const row = (/** @type {string[]} */ titles) => `| ${name} ×${scale} | ${titles.map(cell).join(" | ")} |`;
       console.log(row(columns));
       if (dragging[0] in runs[0][0]) later.push(row(dragging));
-      if ("no listeners, ms" in runs[0][0]) listening.push(row(Object.keys(LISTENERS)));
+      if ("no listeners, µs" in runs[0][0]) listening.push(row(Object.keys(LISTENERS)));
     }
   }
   if (listening.length > 0) console.log(["", head(Object.keys(LISTENERS)), ...listening].join("\n"));
@@ -95,7 +98,7 @@ function run(name, scale, library) {
   try {
     const figures = { ...phase("edit"), ...phase("open") };
     for (const [title, listeners] of figures.changes > 0 ? Object.entries(LISTENERS) : []) {
-      figures[title] = phase("edit", "--listeners", listeners)["editing, ms"];
+      figures[title] = phase("edit", "--listeners", listeners)["one step, µs"];
     }
     return figures;
   } finally {
@@ -129,7 +132,9 @@ function edit(library, { root: [kind, name], setup, steps, frames, hasListeners,
   bytes = 0;
   const time = mainThreadTime(() => steps.forEach(perform));
   /** @type {Figures} */
-  const figures = { "editing, ms": time, "bytes per step": bytes / steps.length, changes };
+  const figures = { steps: steps.length, changes };
+  figures["one step, µs"] = (time * 1_000) / steps.length;
+  figures["bytes per step"] = bytes / steps.length;
   const saved = library.save(author);
   writeFileSync(options.file, saved);
   figures["saved, kB"] = saved.length / 1_000;

@@ -42,7 +42,7 @@ async function compare(libraries) {
   for (const [row, first] of Object.entries(results[0])) {
     const cells = results.map(({ [row]: figure }, column) => {
       if (figure === undefined) return "–";
-      const ratio = column > 0 && row.endsWith("ms") ? ` (${Number((figure / first).toPrecision(2))}×)` : "";
+      const ratio = column > 0 && /, [mµ]s$/.test(row) ? ` (${Number((figure / first).toPrecision(2))}×)` : "";
       return figure.toLocaleString("en", { maximumFractionDigits: figure < 10 ? 2 : 0 }) + ratio;
     });
     console.log(`| ${row} | ${cells.join(" | ")} |`);
@@ -92,10 +92,11 @@ function measure(editor) {
     editor.free(doc);
     return time;
   };
+  const perEdit = (/** @type {number[]} */ totals) => (Math.min(...totals) * 1_000) / patches.length;
   const loads = { length: docs.length > 1 ? 51 : 3 };
   return {
-    "replay, ms": Math.min(...times),
-    "replay with an update per edit, ms": editor.onUpdate && Math.min(...[1, 2, 3].map(replayWithUpdates)),
+    "one edit, µs": perEdit(times),
+    "one edit with its update, µs": editor.onUpdate && perEdit([1, 2, 3].map(replayWithUpdates)),
     "load and read, ms": median(Array.from(loads, () => load(""))),
     "load, read and make one edit, ms": median(Array.from(loads, () => load("x"))),
     "encoded, kB": saved.length / 1e3,
