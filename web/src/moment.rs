@@ -47,9 +47,12 @@ pub struct Moment {
 /// The run that the part of an address after `#` asks for, and the moment.
 pub fn destination(fragment: &str) -> (RunSource, Moment) {
     let (link, mut moment) = parse(fragment);
-    // Earlier releases listed the chapters at `#lessons`. The story's card now does.
-    if fragment == "lessons" || fragment == Tab::Bugs.slug() {
-        moment.tab = Some(Tab::Bugs).filter(|tab| tab.slug() == fragment);
+    // Unlike `#merges`, this does not resume the last run. Earlier releases listed the chapters at `#lessons`.
+    if matches!(fragment, "course" | "lessons") {
+        return (RunSource::Chapter(("merges", 0)), moment);
+    }
+    if fragment == Tab::Bugs.slug() {
+        moment.tab = Some(Tab::Bugs);
         return (RunSource::Subject(Subject::Merges), moment);
     }
     match Subject::named(&link.scenario) {
@@ -214,6 +217,12 @@ mod tests {
             assert_eq!(read, moment);
             assert_eq!((link.scenario.as_str(), link.at), ("v1.abc", moment.at));
         }
+    }
+
+    #[test]
+    fn the_removed_panel_of_sets_still_selects_merges() {
+        let (_, moment) = parse("v1.abc&t=12&panel=sets");
+        assert_eq!((moment.subject, moment.tab), (Some(Subject::Merges), None));
     }
 
     #[test]

@@ -104,6 +104,14 @@ fn knative_counts_requests_from_version_5_and_no_other_policy_changes() {
 }
 
 #[test]
+fn without_fencing_a_scale_in_completes_while_all_replicas_are_up() {
+    let mut scenario = step_in_load("kpa");
+    scenario.sets.fence_after = Micros::ZERO;
+    scenario.until = Micros::from_secs(300);
+    assert!(finished(scenario).scalings().stopped > 0);
+}
+
+#[test]
 fn without_fencing_a_scale_in_is_abandoned_while_a_replica_is_down() {
     let mut scenario = step_in_load("kpa");
     scenario.sets.fence_after = Micros::ZERO;

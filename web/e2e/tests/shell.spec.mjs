@@ -48,6 +48,15 @@ test("each subject opens paused at its story, by a click, by Back and on a fresh
   await expect(lab.headline).toContainText(OPENINGS.Merges);
 });
 
+test("the course starts at its first chapter, whichever run Merges last had", async ({ lab, page }) => {
+  await lab.goto("#merges");
+  await lab.story.getByLabel("Chapter").selectOption("late-delta");
+  await expect(lab.headline).toContainText("Three replicas hold bread.");
+  await page.goto("about:blank");
+  await lab.goto("#course");
+  await expect(lab.headline).toContainText(OPENINGS.Merges);
+});
+
 test("the lists of chapters and of injected bugs have addresses", async ({ lab, page }) => {
   await lab.goto("#lessons");
   await expect(lab.story.getByRole("option")).toHaveCount(10);

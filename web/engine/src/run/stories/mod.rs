@@ -138,9 +138,15 @@ impl Engine {
         if let Some((chapter, done, Phase::Waiting | Phase::Playing)) = self.place()
             && self.driver.lab().history().end() > chapter.time(done + 1)
         {
-            let now = self.driver.destination();
+            let (lab, now) = (self.driver.lab(), self.driver.destination());
+            // The story can repeat its own steps, but not what the visitor did after them.
+            let (_, last_phase) = chapter.place(lab, lab.history().end());
+            let own_run = (last_phase == Phase::Aside).then(|| lab.fork());
             self.enter_chapter(chapter.slug, done + 1);
             self.driver.seek(now);
+            if let Some(lab) = own_run {
+                self.keep_future(lab);
+            }
         }
     }
 

@@ -81,7 +81,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             headline: "Four fleets serve 300 requests a second.\nEach has five nodes, and its own policy.",
             text: "*Threshold* adds 50% when its nodes are busy. Kubernetes' *HPA* aims for a CPU target. *Knative* \
                    counts requests. *Quorate*, our own policy, makes a forecast from CPU usage.\n\
-                   You see Knative's fleet. Select another policy to see its own.",
+                   Select a policy to see its fleet.",
             focus: "policies capacity",
         },
         steps: &[

@@ -301,3 +301,18 @@ fn after_a_rewind_the_story_stops_at_each_pause_again() {
         assert_eq!(place(&mut visit), (done, Phase::Waiting));
     }
 }
+
+#[test]
+fn continuing_after_a_rewind_keeps_the_readers_own_edits_as_the_other_branch() {
+    let chapter = &chapters(Subject::Merges)[0];
+    for has_edited in [false, true] {
+        let mut visit = open(chapter, 4);
+        if has_edited {
+            visit.gesture(Gesture::Act(add(N2, "tea")));
+        }
+        visit.watch(Request::Visit(chapter.time(1) + Micros(1)));
+        visit.watch(Request::Continue);
+        assert_eq!(place(&mut visit), (2, Phase::Waiting));
+        assert_eq!(visit.engine.other.is_some(), has_edited);
+    }
+}
