@@ -98,6 +98,8 @@ impl State {
                 .map(|factor| Micros(change.at.0.saturating_mul(factor)))
                 .find(|at| at.0.abs_diff(now.0) < YEAR)
         {
+            // The first report has counted the nodes already, and would charge their cost since midnight.
+            *self = Self::new();
             self.executed(policy, Executed { at, ..change });
         }
     }

@@ -240,3 +240,18 @@ fn a_change_in_the_wrong_unit_still_starts_the_cooldown() {
         }
     }
 }
+
+#[test]
+fn an_early_change_in_milliseconds_counts_once() {
+    let start = Micros::from_secs(1_740_990_000);
+    let later = start + Micros::from_secs(15);
+    for (name, policy) in policies::all() {
+        let [right, converted] = [start, Micros(start.0 / 1_000)].map(|at| {
+            let (mut day, mut state) = (fleets::Day::new(11), State::new());
+            state.executed(&policy, Executed { from: 4, to: 6, at });
+            decide(&policy, &mut state, &day.observe(6, later), later);
+            state
+        });
+        assert_eq!(converted, right, "{name}");
+    }
+}

@@ -110,9 +110,10 @@ impl Scope<'_> {
     pub(super) fn earlier_target(&self, dials: &Dials) -> Option<(usize, u64)> {
         let index = dials.all.iter().position(Dial::is_cpu)?;
         let earlier = self.study.evidence.history.target?;
-        // A far smaller number has another unit, such as cores instead of percent.
-        (!self.subject.is_built_in && earlier > dials.all[index].value_milli / 10)
-            .then_some((index, earlier))
+        // A far smaller or larger number has another unit, such as cores for percent, or millicores for cores.
+        let today = dials.all[index].value_milli;
+        let has_same_unit = earlier > today / 10 && earlier / 10 < today;
+        (!self.subject.is_built_in && has_same_unit).then_some((index, earlier))
     }
 
     /// The CPU target before the last change, if that change lowered it.

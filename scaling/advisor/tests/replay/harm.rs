@@ -172,6 +172,19 @@ fn a_change_is_judged_by_the_time_before_it() {
 }
 
 #[test]
+fn a_step_that_overloads_only_the_busiest_pod_is_taken_back() {
+    let columns = "cores,replicas,busiest_cores,\
+        earlier_target,earlier_cores,earlier_replicas,earlier_busiest_cores";
+    for (before, is_taken_back) in [("0.1", true), ("0.19", false), ("0", false)] {
+        let night = format!("1,10,0.1,45,1,11,{before}");
+        let day = format!("2,20,0.19,45,2,22,{before}");
+        let said = said(columns, 72, [&night, &day], &manifest("50", 200, [2, 60]));
+        let has_risen = said.contains("overload has risen");
+        assert_eq!(has_risen, is_taken_back, "{before}: {said}");
+    }
+}
+
+#[test]
 fn a_higher_maximum_says_when_the_overload_was_and_doubts_the_request() {
     let text = manifest("50", 200, [2, 11]).replace(", limits: {cpu: 200m}", "");
     let said = said("cores,replicas", 24, ["3,11", "1.1,11"], &text);
@@ -180,6 +193,18 @@ fn a_higher_maximum_says_when_the_overload_was_and_doubts_the_request() {
         "request is too small",
     ] {
         assert!(said.contains(expected), "{said}");
+    }
+}
+
+#[test]
+fn an_earlier_average_value_must_be_in_cores() {
+    let columns = "cores,replicas,earlier_target,earlier_cores,earlier_replicas";
+    for (cells, expected) in [
+        (["1,10,0.09,1,11", "2,20,0.09,3,33"], "fallen by 33%"),
+        (["1,10,90,1,11", "2,20,90,3,33"], "cannot be judged"),
+    ] {
+        let said = said(columns, 72, cells, &manifest("100m", 200, [2, 60]));
+        assert!(said.contains(expected), "{cells:?}: {said}");
     }
 }
 
