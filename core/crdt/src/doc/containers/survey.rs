@@ -16,6 +16,8 @@ pub(in crate::doc) struct Form {
     pub(in crate::doc) is_some: bool,
     /// Whether serde has hidden its type, so that what looks like a tag may be an ordinary string.
     pub(in crate::doc) is_copied: bool,
+    /// The name of its Rust type, if it is a part. It is only ever compared with another.
+    pub(in crate::doc) type_name: &'static str,
     pub(in crate::doc) parts: Vec<Self>,
 }
 
@@ -110,6 +112,7 @@ impl Compound {
     fn push<T: Serialize + ?Sized>(&mut self, value: &T) -> fmt::Result {
         let mut part = value.serialize(Survey)?;
         let name = type_name::<T>();
+        part.type_name = name;
         // Derived code passes a tag as one of these types, which no field can have.
         let mut is_tag = is_literal::<T>() || name.ends_with("AdjacentlyTaggedEnumVariant");
         // Serde copies a flattened variant. That turns its tuple into a sequence, and hides the types of tags.

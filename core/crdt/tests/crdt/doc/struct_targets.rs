@@ -275,3 +275,36 @@ fn a_switch_wins_if_an_equal_value_has_another_type() {
         &NARROW,
     );
 }
+
+#[test]
+fn a_switch_wins_over_an_edit_that_its_variant_would_reject() {
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    #[serde(try_from = "String")]
+    struct Short(String);
+    impl TryFrom<String> for Short {
+        type Error = &'static str;
+
+        fn try_from(text: String) -> Result<Self, Self::Error> {
+            (text.len() < 8).then_some(Self(text)).ok_or("too long")
+        }
+    }
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    #[serde(tag = "status")]
+    enum Note {
+        Draft { body: String },
+        Sent { body: Short },
+    }
+    fn unsent(body: &str) -> Note {
+        Note::Draft { body: body.into() }
+    }
+    fn sent() -> Note {
+        Note::Sent {
+            body: Short("Tents".into()),
+        }
+    }
+    assert_merges(
+        &unsent("Tents"),
+        [|it| *it = sent(), |it| *it = unsent("Tents and ropes")],
+        &sent(),
+    );
+}

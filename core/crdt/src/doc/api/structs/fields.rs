@@ -3,10 +3,11 @@
 use alloc::borrow::Cow;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::rc::Rc;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Method;
-use super::diff::Fields;
+use super::diff::{Fields, object};
 use super::probe::{SharedBy, Site, Tagged};
 use super::value::Value;
 use crate::doc::containers::survey::Kind;
@@ -70,8 +71,12 @@ pub(super) fn edits<'a>(
             }
             _ => None,
         };
-        let is_carried =
-            || stored.current.get(key) == stored.seen.get(key) && shared_by().is_some();
+        // The other variant may validate the field, and reject this edit.
+        let is_carried = || {
+            stored.current.get(key) == stored.seen.get(key)
+                && shared_by().is_some()
+                && new.accepts(&stored.current_with(key, &field.json))
+        };
         if !switches && (!is_due || is_outdated && !is_carried()) {
             continue;
         }
@@ -101,12 +106,16 @@ pub(super) fn edits<'a>(
             && stored.seen.contains_key(key)
             && old.is_object()
             && new.with(old).ignores(key, &field.json);
+        // No probe shows that a type validates its contents. A concurrent edit could then make the struct unreadable.
+        let keeps_type = olds.get(key).map(|it| it.type_name) == Some(field.type_name);
         edits.push(FieldEdit {
             key: stored_key,
             old: version(&olds),
             new: version(&news),
             replaces: switches || is_unread,
-            carried: (switches && is_same(key)).then(shared_by).flatten(),
+            carried: (switches && is_same(key) && keeps_type)
+                .then(shared_by)
+                .flatten(),
             variant: owner
                 .filter(|it| it.variant.fields.get(key) != Some(&false))
                 .map(|it| (it.tags[0], it.variant.index)),
@@ -172,6 +181,16 @@ fn enums(site: Site<'_>) -> Vec<Enum<'_>> {
         }
     }
     enums
+}
+
+impl Stored<'_> {
+    /// The JSON of the current object, with another value under one of its keys.
+    fn current_with(&self, key: &str, json: &str) -> String {
+        object(self.current.iter().map(|(name, &stored)| {
+            let value = if name == key { json } else { stored };
+            (name.clone(), String::from(value))
+        }))
+    }
 }
 
 impl Enum<'_> {

@@ -22,6 +22,8 @@ pub(super) struct Value {
     is_some: bool,
     /// See [`Form::is_copied`].
     pub(super) is_copied: bool,
+    /// See [`Form::type_name`].
+    pub(super) type_name: &'static str,
     /// Whether any part is a field.
     has_fields: bool,
     pub(super) parts: Vec<Self>,
@@ -64,6 +66,7 @@ impl Value {
             },
             is_some: form.is_some,
             is_copied: form.is_copied,
+            type_name: form.type_name,
             has_fields: parts.iter().any(Self::is_field),
             parts,
         }
