@@ -49,6 +49,19 @@ test("a rollback before the first committed version is reported with both versio
   }
 });
 
+test("so is a restore from the backup of a member that has restarted before the founder", LIMIT, async (t) => {
+  const nodes = await Nodes.start(t, 1, { version: 3 });
+  const joined = await nodes.open(2);
+  await nodes.all[0].changeMembers({ learner: 2 });
+  await nodes.all[0].propose(5);
+  await joined.read(() => {});
+  await joined.close();
+  const restarted = await nodes.open(2);
+  await restarted.backup(nodes.path("backup"));
+  await nodes.open(3, { version: 2, peers: {} }, nodes.path("backup"));
+  await nodes.warning(/^3: .*version 3, and this node has version 2/);
+});
+
 test("a group that grew from one founder refuses a rollback once each member has restarted", LIMIT, async (t) => {
   const nodes = await Nodes.start(t, 1, { version: 2 });
   const members = new Map([[1, nodes.all[0]]]);

@@ -18,8 +18,9 @@ const COPY_BYTES = 1 << 20;
 /**
  * @param {import("../../quorate_host.js").Host} host @param {Storage} storage @param {string} to
  * @param {() => Promise<void>} checkpoint Replaces the node's snapshot.
+ * @param {number} version This node's application version. `host.version` can be 0 while the leader reports more.
  */
-export async function writeBackup(host, storage, to, checkpoint) {
+export async function writeBackup(host, storage, to, checkpoint, version) {
   const from = storage.path(".");
   const target = await Storage.open(to, storage.mode);
   try {
@@ -41,7 +42,7 @@ export async function writeBackup(host, storage, to, checkpoint) {
       }
       files.requireSpace(journal.length);
       // Until the group commits a version, only the roster shows which one wrote the data.
-      if (host.version > 0) {
+      if (version > 0) {
         const bytes = await readFile(storage.path(ROSTER));
         await target.run([{ do: "write", file: TEMPORARY, bytes }, ...commit(ROSTER)]);
       }

@@ -27,6 +27,7 @@ const DISK_PATIENCE = 10_000;
 
 export class Driver {
   #storage;
+  #version;
   #peers;
   #transport;
   #outputs;
@@ -75,6 +76,7 @@ export class Driver {
     this.requests = new Requests(schedule);
     this.divergences = new Divergences(options, fail);
     this.#storage = storage;
+    this.#version = options.version;
     this.#peers = new Peers(options, { host, files, signal, schedule, fail });
     const disk = host.disk.toString(16).padStart(16, "0");
     this.#transport = new Transport({ id: options.id, disk }, options, this.#peers, certificate);
@@ -121,7 +123,7 @@ export class Driver {
 
   /** @param {string} directory @param {() => Promise<void>} checkpoint */
   backup(directory, checkpoint) {
-    return writeBackup(this.host, this.#storage, directory, checkpoint);
+    return writeBackup(this.host, this.#storage, directory, checkpoint, this.#version);
   }
 
   /** @param {import("./certificate.js").Tls} tls */
