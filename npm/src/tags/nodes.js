@@ -110,6 +110,7 @@ export class Nodes {
         const init = { signal: either(silence.signal, signal) };
         const response = await inTime(this.#fetch(`${url}${path}?timeout=2`, init));
         if (!response.ok || !response.body) throw errorOf(await inTime(response.json()));
+        this.tokens.noteAnswer();
         const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
         // Without the events' tokens, a read may lack a reported change, so start again with a reset. Version 0.5.0
         // sends none, and there the reads must go to the same node.
@@ -181,6 +182,7 @@ export class Nodes {
       const answer = decode(await response.text());
       // Waiting for a write with too few copies would tie the client to the one node that has it.
       if (!response.ok) return errorOf(answer);
+      this.tokens.noteAnswer();
       const shown = response.headers?.get("quorate-token");
       if (answer.token) this.tokens.addWrite(answer.token, awaited);
       else if (shown) this.tokens.addRead(shown.split(","), awaited);

@@ -43,6 +43,10 @@ export class Tokens {
    */
   addRead(tokens, covered) {
     this.#read = union(without(this.#read, covered), tokens);
+  }
+
+  /** Notes that a node had all tokens of a request. An event does not show that, because its request is older. */
+  noteAnswer() {
     this.#behindSince = undefined;
   }
 

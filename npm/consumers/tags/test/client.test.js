@@ -78,6 +78,33 @@ test("the client waits for what it has read, until it gives that up with an erro
   assert.equal((await patient.delete("a", { timeoutMs: 60_000 })).changed, 1);
 });
 
+test("a feed that goes on behind a load balancer does not keep the client waiting for a lost read", async () => {
+  let [feed, isLost] = [undefined, false];
+  const fetch = async (url) => {
+    if (url.includes("/changes")) return new Response(new ReadableStream({ start: (it) => void (feed = it) }));
+    if (isLost && url.includes("c-2-b-1")) return Response.json({ code: "behind", message: "late" }, { status: 504 });
+    return Response.json({ objects: [null] }, { headers: { "quorate-token": isLost ? "c-1-a-1-0" : "c-2-b-1-0" } });
+  };
+  const client = new TagClient("http://127.0.0.1:1", { fetch, timeoutMs: 50, forgetReadsMs: 1_000 });
+  const changes = client.changes();
+  const receiveEvent = async () => {
+    const next = changes.next();
+    feed.enqueue(Buffer.from('event: change\ndata: {"keys":["a"],"token":"c-1-a-1-0"}\n\n'));
+    await next;
+  };
+  await receiveEvent();
+  await client.get("a");
+  isLost = true;
+  let message = "";
+  for (let call = 0; call < 10 && !message.includes("no longer waits"); call++) {
+    await receiveEvent();
+    message = await client.get("a").catch((error) => error.message);
+  }
+  await changes.return();
+  assert.match(message, /no longer waits/);
+  assert.equal(await client.get("a"), null);
+});
+
 test("a write without an answer is repeated only on request", async (t) => {
   const nodes = await cluster(t, 2);
   nodes[0].child.kill("SIGSTOP");
