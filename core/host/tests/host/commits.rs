@@ -223,10 +223,13 @@ fn a_long_snapshot_and_a_state_in_memory_are_no_hung_disk() {
 
 #[test]
 fn a_commit_drops_the_log_once_that_is_long() {
-    let mut driver = small();
-    for (bytes, drops) in [(3_000, false), (8_000, true), (3_000, false), (9_000, true)] {
-        driver.write(bytes);
-        assert_eq!(drops_log_at_commit(&mut driver), drops);
+    let mut options = release(2);
+    options.max_log_bytes = 10_000;
+    for mut driver in [small(), Driver::durable(options, &[1])] {
+        for (bytes, drops) in [(3_000, false), (8_000, true), (3_000, false), (9_000, true)] {
+            driver.write(bytes);
+            assert_eq!(drops_log_at_commit(&mut driver), drops);
+        }
     }
 }
 

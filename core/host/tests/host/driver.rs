@@ -193,7 +193,7 @@ impl Driver {
         outputs
     }
 
-    fn perform(&mut self, operation: Operation) {
+    pub(crate) fn perform(&mut self, operation: Operation) {
         match operation {
             Operation::Write { file, bytes } => drop(self.files.insert(file, bytes)),
             Operation::Append { file, bytes } => self.files.get_mut(&file).unwrap().extend(bytes),

@@ -138,3 +138,50 @@ fn the_entries_of_a_laboratory_are_never_read_as_versions() {
     });
     assert!(Node::open(options, read(&old.files).unwrap(), Micros::ZERO).is_ok());
 }
+
+#[test]
+fn a_version_of_zero_is_no_longer_derived_once_every_member_can_read_one() {
+    let mut driver = Driver::leader(release(0));
+    driver.request(Request::ChangeMembers(Change::Learner(NodeId(LEARNER))));
+    for (announcement, expected) in [(OF_QUORATE_0_3, true), (AT_VERSION_1, false)] {
+        announce(&mut driver, LEARNER, announcement);
+        assert_eq!(is_derived(&driver), expected);
+    }
+}
+
+#[test]
+fn a_version_that_is_not_committed_allows_a_rollback() {
+    let mut driver = with_learner();
+    // The entry reaches the journal, but the node crashes before it learns that.
+    driver.node.defer_version(true);
+    announce(&mut driver, LEARNER, AT_VERSION_2);
+    driver.node.defer_version(false);
+    driver.holds_jobs = true;
+    for output in driver.request(Request::Read) {
+        if let Output::Store(job) = output {
+            job.operations.into_iter().for_each(|it| driver.perform(it));
+        }
+    }
+    let older = driver.restart(release(1));
+    let raft = older.node.raft();
+    assert_eq!(raft.last_index(), driver.node.raft().last_index());
+    assert!(raft.commit_index() < raft.last_index());
+}
+
+#[test]
+fn a_request_that_is_refused_does_not_lower_the_version() {
+    let mut options = release(2);
+    options.max_requests = 1;
+    let mut driver = Driver::leader(options);
+    driver.is_stuck = true;
+    driver.write(1);
+    let index = driver.node.raft().last_index();
+    driver.node.lower_version(RequestId(98), 1, Micros::MAX);
+    driver.node.prepare_backup(RequestId(99), Micros::MAX);
+    let refused = [98, 99].map(|id| Output::Failed {
+        request: RequestId(id),
+        error: Refusal::QueueFull.into(),
+    });
+    assert_eq!(driver.settle(), refused);
+    assert_eq!(driver.node.raft().last_index(), index);
+}

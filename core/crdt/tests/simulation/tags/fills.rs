@@ -5,7 +5,7 @@ use quorate::crdt::keyspace::Operation;
 use quorate::crdt::{Alarm, Delta, SyncMessage, TagStore, VersionVector};
 
 use super::cluster::Cluster;
-use super::wire::{edit, edit_pieces, kinds_of};
+use super::wire::{NAMED, edit, edit_pieces, kinds_of};
 use super::{START, YEAR, apply, id, key, name, tag, untag, version};
 
 /// Enough for a transfer, which takes many commits if messages are small.
@@ -321,4 +321,75 @@ fn a_snapshot_with_unknown_events_of_the_receivers_session_is_refused() {
         [Alarm::InvalidTransfer { .. }, ..]
     ));
     assert!(version(&cluster.nodes[1].store).is_empty());
+}
+
+#[test]
+fn fragments_from_another_node_do_not_enter_a_transfer() {
+    let mut cluster = with_small_messages(3);
+    cluster.cut = Some([0, 2]);
+    begin_transfer(&mut cluster);
+    cluster.write(2, tag(0, 1));
+    cluster.until(|it| !it.links[&(2, 1)].is_empty());
+    let own = cluster.links[&(2, 1)][0].1.clone();
+    let is_fragment = |kind: usize| NAMED[kind] == "fragment";
+    let mut forged = Vec::new();
+    cluster.until(|it| {
+        for (_, message) in &it.links[&(0, 1)] {
+            edit(message, |parts| {
+                forged.extend(parts.drain(..).filter(|(kind, _)| is_fragment(*kind)));
+            });
+        }
+        !forged.is_empty()
+    });
+    for (_, fields) in &mut forged {
+        let middle = fields.len() / 2;
+        fields[middle..].fill(0xff);
+    }
+    let message = edit(&own, |parts| parts.extend(forged));
+    let receiver = &mut cluster.nodes[1].store;
+    receiver.receive(cluster.now, id(2).node, &message).unwrap();
+    // The genuine fragments would replace them.
+    cluster.links.get_mut(&(0, 1)).unwrap().clear();
+    cluster.until(|it| progress(it).is_none());
+    assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), OBJECTS);
+    assert!(cluster.nodes[1].alarms.is_empty());
+}
+
+#[test]
+fn a_transfer_is_cancelled_if_its_sender_returns_to_an_earlier_release() {
+    let mut cluster = Cluster::with(0, 2, |it| {
+        it.max_message_bytes = 4 << 10;
+        it.adopts_unnamed = true;
+    });
+    cluster.load(10 * OBJECTS);
+    cluster.wipe(1);
+    cluster.until(|it| progress(it) > Some(0));
+    cluster.nodes[0].is_down = true;
+    let sender = cluster.nodes[0].store.replica().store();
+    let unnamed = SyncMessage::Delta(sender.delta_since(sender.context()).unwrap()).encode();
+    cluster.until(|it| {
+        let receiver = &mut it.nodes[1].store;
+        receiver.receive(it.now, id(0).node, &unnamed).unwrap();
+        progress(it).is_none()
+    });
+    let cancelled = cluster.nodes[1].store.status().cancelled_transfer;
+    assert_eq!(
+        cancelled,
+        Some((id(0).node, "the sender no longer has the cluster's name"))
+    );
+}
+
+#[test]
+fn a_transfer_brings_back_no_tombstone_that_was_pruned_meanwhile() {
+    let mut cluster = with_small_messages(2);
+    begin_transfer(&mut cluster);
+    cluster.nodes[1].bandwidth = 600;
+    (0..2).for_each(|value| _ = cluster.write(1, tag(OBJECTS, value)));
+    let floor = |cluster: &Cluster| cluster.nodes[1].store.replica().store().floor().clone();
+    cluster.until(|it| !floor(it).is_empty());
+    assert!(progress(&cluster).is_some());
+    let pruned = floor(&cluster);
+    cluster.nodes[1].bandwidth = usize::MAX;
+    cluster.until(|it| progress(it).is_none());
+    assert!(floor(&cluster).covers(&pruned));
 }

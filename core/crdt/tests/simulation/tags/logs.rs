@@ -353,3 +353,103 @@ fn a_node_tells_its_peers_that_it_is_ready_only_once_its_log_says_so() {
         });
     }
 }
+
+fn begin_rewrite(cluster: &mut Cluster) {
+    cluster.nodes[0].store.erase();
+    cluster.tick();
+    assert!(!cluster.nodes[0].disk.draft.is_empty());
+}
+
+#[test]
+fn a_rewritten_log_has_the_writes_that_were_made_during_the_rewrite() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(1_000);
+    begin_rewrite(&mut cluster);
+    let mut objects = 1_000;
+    while cluster.nodes[0].store.status().is_erasing {
+        (objects..objects + 20).for_each(|object| _ = cluster.write(0, tag(object, 0)));
+        objects += 20;
+        cluster.tick();
+    }
+    cluster.restart(0);
+    assert_eq!(cluster.nodes[0].store.keyspace().keys().count(), objects);
+}
+
+#[test]
+fn a_rewrite_that_began_before_a_deletion_does_not_erase_it() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.write(0, apply("someone", Operation::Write { value: Vec::new() }));
+    cluster.load(1_000);
+    begin_rewrite(&mut cluster);
+    cluster.write(0, apply("someone", Operation::Delete));
+    cluster.nodes[0].store.erase();
+    cluster.until(|it| !it.nodes[0].store.status().is_erasing);
+    assert!(!String::from_utf8_lossy(&cluster.nodes[0].disk.log).contains("someone"));
+}
+
+#[test]
+fn a_draft_is_emptied_if_a_closure_has_finished_its_rewrite() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(1_000);
+    begin_rewrite(&mut cluster);
+    let Node { store, disk, .. } = &mut cluster.nodes[0];
+    let draft = disk.draft.clone();
+    while store.status().is_erasing {
+        store
+            .commit(cluster.now, |write| disk.write(write))
+            .unwrap();
+    }
+    disk.draft = draft;
+    cluster.tick();
+    assert!(cluster.nodes[0].disk.draft.is_empty());
+}
+
+#[test]
+fn a_named_log_that_lacks_whole_records_is_refused() {
+    let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
+    cluster.load(1_000);
+    begin_rewrite(&mut cluster);
+    let first_piece = cluster.nodes[0].disk.draft.len();
+    cluster.until(|it| !it.nodes[0].store.status().is_erasing);
+    // The writes of a new session to new objects depend on nothing in the snapshot.
+    cluster.restart(0);
+    let [snapshot, first_write, _] = [1_000, 1_001, 1_002].map(|object| {
+        let length = cluster.nodes[0].disk.log.len();
+        cluster.write(0, tag(object, 0));
+        cluster.tick();
+        length
+    });
+    let log = &cluster.nodes[0].disk.log;
+    for missing in [0..first_piece, 0..snapshot, snapshot..first_write] {
+        let rest = [&log[..missing.start], &log[missing.end..]].concat();
+        let opened = TagStore::open_named(cluster.config.clone(), id(0).node, &rest, START, [0; 8]);
+        assert!(matches!(opened, Err(TagStoreError::Log(_))), "{missing:?}");
+    }
+}
+
+#[test]
+fn an_unnamed_log_keeps_the_name_that_it_adopts_and_its_fork_is_ready() {
+    let mut cluster = Cluster::new(0, 2);
+    cluster.nodes[1].is_down = true;
+    cluster.config.adopts_unnamed = true;
+    cluster.nodes[0] = cluster.open(0, new_log());
+    cluster.tick();
+    cluster.config.adopts_unnamed = false;
+    cluster.restart(0);
+    assert!(!cluster.nodes[0].store.status().is_ready);
+
+    cluster.nodes[0] = cluster.open(0, TagStore::fork(&new_log(), "test").unwrap());
+    assert!(cluster.nodes[0].store.status().is_ready);
+}
+
+#[test]
+fn a_node_does_not_become_ready_while_its_log_fails() {
+    let mut cluster = with_a_waiting_node();
+    cluster.nodes[1].disk.capacity = 0;
+    cluster.write(0, tag(1, 0));
+    cluster.until(|it| it.nodes[1].store.status().is_read_only);
+    cluster.run(10);
+    assert!(!cluster.nodes[1].store.status().is_ready);
+    cluster.nodes[1].disk.capacity = usize::MAX;
+    cluster.until(|it| it.nodes[1].store.status().is_ready);
+}

@@ -61,7 +61,13 @@ impl Editor {
         for event in events(&mut self.synced) {
             match event {
                 Event::Text { ops, .. } => by_events.apply(&plain(ops)).unwrap(),
-                Event::FormattedText { ops, .. } => by_events.apply(&ops).unwrap(),
+                Event::FormattedText { ops, .. } => {
+                    let is_plain = |it: &FormattedOp| it.attributes.is_empty();
+                    assert!(!ops.iter().all(is_plain), "{ops:?}");
+                    let last = ops.last().unwrap();
+                    assert!(!is_plain(last) || !matches!(last.op, TextOp::Retain(_)));
+                    by_events.apply(&ops).unwrap();
+                }
                 Event::Changes { patches, .. } => {
                     for patch in patches {
                         let ops = if patch.formatted.is_empty() {
