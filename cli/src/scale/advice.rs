@@ -206,7 +206,7 @@ fn diff(f: &mut fmt::Formatter<'_>, advice: &Advice) -> fmt::Result {
             .collect();
         return writeln!(
             f,
-            "{diff}\nTo save the patched manifest, add {}.\n",
+            "{diff}\nThe option {} saves the patched manifest.\n",
             options.join(" or ")
         );
     }

@@ -259,13 +259,13 @@ impl<'a> Advising<'a> {
             )
         } else if advice.possibility.is_some() {
             advice.is_kept = true;
-            let reason = if self.scope.rejected_target(&selection.dials).is_some() {
+            if self.scope.rejected_target(&selection.dials).is_some() {
                 advice.possibility = None;
-                "its last change lowered the CPU target"
+                "its last change lowered the CPU target. If latency is still high, lower the target further"
             } else {
-                "a saving needs a large step, or more CPU than a pod may be able to use"
-            };
-            format!("{reason}, so test its pods under load first")
+                "a saving needs a large step, or more CPU than a pod may be able to use, so test its pods under load first"
+            }
+            .to_owned()
         } else {
             advice.is_kept = true;
             let bounds = if self.scope.is_within_bounds(policy) {
@@ -319,10 +319,17 @@ fn check(scope: Scope<'_>, player: &Player<'_>) -> Result<(), String> {
     }
     let rows = player.recording.trace().rows().len();
     match &scope.study.findings.fit {
-        Some(fit) if fit.policy == scope.subject.name && !fit.is_close() => Err(format!(
-            "the replay differs from the recorded replicas by {:.1}%",
-            fit.error_percent
-        )),
+        Some(fit) if fit.policy == scope.subject.name && !fit.is_close() => {
+            let cause = if scope.is_safe(&scope.subject.policy) {
+                ""
+            } else {
+                ". Its CPU target is too close to the most that its pods can use, so lower the target"
+            };
+            Err(format!(
+                "the replay differs from the recorded replicas by {:.1}%{cause}",
+                fit.error_percent
+            ))
+        }
         _ if player.duration() < MIN_DURATION => Err(format!(
             "the recording is too short. It covers {}, and advice needs 12 h",
             Span(player.duration())

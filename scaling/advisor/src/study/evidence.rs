@@ -16,6 +16,7 @@ use super::{Assumption, Basis, Columns, StudyError, Topic, metrics};
 const SUSTAINED: Micros = Micros::from_secs(900);
 /// The time in which a fleet must have scaled up. Earlier rows may be from before an unrecorded change.
 const RECENT: Micros = Micros::from_secs(2 * 86_400);
+const DAY: Micros = Micros::from_secs(86_400);
 /// A pod counts as throttled above this share of its scheduling periods, in thousandths of a percent.
 const THROTTLED: u64 = 10_000;
 
@@ -115,7 +116,7 @@ impl Evidence {
         let is_throttled = throttled.len() > levels.len() / 100;
         // A small sidecar can be throttled at any load, and more replicas would not help it.
         let is_high = |level: &u64| quantile(&levels, 750).is_some_and(|free| free < *level);
-        let [rows, recent] = [SUSTAINED, RECENT]
+        let [rows, day, recent] = [SUSTAINED, DAY, RECENT]
             .map(|it| usize::try_from(it.0.div_ceil(trace.step().0)).unwrap_or(usize::MAX));
         let held = levels.windows(rows).step_by(rows.div_ceil(15));
         Ok(Self {
@@ -129,7 +130,7 @@ impl Evidence {
                 .map(|it| 1_000_000 / it)
                 .filter(|core| quantile(&levels, TOP) <= Some(core * 21 / 20)),
             settled_size: settled_size(&samples[samples.len().saturating_sub(recent)..], rows),
-            history: history(columns, &samples, request, rows)?,
+            history: history(columns, &samples, request, rows, day)?,
             means,
             peaks,
         })
@@ -187,6 +188,7 @@ fn history(
     samples: &[Sample],
     request: Option<u64>,
     lasting: usize,
+    day: usize,
 ) -> Result<History, StudyError> {
     let cores = read(columns, "earlier_cores")?;
     let replicas = read(columns, "earlier_replicas")?;
@@ -204,6 +206,7 @@ fn history(
         before,
         after,
         lasting,
+        day,
     })
 }
 

@@ -8,7 +8,7 @@ use quorate_traces::arithmetic::scaled;
 
 /// The quantile of the total usage that counts as its peak, per mille. One burst must not set it.
 const PEAK: usize = 950;
-/// A peak that has fallen by this percentage may be demand that is no longer served.
+/// Usage that has fallen by this percentage may be demand that is no longer served.
 const LOST_PERCENT: u64 = 20;
 /// The percentage by which overload varies between two periods with the same settings.
 const OVERLOAD_NOISE_PERCENT: u64 = 25;
@@ -30,23 +30,25 @@ pub(super) struct History {
     pub(super) after: Vec<Sample>,
     /// The rows for which a larger fleet must last, to be more than a rollout.
     pub(super) lasting: usize,
+    /// The rows of one day.
+    pub(super) day: usize,
 }
 
 impl History {
     /// What has become worse, as a clause. `target` and `overload` are levels of usage, and `tolerated` is the added
     /// overload that is no harm, in minutes a day.
     pub(super) fn harm(&self, target: u64, overload: u64, tolerated: u64) -> Option<String> {
-        let periods = [&self.before, &self.after];
-        let [old_peak, new_peak] =
-            periods.map(|rows| quantile(rows.iter().map(|it| it.usage), PEAK));
-        let (old_peak, new_peak) = (old_peak?, new_peak?);
-        let [old_size, new_size] = periods.map(|rows| settled_size(rows, self.lasting));
-        // A fleet that is large enough for the earlier peak has no reason to grow.
-        if old_size.is_none() && new_size.is_some_and(|size| old_peak / size > target) {
+        let periods = [&self.before[..], &self.after[..]];
+        // Saturated pods can still scale up by chance, so a fleet may get stuck only days after the change.
+        let latest_day = periods.map(|rows| &rows[rows.len().saturating_sub(self.day)..]);
+        if self.has_stopped(periods, target) || self.has_stopped(latest_day, target) {
             return Some("it has stopped scaling up".to_owned());
         }
-        if let lost @ LOST_PERCENT.. = scaled(old_peak.saturating_sub(new_peak), 100, old_peak) {
-            return Some(format!("its peak CPU usage has fallen by {lost}%"));
+        // A fleet that is stuck for most of each day keeps its peak, and loses only average usage.
+        for (name, [old, new]) in [("peak", periods.map(peak)), ("average", periods.map(mean))] {
+            if let lost @ LOST_PERCENT.. = scaled(old?.saturating_sub(new?), 100, old?) {
+                return Some(format!("its {name} CPU usage has fallen by {lost}%"));
+            }
         }
         // The busiest pod of one period must not be compared with the mean of the other.
         let has_busiest = periods
@@ -61,6 +63,23 @@ impl History {
         (new > scaled(old, 100 + OVERLOAD_NOISE_PERCENT, 100) + tolerated)
             .then(|| format!("its overload has risen from {old} to {new} min a day"))
     }
+
+    /// Whether the fleet scaled up in the earlier rows, but not in the later ones.
+    fn has_stopped(&self, [before, after]: [&[Sample]; 2], target: u64) -> bool {
+        // A fleet that is large enough for the earlier peak has no reason to grow.
+        let is_too_small = |size| peak(before).is_some_and(|usage| usage / size > target);
+        settled_size(before, self.lasting).is_none()
+            && settled_size(after, self.lasting).is_some_and(is_too_small)
+    }
+}
+
+fn peak(rows: &[Sample]) -> Option<u64> {
+    quantile(rows.iter().map(|it| it.usage), PEAK)
+}
+
+fn mean(rows: &[Sample]) -> Option<u64> {
+    let total = rows.iter().map(|it| it.usage).fold(0, u64::saturating_add);
+    total.checked_div(rows.len() as u64).filter(|&it| it > 0)
 }
 
 /// The size at which a fleet has settled, if it never scaled up. By default, a rollout briefly adds a quarter.

@@ -158,6 +158,10 @@ fn a_change_is_judged_by_the_time_before_it() {
     for (cells, expected) in [
         (["2,20,45,1,11", "2,20,45,2.2,24"], "stopped scaling up"),
         (["1,10,45,1,11", "2,20,45,3,33"], "fallen by 33%"),
+        (
+            ["1,10,45,2,22", "2,20,45,2,23"],
+            "average CPU usage has fallen by 25%",
+        ),
         (["1,10,45,1,11", "2,12,45,2,22"], "from 0 to 720 min"),
         (["1,10,45,1,11", "2,12,45,2,22"], "from 50% to 45%"),
         (["2,20,45,2,22", "2.3,23,45,2.5,28"], "from 50% to 55%"),
@@ -169,6 +173,34 @@ fn a_change_is_judged_by_the_time_before_it() {
         let said = said(columns, 72, cells, &manifest("50", 200, [2, 60]));
         assert!(said.contains(expected), "{cells:?}: {said}");
     }
+}
+
+#[test]
+fn a_fleet_that_gets_stuck_days_after_the_step_is_taken_back() {
+    for is_stuck in [false, true] {
+        let mut csv = "time,cores,replicas,earlier_target,earlier_cores\n".to_owned();
+        for hour in 0..7 * 24 {
+            let demand = if hour % 24 < 12 { 1 } else { 2 };
+            let served = if is_stuck && hour >= 6 * 24 {
+                1
+            } else {
+                demand
+            };
+            let time = 1_740_960_000 + hour * 3_600;
+            csv.extend([format!("{time},{served},{served}0,45,{demand}\n")]);
+        }
+        let findings = advise(&csv, &manifest("50", 200, [2, 60]));
+        let headline = findings.headline.concat();
+        assert_eq!(headline.contains("stopped scaling"), is_stuck, "{headline}");
+    }
+}
+
+#[test]
+fn a_replay_that_cannot_scale_up_names_the_ceiling() {
+    let text = manifest("50", 105, [2, 60]);
+    let said = said("cores,replicas", 72, ["1,10", "4,40"], &text);
+    assert!(said.contains("the replay differs"), "{said}");
+    assert!(said.contains("so lower the target"), "{said}");
 }
 
 #[test]
