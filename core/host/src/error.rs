@@ -12,7 +12,7 @@ const REPLACE: &str = "remove this node from its group, and add one with a new I
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "the data needs application version {required}, and this node has version {own}: run version {required} or \
-     later; to roll back, first lower the group's version"
+     later; to roll back, first lower the group's version while this node is running"
 )]
 #[non_exhaustive]
 pub struct Outdated {
@@ -36,7 +36,10 @@ pub enum OpenError {
     )]
     NotCreated,
     /// A file of a backup is damaged or missing.
-    #[error("the backup is damaged or incomplete: copy it again, or use another")]
+    #[error(
+        "the backup is damaged or incomplete: copy it again, or use another. If it is a node's directory and you \
+         pass that node's durable store, you can instead move its snapshot file away"
+    )]
     DamagedBackup,
     /// The source of a restore holds no log.
     #[error(
@@ -101,8 +104,8 @@ pub enum OpenError {
     MissingState(u64),
     /// The durable state was not written from this log. It is unchanged.
     #[error(
-        "the store does not match this log: pass the store of this directory, or an empty one for a new node or a \
-         backup"
+        "the store does not match this log, because it is from another group, too old, or ahead of the log: pass the \
+         current store of this directory, or an empty one for a new node, a backup or a restore up to an earlier index"
     )]
     OtherState,
 }

@@ -169,7 +169,7 @@ pub enum Uncertainty {
 }
 
 const CHECK: &str = "it may have taken effect or may do so later: repeat a command only in a session, \
-                     with the same sequence number";
+                     with the same sequence number. Any other request is safe to repeat";
 
 fn list(nodes: &[NodeId]) -> String {
     let numbers: Vec<_> = nodes.iter().map(|node| node.0.to_string()).collect();

@@ -57,7 +57,7 @@ impl TagNode {
 impl Published {
     pub(super) fn set_status(&mut self, status: &TagStatus) {
         if status.is_caught_up && !self.is_caught_up {
-            tracing::info!("the node has caught up with the peers that answer");
+            tracing::info!("the node has caught up with the peers that answer, if there are any");
         }
         self.is_caught_up = status.is_caught_up;
         if status.cancelled_transfer != self.cancelled_transfer
