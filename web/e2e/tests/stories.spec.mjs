@@ -25,14 +25,14 @@ test("a story follows its buttons and the stage, and judges the guess after a re
   await page.reload();
   await lab.follow("Reconnect n3");
   await lab.follow("Let the others merge");
-  await expect(lab.story).toContainText("Not quite. Will milk survive when n3 reconnects? Yes, everywhere.");
+  await expect(lab.story).toContainText("You guessed “Only on n3”. The answer is “Yes, everywhere”.");
   expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
 
   // The guide embeds the same story, which must not replace the visitor's run.
   await lab.story.getByRole("link", { name: "Read the guide" }).click();
   await expect(page.frameLocator("iframe").getByRole("heading", { level: 1 })).toContainText("Three replicas hold");
   await page.getByRole("link", { name: "Merges", exact: true }).click();
-  await expect(lab.story).toContainText("Not quite.");
+  await expect(lab.story).toContainText("You guessed");
   expect(lab.complaints).toEqual([]);
 });
 

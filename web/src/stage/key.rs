@@ -29,7 +29,8 @@ fn glyphs(state: LabState) -> AnyView {
     });
     let kinds = state.view(on_stage);
     let entry = move |kind: GlyphKind| {
-        let term = if kind == GlyphKind::Worker {
+        // Followers can be in different terms, and so have different colours.
+        let term = if matches!(kind, GlyphKind::Worker | GlyphKind::Follower) {
             0.into()
         } else {
             Signal::from(newest)

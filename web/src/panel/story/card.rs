@@ -37,8 +37,8 @@ impl Reading {
             Some(format!("You were right: “{}”.", answers[guess]))
         } else {
             Some(format!(
-                "Not quite. {} {}.",
-                self.story.question, answers[*right]
+                "You guessed “{}”. The answer is “{}”.",
+                answers[guess], answers[*right]
             ))
         }
     }

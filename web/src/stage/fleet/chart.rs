@@ -164,7 +164,7 @@ impl Plot {
     }
 
     /// Buttons are at least `gap` apart. Orders get one before checks do, and later ones before earlier ones. An order
-    /// without room is only a dot.
+    /// without room is only a dot, and counts in the label of the nearest order that has a button.
     fn decisions(&self, state: LabState, gap: f64) -> AnyView {
         let mut ranked: Vec<_> = self.decisions.iter().rev().collect();
         ranked.sort_by_key(|it| !is_order(it));
@@ -177,15 +177,25 @@ impl Plot {
                 with_room.push(mark.at);
             }
         }
+        let orders = || self.decisions.iter().filter(|it| is_order(it));
+        let nearest_button = |at: Micros| {
+            let buttons = orders().map(|it| it.at).filter(|it| with_room.contains(it));
+            buttons.min_by_key(|it| it.0.abs_diff(at.0))
+        };
+        let total = |at| -> i64 {
+            orders()
+                .filter(|it| nearest_button(it.at) == Some(at))
+                .map(|it| i64::from(it.target) - i64::from(it.current))
+                .sum()
+        };
         let button = |mark: &DecisionMark| {
-            let (at, current, target) = (mark.at, mark.current, mark.target);
+            let at = mark.at;
             let capacity = value_at(&self.note.scores[0].ready, at) * self.per_node;
             let style = format!("left:{:.1}%;top:{:.1}%", self.x(at), self.y(capacity));
             if !with_room.contains(&at) {
                 return view! { <i class="order" style=style></i> }.into_any();
             }
-            let change =
-                is_order(mark).then(|| format!("{:+}", i64::from(target) - i64::from(current)));
+            let change = is_order(mark).then(|| format!("{:+}", total(at)));
             let time = format::tick(at, Micros::from_secs(1), at);
             let label = format!("{} at {time}", change.as_deref().unwrap_or("Check"));
             let class = if is_order(mark) { "order" } else { "check" };

@@ -41,6 +41,14 @@ pub(super) fn card(state: LabState) -> AnyView {
             None => "No leader, so no checks".into(),
         }
     });
+    // The nodes above the card show the present, which can differ from this measurement.
+    let measured = state.view(move |snapshot| {
+        let at = state.shown_decision().unwrap_or(snapshot.now);
+        match snapshot.now.since(at).as_secs() {
+            0 => "Measured".to_owned(),
+            seconds => format!("Measured {seconds} s ago"),
+        }
+    });
     let is_chosen = Memo::new(move |_| state.chosen_decision().is_some());
     view! {
         <section class="decision" aria-label="Decision" data-part="decision">
@@ -56,14 +64,14 @@ pub(super) fn card(state: LabState) -> AnyView {
                     "Show the latest"
                 </button>
             </header>
-            <ol>{move || shown.get().map(columns)}</ol>
+            <ol>{move || shown.get().map(|it| columns(it, measured))}</ol>
         </section>
     }
     .into_any()
 }
 
 /// The column that settled the outcome is outlined: a limit if one changed it, and otherwise the measurement.
-fn columns(it: Columns) -> AnyView {
+fn columns(it: Columns, heading: Memo<String>) -> AnyView {
     let is_limited = it.limits.iter().any(|(_, refuses)| *refuses);
     let limit = |(text, refuses): (String, bool)| {
         let (sign, verdict) = if refuses {
@@ -74,7 +82,7 @@ fn columns(it: Columns) -> AnyView {
         view! { <p class:refuses=refuses><i role="img" aria-label=verdict>{sign}</i>" "{text}</p> }
     };
     view! {
-        <li class:settled=!is_limited><h3>"Measured"</h3>{it.gauge.map(gauge)}<p>{it.measured}</p></li>
+        <li class:settled=!is_limited><h3>{heading}</h3>{it.gauge.map(gauge)}<p>{it.measured}</p></li>
         <li><h3>"The policy wants"</h3><b>{format::count(it.wanted as usize, "node", "nodes")}</b><p>{it.rule}</p></li>
         <li class:settled=is_limited><h3>"Limits"</h3>{it.limits.into_iter().map(limit).collect_view()}</li>
         <li><h3>"Order"</h3><b>{it.order}</b><p>{it.effect}</p></li>

@@ -76,12 +76,6 @@ impl Tile {
 
 pub(super) fn nodes(state: LabState) -> AnyView {
     let nodes = state.view(|snapshot| snapshot.nodes.iter().map(|it| it.id).collect::<Vec<_>>());
-    let limit = state.view(|snapshot| {
-        snapshot
-            .scaling
-            .cpu_thresholds
-            .map_or(-10, |(up, _)| i64::from(up / 10))
-    });
     // The feed ends above the last node that takes requests.
     let fed = state.view(|snapshot| snapshot.nodes.iter().rposition(is_fed).unwrap_or(0));
     // The requests on it are closer together under a higher load.
@@ -94,11 +88,7 @@ pub(super) fn nodes(state: LabState) -> AnyView {
     });
     let style = move || {
         let (count, spacing) = (nodes.read().len().max(1), spacing.get().unwrap_or(0));
-        format!(
-            "--columns:{count};--fed:{};--limit:{}%;--spacing:{spacing}",
-            fed.get(),
-            limit.get()
-        )
+        format!("--columns:{count};--fed:{};--spacing:{spacing}", fed.get())
     };
     let rate = state.view(|snapshot| format::exact_rate(snapshot.scaling.rate_milli));
     let waiting =

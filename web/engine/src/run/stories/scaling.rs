@@ -59,8 +59,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 273_000,
                 headline: "The spike is long over.\nOnly now does the fleet shrink, by one node.",
-                text: "Long queues took the fleet to its maximum of 14, and another cooldown followed. Now one node \
-                       *drains*: it finishes its work, and stops. Threshold removes one at a time.\n\
+                text: "After the spike, the queues were still long, so Threshold ordered 2 more nodes, and another \
+                       cooldown followed. Now one node *drains*: it finishes its work, and stops.\n\
                        Select a circle in the chart to see that decision.",
                 focus: "decision chart capacity",
             }),
@@ -79,9 +79,9 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
         opening: Pause {
             at_ms: 34_500,
             headline: "Four fleets serve 300 requests a second.\nEach has five nodes, and its own policy.",
-            text: "*Threshold* adds 50% when its nodes are busy. Kubernetes' *HPA* aims for a CPU target. *Knative* \
-                   counts requests. *Quorate*, our own policy, makes a forecast from CPU usage.\n\
-                   Select a policy to see its fleet.",
+            text: "*Threshold* adds 50% when its nodes are busy. *HPA*, the autoscaler of Kubernetes, aims for a CPU \
+                   target. *Knative* counts requests. *Quorate*, our own policy, makes a forecast from CPU usage.\n\
+                   One node for one minute costs a *node-minute*. Select a policy to see its fleet.",
             focus: "policies capacity",
         },
         steps: &[
@@ -95,22 +95,23 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Let the policies react", Task::Watch, Pause {
                 at_ms: 100_000,
                 headline: "Knative caught up first.\nThreshold is still overloaded.",
-                text: "The request rate showed Knative the size of the spike. In a few quick orders it grew to 13 \
-                       nodes, and its queues are shrinking.\n\
+                text: "The request rate showed Knative the size of the spike, so its capacity reached the load first. \
+                       Its red nodes are still working off their queues.\n\
                        CPU stops at 100%. Quorate assumed a large spike, and came second. HPA needed two orders.",
                 focus: "policies.kpa rival chart",
             }),
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 239_500,
                 headline: "Knative is back at five serving nodes.\nThe others still pay for 14.",
-                text: "One node for one minute costs a *node-minute*. Knative follows a one-minute average, so it soon \
-                       drained its spare nodes. The others wait longer before they shrink.",
+                text: "Knative follows a one-minute average, so it soon drained its spare nodes. The others wait longer \
+                       before they shrink.",
                 focus: "policies.kpa rival chart",
             }),
             ("Send a second spike", Task::Intervene(Intervention::Spike(600)), Pause {
                 at_ms: 280_000,
                 headline: "Only Knative was overloaded again.\nThe others still had spare nodes.",
-                text: "Nodes take time to boot, so only spare ones can absorb a sudden spike.\n\
+                text: "Nodes take time to boot, so only spare ones can absorb a sudden spike. In a burst, Knative \
+                       *panics*: it averages only the last seconds.\n\
                        Knative reacts fastest. But over both spikes, Quorate was overloaded least and cost most, and \
                        Threshold was overloaded most and cost least.",
                 focus: "policies.kpa rival chart",
@@ -144,8 +145,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Crash n1", Task::Crash(N1), Pause {
                 at_ms: 52_000,
                 headline: "The order was carried out once.\nIt was in the Raft log.",
-                text: "n4 and n5 are serving, and no other node was ordered. The order is the highlighted entry. It \
-                       was committed to the Raft log, so the new leader knew about it.",
+                text: "n4 and n5 are serving, and no other node was ordered. The outlined log entry says “add 2 nodes”. \
+                       It was committed, so the new leader knew about it.",
                 focus: "n4 n5 logs entry.marked",
             }),
         ],

@@ -47,7 +47,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_320,
                 headline: "n3 drops its old milk, without a tombstone.\nn2 has seen that add, and does not hold it.",
-                text: "“Has seen” is a *version vector*. n2's is *n1·1–3*, which includes milk's add, n1·2.\n\
+                text: "“Has seen” is a *version vector*. n2's is *n1·1–3*: edits 1, 2 and 3 of n1. Edit 2 added milk.\n\
                        n2 has seen that add and no longer holds it, so it must have been removed.",
                 focus: "merge merge.milk sender.seen",
             }),
