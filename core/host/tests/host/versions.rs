@@ -185,3 +185,17 @@ fn a_request_that_is_refused_does_not_lower_the_version() {
     assert_eq!(driver.settle(), refused);
     assert_eq!(driver.node.raft().last_index(), index);
 }
+
+/// It may have been rolled back since.
+#[test]
+fn a_member_that_is_down_does_not_count_with_the_version_that_it_had() {
+    let mut driver = with_learner();
+    driver.node.defer_version(true);
+    announce(&mut driver, LEARNER, AT_VERSION_2);
+    let (link, kind) = (LinkId(LEARNER), Frame::Profiles(Vec::new()).kind());
+    let frame = Frame::decode(kind, br#"[[2,1,2,""]]"#).unwrap().unwrap();
+    driver.handle(Input::Frame { link, frame });
+    let mut restarted = driver.restart(release(2));
+    restarted.wait(Micros::from_secs(1));
+    assert_eq!(restarted.node.status().version, 0);
+}
