@@ -446,7 +446,7 @@ fn stage(workspace: &Workspace, directory: &Path) -> Result<(), Error> {
         copy_directory(&workspace.path(folder), &directory.join(folder))?;
     }
     empty_directory(&directory.join("tags"))?;
-    for file in ["CHANGELOG.md", "tags/openapi.json"] {
+    for file in ["CHANGELOG.md", "core/README.md", "tags/openapi.json"] {
         copy(&workspace.path(file), &directory.join(file))?;
     }
     copy(

@@ -139,17 +139,20 @@ mod tests {
     #[test]
     fn important_marks_push_out_others() {
         let marks = [
-            mark(500_000, MarkKind::Merge),
-            mark(502_000, MarkKind::Merge),
+            mark(500_000, MarkKind::SplitVote),
+            mark(502_000, MarkKind::SplitVote),
             mark(504_000, MarkKind::Violation),
             mark(506_000, MarkKind::Election),
-            mark(600_000, MarkKind::Merge),
+            mark(600_000, MarkKind::SplitVote),
         ];
         let kept: Vec<_> = kept(&marks)
             .iter()
             .map(|kept| (kept.kind, kept.column))
             .collect();
-        assert_eq!(kept, [(MarkKind::Merge, 600), (MarkKind::Violation, 504)]);
+        assert_eq!(
+            kept,
+            [(MarkKind::SplitVote, 600), (MarkKind::Violation, 504)]
+        );
     }
 
     #[test]

@@ -21,7 +21,9 @@ impl Tree {
         let links = pages.get(HOME).map_or(&[][..], |home| &home.links);
         let first = links.iter().find(|it| !it.group.is_empty());
         for link in links {
+            // The README of a crate is an ordinary page.
             let folder = link.target.strip_suffix("README.md");
+            let folder = folder.filter(|it| it.starts_with("docs/"));
             if let Some((folder, index)) = folder.zip(pages.get(&link.target)) {
                 // A folder with its own index is a group, in the order of that index.
                 let listed = index.links.iter().map(|it| &it.target);

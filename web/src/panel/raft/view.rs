@@ -345,7 +345,7 @@ mod tests {
             square.words(),
             "term 5, no-op, in memory only, conflicts with a committed entry, match"
         );
-        assert_eq!(square.class(), "e t5 vol noop fork");
+        assert_eq!(square.class(), "e t5 vol own fork");
         assert_eq!(Square::default().words(), "–");
     }
 
