@@ -1,6 +1,7 @@
 //! The line under the stage while nothing is selected: the key of the ring, or the state of the other pictures.
 
 use leptos::prelude::*;
+use quorate::raft::Role;
 use quorate_sim::{LinkView, Snapshot};
 
 use super::hover::link_words;
@@ -27,13 +28,18 @@ fn glyphs(state: LabState) -> AnyView {
         let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
         rafts.map(|raft| raft.term).max().unwrap_or(0)
     });
+    // During an election, the followers still have the colour of the old term.
+    let followed = state.view(|picture| {
+        let rafts = picture.nodes.iter().filter_map(|node| node.raft.as_ref());
+        let followers = rafts.filter(|raft| raft.role == Role::Follower);
+        followers.map(|raft| raft.term).max().unwrap_or(0)
+    });
     let kinds = state.view(on_stage);
     let entry = move |kind: GlyphKind| {
-        // Followers can be in different terms, and so have different colours.
-        let term = if matches!(kind, GlyphKind::Worker | GlyphKind::Follower) {
-            0.into()
-        } else {
-            Signal::from(newest)
+        let term = match kind {
+            GlyphKind::Worker => 0.into(),
+            GlyphKind::Follower => Signal::from(followed),
+            _ => Signal::from(newest),
         };
         view! { <span><Glyph kind term />{kind.name()}{(kind == GlyphKind::Worker).then_some(" (no vote)")}</span> }
     };

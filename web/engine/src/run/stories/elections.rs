@@ -103,8 +103,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 at_ms: 1_000,
                 headline: "The nodes voted again.\nRandom timers broke the tie.",
                 text: "A leader needs a majority, so term 1 had none. Election timeouts are random, so one node \
-                       timed out first, asked again and won term 2. n3 timed out just after it, and the refusals in \
-                       flight answer its late *pre-vote*.",
+                       timed out first, asked again and won term 2. n3 timed out too, but later, so the others \
+                       refuse its *pre-vote*.",
                 focus: "n2 ballot majority",
             }),
         ],

@@ -145,7 +145,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Crash n1", Task::Crash(N1), Pause {
                 at_ms: 52_000,
                 headline: "The order was carried out once.\nIt was in the Raft log.",
-                text: "n4 and n5 are serving, and no other node was ordered. The outlined log entry says “add 2 nodes”. \
+                text: "n4 and n5 are serving, and no other node was ordered. The outlined log entry holds the order. \
                        It was committed, so the new leader knew about it.",
                 focus: "n4 n5 logs entry.marked",
             }),
