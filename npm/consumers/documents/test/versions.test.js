@@ -10,7 +10,10 @@ import { editAtRandom, generator, replicas, sync, updatesOf } from "../replicas.
 
 before(() => init());
 
-test("a restore is one step that syncs, reaches snapshots, and can be undone and redone", () => {
+test("a restore is one step that syncs, reaches snapshots, and can be undone and redone", (t) => {
+  // If concurrent writes have the same time, either can win after an undo.
+  let time = Date.now();
+  t.mock.method(Date, "now", () => ++time);
   for (let seed = 0; seed < 60; seed++) {
     const random = generator(seed);
     const [doc, other] = replicas(2);
