@@ -21,7 +21,7 @@ const PAUSE: Micros = Micros::from_secs(3_600);
 
 const TRAFFIC: &str = "A fall in traffic looks the same as saturated pods, and a rise in traffic can also add \
     overload. Compare latency and the request rate before and after the change. If the step did harm, declare \
-    the most CPU that a pod can use with the annotation `quorate/full-at-millicores`, so that it is not proposed again.";
+    the most CPU that a pod can use with the annotation `quorate/full-at-millicores`, so that no step repeats it.";
 const EVEN: &str =
     "The recording has no data on single pods, so this assumes that they share the load evenly.";
 const UNEVEN: &str =

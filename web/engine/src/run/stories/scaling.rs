@@ -103,8 +103,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 239_500,
                 headline: "Knative is back at five serving nodes.\nThe others still pay for 14.",
-                text: "Knative follows a one-minute average, so it soon drained its spare nodes. The others wait longer \
-                       before they shrink.",
+                text: "Knative follows a one-minute average, so it soon drained its spare nodes. The others wait \
+                       longer before they shrink.",
                 focus: "policies.kpa rival chart",
             }),
             ("Send a second spike", Task::Intervene(Intervention::Spike(600)), Pause {
