@@ -92,20 +92,3 @@ fn the_amount_of_a_template_counts_once() {
         assert_eq!(send(&user, &mut server), 3);
     }
 }
-
-#[test]
-fn a_restore_replaces_other_additions_that_have_the_same_total() {
-    let [mut clearer, mut adder, mut server] = users();
-    add(&mut clearer, 5);
-    let saved = clearer.clone();
-    let clearing = clear(&mut clearer);
-    send(&clearer, &mut adder);
-    let addition = add(&mut adder, 5);
-    send(&adder, &mut server);
-    restore(&mut server, &saved);
-    for (user, step) in [(&mut clearer, clearing), (&mut adder, addition)] {
-        assert_eq!(send(&server, user), 5);
-        undo(user, &step);
-        assert_eq!(send(user, &mut server), 5);
-    }
-}

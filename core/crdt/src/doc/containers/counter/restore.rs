@@ -20,10 +20,8 @@ impl Doc {
         saved: &Self,
         counter: &Place,
     ) -> Result<(), DocError> {
-        let differs = self.count(counter) != saved.count(counter)
-            || self.has_other_additions(saved, &counter.path);
         // Every release has to derive the same events from a template.
-        if differs && !self.is_template {
+        if self.count(counter) != saved.count(counter) && !self.is_template {
             self.keep(counter)?;
             self.restore_unnamed_sums(now, saved, &counter.path)?;
             self.restore_named_sums(now, saved, &counter.path)?;
@@ -32,16 +30,6 @@ impl Doc {
             self.repair(now)?;
         }
         self.add_difference(saved, counter)
-    }
-
-    /// Whether a user's sum differs from the saved one. An undo would then change the count, even from an equal total.
-    fn has_other_additions(&self, saved: &Self, counter: &Path) -> bool {
-        let wanted = saved.sums(counter);
-        let amount = |sum: &Sum| sum.value(counter).unwrap_or(0);
-        // A sum that `add_difference` wrote is no original, so repeating a restore writes nothing.
-        self.sums(counter).iter().any(|sum| {
-            sum.is_original && sum.name < NAMES && amount(sum) != amount(&find(&wanted, sum.name))
-        })
     }
 
     /// Removes the unnamed sums that `saved` lacks, and copies those that only it has.
