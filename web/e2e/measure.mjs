@@ -59,7 +59,7 @@ async function frames(nodes, speed, panel = "Raft", section = undefined) {
   await lab.tab(panel);
   // By then all nodes have started.
   await expect.poll(() => simulated(page), { timeout: 60_000 }).toBeGreaterThan(60);
-  await expect(lab.nodes).toHaveCount(nodes);
+  if (panel === "Raft") await expect(lab.nodes).toHaveCount(nodes);
   if (section) await page.getByRole("heading", { name: section }).evaluate((heading) => heading.scrollIntoView());
   await page.getByRole("slider", { name: "Speed" }).fill(String(STOPS[speed]));
   const [from, began] = [await simulated(page), performance.now()];
