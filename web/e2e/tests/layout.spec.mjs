@@ -82,6 +82,25 @@ for (const [voters, count] of [[5, 5], [7, 7], [7, 20], [7, 50]]) {
   });
 }
 
+test("the cards keep their height as they fill, and their rows keep clear of each other", async ({ page }) => {
+  const lab = await openWith(page, scenario(5, 5));
+  await lab.tab("Tombstones");
+  await lab.pause();
+  const visit = (seconds) =>
+    page.evaluate((t) => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=${t}`), seconds);
+  await visit(1);
+  await expect(lab.time).toContainText("0:01");
+  const { height } = await lab.card("n1").boundingBox();
+  await visit(95);
+  await expect(lab.card("n1")).toContainText("7 elements");
+  expect((await lab.card("n1").boundingBox()).height).toBeCloseTo(height, 0);
+  const spills = (rows) => rows.filter((it) => it.scrollHeight > it.clientHeight || it.scrollWidth > it.clientWidth);
+  for (const [width, height] of [[1440, 900], [1366, 650]]) {
+    await page.setViewportSize({ width, height });
+    expect(await page.locator(".replica-card > :is(header, dl)").evaluateAll(spills), `at ${width}`).toEqual([]);
+  }
+});
+
 test("the timeline has room for all its controls, at every width and with a violation", async ({ page }) => {
   // Disks that lie lose what was acknowledged, once their nodes crash.
   const crash = [1, 2, 3].flatMap((node) => [
