@@ -258,7 +258,11 @@ impl Doc {
     fn delete_again(&mut self, now: Micros, notes: &[Note]) -> Result<bool, DocError> {
         let path = &notes[0].event.path;
         let is_restored = |note: &Note| {
-            note.is_added && note.is_reversal && shows_new_container(notes, Live::from(&note.event))
+            let event = Live::from(&note.event);
+            note.is_added
+                && note.is_reversal
+                && is_container(event)
+                && shows_new_container(notes, event)
         };
         // A value that another user has written since is not this step's to delete.
         let is_own = |live: Live<'_>| {

@@ -105,6 +105,23 @@ fn a_redo_counts_whether_a_deletion_arrives_before_it_or_after_it() {
 }
 
 #[test]
+fn undoing_a_redo_removes_the_addition_that_another_user_has_restored() {
+    let [mut adder, mut deleter, _] = users();
+    add(&mut deleter, 100);
+    send(&deleter, &mut adder);
+    let mut step = add(&mut adder, 1);
+    send(&adder, &mut deleter);
+    let deletion = delete(&mut deleter);
+    undo(&mut deleter, &deletion);
+    step = undo(&mut adder, &step);
+    send(&deleter, &mut adder);
+    for expected in [101, 100, 101, 100] {
+        step = undo(&mut adder, &step);
+        assert_eq!(send(&adder, &mut deleter), expected);
+    }
+}
+
+#[test]
 fn undoing_a_clearing_in_a_deleted_counter_keeps_the_clearing_before_it() {
     let [mut adder, mut deleter, _] = users();
     add(&mut deleter, 1);

@@ -2,7 +2,9 @@
 
 use quorate::crdt::doc::Undo;
 
-use super::counter_deletions::{NOW, add, clear, delete, send, undo, users, with_unnamed_sum};
+use super::counter_deletions::{
+    NOW, add, clear, delete, send, undo, users, votes, with_unnamed_sum,
+};
 use super::{test, *};
 
 fn restore(doc: &mut Doc, saved: &Doc) -> Undo {
@@ -63,6 +65,37 @@ fn undoing_a_restore_leaves_a_later_restore_whole() {
     send(&late, &mut early);
     undo(&mut early, &first);
     assert_eq!(send(&early, &mut adder), 11);
+}
+
+#[test]
+fn a_restored_addition_survives_the_undo_of_an_earlier_one() {
+    let [mut adder, mut server, _] = users();
+    add(&mut server, 100);
+    send(&server, &mut adder);
+    let [first, second] = [1, 10].map(|amount| add(&mut adder, amount));
+    let saved = adder.clone();
+    undo(&mut adder, &second);
+    send(&adder, &mut server);
+    restore(&mut server, &saved);
+    undo(&mut adder, &first);
+    assert_eq!(send(&adder, &mut server), 111);
+}
+
+#[test]
+fn undoing_a_restore_after_an_undone_deletion_keeps_what_counted_before() {
+    let [mut adder, mut user, _] = users();
+    add(&mut adder, 1);
+    send(&adder, &mut user);
+    delete(&mut user);
+    add(&mut user, 100);
+    add(&mut adder, 10);
+    assert_eq!(send(&adder, &mut user), 110);
+    let restored = restore(&mut user, &adder);
+    let deletion = delete(&mut user);
+    undo(&mut user, &deletion);
+    assert_eq!(user.count(&votes()), 11);
+    undo(&mut user, &restored);
+    assert_eq!(user.count(&votes()), 110);
 }
 
 #[test]

@@ -107,8 +107,9 @@ impl Doc {
     ) -> Result<(), DocError> {
         let (name, version) = (saved.name, saved.rest.version);
         let mut needs_rest = current.rest.version < version;
-        if (saved.restored, saved.cutoff) != (current.restored, current.cutoff) {
-            if saved.first.is_some() && current.restored < Some(version) {
+        if needs_rest || (saved.restored, saved.cutoff) != (current.restored, current.cutoff) {
+            // The owner may be undoing its first addition too, which deletes it. The later ones then need the copy.
+            if saved.first.is_some() && (needs_rest || current.restored < Some(version)) {
                 let label = Label::First {
                     name,
                     is_copy: true,

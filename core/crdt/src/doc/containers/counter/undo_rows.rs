@@ -25,7 +25,8 @@ impl Doc {
     ) -> Result<(), DocError> {
         let counter = counter_of(notes);
         // If another replica has restored a sum too, its copies stay.
-        let shared = self.shared_sums(&counter, notes);
+        let redone = reversed_sums(notes, true);
+        let shared = self.shared_sums(&counter, notes, &redone);
         let is_shared = |name: u64| shared.binary_search(&name.into()).is_ok();
         // Baselines go first, because they decide whether an addition still counts.
         self.remove_added(now, &counter, notes, &|label| {
@@ -76,6 +77,9 @@ impl Doc {
             // After a handover, the new owner may be adding to the sum, which needs its first event.
             if sum.rest.version == 0 && (is_copy || added.dot.replica == self.store.replica()) {
                 self.remove_rows(now, &counter, &|label| label.sum() == Some(name))?;
+                if sum.restored.is_some() && (!is_copy || redone.contains(&name)) {
+                    self.note_reversed_sum(name);
+                }
             } else if sum.first.is_some() {
                 // A later baseline is no substitute, because its clearing may be undone.
                 let baseline = Label::Baseline { name, version: 0 };
@@ -91,7 +95,7 @@ impl Doc {
 
     /// The sorted names of the sums that a step restored, and from which undo removes only that step's copies. Another
     /// first addition or a cutoff then decides what counts.
-    fn shared_sums(&self, counter: &Path, notes: &[Note]) -> Vec<u128> {
+    fn shared_sums(&self, counter: &Path, notes: &[Note], redone: &[u64]) -> Vec<u128> {
         let (mut own, mut begun) = (Vec::new(), Vec::new());
         for added in events(notes, true) {
             own.push(added.dot);
@@ -101,24 +105,47 @@ impl Doc {
         }
         let own = sorted(own);
         sort(&mut begun);
-        let is_other = |event: &Live<'_>| {
-            matches!(
-                Label::from_time(event.at),
-                Label::First { .. } | Label::Cutoff { .. }
-            ) && own.binary_search(&event.dot).is_err()
-        };
         let mut names = Vec::new();
         for added in events(notes, true) {
-            if let Some(name) = restored_sum(notes, added)
-                // If the step's first addition was deleted and restored, the other one is only its copy.
-                && (self.store.get(added.dot) == Some(added) || begun.binary_search(&name.into()).is_err())
-                && self.group(counter, name).iter().any(is_other)
-            {
+            // A redone addition is this user's to take back, whoever else has restored it.
+            let Some(name) = restored_sum(notes, added).filter(|name| !redone.contains(name))
+            else {
+                continue;
+            };
+            let (mut has_first, mut has_cutoff) = (false, false);
+            for other in self.group(counter, name) {
+                if own.binary_search(&other.dot).is_err() {
+                    let label = Label::from_time(other.at);
+                    has_first |= matches!(label, Label::First { .. });
+                    has_cutoff |= label.is_cutoff();
+                }
+            }
+            let was_deleted = self.store.get(added.dot) != Some(added)
+                && begun.binary_search(&name.into()).is_ok();
+            // If the step's first addition was deleted and restored, the other one is only its copy. The additions
+            // after a cutoff still counted without it.
+            let is_shared = if was_deleted {
+                has_first && has_cutoff
+            } else {
+                has_first || has_cutoff
+            };
+            if is_shared {
                 names.push(name.into());
             }
         }
         sort(&mut names);
         names
+    }
+
+    /// Flags the note of the first addition that was just removed or written.
+    fn note_reversed_sum(&mut self, sum: u64) {
+        let mut notes = self
+            .notes
+            .iter_mut()
+            .flat_map(|notes| notes.iter_mut().rev());
+        if let Some(note) = notes.find(|note| begun_sum(note) == Some(sum)) {
+            note.is_reversal = true;
+        }
     }
 
     /// Removes the selected events that a step added, or their copies if they were deleted and restored. Another
@@ -139,7 +166,17 @@ impl Doc {
         for (&added, identity) in selected.iter().zip(identities(&selected)) {
             if self.store.get(added.dot) == Some(added) {
                 dots.push(added.dot);
-            } else if !matches!(Label::from_time(added.at), Label::First { .. }) {
+            } else if let Label::First { name, .. } = Label::from_time(added.at) {
+                // Its copies can have another limit, so they have another identity.
+                for copy in self.group(counter, name) {
+                    if matches!(
+                        Label::from_time(copy.at),
+                        Label::First { is_copy: true, .. }
+                    ) {
+                        dots.push(copy.dot);
+                    }
+                }
+            } else {
                 labels.push(identity);
             }
         }
@@ -252,6 +289,7 @@ impl Doc {
             all_removed.push(removed);
         }
         let seen = sums(&all_removed);
+        let undone = reversed_sums(notes, false);
         let mut copies = Vec::new();
         let mut is_complete = true;
         let has_added = events(notes, true).next().is_some();
@@ -271,6 +309,11 @@ impl Doc {
                 // Even if another replica has restored it, so that each can take back its own copy of the whole sum.
                 let copy = self.restored_label(&counter.path, removed, &seen);
                 self.write_row(&counter.path, copy, amount_of(removed))?;
+                if let Label::First { name, .. } = copy
+                    && undone.contains(&name)
+                {
+                    self.note_reversed_sum(name);
+                }
             }
         }
         self.copy_rows(&counter.path, &copies)?;
@@ -319,6 +362,25 @@ fn is_deletion(counter: &Path, notes: &[Note], step: &[Note]) -> bool {
 
 fn counter_of(notes: &[Note]) -> Path {
     parent(notes[0].event.path.as_ref(), 2).to_path()
+}
+
+/// The sum whose first addition a note is about.
+fn begun_sum(note: &Note) -> Option<u64> {
+    match Label::of(Live::from(&note.event))? {
+        Label::First { name, .. } => Some(name),
+        _ => None,
+    }
+}
+
+/// The sums whose first addition a step redid, or those whose first addition it undid.
+fn reversed_sums(notes: &[Note], added: bool) -> Vec<u64> {
+    let mut names = Vec::new();
+    for note in notes {
+        if note.is_reversal && note.is_added == added {
+            names.extend(begun_sum(note));
+        }
+    }
+    names
 }
 
 /// The sum that a step restored by adding this event. After an earlier deletion, a sum has no first addition.
