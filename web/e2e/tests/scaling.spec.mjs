@@ -1,6 +1,7 @@
 // The subject Scaling, and the timeline for each subject.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
+import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
 import { BOTH, CI } from "./tags.mjs";
 
@@ -112,4 +113,29 @@ test("requests flow only while the clock runs, and not under reduced motion", as
   await expect.poll(flows).toBeGreaterThan(0);
   await page.emulateMedia({ reducedMotion: "reduce" });
   await expect.poll(flows).toBe(0);
+});
+
+test("the subject opens while nodes boot, also if the engine answers late", CI, async ({ lab, page }) => {
+  await lab.give("scenario.json", scenario(7, 20));
+  await expect(page).toHaveTitle(/^20 nodes/);
+  await lab.pause();
+  await page.evaluate(() => (location.hash = `${location.hash.replace(/&t=[\d.]+/, "")}&t=4`));
+  await expect(lab.time).toContainText("0:04");
+  await lab.tab("Merges");
+  await expect(lab.history).toBeVisible();
+  await page.evaluate(() => {
+    const [held, { postMessage }] = [[], Worker.prototype];
+    Worker.prototype.postMessage = function (...message) {
+      held.push(() => postMessage.apply(this, message));
+    };
+    window.release = () => {
+      Worker.prototype.postMessage = postMessage;
+      for (const send of held) send();
+    };
+  });
+  await lab.explain("Scaling");
+  await expect(page.getByRole("region", { name: "Load and capacity over time" })).toBeVisible();
+  await page.evaluate(() => window.release());
+  await expect(page.getByText("After boot")).toBeVisible();
+  expect(lab.complaints).toEqual([]);
 });

@@ -32,6 +32,10 @@ impl Plot {
     fn new(state: LabState, snapshot: &Snapshot) -> Option<Self> {
         let (notes, fleet) = (state.notes.read_untracked(), state.run.read().fleet);
         let (note, per_node) = (notes.stage.fleet.clone(), u64::from(fleet.capacity) * 1_000);
+        // Just after a change of subject, the notes are still those of the earlier one.
+        if note.scores.is_empty() {
+            return None;
+        }
         let boots = snapshot.nodes.iter().filter_map(|node| match node.process {
             ProcessState::Starting { until } => Some(until.min(note.span)),
             _ => None,
@@ -99,7 +103,7 @@ impl Plot {
         let steps = self.steps(samples, unit);
         format!(
             "M0 {:.1}{steps}H{:.1}",
-            self.y(samples[0].1 * unit),
+            self.y(samples.first().map_or(0, |it| it.1) * unit),
             self.x(self.now)
         )
     }
