@@ -97,12 +97,16 @@ export const covered = (root, { whole = false } = {}) =>
       if (!control.checkVisibility({ visibilityProperty: true })) continue;
       const box = whole ? control.getBoundingClientRect() : clip(control);
       if (box.right - box.left < 8 || box.bottom - box.top < 8) continue;
-      const round = getComputedStyle(control).borderRadius.includes("%") ? 0.3 : 0;
-      const [x, y] = [4 + round * (box.right - box.left) / 2, 4 + round * (box.bottom - box.top) / 2];
+      // The points must lie within the rounded corners, also those of a circle or a pill.
+      const { borderRadius } = getComputedStyle(control);
+      const inset = (size) =>
+        borderRadius.includes("%") ? 4 + 0.15 * size : Math.max(4, 0.4 * Math.min(parseFloat(borderRadius), size / 2));
+      const [x, y] = [inset(box.right - box.left), inset(box.bottom - box.top)];
       const points = [[(box.left + box.right) / 2, (box.top + box.bottom) / 2]];
       for (const px of [box.left + x, box.right - x]) points.push([px, box.top + y], [px, box.bottom - y]);
       for (const [px, py] of points) {
-        if (py < 0 || py >= innerHeight) continue;
+        // The browser rounds a point in the last pixel to one outside the window.
+        if (py < 0 || py > innerHeight - 1) continue;
         const found = document.elementFromPoint(px, py);
         if (found && (control.contains(found) || found.contains(control.labels?.[0] ?? null))) continue;
         // A bar that sticks to the window lets the page scroll under it.
