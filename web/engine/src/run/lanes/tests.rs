@@ -90,6 +90,20 @@ fn a_long_history_stays_bounded_and_remembers_who_is_away() {
 }
 
 #[test]
+fn the_recorder_stops_growing_once_a_lane_is_full() {
+    let mut recorder = Recorder::default();
+    let mut footprint_after = |events: usize| {
+        for _ in 0..events {
+            recorder.record(Micros(0), N1, Kind::Prune);
+        }
+        recorder.footprint()
+    };
+    let full = footprint_after(MOST_EVENTS);
+    assert!(full > 0);
+    assert_eq!(footprint_after(10 * MOST_EVENTS), full);
+}
+
+#[test]
 fn in_a_large_cluster_the_cards_follow_the_action_unless_they_are_held() {
     let mut visit = Visit::of(Subject::Tombstones);
     visit.ask(Request::Open(RunSource::Nodes(9)));
