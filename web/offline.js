@@ -14,9 +14,8 @@ let manual;
 
 // Each page lists its files, and has its own cache. The files of older versions are deleted.
 self.addEventListener("message", (event) => {
-  const path = new URL(event.source.url).pathname.slice(new URL(".", location.href).pathname.length);
-  const [, page] = /^(lab|workbench|manual)\b/.exec(path) ?? [];
-  const own = page === "manual" ? Promise.resolve() : keep(page ? `quorate-${page}` : "quorate", new Set(event.data));
+  const page = pageOf(event.source.url);
+  const own = page === "manual" ? Promise.resolve() : keep(cacheOf(page), new Set(event.data));
   const all = !page || page === "manual" ? own.then(() => (manual ??= keepManual())) : own;
   // Without a network it has what was kept before. While the site is being built, the manual has no list.
   event.waitUntil(all.catch(() => (manual = undefined)));
@@ -27,11 +26,26 @@ self.addEventListener("fetch", (event) => {
   if (method === "GET" && new URL(url).origin === location.origin) event.respondWith(answer(event.request));
 });
 
+/**
+ * The page that an address belongs to, or nothing for the home page. The engine's worker names its page in its query.
+ *
+ * @param {string} address
+ */
+function pageOf(address) {
+  const path = address.slice(new URL(".", location.href).href.length);
+  return /^(?:quorate-engine_worker\.js\?)?(lab|workbench|manual)\b/.exec(path)?.[1];
+}
+
+/** @param {string | undefined} page */
+function cacheOf(page) {
+  return page ? `quorate-${page}` : "quorate";
+}
+
 async function keepManual() {
   const response = await fetch("manual/files.json", { cache: "no-cache" });
   /** @type {string[]} */
   const names = await response.json();
-  await keep("quorate-manual", new Set(names.map((name) => new URL(name, location.href).href)));
+  await keep(cacheOf("manual"), new Set(names.map((name) => new URL(name, location.href).href)));
 }
 
 /**
@@ -59,11 +73,14 @@ async function answer(request) {
   const url = new URL(request.url);
   await storing.get(url.href);
   // These files have the same name in every version, so the HTTP cache could mix two versions.
-  const unversioned = /\/quorate-(engine|front)[^/]*$|(workbench[^/]*|manual\/.*)\.(js|json|wasm)$|\.css$/;
+  const unversioned = /\/quorate-(engine|front)[^/]*$|lab-modules\.json$|(workbench[^/]*|manual\/.*)\.(js|json|wasm)$|\.css$/;
   const download = unversioned.test(url.pathname) ? fetch(url, { cache: "no-cache" }) : fetch(request);
   const response = await download.catch(() => undefined);
   if (response && response.status < 500) return response;
-  const find = () => caches.match(url, { ignoreSearch: true, ignoreVary: true });
+  // The home page and the laboratory both store the engine, and may have done so in different versions.
+  const cacheName = cacheOf(pageOf(request.mode === "navigate" ? request.url : request.referrer));
+  const options = { ignoreSearch: true, ignoreVary: true };
+  const find = async () => (await caches.match(url, { ...options, cacheName })) ?? caches.match(url, options);
   const kept = await find();
   url.pathname = url.pathname.replace(/\/index\.html$/, "/");
   return kept ?? (await find()) ?? response ?? Response.error();

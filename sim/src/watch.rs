@@ -7,11 +7,13 @@ use std::any::Any;
 use std::fmt::Debug;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use quorate::crdt::Replica;
+use quorate::crdt::{Replica, SyncMessage};
+use quorate::raft::Message;
 use quorate::{Micros, NodeId};
 
 pub use crate::change::Change;
 use crate::change::Listener;
+use crate::network::Parcel;
 use crate::snapshot::LinkView;
 pub use crate::votes::{ElectionWatcher, Obstacle, RaftEvent};
 use crate::world::World;
@@ -52,6 +54,34 @@ impl Listener for Box<dyn SetWatcher> {
     }
 }
 
+/// A message of Raft or of the replicated set that is on its way to a running node.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct InFlight<'a> {
+    /// A number that is unique in the run, and rises in the order of sending.
+    pub id: u64,
+    /// The sender.
+    pub from: NodeId,
+    /// The receiver.
+    pub to: NodeId,
+    /// The time at which it was sent.
+    pub sent: Micros,
+    /// The time at which it will arrive.
+    pub arrives: Micros,
+    /// The message.
+    pub payload: Payload<'a>,
+}
+
+/// The kernel's message in an [`InFlight`].
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Payload<'a> {
+    /// A message between voters.
+    Raft(&'a Message),
+    /// A message between replicas.
+    Sync(&'a SyncMessage),
+}
+
 /// A read-only view of a simulated cluster's CRDT replicas and the network links between them.
 #[derive(Clone, Copy, Debug)]
 pub struct Cluster<'a>(pub &'a World);
@@ -78,6 +108,36 @@ impl<'a> Cluster<'a> {
     /// Returns the network links that are cut, lossy or otherwise changed.
     pub fn faulty_links(self) -> Vec<LinkView> {
         self.0.env.network.broken_links()
+    }
+
+    /// Returns the kernel's messages that are in flight and not lost, in the order of sending.
+    pub fn in_flight(self) -> impl Iterator<Item = InFlight<'a>> {
+        let network = &self.0.env.network;
+        let flights = network.flights().into_iter();
+        flights.filter_map(move |(flight, parcel)| {
+            let payload = match parcel {
+                Parcel::Raft(message) => Payload::Raft(message),
+                Parcel::Sync(message) => Payload::Sync(message),
+                _ => return None,
+            };
+            let is_lost = flight.lost
+                || network.is_cut(flight.from, flight.to)
+                || !self.0.node(flight.to).is_up();
+            (!is_lost).then_some(InFlight {
+                id: flight.id,
+                from: flight.from,
+                to: flight.to,
+                sent: flight.sent,
+                arrives: flight.arrives,
+                payload,
+            })
+        })
+    }
+
+    /// Returns whether `listener` has metrics of `node` that are recent enough for the autoscaler.
+    pub fn has_fresh_report(self, listener: NodeId, node: NodeId) -> bool {
+        let reports = &self.0.node(listener).reports;
+        reports.fresh(self.now(), node).is_some()
     }
 
     /// Returns the `SetWatcher` that is installed in the simulation, or `None` if there is none of type `T`.

@@ -1,4 +1,4 @@
-// The first screen's use of the browser: files, the address, the clipboard and the service worker. Trunk inlines it.
+// The three devices' use of the browser: files, the address, the clipboard and the service worker. Trunk inlines it.
 
 const WORKER = "front-worker.js";
 
@@ -27,6 +27,16 @@ addEventListener("change", ({ target }) => {
   target.value = "";
 });
 
+// A fragment would lead to the laboratory.
+byId("to-install").addEventListener("click", (event) => {
+  event.preventDefault();
+  reveal("install");
+  byId("install").focus({ preventScroll: true });
+});
+
+// A link to the devices scrolls before their module has loaded.
+if (location.hash) reveal("app");
+
 byId("copy").addEventListener("click", async () => {
   const command = [...document.querySelectorAll(".command code")].find((code) => code.getClientRects().length > 0);
   if (!command) return;
@@ -43,16 +53,24 @@ byId("copy").addEventListener("click", async () => {
  * Passes the page's events to the module, and returns the worker.
  *
  * @param {(link: string | undefined, plays: boolean) => void} onStart
+ * @param {() => void} onSeen
  * @param {() => void} onTouch
  * @param {(files: File[], isAdded: boolean) => void} onFiles
  */
-function attach(onStart, onTouch, onFiles) {
+function attach(onStart, onSeen, onTouch, onFiles) {
   const start = () => {
     if (window.quorateIsLaboratory()) return;
     onStart(location.hash.slice(1) || undefined, !matchMedia("(prefers-reduced-motion: reduce)").matches);
   };
   start();
-  addEventListener("hashchange", start);
+  addEventListener("hashchange", () => {
+    start();
+    if (location.hash) reveal("app");
+  });
+  const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && onSeen(), {
+    rootMargin: "0px 0px -30%",
+  });
+  observer.observe(byId("demo"));
   // Not `pointerdown`, with which a finger starts to scroll.
   for (const type of ["click", "focusin"]) {
     for (const id of ["demo", "inside"]) byId(id).addEventListener(type, onTouch, { capture: true });
@@ -61,8 +79,6 @@ function attach(onStart, onTouch, onFiles) {
   if (location.search === "?files") import("./handover.js").then(async (it) => onFiles(await it.takeOver(), false));
   // Without service workers, the next visit needs the network.
   worker.addEventListener("message", () => keepForOffline().catch(() => {}), { once: true });
-  // Without the prefetch, the laboratory only takes longer to open.
-  worker.addEventListener("message", () => prefetchLaboratory().catch(() => {}), { once: true });
   return worker;
 }
 
@@ -107,20 +123,13 @@ function startOver() {
 
 /** Has the service worker store this page. It then stores the manual. */
 async function keepForOffline() {
+  // The service worker would download a module a second time if it were still in flight.
+  const dashboard = await window.quorateDashboardFiles;
   await navigator.serviceWorker.register("offline.js");
   const { active } = await navigator.serviceWorker.ready;
-  /** The laboratory stores its own modules. @param {string} name */
-  const isOwn = (name) => !/\/quorate-(web|engine)[^/]*$/.test(name);
-  const loaded = performance.getEntriesByType("resource").map(({ name }) => name).filter(isOwn);
-  const files = ["./", WORKER, "quorate-front.js", "handover.js", ...loaded];
+  const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
+  // While the site is being built, the dashboard asks for this page. It belongs in the laboratory's cache.
+  const own = loaded.filter((name) => !name.endsWith("/lab.html"));
+  const files = ["./", WORKER, "quorate-front.js", "handover.js", ...own, ...dashboard];
   active?.postMessage(files.map((name) => new URL(name, location.href).href));
-}
-
-/** Downloads the cluster laboratory's modules into the HTTP cache, unless the visitor saves data. */
-async function prefetchLaboratory() {
-  if (navigator.connection?.saveData) return;
-  const response = await fetch("lab-modules.json");
-  for (const href of await response.json()) {
-    document.head.append(Object.assign(document.createElement("link"), { rel: "prefetch", href }));
-  }
 }

@@ -1,21 +1,20 @@
-//! The way to the engine.
+//! The connection to the engine's worker.
 //!
-//! `lab.html` starts the engine beside the page, so that both load at once.
+//! `start-engine.js` starts the worker beside the page, so that both load at once.
 
 use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Promise, Reflect, Uint8Array};
-use quorate_sim::wire::{from_bytes, to_bytes};
+use quorate_sim::wire::{Wire, from_bytes, to_bytes};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{File, MessageEvent, Worker};
 
-use crate::protocol::{Message, Request};
 use crate::work::now_ms;
 
-/// What `lab.html` calls the engine, and the promise that it is ready.
+/// The global names of the worker, and of the promise that it is ready.
 const ENGINE: &str = "quorateEngine";
 const READY: &str = "quorateEngineReady";
 
@@ -40,10 +39,10 @@ impl Connection {
 
     /// Gives every message of the engine to `take`, with the milliseconds that it took to read, as long as the page
     /// lives. The order is kept.
-    pub fn listen(&self, take: impl Fn(Message, f64) + 'static) {
+    pub fn listen<M: Wire + 'static>(&self, take: impl Fn(M, f64) + 'static) {
         let (take, waiting) = (Rc::new(take), Rc::new(Cell::new(0_u32)));
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-            // What is no bytes is the last word of an engine that broke, which `lab.html` shows.
+            // Anything but bytes reports a panic, which `start-engine.js` shows.
             let Ok(bytes) = event.data().dyn_into::<Uint8Array>() else {
                 return;
             };
@@ -69,7 +68,7 @@ impl Connection {
     }
 
     /// Asks for something.
-    pub fn send(&self, request: &Request) {
+    pub fn send(&self, request: &impl Wire) {
         self.post(&Uint8Array::from(to_bytes(request).as_slice()));
     }
 

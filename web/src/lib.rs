@@ -5,6 +5,7 @@
 //!
 //! This crate is the page. The simulation runs in a worker, and is in [`quorate_engine`].
 //!
+//! - `dashboard`: the first screen of `index.html`. All else is `lab.html`.
 //! - [`connection`], [`state`], [`selection`]: what is asked, and what all parts of the page share.
 //! - [`animation`], [`work`]: one turn of the engine per animation frame, and how long the page works for it.
 //! - [`moment`], [`url`], [`files`], [`keep`]: links and files, by which runs come in; [`share`],
@@ -36,6 +37,7 @@ pub mod canvas;
 pub mod connection;
 mod costs;
 mod course;
+mod dashboard;
 pub mod deferred;
 pub mod download;
 pub mod embed;
@@ -86,14 +88,17 @@ pub fn start() {
     failure::install_hook(failure::show);
     // Leptos has no tasks before it has a page.
     js_sys::futures::spawn_local(async {
-        // Without an engine `lab.html` has said why.
+        // Without an engine, the page's script has said why.
         let Some(engine) = Connection::open().await else {
             return;
         };
+        if let Some(root) = dashboard::root() {
+            return dashboard::start(engine, &root);
+        }
         let work = Rc::new(FrameWork::exposed());
         let state = Rc::new(Cell::new(None::<LabState>));
         let (way, is_shown) = (engine.clone(), Rc::new(Cell::new(false)));
-        engine.listen(move |message, read_ms| {
+        engine.listen(move |message: Message, read_ms| {
             if let Some(state) = state.get().filter(|_| is_shown.get()) {
                 return work.measure(read_ms, |now_ms| state.take(message, now_ms));
             }

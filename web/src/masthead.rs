@@ -39,6 +39,7 @@ pub fn masthead(lab: Option<LabState>) -> impl IntoView {
             <div class="page">
                 <a class="brand" href="./"><Emblem />"Quorate"</a>
                 <nav aria-label="Laboratory">
+                    <a class="home" href="./">"Dashboard"</a>
                     {Subject::ALL.map(link).collect_view()}
                     <a href="workbench.html" aria-current=lab.is_none().then_some("page")>"Workbench"</a>
                 </nav>

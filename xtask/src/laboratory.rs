@@ -12,8 +12,8 @@ use crate::{pack, page, process};
 /// The laboratory's page.
 pub(crate) const PAGE: &str = "lab.html";
 
-/// Lists the modules, whose names have a hash, so that the first screen can prefetch them.
-const MODULE_LIST: &str = "lab-modules.json";
+/// Tells the dashboard the files that it shares with the laboratory, because some of their names have a hash.
+pub(crate) const MODULE_LIST: &str = "lab-modules.json";
 
 /// Writes the laboratory's files into `directory`.
 pub(crate) fn build(
@@ -52,8 +52,22 @@ pub(crate) fn build(
     if profile == Profile::Release {
         shrink(workspace, directory, &modules)?;
     }
+    write_module_list(directory, &modules)
+}
+
+/// Names the page's script and module, and gives the total size of both modules for the progress bar.
+fn write_module_list(directory: &Path, modules: &[String]) -> Result<(), Error> {
+    let mut bytes = 0;
+    for file in modules.iter().map(|name| directory.join(name)) {
+        bytes += fs::metadata(&file).map_err(Error::file(&file))?.len();
+    }
+    let module = modules.iter().find(|it| it.starts_with("quorate-web"));
+    let module =
+        module.ok_or_else(|| Error::Other("trunk built no module `quorate-web`".into()))?;
+    let script = module.replace("_bg.wasm", ".js");
+    let text = format!(r#"{{"script": {script:?}, "module": {module:?}, "bytes": {bytes}}}"#);
     let list = directory.join(MODULE_LIST);
-    fs::write(&list, format!("{modules:?}\n")).map_err(Error::file(&list))
+    fs::write(&list, text).map_err(Error::file(&list))
 }
 
 /// Makes the modules compress better, and gives the page their final sizes.

@@ -154,27 +154,42 @@ fn publish(
     let result = empty_directory(directory)
         .and_then(|()| build(directory))
         .and_then(|()| {
-            // A page comes after its files, because a placeholder reloads when it is replaced.
-            let page = directory.join(pages[0]);
-            let html = fs::read_to_string(&page).map_err(Error::file(&page))?;
-            fs::remove_file(&page).map_err(Error::file(&page))?;
+            // The page and the list of modules come last, because a waiting visitor loads their files at once.
+            let mut entries = Vec::new();
+            for name in [laboratory::MODULE_LIST, pages[0]] {
+                let file = directory.join(name);
+                if name == pages[0] || file.exists() {
+                    entries.push((name, fs::read_to_string(&file).map_err(Error::file(&file))?));
+                    fs::remove_file(&file).map_err(Error::file(&file))?;
+                }
+            }
             copy_directory(directory, site)?;
-            write_pages(site, &pages[..1], &html)
+            let mut entries = entries.iter();
+            entries.try_for_each(|(name, text)| write_pages(site, &[name], text))
         })
         .inspect(|()| eprintln!("{} is built.", pages[0]));
     if let Err(error) = &result {
         eprintln!("error: {} was not built: {error}", pages[0]);
-        let reason = error.to_string().replace('&', "&amp;").replace('<', "&lt;");
+        let reason = error
+            .to_string()
+            .replace('&', "&amp;")
+            .replace('<', "&lt;")
+            .replace('"', "&quot;");
         let text = format!(
             "This page failed to build: {reason}. Fix the error and save a source file to try again."
         );
         write_pages(
             site,
             pages,
-            &PLACEHOLDER.replace(
-                "This page is still building, and opens here when it is ready.",
-                &text,
-            ),
+            &PLACEHOLDER
+                .replace(
+                    "This page is still building, and opens here when it is ready.",
+                    &text,
+                )
+                .replace(
+                    r#"id="building""#,
+                    &format!(r#"id="building" data-error="{reason}""#),
+                ),
         )?;
     }
     result
@@ -219,6 +234,7 @@ mod tests {
         let page = fs::read_to_string(site.join(MANUAL[1])).unwrap();
         fs::remove_dir_all(site).unwrap();
         assert!(page.contains("failed to build: no &lt;npm>") && !page.contains("still building"));
+        assert!(page.contains(r#"data-error="no &lt;npm>""#));
     }
 
     #[test]

@@ -122,7 +122,7 @@ const BUDGETS: [Budget; 11] = [
         what: "cluster laboratory",
         directory: "dist",
         part: Part::Named(is_laboratory),
-        // The page and its worker. The first screen prefetches both modules.
+        // The page and its worker. The dashboard loads the same two modules.
         bytes: 1_625_800,
     },
     Budget {

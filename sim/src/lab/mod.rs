@@ -338,6 +338,16 @@ impl Lab {
         Ok(())
     }
 
+    /// Removes the scenario's actions after the current time, and discards the recorded history after it.
+    #[doc(hidden)]
+    pub fn drop_later_actions(&mut self) {
+        let (now, events) = (self.now(), self.events());
+        self.forget_after(now, events);
+        self.scenario.actions.retain(|timed| timed.at <= now);
+        self.world
+            .adopt_actions(&self.scenario.actions, &self.interventions);
+    }
+
     /// The actions and the interventions of the run.
     fn script(&self) -> (&[TimedAction], &[Timed]) {
         (&self.scenario.actions, &self.interventions)

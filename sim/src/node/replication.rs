@@ -211,15 +211,16 @@ fn send(env: &mut Environment, from: NodeId, envelopes: Drain<'_, Envelope>) {
 
 fn describe(event: &SetEvent) -> String {
     if event.path.is_under(&counter_path()) {
-        return "increment orders".into();
+        return "increments orders".into();
     }
     if is_register(&event.path) {
-        return "write the note".into();
+        return "writes the note".into();
     }
     let element = element_of(event.path.as_ref());
-    if event.payload.is_some() {
-        format!("add {element}")
+    let verb = if event.payload.is_some() {
+        "adds"
     } else {
-        format!("remove {element}")
-    }
+        "removes"
+    };
+    format!("{verb} {element} (dot {})", event.dot)
 }

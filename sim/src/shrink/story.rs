@@ -110,7 +110,7 @@ fn told(notice: &Notice) -> Option<(Weight, String)> {
             Weight::Use,
             format!("{who} commits index {index}: {command}"),
         ),
-        NoticeKind::SetChanged { text } => (Weight::Use, format!("{text} at {who}")),
+        NoticeKind::SetChanged { text } => (Weight::Use, format!("{who} {text}")),
         NoticeKind::Pruned { records, .. } => {
             (Weight::Use, format!("{who} prunes {records} tombstones"))
         }

@@ -7,6 +7,7 @@
 pub mod ballots;
 pub mod bugs;
 pub mod builder;
+pub mod dashboard;
 pub mod lanes;
 pub mod merges;
 pub mod scaling;

@@ -35,7 +35,10 @@ const LAYERS: [(&str, &str); 14] = [
     ),
     ("sim/testkit/src", "consensus cluster"),
     ("tags/src", "json http commands"),
-    ("web/src", "canvas runbar stage timeline panel builder"),
+    (
+        "web/src",
+        "canvas dashboard runbar stage timeline panel builder",
+    ),
     ("xtask/src", "tools tidy api bench test"),
 ];
 

@@ -25,7 +25,7 @@ impl Engine {
                 let mut offline = replicas::offline(self.driver.lab(), &snapshot);
                 offline.retain(|other| *other != node);
                 offline.extend((!is_online).then_some(node));
-                self.act(&isolating(&snapshot, offline))
+                self.act(&isolating(snapshot.nodes.iter().map(|it| it.id), offline))
             }
             Gesture::PruneAll => {
                 // Its effect is immediate.
@@ -79,13 +79,12 @@ impl Engine {
     }
 }
 
-/// The action after which exactly these nodes are cut off, each by itself.
-fn isolating(snapshot: &Snapshot, mut offline: Vec<NodeId>) -> Action {
+/// The action after which exactly the `offline` ones of the `nodes` are cut off, each by itself.
+pub(super) fn isolating(nodes: impl Iterator<Item = NodeId>, mut offline: Vec<NodeId>) -> Action {
     if offline.is_empty() {
         return Action::Heal;
     }
     offline.sort_unstable();
-    let nodes = snapshot.nodes.iter().map(|node| node.id);
     let online: Vec<_> = nodes.filter(|node| !offline.contains(node)).collect();
     let groups = [online]
         .into_iter()

@@ -9,6 +9,7 @@ mod breakpoints;
 mod building;
 mod cards;
 mod classic;
+pub mod dashboard;
 mod decisions;
 mod description;
 mod driver;

@@ -1,16 +1,17 @@
 //! The engine as a worker of the browser: messages in, messages out.
 
 use js_sys::{Array, Uint8Array};
-use quorate_sim::wire::{self, from_bytes};
+use quorate_sim::wire::{self, Wire, from_bytes};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, File, MessageEvent};
 
 use super::Engine;
+use super::dashboard::Dashboard;
 use super::file::GivenFile;
 use crate::failure;
 use crate::notice::Notice;
-use crate::protocol::{Message, Reply};
+use crate::protocol::{Message, Reply, dashboard};
 
 /// What the page waits for before it asks for anything.
 const READY: &str = "ready";
@@ -18,29 +19,44 @@ const READY: &str = "ready";
 /// A file of fewer bytes is read before its user could look at the progress.
 const LONG: u64 = 32 << 20;
 
-/// Takes over the worker.
+/// Takes over the worker, whose name says which page it serves.
 pub fn start() {
     failure::install_hook(|title, detail| {
         let words = Array::of2(&title.into(), &detail.into());
         // Nothing is left to do if even this fails: the console has the message.
         let _ = scope().post_message(&words);
     });
-    let mut engine = Engine::default();
-    let answer = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        let data = event.data();
-        let reply = match data.dyn_ref::<File>() {
-            Some(file) => read(&mut engine, file),
-            None => match from_bytes(&Uint8Array::new(&data).to_vec()) {
-                Ok(request) => engine.answer(request, &now_ms),
-                Err(error) => panic!("the page and its engine have different versions: {error}"),
-            },
-        };
-        send(&Message::Reply(Box::new(reply)));
-    });
+    let answer = if scope().name() == dashboard::WORKER {
+        serve_dashboard()
+    } else {
+        serve_laboratory()
+    };
     scope().set_onmessage(Some(answer.as_ref().unchecked_ref()));
     answer.forget();
     // It fails only where there is no page to hear it.
     let _ = scope().post_message(&JsValue::from_str(READY));
+}
+
+fn serve_dashboard() -> Closure<dyn FnMut(MessageEvent)> {
+    let mut dashboard = Dashboard::default();
+    Closure::new(move |event: MessageEvent| send(&dashboard.answer(decode(&event.data()))))
+}
+
+fn serve_laboratory() -> Closure<dyn FnMut(MessageEvent)> {
+    let mut engine = Engine::default();
+    Closure::new(move |event: MessageEvent| {
+        let data = event.data();
+        let reply = match data.dyn_ref::<File>() {
+            Some(file) => read(&mut engine, file),
+            None => engine.answer(decode(&data), &now_ms),
+        };
+        send(&Message::Reply(Box::new(reply)));
+    })
+}
+
+fn decode<T: Wire>(data: &JsValue) -> T {
+    from_bytes(&Uint8Array::new(data).to_vec())
+        .unwrap_or_else(|error| panic!("the page and its engine have different versions: {error}"))
 }
 
 fn scope() -> DedicatedWorkerGlobalScope {
@@ -52,7 +68,7 @@ fn now_ms() -> f64 {
 }
 
 /// Sends a message, whose bytes the page owns then.
-fn send(message: &Message) {
+fn send(message: &impl Wire) {
     let bytes = Uint8Array::from(wire::to_bytes(message).as_slice());
     let owned = Array::of1(&bytes.buffer());
     // It fails only where there is no page to hear it.

@@ -49,6 +49,10 @@ struct Client {
     fields: [Field; 3],
     /// When the worker's clock last moved, by the page's clock.
     moved_at_ms: f64,
+    /// Whether the visitor has seen the devices or used them. Until then, their script waits.
+    is_clock_running: bool,
+    /// How long after `moved_at_ms` the worker has its next step.
+    wait_ms: Option<u32>,
     next_advance: Option<Timeout>,
     next_link: Option<Timeout>,
     link: String,
@@ -80,6 +84,16 @@ pub(super) fn connect(state: State, worker: Worker) {
 
 pub(super) fn send(request: Request) {
     send_with(request, Array::new());
+}
+
+/// Lets the devices' script play.
+pub(super) fn start_clock() {
+    CLIENT.with_borrow_mut(|client| {
+        if !std::mem::replace(&mut client.is_clock_running, true) {
+            client.moved_at_ms = Date::now();
+            client.schedule_advance();
+        }
+    });
 }
 
 pub(super) fn act(action: Action) {
@@ -149,17 +163,19 @@ impl Client {
                 field.reset();
             }
         }
-        if let Some(wait_ms) = reply.wait_ms {
-            let wait_ms = wait_ms.saturating_sub(self.elapsed_ms());
-            self.next_advance = Some(Timeout::new(wait_ms, || send(Request::Advance)));
-        } else {
-            self.next_advance = None;
-        }
+        self.wait_ms = reply.wait_ms;
+        self.schedule_advance();
         if self.link != reply.link {
             self.link.clone_from(&reply.link);
             let link = std::mem::take(&mut reply.link);
             self.next_link = Some(Timeout::new(LINK_DELAY_MS, move || set_link(&link)));
         }
+    }
+
+    fn schedule_advance(&mut self) {
+        let wait_ms = self.wait_ms.filter(|_| self.is_clock_running);
+        let wait_ms = wait_ms.map(|it| it.saturating_sub(self.elapsed_ms()));
+        self.next_advance = wait_ms.map(|it| Timeout::new(it, || send(Request::Advance)));
     }
 
     /// Sends what was typed, or else the oldest request.
@@ -186,6 +202,7 @@ impl Client {
         };
         if let Request::Act(step) = &mut request {
             step.after_ms = self.elapsed_ms();
+            self.is_clock_running = true;
         }
         if let Request::Act(_) | Request::Advance | Request::Start { .. } = request {
             self.moved_at_ms = Date::now();

@@ -24,8 +24,14 @@ const COLOURS: [&str; 3] = ["t1", "t3", "t4"];
 #[wasm_bindgen]
 extern "C" {
     /// Returns the worker, and calls `on_start` with the link and whether motion is welcome, now and for each new link.
+    /// Calls `on_seen` whenever the devices scroll into view.
     #[wasm_bindgen(js_namespace = quorate)]
-    fn attach(on_start: &JsValue, on_touch: &JsValue, on_files: &JsValue) -> Worker;
+    fn attach(
+        on_start: &JsValue,
+        on_seen: &JsValue,
+        on_touch: &JsValue,
+        on_files: &JsValue,
+    ) -> Worker;
     #[wasm_bindgen(js_namespace = quorate)]
     fn fail(detail: &str);
     #[wasm_bindgen(js_namespace = quorate, js_name = startOver)]
@@ -46,6 +52,7 @@ pub(crate) fn start() {
     let on_files = move |files, is_added| client::open(state, files, is_added);
     let worker = attach(
         &Closure::<dyn Fn(Option<String>, bool)>::new(on_start).into_js_value(),
+        &Closure::<dyn Fn()>::new(client::start_clock).into_js_value(),
         &Closure::<dyn Fn()>::new(|| client::send(Request::StopScript)).into_js_value(),
         &Closure::<dyn Fn(Array, bool)>::new(on_files).into_js_value(),
     );

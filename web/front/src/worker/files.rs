@@ -83,7 +83,7 @@ impl Files {
             Inspection::new(docs.swap_remove(0), Some(sources[0].1.len()))
         };
         report.headline = Sentence {
-            rest: "The three devices at the top now edit this document.".to_owned(),
+            rest: "The three devices above now edit this document.".to_owned(),
             ..report.headline
         };
         report.tables.extend(contents(&inspection));

@@ -33,6 +33,50 @@ pub(super) struct Headline {
     pub(super) ended: Option<Micros>,
 }
 
+/// The count of one ballot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Tally {
+    pub(super) candidate: NodeId,
+    pub(super) term: u64,
+    pub(super) is_pre_vote: bool,
+    /// The voters whose consent has reached the candidate.
+    pub(super) yes: Vec<NodeId>,
+}
+
+impl Tally {
+    fn of(ballot: &Ballot) -> Self {
+        let yes = ballot.votes.iter().filter(|it| it.answer() == Answer::Yes);
+        Self {
+            candidate: ballot.candidate,
+            term: ballot.term,
+            is_pre_vote: ballot.is_pre_vote,
+            yes: yes.map(|it| it.voter).collect(),
+        }
+    }
+}
+
+/// The election that was won in this term.
+pub(super) fn won_in(lab: &Lab, term: u64) -> Option<Tally> {
+    let mut elections = elections_of(recorded(lab), term).into_iter();
+    elections.find(|it| it.is_won()).map(Tally::of)
+}
+
+/// The ballots whose candidates are still counting, oldest first.
+pub(super) fn open(lab: &Lab) -> impl DoubleEndedIterator<Item = Tally> {
+    let open = recorded(lab).iter().filter(|it| it.end.is_none());
+    open.map(|it| Tally::of(it))
+}
+
+/// The latest term with an election, if it had several candidates and none of them can win it any more.
+pub(super) fn split_term(lab: &Lab) -> Option<u64> {
+    let all = recorded(lab);
+    let elections = all.iter().filter(|it| !it.is_pre_vote);
+    let term = elections.map(|it| it.term).max()?;
+    let rivals = elections_of(all, term);
+    let is_undecided = rivals.iter().all(|it| !it.is_won() && !it.is_pending());
+    (rivals.len() > 1 && is_undecided).then_some(term)
+}
+
 /// Describes the chosen ballot, or else the one that explains this moment.
 pub(super) fn headline(lab: &Lab, chosen: Option<u64>) -> Option<Headline> {
     let (all, ballot) = shown(lab, chosen)?;

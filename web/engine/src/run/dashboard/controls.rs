@@ -1,0 +1,141 @@
+//! What a visitor can do at each moment, and the change to the run that each control stands for.
+
+use quorate::NodeId;
+use quorate_sim::Action;
+use quorate_sim::intervention::Intervention;
+
+use super::facts::Facts;
+use super::node::Node;
+use crate::protocol::dashboard::{Button, Control, Element, Item, Purpose};
+use crate::run::gestures::isolating;
+use crate::run::stories::Change;
+
+/// The two loads of the button, in requests per second. They are those of the tour.
+const LOW_LOAD: u32 = 140;
+const HIGH_LOAD: u32 = 520;
+/// Above this load, the button lowers it.
+const MIDDLE_LOAD: u32 = 300;
+
+/// The nodes on which the buttons act first. They differ, so that an add and a removal can be concurrent.
+const ADDER: NodeId = NodeId(2);
+const REMOVER: NodeId = NodeId(5);
+const FIRST_TO_CUT_OFF: NodeId = NodeId(3);
+
+pub(super) fn is_possible(facts: &Facts, control: Control) -> bool {
+    let is = |id, condition: &dyn Fn(&Node) -> bool| facts.node(id).is_some_and(condition);
+    // A draining node has reported its last edit, and a new worker has no replica ID until it is admitted.
+    let accepts_edits = |it: &Node| it.is_serving() && it.epoch.is_some();
+    match control {
+        Control::Add { node, element } => is(node, &|it| accepts_edits(it) && !it.holds(element)),
+        Control::Remove { node, element } => is(node, &|it| accepts_edits(it) && it.holds(element)),
+        Control::CutOff(node) => {
+            // A voter must stay, or there would be no side to which the others can be reconnected.
+            let staying = facts.ids(|it| it.is_voter && !it.is_cut_off && it.id != node);
+            is(node, &Node::is_connected) && !staying.is_empty()
+        }
+        Control::Reconnect(node) => is(node, &|it| it.is_cut_off),
+        Control::Crash(node) => is(node, &Node::is_up),
+        Control::Restart(node) => is(node, &Node::is_crashed),
+        Control::SetLoad(rate) => rate != facts.demand,
+    }
+}
+
+pub(super) fn change(facts: &Facts, control: Control) -> Change {
+    let cut_off = |condition: &dyn Fn(&Node) -> bool| {
+        isolating(facts.nodes.iter().map(|it| it.id), facts.ids(condition))
+    };
+    Change::Action(match control {
+        Control::Add { node, element } => Action::Add {
+            node,
+            element: element.name().into(),
+        },
+        Control::Remove { node, element } => Action::Remove {
+            node,
+            element: element.name().into(),
+        },
+        Control::CutOff(node) => cut_off(&|it| it.is_cut_off || it.id == node),
+        Control::Reconnect(node) => cut_off(&|it| it.is_cut_off && it.id != node),
+        Control::Crash(node) => Action::Crash { node },
+        Control::Restart(node) => Action::Restart { node },
+        Control::SetLoad(rate) => return Change::Intervention(Intervention::SetLoad(rate)),
+    })
+}
+
+/// What a click on a node's name does.
+pub(super) fn of_name(facts: &Facts, node: NodeId) -> Option<Control> {
+    let controls = [Control::Restart, Control::Reconnect, Control::CutOff];
+    first_possible(facts, controls.map(|it| it(node)))
+}
+
+/// What a click on an element or a tombstone does.
+pub(super) fn of_item(facts: &Facts, node: NodeId, item: Item) -> Option<Control> {
+    let element = item.element;
+    let controls = [
+        Control::Remove { node, element },
+        Control::Add { node, element },
+    ];
+    first_possible(facts, controls)
+}
+
+pub(super) fn button(facts: &Facts, purpose: Purpose) -> Button {
+    let all = || facts.nodes.iter().map(|it| it.id);
+    let control = match purpose {
+        Purpose::Add => {
+            // An edit on a node that is cut off shows the most, so such a node comes first.
+            let nodes = facts.ids(|it| it.is_cut_off).into_iter();
+            let nodes = nodes.chain(connected_from(facts, ADDER));
+            first_edit(facts, nodes, |node, element| Control::Add { node, element })
+        }
+        Purpose::Remove => {
+            let nodes = connected_from(facts, REMOVER).chain(all());
+            first_edit(facts, nodes, |node, element| Control::Remove {
+                node,
+                element,
+            })
+        }
+        Purpose::Connection => {
+            let voters = facts.ids(|it| it.is_voter);
+            let nodes = connected_from(facts, FIRST_TO_CUT_OFF);
+            let cuts = nodes.filter(|it| voters.contains(it)).map(Control::CutOff);
+            first_possible(facts, all().map(Control::Reconnect).chain(cuts))
+        }
+        Purpose::Load if facts.demand > MIDDLE_LOAD => Some(Control::SetLoad(LOW_LOAD)),
+        Purpose::Load => Some(Control::SetLoad(HIGH_LOAD)),
+        Purpose::Crash => facts.leader.map(|(leader, _)| Control::Crash(leader)),
+        Purpose::Restart => first_possible(facts, all().map(Control::Restart)),
+    };
+    let label = match (purpose, control) {
+        (_, Some(Control::CutOff(node))) => format!("Cut off {node}"),
+        (_, Some(Control::Reconnect(node))) => format!("Reconnect {node}"),
+        (_, Some(Control::Restart(node))) => format!("Restart {node}"),
+        (_, Some(Control::SetLoad(LOW_LOAD))) => "Lower the load".into(),
+        (Purpose::Add, _) => "Add an element".into(),
+        (Purpose::Remove, _) => "Remove an element".into(),
+        (Purpose::Connection, _) => "Cut off a node".into(),
+        (Purpose::Load, _) => "Raise the load".into(),
+        (Purpose::Crash, _) => "Crash the leader".into(),
+        (Purpose::Restart, _) => "Restart a node".into(),
+    };
+    Button { label, control }
+}
+
+/// The connected nodes around the ring, starting at `first`.
+fn connected_from(facts: &Facts, first: NodeId) -> impl Iterator<Item = NodeId> {
+    let mut nodes = facts.ids(Node::is_connected);
+    let start = nodes.partition_point(|it| *it < first);
+    nodes.rotate_left(start);
+    nodes.into_iter()
+}
+
+fn first_edit(
+    facts: &Facts,
+    nodes: impl Iterator<Item = NodeId>,
+    edit: fn(NodeId, Element) -> Control,
+) -> Option<Control> {
+    let edits = nodes.flat_map(|node| Element::ALL.map(|element| edit(node, element)));
+    first_possible(facts, edits)
+}
+
+fn first_possible(facts: &Facts, controls: impl IntoIterator<Item = Control>) -> Option<Control> {
+    controls.into_iter().find(|it| is_possible(facts, *it))
+}

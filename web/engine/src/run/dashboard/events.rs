@@ -1,0 +1,124 @@
+//! What has happened between two readings, whether the tour or a visitor caused it.
+
+use quorate::{Micros, NodeId};
+use quorate_sim::ProcessState;
+
+use super::facts::{Conflict, Facts};
+use super::node::Node;
+use crate::protocol::dashboard::Element;
+
+/// Something that deserves a sentence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Event {
+    Added(NodeId, Element),
+    CutOff(NodeId),
+    Reconnected(NodeId),
+    AddWon(Conflict),
+    Removed(NodeId, Element),
+    Pruned(Element),
+    Crashed { node: NodeId, was_leader: bool },
+    Stood(Vec<NodeId>),
+    Split { term: u64 },
+    Elected { node: NodeId, term: u64 },
+    Restarted(NodeId),
+    QuorumLost,
+    LoadRose,
+    LoadFell,
+    Ordered { decided_at: Micros },
+    Booted(Vec<NodeId>),
+    Draining(NodeId),
+    Stopped(NodeId),
+}
+
+/// The events between two readings. The most notable one comes last.
+pub(super) fn between(before: &Facts, after: &Facts) -> Vec<Event> {
+    let mut events = Vec::new();
+    of_sets(before, after, &mut events);
+    of_scaling(before, after, &mut events);
+    of_elections(before, after, &mut events);
+    of_actions(before, after, &mut events);
+    events
+}
+
+/// The nodes of both readings for which a condition has become true.
+fn became(before: &Facts, after: &Facts, condition: fn(&Node) -> bool) -> Vec<NodeId> {
+    after.ids(|node| condition(node) && before.node(node.id).is_some_and(|it| !condition(it)))
+}
+
+fn of_sets(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+    // A node that has seen a removal lacks its tombstone only after some node has pruned it.
+    let is_pruned = |facts: &Facts, dot| {
+        let tombstone = facts.tombstones.iter().find(|it| it.dot == dot);
+        let holders = tombstone.map_or(&[][..], |it| &it.holders);
+        let mut nodes = facts.nodes.iter().filter(|it| it.epoch.is_some());
+        nodes.any(|it| it.seen.contains(dot) && !holders.contains(&it.id))
+    };
+    for tombstone in &before.tombstones {
+        if is_pruned(after, tombstone.dot) && !is_pruned(before, tombstone.dot) {
+            events.push(Event::Pruned(tombstone.element));
+        }
+    }
+    if after.conflict != before.conflict {
+        events.extend(after.conflict.map(Event::AddWon));
+    }
+}
+
+fn of_scaling(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+    let draining = became(before, after, |it| it.process == ProcessState::Draining);
+    events.extend(draining.into_iter().map(Event::Draining));
+    let stopped = before.ids(|it| after.node(it.id).is_none());
+    events.extend(stopped.into_iter().map(Event::Stopped));
+    let booted = became(before, after, |it| !it.is_booting());
+    if !booted.is_empty() {
+        events.push(Event::Booted(booted));
+    }
+    if let Some(order) = after.order.as_ref().map(|it| &it.view)
+        && order.at > before.now
+        && order.decision.target > order.decision.current
+    {
+        events.push(Event::Ordered {
+            decided_at: order.at,
+        });
+    }
+}
+
+fn of_elections(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+    // A node that is cut off asks for pre-votes again and again, which nobody hears.
+    let stands = |node: &Node| node.is_candidate() && node.is_connected();
+    if !after.has_connected_leader() && !became(before, after, stands).is_empty() {
+        events.push(Event::Stood(after.ids(stands)));
+    }
+    if after.split_term > before.split_term {
+        events.extend(after.split_term.map(|term| Event::Split { term }));
+    }
+    let term_of = |facts: &Facts| facts.leader.map(|(_, term)| term);
+    if let Some((node, term)) = after.leader.filter(|_| term_of(after) > term_of(before)) {
+        events.push(Event::Elected { node, term });
+    }
+}
+
+fn of_actions(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
+    if after.demand > before.demand {
+        events.push(Event::LoadRose);
+    } else if after.demand < before.demand {
+        events.push(Event::LoadFell);
+    }
+    if let Some(edit) = &after.latest_edit
+        && after.latest_edit != before.latest_edit
+        && let Some(element) = Element::named(edit.element.as_bytes())
+    {
+        events.push(if edit.is_removal {
+            Event::Removed(edit.node, element)
+        } else {
+            Event::Added(edit.node, element)
+        });
+    }
+    let changed = |condition| became(before, after, condition).into_iter();
+    events.extend(changed(|it| !it.is_cut_off).map(Event::Reconnected));
+    events.extend(changed(|it| it.is_cut_off).map(Event::CutOff));
+    events.extend(changed(|it| !it.is_crashed()).map(Event::Restarted));
+    events.extend(changed(Node::is_crashed).map(|node| Event::Crashed {
+        node,
+        was_leader: before.leader.is_some_and(|(leader, _)| leader == node),
+    }));
+}

@@ -1,0 +1,165 @@
+//! One reading of the cluster, from which everything that the dashboard says is derived.
+
+use quorate::crdt::Dot;
+use quorate::{Micros, NodeId};
+use quorate_sim::sets::{Edit, Rule};
+use quorate_sim::{DecisionView, Focus, Lab, LoadPoint, NodeView, ScalingDecision, Snapshot};
+
+use super::node::Node;
+use super::tombstones::{self, Tombstone};
+use crate::protocol::dashboard::Element;
+use crate::run::ballots::{self, Tally};
+use crate::run::replicas;
+
+/// The cluster at one moment.
+#[derive(Clone, Debug)]
+pub(super) struct Facts {
+    pub(super) now: Micros,
+    pub(super) nodes: Vec<Node>,
+    /// The tombstones of the running, admitted replicas, oldest first.
+    pub(super) tombstones: Vec<Tombstone>,
+    pub(super) latest_edit: Option<Edit>,
+    /// The conflict that a merge of the latest burst has decided.
+    pub(super) conflict: Option<Conflict>,
+    /// The leader of the highest term, and that term.
+    pub(super) leader: Option<(NodeId, u64)>,
+    /// The ballot that the leader won, or else the newest open one of a connected node.
+    pub(super) ballot: Option<Tally>,
+    pub(super) split_term: Option<u64>,
+    /// The load of the latest second in requests per second, or the one that the visitor has set since.
+    pub(super) demand: u32,
+    pub(super) points: Vec<LoadPoint>,
+    pub(super) latest_check: Option<DecisionView>,
+    /// The latest decision to resize the fleet that has not failed.
+    pub(super) order: Option<ScalingDecision>,
+    pub(super) settings: Settings,
+}
+
+/// The settings of the autoscaler and of the service.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Settings {
+    pub(super) min_nodes: usize,
+    pub(super) max_nodes: usize,
+    /// The CPU usage at which nodes are added, in thousandths.
+    pub(super) cpu_up: u32,
+    /// The one at which they are removed.
+    pub(super) cpu_down: u32,
+    /// The requests that one node serves in a second.
+    pub(super) capacity: u32,
+}
+
+/// An add that has won against a concurrent removal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Conflict {
+    pub(super) element: Element,
+    pub(super) add: Dot,
+    pub(super) removal: Dot,
+}
+
+impl Facts {
+    pub(super) fn read(lab: &Lab) -> Self {
+        let snapshot = lab.snapshot(&Focus::default());
+        let cut_off = replicas::offline(lab, &snapshot);
+        let read_node = |view: &NodeView| Node::read(lab, view, cut_off.contains(&view.id));
+        let nodes: Vec<_> = snapshot.nodes.iter().map(read_node).collect();
+        let leader = leader(&snapshot);
+        let ballot = match leader {
+            Some((_, term)) => ballots::won_in(lab, term),
+            None => ballots::open(lab).rfind(|it| !cut_off.contains(&it.candidate)),
+        };
+        let mut scaling = snapshot.scaling;
+        let rate_milli = match scaling.points.last() {
+            Some(point) if lab.interventions().is_empty() => point.rate_milli,
+            _ => scaling.rate_milli,
+        };
+        let (cpu_up, cpu_down) = scaling.cpu_thresholds.expect("the tour has thresholds");
+        let mut decisions = lab.world().orders().decisions();
+        Self {
+            now: snapshot.now,
+            tombstones: tombstones::read(lab, &nodes),
+            nodes,
+            latest_edit: lab.world().set_activity().and_then(|it| it.edit.clone()),
+            conflict: conflict(lab),
+            leader,
+            ballot,
+            split_term: ballots::split_term(lab),
+            demand: per_second(rate_milli),
+            latest_check: scaling.decisions.pop(),
+            order: decisions
+                .rfind(|it| it.outcome.failure().is_none())
+                .cloned(),
+            points: scaling.points,
+            settings: Settings {
+                min_nodes: scaling.bounds.0 as usize,
+                max_nodes: scaling.bounds.1 as usize,
+                cpu_up,
+                cpu_down,
+                capacity: lab.scenario().service.capacity_per_node,
+            },
+        }
+    }
+
+    pub(super) fn node(&self, id: NodeId) -> Option<&Node> {
+        self.nodes.iter().find(|it| it.id == id)
+    }
+
+    /// The IDs of the nodes that meet a condition.
+    pub(super) fn ids(&self, condition: impl Fn(&Node) -> bool) -> Vec<NodeId> {
+        let nodes = self.nodes.iter().filter(|it| condition(it));
+        nodes.map(|it| it.id).collect()
+    }
+
+    pub(super) fn voters(&self) -> usize {
+        self.ids(|it| it.is_voter).len()
+    }
+
+    pub(super) fn majority(&self) -> usize {
+        self.voters() / 2 + 1
+    }
+
+    pub(super) fn has_quorum(&self) -> bool {
+        self.ids(|it| it.is_voter && it.is_connected()).len() >= self.majority()
+    }
+
+    /// Whether a leader reaches the connected nodes. A leader that is cut off takes some seconds to step down.
+    pub(super) fn has_connected_leader(&self) -> bool {
+        let leader = self.leader.and_then(|(id, _)| self.node(id));
+        leader.is_some_and(Node::is_connected)
+    }
+
+    /// The other connected nodes with which this one merges now, or will once a leader has told it the epoch.
+    pub(super) fn peers_of(&self, node: &Node) -> Vec<NodeId> {
+        let will_catch_up = self.has_connected_leader() && self.has_quorum();
+        let shares_epoch = |other: &Node| node.epoch.is_some() && other.epoch == node.epoch;
+        self.ids(|other| {
+            other.id != node.id
+                && node.is_connected()
+                && other.is_connected()
+                && (will_catch_up || shares_epoch(other))
+        })
+    }
+}
+
+/// Rounds thousandths of a request to whole requests.
+pub(super) fn per_second(rate_milli: u64) -> u32 {
+    u32::try_from((rate_milli + 500) / 1_000).unwrap_or(u32::MAX)
+}
+
+fn leader(snapshot: &Snapshot) -> Option<(NodeId, u64)> {
+    let mut nodes = snapshot.nodes.iter();
+    let node = nodes.find(|it| Some(it.id) == snapshot.leader)?;
+    Some((node.id, node.raft.as_ref()?.term))
+}
+
+fn conflict(lab: &Lab) -> Option<Conflict> {
+    let merge = lab.world().set_activity()?.featured_merge.as_ref()?;
+    let outcome = merge.outcomes.first()?;
+    let Rule::AddWins { removal, .. } = outcome.rule else {
+        return None;
+    };
+    Some(Conflict {
+        element: Element::named(outcome.element.as_bytes())?,
+        add: outcome.add,
+        removal,
+    })
+}

@@ -1,0 +1,87 @@
+//! Chooses the event that the sentence names, and gives the visitor time to read it.
+
+use std::collections::VecDeque;
+
+use quorate::Micros;
+
+use super::events::{self, Event};
+use super::facts::{Conflict, Facts};
+use super::sentences;
+use crate::protocol::dashboard::Sentence;
+
+/// The least time for which a sentence stays, unless the visitor acts or it stops being true.
+const READING_TIME: Micros = Micros::from_secs(2);
+/// How many conflicts are remembered.
+const KEPT_CONFLICTS: usize = 16;
+
+#[derive(Clone, Debug)]
+pub(super) struct Narrator {
+    /// The event that the sentence names. Without one, it describes the cluster.
+    shown: Option<Event>,
+    /// The time until which the sentence stays.
+    held_until: Micros,
+    /// The newest event that has waited for its turn.
+    waiting: Option<Event>,
+    /// The conflicts that have had their turn. Each replica decides a conflict again, at its own time.
+    conflicts: VecDeque<Conflict>,
+}
+
+impl Narrator {
+    pub(super) fn new(now: Micros) -> Self {
+        Self {
+            shown: None,
+            held_until: now + READING_TIME,
+            waiting: None,
+            conflicts: VecDeque::new(),
+        }
+    }
+
+    /// Lets the next event replace the sentence at once.
+    pub(super) fn interrupt(&mut self) {
+        (self.shown, self.waiting, self.held_until) = (None, None, Micros::ZERO);
+    }
+
+    pub(super) fn follow(&mut self, before: &Facts, facts: &Facts) {
+        for event in events::between(before, facts) {
+            // The tombstone of a removal that has lost is pruned a moment later, which would always hide the conflict.
+            let must_yield = matches!(
+                (&event, &self.waiting),
+                (Event::Pruned(_), Some(Event::AddWon(_)))
+            );
+            if self.is_new(&event) && !must_yield {
+                self.waiting = Some(event);
+            }
+        }
+        let is_outdated = |event: &mut Event| sentences::of(event, facts).is_none();
+        self.waiting.take_if(is_outdated);
+        if self.shown.take_if(is_outdated).is_some() {
+            self.held_until = Micros::ZERO;
+        }
+        if facts.now < self.held_until {
+            return;
+        }
+        let lasting = Some(Event::QuorumLost).filter(|_| !facts.has_quorum());
+        let next = self.waiting.take().or(lasting);
+        if next.is_some() && next != self.shown {
+            (self.shown, self.held_until) = (next, facts.now + READING_TIME);
+        }
+    }
+
+    /// The second line is written from the present facts, so it stays true while the sentence stands.
+    pub(super) fn sentence(&self, facts: &Facts) -> Sentence {
+        let sentence = self.shown.as_ref().and_then(|it| sentences::of(it, facts));
+        sentence.unwrap_or_else(|| sentences::overview(facts))
+    }
+
+    fn is_new(&mut self, event: &Event) -> bool {
+        if let Event::AddWon(conflict) = event {
+            if self.conflicts.contains(conflict) {
+                return false;
+            }
+            self.conflicts.truncate(KEPT_CONFLICTS - 1);
+            self.conflicts.push_front(*conflict);
+        }
+        // The tour's load rises over three seconds, which is one event to a reader.
+        self.shown.as_ref() != Some(event)
+    }
+}

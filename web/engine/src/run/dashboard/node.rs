@@ -1,0 +1,104 @@
+//! One reading of a node.
+
+use quorate::NodeId;
+use quorate::crdt::{Dot, Epoch, Path, Store, VersionVector};
+use quorate::raft::Role;
+use quorate_sim::sets::removals;
+use quorate_sim::watch::Cluster;
+use quorate_sim::{Lab, NodeView, ProcessState};
+
+use crate::protocol::dashboard::Element;
+
+/// One node at one moment.
+#[derive(Clone, Debug)]
+pub(super) struct Node {
+    pub(super) id: NodeId,
+    pub(super) process: ProcessState,
+    pub(super) is_voter: bool,
+    pub(super) is_cut_off: bool,
+    /// Its role, if it is a running voter.
+    pub(super) role: Option<Role>,
+    pub(super) cpu_permille: u32,
+    pub(super) queue: u64,
+    /// The epoch of its replica, if that runs and has been admitted. Replicas merge only within one epoch.
+    pub(super) epoch: Option<Epoch>,
+    /// The live adds of its replica.
+    pub(super) adds: Vec<(Element, Dot)>,
+    /// The elements of which it stores a tombstone. Those of a crashed node are on its disk.
+    pub(super) tombstones: Vec<Element>,
+    /// The events that its replica has seen.
+    pub(super) seen: VersionVector,
+}
+
+impl Node {
+    pub(super) fn read(lab: &Lab, view: &NodeView, is_cut_off: bool) -> Self {
+        let mut replicas = Cluster(lab.world()).replicas();
+        let running = replicas.find(|(id, _)| *id == view.id);
+        let running = running.map(|(_, replica)| replica.store());
+        let is_crashed = view.process == ProcessState::Crashed;
+        let stored = running.or_else(|| is_crashed.then(|| lab.world().stored_set(view.id).0));
+        let records = stored.map(removals).unwrap_or_default();
+        let root = Path::root();
+        let adds = running
+            .into_iter()
+            .flat_map(|store| store.live_under(&root));
+        let admitted = running.filter(|store| store.retired().is_none());
+        Self {
+            id: view.id,
+            process: view.process,
+            is_voter: view.raft.is_some(),
+            is_cut_off,
+            role: running.and(view.raft.as_ref()).map(|raft| raft.role),
+            cpu_permille: view.cpu_permille,
+            queue: view.queue,
+            epoch: admitted.map(Store::epoch),
+            adds: adds
+                .filter_map(|it| Some((Element::named(&it.path.last()?)?, it.dot)))
+                .collect(),
+            tombstones: records
+                .iter()
+                .filter_map(|it| Element::named(&it.path.last()?))
+                .collect(),
+            seen: running.map_or_else(VersionVector::new, |it| it.table().expand(it.context())),
+        }
+    }
+
+    pub(super) fn is_up(&self) -> bool {
+        matches!(self.process, ProcessState::Running | ProcessState::Draining)
+    }
+
+    pub(super) fn is_serving(&self) -> bool {
+        self.process == ProcessState::Running
+    }
+
+    pub(super) fn is_booting(&self) -> bool {
+        matches!(self.process, ProcessState::Starting { .. })
+    }
+
+    pub(super) fn is_crashed(&self) -> bool {
+        self.process == ProcessState::Crashed
+    }
+
+    pub(super) fn is_connected(&self) -> bool {
+        self.is_up() && !self.is_cut_off
+    }
+
+    /// Whether it is crashed or cut off.
+    pub(super) fn is_away(&self) -> bool {
+        !self.is_connected() && !self.is_booting()
+    }
+
+    pub(super) fn is_candidate(&self) -> bool {
+        matches!(self.role, Some(Role::PreCandidate | Role::Candidate))
+    }
+
+    pub(super) fn holds(&self, element: Element) -> bool {
+        self.adds.iter().any(|(held, _)| *held == element)
+    }
+
+    /// The elements that it holds, in the order of their places.
+    pub(super) fn elements(&self) -> Vec<Element> {
+        let all = Element::ALL.into_iter();
+        all.filter(|it| self.holds(*it)).collect()
+    }
+}

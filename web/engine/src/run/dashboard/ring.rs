@@ -1,0 +1,65 @@
+//! The nodes as the dashboard draws them, and the lines from the leader to its followers.
+
+use quorate::NodeId;
+use quorate::raft::Role;
+
+use super::controls;
+use super::facts::Facts;
+use super::node;
+use crate::protocol::dashboard::{Condition, Element, Item, Node, Rank};
+
+pub(super) fn nodes(facts: &Facts) -> Vec<Node> {
+    let describe = |node: &node::Node| Node {
+        id: node.id,
+        rank: rank(node),
+        condition: condition(node),
+        usage: node.is_up().then_some((node.cpu_permille, node.queue)),
+        items: Element::ALL
+            .into_iter()
+            .filter_map(|element| item(node, element))
+            .map(|item| (item, controls::of_item(facts, node.id, item)))
+            .collect(),
+        control: controls::of_name(facts, node.id),
+    };
+    facts.nodes.iter().map(describe).collect()
+}
+
+pub(super) fn links(facts: &Facts) -> Vec<(NodeId, NodeId)> {
+    let Some((leader, _)) = facts.leader.filter(|_| facts.has_connected_leader()) else {
+        return Vec::new();
+    };
+    let followers = facts.ids(|it| it.is_voter && it.is_connected() && it.id != leader);
+    followers.into_iter().map(|it| (leader, it)).collect()
+}
+
+fn rank(node: &node::Node) -> Rank {
+    match node.role {
+        Some(Role::Leader) => Rank::Leader,
+        _ if node.is_voter => Rank::Voter,
+        _ => Rank::Worker,
+    }
+}
+
+fn condition(node: &node::Node) -> Condition {
+    match rank(node) {
+        _ if node.is_crashed() => Condition::Crashed,
+        _ if node.is_cut_off && node.is_serving() => Condition::CutOffServing,
+        _ if node.is_cut_off => Condition::CutOff,
+        _ if node.is_booting() => Condition::Booting,
+        _ if !node.is_serving() => Condition::Draining,
+        Rank::Leader => Condition::Leader,
+        Rank::Voter if node.is_candidate() => Condition::Candidate,
+        Rank::Voter => Condition::Follower,
+        Rank::Worker => Condition::Worker,
+    }
+}
+
+/// What the element's place shows. An element that was added again covers its tombstone.
+fn item(node: &node::Node, element: Element) -> Option<Item> {
+    let is_tombstone = !node.holds(element);
+    let is_shown = node.is_up() && (!is_tombstone || node.tombstones.contains(&element));
+    is_shown.then_some(Item {
+        element,
+        is_tombstone,
+    })
+}

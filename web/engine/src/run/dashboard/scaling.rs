@@ -1,0 +1,174 @@
+//! The tile Scaling: the leader's latest decision with its reason, and the samples of the chart.
+
+use quorate::autoscale::threshold::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
+use quorate::autoscale::{
+    BindingRule, Decision, GuardReason, Resource, SizeDoubt, StrategyRecord, StrategyRule,
+};
+use quorate::{Micros, NodeId};
+use quorate_sim::watch::Cluster;
+use quorate_sim::{DecisionOutcome, DecisionView, Lab, LoadPoint};
+
+use super::facts::{Facts, per_second};
+use crate::format::{count, thousands};
+use crate::protocol::dashboard::{CHART_SPAN, Sample, Scaling};
+
+/// The least time for which an order stays in the tile.
+const ORDER_STAYS: Micros = Micros::from_secs(10);
+
+/// What the records of the autoscaler's checks lack, and only a reading at their time can tell.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Checks {
+    /// The time of the latest check.
+    checked_at: Option<Micros>,
+    /// The nodes whose metrics it lacked.
+    silent: Vec<NodeId>,
+    /// The time of the latest sample of the load, and the number of all nodes at that time.
+    fleet: (Micros, u32),
+}
+
+impl Checks {
+    /// Checks and samples fall on whole seconds, so there is a reading at the very time of each.
+    pub(super) fn follow(&mut self, lab: &Lab, facts: &Facts) {
+        if let Some(check) = &facts.latest_check
+            && self.checked_at.replace(check.at) != Some(check.at)
+        {
+            let has_reported = |id| Cluster(lab.world()).has_fresh_report(check.by, id);
+            self.silent = facts.ids(|it| !it.is_booting() && !has_reported(it.id));
+        }
+        if let Some(point) = facts.points.last().filter(|it| it.at != self.fleet.0) {
+            self.fleet = (point.at, facts.nodes.iter().map(|_| 1).sum());
+        }
+    }
+
+    pub(super) fn tile(&self, facts: &Facts) -> Scaling {
+        let (text, reason) = self.decision(facts);
+        let is_visible = |it: &&LoadPoint| it.at + CHART_SPAN + Micros::from_secs(1) > facts.now;
+        let sample = |it: &LoadPoint| Sample {
+            at: it.at,
+            load: per_second(it.rate_milli),
+            capacity: it.ready * facts.settings.capacity,
+        };
+        Scaling {
+            text,
+            reason,
+            samples: facts.points.iter().filter(is_visible).map(sample).collect(),
+            serving: facts.points.last().map_or(0, |it| it.ready),
+            fleet: self.fleet.1,
+        }
+    }
+
+    /// What the present leader has decided, and why.
+    fn decision(&self, facts: &Facts) -> (String, String) {
+        let Some((leader, term)) = facts.leader else {
+            let reason = "Only the leader runs the autoscaler";
+            return ("No leader: no decision".into(), reason.into());
+        };
+        if let Some(order) = facts.order.as_ref().filter(|it| it.view.term == term)
+            && (order.outcome != DecisionOutcome::Completed
+                || facts.now.since(order.view.at) < ORDER_STAYS)
+        {
+            return (
+                ordered(&order.view, facts.now),
+                measurement(&order.view.decision),
+            );
+        }
+        let Some(check) = facts.latest_check.as_ref().filter(|it| it.term == term) else {
+            let reason = "It has just become the leader";
+            return (format!("{leader} has not decided yet"), reason.into());
+        };
+        let decision = &check.decision;
+        let text = format!(
+            "{leader} kept {} nodes at its last check",
+            decision.chain.fleet.size()
+        );
+        let reason = match self.obstacle(decision) {
+            Some(obstacle) => format!("{}, but {obstacle}", measurement(decision)),
+            None => measurement(decision),
+        };
+        (text, reason)
+    }
+
+    /// What kept a check from following its measurement.
+    fn obstacle(&self, decision: &Decision) -> Option<String> {
+        let (size, rule) = (decision.current, threshold(&decision.chain.strategy).rule);
+        Some(match (decision.binding, rule) {
+            // The fleet then differs from the size that was ordered, which the autoscaler accepts only much later.
+            (
+                BindingRule::Strategy(StrategyRule::Size(SizeDoubt::Surplus | SizeDoubt::Missing)),
+                _,
+            ) => "an order had failed".into(),
+            // The controller gives one order at a time, and waits after one has failed.
+            _ if decision.target != size => "it had to wait".into(),
+            (BindingRule::Guard(GuardReason::MaxNodes), _) => format!("{size} is the maximum"),
+            (BindingRule::Guard(GuardReason::MinNodes), _) => format!("{size} is the minimum"),
+            (BindingRule::Guard(GuardReason::StaleMetrics), _)
+            | (_, ThresholdRule::MissingData) => match self.silent[..] {
+                [node] => format!("{node} did not report"),
+                _ => "some did not report".into(),
+            },
+            (_, ThresholdRule::WithinRange) => return None,
+            (_, ThresholdRule::Cooldown) if !wants_a_change(decision) => return None,
+            (_, ThresholdRule::Cooldown) => "a cooldown applied".into(),
+            _ => "it had to wait".into(),
+        })
+    }
+}
+
+fn ordered(order: &DecisionView, now: Micros) -> String {
+    let (from, to) = (order.decision.current, order.decision.target);
+    let change = if to > from {
+        count((to - from) as usize, "more node", "more nodes")
+    } else {
+        count((from - to) as usize, "node fewer", "nodes fewer")
+    };
+    let when = match now.since(order.at).as_secs() {
+        0 => "just now".into(),
+        seconds => format!("{seconds} s ago"),
+    };
+    format!("{} ordered {change} ({from} to {to}), {when}", order.by)
+}
+
+fn threshold(record: &StrategyRecord) -> &ThresholdRecord {
+    match record {
+        StrategyRecord::Threshold(record) => record,
+        StrategyRecord::Size(adjusted) => threshold(&adjusted.proposed),
+        _ => unreachable!("the tour's strategy is `threshold`"),
+    }
+}
+
+fn wants_a_change(decision: &Decision) -> bool {
+    threshold(&decision.chain.strategy).winner.nodes != decision.current
+}
+
+/// The measurement that decided, against its limits: the first that is high, or else the first that is not low.
+fn measurement(decision: &Decision) -> String {
+    let proposals = &threshold(&decision.chain.strategy).proposals;
+    let first = |verdict| proposals.iter().find(|it| it.verdict == verdict);
+    let decisive = first(Verdict::High).or_else(|| first(Verdict::Between));
+    against_limits(decisive.unwrap_or(&proposals[0]))
+}
+
+fn against_limits(proposal: &Proposal) -> String {
+    let Some(level) = proposal.level.value() else {
+        return "It had no metrics".into();
+    };
+    let amount = |value: i64| match (proposal.resource, value % 10) {
+        (Resource::Queue, _) => thousands(value.unsigned_abs()),
+        (_, 0) => format!("{}%", value / 10),
+        (_, tenths) => format!("{}.{tenths}%", value / 10),
+    };
+    let (up, down) = (amount(proposal.up), amount(proposal.down));
+    let position = match level {
+        _ if level > proposal.up => format!("above the {up} limit"),
+        _ if level == proposal.up => format!("at the {up} limit"),
+        _ if level > proposal.down => format!("between the limits of {down} and {up}"),
+        _ if level == proposal.down => format!("at the {down} limit"),
+        _ => format!("below the {down} limit"),
+    };
+    let name = match proposal.resource {
+        Resource::Cpu => "CPU",
+        Resource::Memory => "Memory",
+        _ => "Queue",
+    };
+    format!("{name} was {}, {position}", amount(level))
+}

@@ -1,0 +1,309 @@
+//! The sentence for each event, written from the present facts.
+
+use quorate::raft::Role;
+use quorate::{Micros, NodeId};
+use quorate_sim::ProcessState;
+
+use super::events::Event;
+use super::facts::{Conflict, Facts};
+use super::node::Node;
+use crate::format::{count, percent};
+use crate::protocol::dashboard::{Element, Sentence};
+use crate::subject::Subject;
+use crate::tombstone::names;
+
+/// The sentence for when no event is worth naming.
+pub(super) fn overview(facts: &Facts) -> Sentence {
+    let raft = match facts.leader {
+        Some((leader, _)) => format!("The Raft leader, {leader}, runs the autoscaler."),
+        None => "The autoscaler waits for a Raft leader.".into(),
+    };
+    let replicas = facts.ids(|it| !it.is_booting()).len();
+    let is_ready = |it: &Node| it.is_serving() && it.epoch.is_some();
+    let editors = if facts.nodes.iter().all(is_ready) {
+        "Any node can edit it."
+    } else {
+        "Edits need no leader."
+    };
+    Sentence {
+        start: format!("{replicas} nodes replicate one set."),
+        detail: format!("{editors} {raft}"),
+        ..Sentence::default()
+    }
+}
+
+/// The sentence that names an event, or `None` if later events have made it untrue.
+pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
+    let (subject, sentence) = match *event {
+        Event::Added(node, element) => (Subject::Merges, added(facts, node, element)?),
+        Event::CutOff(node) => (Subject::Merges, cut_off(facts.node(node)?)?),
+        Event::Reconnected(node) => (Subject::Merges, reconnected(facts, node)?),
+        Event::AddWon(conflict) => (Subject::Merges, add_won(facts, conflict)?),
+        Event::Removed(node, element) => (Subject::Tombstones, removed(facts, node, element)?),
+        Event::Pruned(element) => (Subject::Tombstones, pruned(element)),
+        Event::Crashed { node, was_leader } => {
+            (Subject::Elections, crashed(facts, node, was_leader))
+        }
+        Event::Stood(ref nodes) => (Subject::Elections, stood(facts, nodes)?),
+        Event::Split { term } => (Subject::Elections, split(facts, term)?),
+        Event::Elected { node, term } => (Subject::Elections, elected(facts, node, term)?),
+        Event::Restarted(node) => (Subject::Elections, restarted(facts.node(node)?)),
+        Event::QuorumLost => (Subject::Elections, quorum_lost(facts)?),
+        Event::LoadRose => (Subject::Scaling, load_rose(facts)),
+        Event::LoadFell => (Subject::Scaling, load_fell(facts)),
+        Event::Ordered { decided_at } => (Subject::Scaling, ordered(facts, decided_at)?),
+        Event::Booted(ref nodes) => (Subject::Scaling, booted(facts, nodes)?),
+        Event::Draining(node) => (Subject::Scaling, draining(facts.node(node)?)?),
+        Event::Stopped(node) => (Subject::Scaling, stopped(facts, node)?),
+    };
+    Some(Sentence {
+        subject: Some(subject),
+        ..sentence
+    })
+}
+
+fn say(headline: &str, detail: &str) -> Sentence {
+    Sentence {
+        start: headline.into(),
+        detail: detail.into(),
+        ..Sentence::default()
+    }
+}
+
+fn say_of(start: &str, element: Element, end: &str, detail: &str) -> Sentence {
+    Sentence {
+        rest: Some((element, end.into())),
+        ..say(start, detail)
+    }
+}
+
+/// Names some nodes, followed by the form of a verb that agrees with their number.
+fn with_verb(nodes: &[NodeId], singular: &str, plural: &str) -> String {
+    let verb = if nodes.len() == 1 { singular } else { plural };
+    format!("{} {verb}", names(nodes))
+}
+
+/// Why an edit stays on its node, if it does.
+fn obstacle(facts: &Facts, node: &Node) -> Option<&'static str> {
+    if node.is_cut_off {
+        return Some("It is cut off, so no other node knows yet.");
+    }
+    let has_no_peer = facts.peers_of(node).is_empty();
+    has_no_peer.then_some("It has no peer to merge with at present, so no other node knows yet.")
+}
+
+fn added(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
+    let detail = obstacle(facts, facts.node(id)?)
+        .unwrap_or("It sends the edit straight to its peers. The set needs no leader.");
+    Some(say_of(&format!("{id} adds "), element, ".", detail))
+}
+
+fn cut_off(node: &Node) -> Option<Sentence> {
+    let detail = if node.is_serving() && node.epoch.is_some() {
+        "It still serves its clients, and accepts edits."
+    } else {
+        "No message reaches it until it is reconnected."
+    };
+    let headline = format!("{} is cut off from its peers.", node.id);
+    node.is_cut_off.then(|| say(&headline, detail))
+}
+
+fn reconnected(facts: &Facts, id: NodeId) -> Option<Sentence> {
+    let node = facts.node(id)?;
+    let detail = if !node.is_up() {
+        "It merges the edits that it missed once it runs."
+    } else if !facts.peers_of(node).is_empty() {
+        "Both sides merge the edits that they missed."
+    } else if facts.ids(Node::is_connected).len() > 1 {
+        "It merges once a leader has told it which nodes have joined or left."
+    } else {
+        "Every other node is away, so nothing merges yet."
+    };
+    Some(say(&format!("{id} is reconnected."), detail))
+}
+
+fn add_won(facts: &Facts, conflict: Conflict) -> Option<Sentence> {
+    let Conflict { element, add, .. } = conflict;
+    let has_removed_it = |it: &Node| it.seen.contains(add) && !it.adds.contains(&(element, add));
+    let (adder, remover) = (add.replica.node, conflict.removal.replica.node);
+    let detail = format!("{adder} added it again, and {remover} had not seen that add.");
+    let is_live = !facts.nodes.iter().any(has_removed_it);
+    is_live.then(|| say_of("", element, " survives its removal.", &detail))
+}
+
+fn removed(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
+    let mut tombstones = facts.tombstones.iter();
+    let tombstone = tombstones.rfind(|it| it.element == element && it.dot.replica.node == id);
+    let awaited = tombstone.map_or(&[][..], |it| &it.awaited);
+    let away = facts.ids(|it| it.is_away() && awaited.contains(&it.id));
+    let who = match away.len() {
+        0 => "every node has".into(),
+        _ => with_verb(&away, "has", "have"),
+    };
+    let usual = format!("A tombstone records the removal until {who} confirmed it.");
+    let detail = obstacle(facts, facts.node(id)?).unwrap_or(&usual);
+    Some(say_of(&format!("{id} removes "), element, ".", detail))
+}
+
+fn pruned(element: Element) -> Sentence {
+    let detail = "Every node has confirmed the removal, so it is no longer needed.";
+    say_of("The tombstone of ", element, " is pruned.", detail)
+}
+
+fn crashed(facts: &Facts, id: NodeId, was_leader: bool) -> Sentence {
+    if !was_leader {
+        return say(
+            &format!("{id} crashes."),
+            "It keeps what it wrote to its disk.",
+        );
+    }
+    let cpu = facts.points.last().map_or(0, |it| it.cpu_permille);
+    let can_grow = facts.nodes.len() < facts.settings.max_nodes;
+    let detail = if cpu >= facts.settings.cpu_up && can_grow {
+        "The nodes are overloaded, but only a leader can order more."
+    } else {
+        "The others wait for a heartbeat until a timer runs out."
+    };
+    say(&format!("The leader, {id}, crashes."), detail)
+}
+
+fn stood(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
+    // The winner's sentence is already waiting, so this one may have the rest of its time.
+    let is_in_the_race = |it: &Node| it.is_candidate() || it.role == Some(Role::Leader);
+    let remaining = facts.ids(|it| nodes.contains(&it.id) && is_in_the_race(it));
+    let headline = format!("{} for election.", with_verb(nodes, "stands", "stand"));
+    let who = if nodes.len() == 1 { "It" } else { "Each" };
+    let share = format!("{} of {}", facts.majority(), facts.voters());
+    let detail = format!("{who} needs {share} pre-votes, and then {share} votes.");
+    (!remaining.is_empty()).then(|| say(&headline, &detail))
+}
+
+fn split(facts: &Facts, term: u64) -> Option<Sentence> {
+    let (majority, voters) = (facts.majority(), facts.voters());
+    let detail = format!("Nobody has {majority} of {voters}, so they try again.");
+    (facts.split_term == Some(term)).then(|| say("The vote is split.", &detail))
+}
+
+fn elected(facts: &Facts, id: NodeId, term: u64) -> Option<Sentence> {
+    let detail = format!("It leads term {term}, and takes over the autoscaler.");
+    (facts.leader == Some((id, term))).then(|| say(&format!("{id} wins the election."), &detail))
+}
+
+fn restarted(node: &Node) -> Sentence {
+    let detail = if node.is_cut_off {
+        "It reads its disk, but is still cut off."
+    } else {
+        "It reads its disk, and catches up."
+    };
+    say(&format!("{} restarts.", node.id), detail)
+}
+
+fn quorum_lost(facts: &Facts) -> Option<Sentence> {
+    let merges = facts.nodes.iter().any(|it| !facts.peers_of(it).is_empty());
+    let detail = if merges {
+        "The set still merges, but nothing is elected or scaled."
+    } else {
+        "Running nodes still accept edits, but nothing is elected or scaled."
+    };
+    (!facts.has_quorum()).then(|| say("The quorum is lost.", detail))
+}
+
+fn load_rose(facts: &Facts) -> Sentence {
+    let (settings, staying) = (
+        facts.settings,
+        facts.ids(|it| it.process != ProcessState::Draining),
+    );
+    let detail = if staying.len() >= settings.max_nodes {
+        format!("The fleet is at its maximum of {}.", settings.max_nodes)
+    } else {
+        let limit = percent(settings.cpu_up);
+        format!("Above {limit} CPU, the leader orders more nodes.")
+    };
+    say("The load rises.", &detail)
+}
+
+fn load_fell(facts: &Facts) -> Sentence {
+    let (settings, away) = (facts.settings, facts.ids(Node::is_away));
+    let detail = if facts.nodes.len() <= settings.min_nodes {
+        format!("The fleet is at its minimum of {}.", settings.min_nodes)
+    } else if away.is_empty() {
+        let limit = percent(settings.cpu_down);
+        format!("Below {limit} CPU, the leader removes one node at a time.")
+    } else {
+        let silent = with_verb(&away, "does", "do");
+        format!("No node is removed while {silent} not report.")
+    };
+    say("The load falls.", &detail)
+}
+
+fn ordered(facts: &Facts, decided_at: Micros) -> Option<Sentence> {
+    let order = facts.order.as_ref().filter(|it| it.view.at == decided_at)?;
+    let (by, decision) = (order.view.by, &order.view.decision);
+    let added = (decision.target - decision.current) as usize;
+    let headline = format!("{by} orders {}.", count(added, "more node", "more nodes"));
+    let who = if added == 1 { "It boots" } else { "They boot" };
+    let detail = format!("{who} once the order is committed to the Raft log.");
+    Some(say(&headline, &detail))
+}
+
+fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
+    let workers: Vec<&Node> = nodes
+        .iter()
+        .map(|id| facts.node(*id))
+        .collect::<Option<_>>()?;
+    let is_stranded = |it: &&Node| it.epoch.is_none() && facts.peers_of(it).is_empty();
+    if workers.iter().any(is_stranded) {
+        let headline = count(nodes.len(), "worker has booted.", "workers have booted.");
+        return Some(say(
+            &headline,
+            "A worker merges the set once a leader has admitted it.",
+        ));
+    }
+    let headline = count(
+        nodes.len(),
+        "worker joins, and merges the set.",
+        "workers join, and merge the set.",
+    );
+    let has_queues = facts.nodes.iter().any(|it| it.queue > 0);
+    let detail = if has_queues && facts.demand < capacity(facts) {
+        let who = if nodes.len() == 1 {
+            "It shares"
+        } else {
+            "They share"
+        };
+        format!("{who} the load, while the older nodes work off their queues.")
+    } else {
+        service(facts)
+    };
+    Some(say(&headline, &detail))
+}
+
+fn draining(node: &Node) -> Option<Sentence> {
+    let detail = "It stops once the other nodes have all of its edits.";
+    (node.process == ProcessState::Draining).then(|| say(&format!("{} drains.", node.id), detail))
+}
+
+fn stopped(facts: &Facts, id: NodeId) -> Option<Sentence> {
+    let is_gone = facts.node(id).is_none();
+    is_gone.then(|| say(&format!("{id} has stopped."), &service(facts)))
+}
+
+/// The requests per second that the nodes can serve.
+fn capacity(facts: &Facts) -> u32 {
+    let serving = facts.nodes.iter().filter(|it| it.is_serving());
+    serving.map(|_| facts.settings.capacity).sum()
+}
+
+fn service(facts: &Facts) -> String {
+    let nodes = count(
+        facts.ids(Node::is_serving).len(),
+        "node serves",
+        "nodes serve",
+    );
+    let (demand, capacity) = (facts.demand, capacity(facts));
+    if demand > capacity {
+        format!("{nodes} only {capacity} of {demand} requests a second.")
+    } else {
+        format!("{nodes} {demand} requests a second.")
+    }
+}

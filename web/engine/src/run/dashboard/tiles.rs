@@ -1,0 +1,121 @@
+//! The tiles Merges, Tombstones and Elections.
+
+use super::facts::Facts;
+use super::node::Node;
+use super::tombstones::Tombstone;
+use crate::format::count;
+use crate::protocol::dashboard::{Elections, Merges, Tombstones, Version};
+use crate::tombstone::names;
+
+/// The rows of the tile Merges.
+const MOST_VERSIONS: usize = 3;
+/// More nodes than this are counted instead of named.
+const MOST_NAMES: usize = 2;
+
+pub(super) fn merges(facts: &Facts) -> Merges {
+    let running: Vec<_> = facts.nodes.iter().filter(|it| it.is_up()).collect();
+    let mut versions: Vec<Version> = Vec::new();
+    for node in &running {
+        let (elements, holder) = (node.elements(), (node.id, node.is_cut_off));
+        match versions.iter_mut().find(|it| it.elements == elements) {
+            Some(version) => version.nodes.push(holder),
+            None => versions.push(Version {
+                elements,
+                nodes: vec![holder],
+            }),
+        }
+    }
+    let text = match (running.len(), versions.len()) {
+        (1, _) => "Only 1 replica is running".into(),
+        (all, 1) if running.iter().all(|it| it.seen == running[0].seen) => {
+            format!("All {all} running replicas agree")
+        }
+        // Edits that cancel each other leave equal elements, but still have to be merged.
+        (all, 1) => format!("All {all} running replicas hold the same elements"),
+        (all, different) => format!("{all} running replicas hold {different} versions"),
+    };
+    versions.sort_by_key(|it| std::cmp::Reverse(it.nodes.len()));
+    versions.truncate(MOST_VERSIONS);
+    Merges { text, versions }
+}
+
+pub(super) fn tombstones(facts: &Facts) -> Tombstones {
+    let all = &facts.tombstones;
+    let waiting: Vec<_> = all.iter().filter(|it| !it.awaited.is_empty()).collect();
+    let Some(featured) = waiting.first().copied().or(all.last()) else {
+        let keepers = facts.ids(|it| !it.tombstones.is_empty());
+        let text = match keepers.len() {
+            0 => "No tombstones".into(),
+            _ => format!("No tombstones, except on {}", names(&keepers)),
+        };
+        return Tombstones {
+            text,
+            ..Tombstones::default()
+        };
+    };
+    let text = if waiting.is_empty() {
+        let stage = stage(facts, all);
+        format!(
+            "{} {stage}",
+            count(all.len(), "tombstone is", "tombstones are")
+        )
+    } else {
+        let awaited = facts.ids(|node| waiting.iter().any(|it| it.awaited.contains(&node.id)));
+        let who = match awaited.len() {
+            ..=MOST_NAMES => names(&awaited),
+            many => format!("{many} nodes"),
+        };
+        let subject = count(waiting.len(), "tombstone waits", "tombstones wait");
+        format!("{subject} for {who} to confirm")
+    };
+    // A crashed node keeps its tick if its confirmation had reached everybody, because the tombstone does not wait for it.
+    let has_removal = |node: &Node| {
+        (node.is_crashed() || node.seen.contains(featured.dot))
+            && !featured.awaited.contains(&node.id)
+    };
+    let nodes = facts.nodes.iter().filter(|it| !it.is_booting());
+    Tombstones {
+        text,
+        element: Some(featured.element),
+        chips: nodes.map(|it| (it.id, has_removal(it))).collect(),
+    }
+}
+
+/// How far tombstones have come that wait for no node.
+fn stage(facts: &Facts, tombstones: &[Tombstone]) -> &'static str {
+    let replicas = facts.ids(|it| !it.is_booting());
+    if tombstones.iter().all(|it| it.holders == replicas) {
+        "on every node"
+    } else {
+        "being pruned"
+    }
+}
+
+pub(super) fn elections(facts: &Facts) -> Elections {
+    let yes = facts.ballot.as_ref().map_or(&[][..], |it| &it.yes);
+    let share = format!("{} of {}", yes.len(), facts.voters());
+    let text = match (facts.leader, &facts.ballot) {
+        (Some((leader, term)), Some(_)) => {
+            format!("{leader} leads term {term}, elected with {share} votes")
+        }
+        (Some((leader, term)), None) => format!("{leader} leads term {term}"),
+        (None, Some(ballot)) => {
+            let kind = if ballot.is_pre_vote {
+                "pre-votes"
+            } else {
+                "votes"
+            };
+            let (candidate, majority) = (ballot.candidate, facts.majority());
+            format!("No leader: {candidate} has {share} {kind}, and needs {majority}")
+        }
+        (None, None) if facts.nodes.iter().any(Node::is_candidate) => {
+            "No leader, and every candidate is cut off".into()
+        }
+        (None, None) => "No leader, and no candidate yet".into(),
+    };
+    let voters = facts.ids(|it| it.is_voter).into_iter();
+    Elections {
+        text,
+        chips: voters.map(|id| (id, yes.contains(&id))).collect(),
+    }
+}

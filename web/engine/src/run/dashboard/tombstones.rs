@@ -1,0 +1,93 @@
+//! The nodes for which each tombstone waits, according to the confirmations that its holders have received.
+
+use quorate::crdt::{Dot, Record, Replica, ReplicaId};
+use quorate::{Micros, NodeId};
+use quorate_sim::Lab;
+use quorate_sim::sets::removals;
+use quorate_sim::watch::Cluster;
+
+use super::node::Node;
+use crate::protocol::dashboard::Element;
+
+/// A tombstone that a running, admitted replica holds.
+#[derive(Clone, Debug)]
+pub(super) struct Tombstone {
+    pub(super) element: Element,
+    pub(super) dot: Dot,
+    /// The nodes of those replicas.
+    pub(super) holders: Vec<NodeId>,
+    /// The nodes that have not confirmed the removal, apart from those whose confirmation is on its way.
+    pub(super) awaited: Vec<NodeId>,
+}
+
+/// All such tombstones, oldest first.
+pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
+    // A worker that leaves, or waits to be admitted, neither merges nor prunes.
+    let replicas = Cluster(lab.world()).replicas();
+    let replicas: Vec<_> = replicas
+        .filter(|(_, it)| it.store().retired().is_none())
+        .collect();
+    let mut records: Vec<(&Record, Vec<NodeId>)> = Vec::new();
+    for (node, replica) in &replicas {
+        for record in removals(replica.store()) {
+            match records.binary_search_by_key(&age(record), |(it, _)| age(it)) {
+                Ok(place) => records[place].1.push(*node),
+                Err(place) => records.insert(place, (record, vec![*node])),
+            }
+        }
+    }
+    let describe = |(record, holders): (&Record, Vec<NodeId>)| {
+        Some(Tombstone {
+            element: Element::named(&record.path.last()?)?,
+            dot: record.dot,
+            awaited: awaited(record.dot, &holders, &replicas, nodes),
+            holders,
+        })
+    };
+    records.into_iter().filter_map(describe).collect()
+}
+
+fn awaited(
+    removal: Dot,
+    holders: &[NodeId],
+    replicas: &[(NodeId, &Replica)],
+    nodes: &[Node],
+) -> Vec<NodeId> {
+    // Each replica prunes by the confirmations that it has received itself. One that gets the removal later will
+    // need them too.
+    let is_missed = |node: &Node| {
+        replicas.iter().any(|(id, replica)| {
+            let will_hold = holders.contains(id) || !has_seen(replica, removal);
+            *id != node.id && will_hold && lacks_confirmation(replica, node.id, removal)
+        })
+    };
+    let is_spreading = nodes
+        .iter()
+        .any(|it| it.is_connected() && holders.contains(&it.id));
+    let is_excused = |node: &Node| {
+        if is_spreading {
+            node.is_connected() && node.seen.contains(removal)
+        } else {
+            holders == [node.id]
+        }
+    };
+    let awaited = nodes.iter().filter(|it| is_missed(it) && !is_excused(it));
+    awaited.map(|it| it.id).collect()
+}
+
+/// Orders the records from the oldest to the newest.
+fn age(record: &Record) -> (Micros, Dot) {
+    (record.at, record.dot)
+}
+
+/// Whether `holder` needs a confirmation of the removal from `node`, and has none.
+fn lacks_confirmation(holder: &Replica, node: NodeId, removal: Dot) -> bool {
+    let (table, peer) = (holder.table(), ReplicaId::first(node));
+    let confirmed = holder.acks().row(peer);
+    table.is_active(peer) && !confirmed.is_some_and(|it| table.seen(removal, it))
+}
+
+/// Whether a replica has seen an event. Its version vector leaves out the replicas that have been retired.
+pub(super) fn has_seen(replica: &Replica, dot: Dot) -> bool {
+    replica.table().seen(dot, replica.store().context())
+}

@@ -1,0 +1,184 @@
+//! What the dashboard says when a visitor takes over.
+
+use quorate::{Micros, NodeId};
+use quorate_engine::protocol::dashboard::{Condition, Control, Element, Purpose, Request, View};
+
+use crate::visit::{Visit, headline};
+
+const N3: NodeId = NodeId(3);
+
+fn says(start: &'static str) -> impl Fn(&View) -> bool {
+    move |view| headline(&view.sentence).starts_with(start)
+}
+
+fn has_leader(view: &View) -> bool {
+    view.elections.text.contains("leads term")
+}
+
+fn seconds(count: u64) -> Micros {
+    Micros::from_secs(count)
+}
+
+#[test]
+fn the_first_action_ends_the_script_and_keeps_the_load() {
+    // The load is rising, and the leader's crash is next.
+    let mut visit = Visit::at(49_500);
+    let load = |visit: &Visit| visit.view.scaling.samples.last().unwrap().load;
+    let before = load(&visit);
+    visit.press("Add an element");
+    assert_eq!(
+        visit.said(),
+        "n2 adds apple. / It sends the edit straight to its peers. The set needs no leader."
+    );
+    assert!(visit.view.log.iter().all(|it| !it.text.contains("load")));
+    visit.wait(seconds(100));
+    assert_eq!(
+        (load(&visit), visit.node(1).condition),
+        (before, Condition::Leader)
+    );
+    assert_eq!(visit.node(3).condition, Condition::CutOffServing);
+
+    visit.send(Request::Replay);
+    let tour = Visit::open();
+    assert_eq!((visit.view, visit.address), (tour.view, tour.address));
+}
+
+#[test]
+fn a_control_that_has_become_impossible_does_nothing() {
+    let (mut visit, tour) = (Visit::open(), Visit::open());
+    visit.act(Control::Restart(N3));
+    visit.act(Control::Reconnect(N3));
+    visit.act(Control::Crash(NodeId(8)));
+    visit.act(Control::Remove {
+        node: N3,
+        element: Element::Lemon,
+    });
+    assert_eq!((visit.view, visit.address), (tour.view, tour.address));
+}
+
+#[test]
+fn the_tour_starts_again_after_an_hour() {
+    let mut visit = Visit::open();
+    visit.press("Cut off n3");
+    visit.send(Request::Advance(seconds(3_569)));
+    assert!(visit.view.is_taken_over);
+    visit.send(Request::Advance(seconds(1)));
+    assert_eq!(visit.view, Visit::open().view);
+}
+
+#[test]
+fn an_add_survives_a_concurrent_removal_and_is_named_once() {
+    let mut visit = Visit::open();
+    visit.press("Cut off n3");
+    for _ in 0..2 {
+        visit.act(visit.node(3).items[0].1.unwrap());
+    }
+    assert_eq!(
+        visit.said(),
+        "n3 adds apple. / It is cut off, so no other node knows yet."
+    );
+    assert_eq!(
+        visit.view.merges.text,
+        "All 5 running replicas hold the same elements"
+    );
+    visit.press("Remove an element");
+    visit.wait(seconds(3));
+    visit.press("Reconnect n3");
+    visit.wait(seconds(15));
+    let mut said: Vec<_> = visit.views.iter().map(|it| &it.sentence).collect();
+    said.dedup();
+    said.retain(|it| headline(it) == "apple survives its removal.");
+    let details: Vec<_> = said.iter().map(|it| &it.detail).collect();
+    assert_eq!(
+        details,
+        ["n3 added it again, and n5 had not seen that add."]
+    );
+}
+
+#[test]
+fn a_tombstone_waits_for_a_crashed_node_only_if_some_replica_lacks_its_confirmation() {
+    // n3 has been cut off since before the removal.
+    let mut visit = Visit::at(45_000);
+    visit.press("Crash the leader");
+    visit.press("Reconnect n3");
+    visit.wait(seconds(30));
+    assert_eq!(
+        visit.view.tombstones.text,
+        "1 tombstone waits for n1 to confirm"
+    );
+
+    let mut visit = Visit::at(30_500);
+    visit.press("Remove an element");
+    // The replicas prune on whole seconds. Just before this one, they have all confirmations.
+    visit.wait(Micros::from_millis(31_950).since(visit.now));
+    assert_eq!(visit.view.tombstones.text, "1 tombstone is on every node");
+    visit.press("Crash the leader");
+    assert_eq!(visit.view.tombstones.text, "1 tombstone is being pruned");
+    visit.wait(seconds(1));
+    assert_eq!(visit.view.tombstones.text, "No tombstones, except on n1");
+}
+
+#[test]
+fn a_lost_quorum_is_named_again_after_every_other_sentence() {
+    let lost = "The quorum is lost. / The set still merges, but nothing is elected or scaled.";
+    let mut visit = Visit::open();
+    for _ in 0..3 {
+        visit.wait_for(has_leader);
+        visit.press("Crash the leader");
+    }
+    assert_eq!(visit.control(Purpose::Crash), None);
+    visit.wait(seconds(20));
+    assert_eq!(visit.said(), lost);
+    visit.press("Add an element");
+    visit.wait(Micros::from_millis(1_900));
+    assert!(visit.said().contains("adds lemon"));
+    visit.wait(Micros::from_millis(200));
+    assert_eq!(visit.said(), lost);
+    assert_eq!(visit.view.merges.text, "All 2 running replicas agree");
+    visit.act(visit.control(Purpose::Restart).unwrap());
+    visit.wait_for(|it| headline(&it.sentence).ends_with("wins the election."));
+}
+
+#[test]
+fn the_last_connected_voter_cannot_be_cut_off() {
+    let mut visit = Visit::open();
+    for id in 1..=4 {
+        visit.act(visit.node(id).control.unwrap());
+    }
+    assert_eq!(visit.node(5).control, None);
+    assert_eq!(
+        visit.control(Purpose::Connection),
+        Some(Control::Reconnect(NodeId(1)))
+    );
+}
+
+#[test]
+fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
+    let mut visit = Visit::open();
+    assert_eq!(
+        visit.view.scaling.reason,
+        "CPU was 28%, below the 30% limit, but 5 is the minimum"
+    );
+    visit.press("Raise the load");
+    assert_eq!(
+        visit.said(),
+        "The load rises. / Above 80% CPU, the leader orders more nodes."
+    );
+    visit.wait_for(says("3 workers join"));
+    visit.wait(seconds(10));
+    visit.press("Cut off n3");
+    visit.wait(seconds(5));
+    visit.press("Lower the load");
+    assert_eq!(
+        visit.said(),
+        "The load falls. / No node is removed while n3 does not report."
+    );
+    visit.wait(seconds(120));
+    assert_eq!(visit.view.nodes.len(), 8);
+    assert_eq!(
+        visit.view.scaling.reason,
+        "CPU was 17.5%, below the 30% limit, but n3 did not report"
+    );
+    visit.press("Reconnect n3");
+    visit.wait_for(says("n8 has stopped."));
+}

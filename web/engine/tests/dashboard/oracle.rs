@@ -1,0 +1,292 @@
+//! Checks the views of a visit against a second simulation, which is opened from the visit's link.
+//!
+//! It shares no code with the dashboard. It reads the texts as a visitor does, and takes the truth from snapshots.
+
+use quorate::raft::Role;
+use quorate::{Micros, NodeId};
+use quorate_engine::protocol::dashboard::{Address, Condition, Rank, View};
+use quorate_sim::intervention::Intervention;
+use quorate_sim::{Focus, Lab, NodeView, ProcessState, Scenario, Snapshot};
+
+use crate::visit::{headline, summary};
+
+/// The characters that fit into a tile's first and second line, at a width of 360 pixels.
+const TILE_WIDTHS: [usize; 2] = [48, 60];
+/// A tombstone that waits for no absent node goes within this time.
+const PRUNING_TIME: Micros = Micros::from_secs(12);
+
+pub(crate) fn check(address: &Address, views: &[View]) {
+    let mut lab = open(address);
+    let mut pruning_since = None;
+    let mut awaited: Vec<NodeId> = Vec::new();
+    let mut course = (0, 0);
+    for (number, view) in views.iter().enumerate() {
+        lab.advance(view.at, u64::MAX);
+        assert!(!lab.world().is_violated(), "{:?}", lab.world().verdict());
+        let truth = Truth(lab.snapshot(&Focus::default()));
+        let require = |holds: bool, what: &str| {
+            let before = &views[number.saturating_sub(1)];
+            assert!(holds, "{what}\n{}\n{}", summary(before), summary(view));
+        };
+        require(truth.has_nodes_of(view), "wrong nodes");
+        require(
+            truth.supports_headline(&headline(&view.sentence)),
+            "false headline",
+        );
+        require(truth.supports_detail(view), "false second line");
+        require(truth.supports_merges(view), "false merges");
+        require(truth.supports_elections(view), "false elections");
+        require(truth.supports_scaling(view), "false scaling");
+        let tiles = [
+            &view.merges.text,
+            &view.tombstones.text,
+            &view.elections.text,
+            &view.scaling.text,
+        ];
+        require(
+            tiles.iter().all(|it| it.len() <= TILE_WIDTHS[0]),
+            "too long",
+        );
+        require(view.scaling.reason.len() <= TILE_WIDTHS[1], "too long");
+
+        // What the tile Tombstones says is a prediction, which holds until somebody acts or a node stops.
+        let done = lab
+            .scenario()
+            .actions
+            .iter()
+            .filter(|it| it.at <= view.at)
+            .count();
+        if std::mem::replace(&mut course, (done, view.nodes.len())) != course {
+            (pruning_since, awaited) = (None, Vec::new());
+        }
+        let text = &view.tombstones.text;
+        let has_tombstone = truth.0.nodes.iter().any(|it| it.tombstones > 0);
+        let is_counted = !text.starts_with("No tombstones");
+        require(
+            has_tombstone || !is_counted,
+            "it counts a tombstone that no node has",
+        );
+        require(
+            !has_tombstone || text != "No tombstones",
+            "it misses a tombstone",
+        );
+        require(
+            is_counted || !awaited.iter().any(|it| truth.is_away(*it)),
+            "it did not wait",
+        );
+        awaited = if is_counted {
+            nodes_in(text)
+        } else {
+            Vec::new()
+        };
+        let is_pruning = is_counted && !text.contains("wait");
+        pruning_since = is_pruning.then(|| pruning_since.unwrap_or(view.at));
+        require(
+            pruning_since.is_none_or(|it| view.at.since(it) < PRUNING_TIME),
+            "it is not pruned",
+        );
+    }
+}
+
+fn open(address: &Address) -> Lab {
+    let scenario = Scenario::from_fragment(&address.scenario).expect("the link is valid");
+    let changes = address.interventions.iter().flat_map(|it| it.split(','));
+    let read = |change: &str| {
+        let (at, rate) = change.split_once(".load.")?;
+        Some((
+            Micros(at.parse().ok()?),
+            Intervention::SetLoad(rate.parse().ok()?),
+        ))
+    };
+    let changes = changes.map(|it| read(it).expect("it changes the load"));
+    let lab = Lab::within(scenario, None, 0).expect("it needs no file");
+    lab.with_interventions(changes.collect())
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split([' ', ',', '.', ':', '(', ')'])
+}
+
+fn nodes_in(text: &str) -> Vec<NodeId> {
+    let id = |word: &str| word.strip_prefix('n')?.parse().ok().map(NodeId);
+    words(text).filter_map(id).collect()
+}
+
+fn numbers_in(text: &str) -> Vec<usize> {
+    words(text).filter_map(|it| it.parse().ok()).collect()
+}
+
+struct Truth(Snapshot);
+
+impl Truth {
+    fn node(&self, id: NodeId) -> Option<&NodeView> {
+        self.0.nodes.iter().find(|it| it.id == id)
+    }
+
+    fn is(&self, id: NodeId, process: ProcessState) -> bool {
+        self.node(id).is_some_and(|it| it.process == process)
+    }
+
+    fn is_up(&self, id: NodeId) -> bool {
+        self.is(id, ProcessState::Running) || self.is(id, ProcessState::Draining)
+    }
+
+    fn count(&self, condition: impl Fn(NodeId) -> bool) -> usize {
+        self.0.nodes.iter().filter(|it| condition(it.id)).count()
+    }
+
+    fn talk(&self, a: NodeId, b: NodeId) -> bool {
+        let ends = (a.min(b), a.max(b));
+        a != b && self.0.links.iter().all(|it| (it.a, it.b) != ends)
+    }
+
+    fn is_alone(&self, id: NodeId) -> bool {
+        self.count(|other| self.talk(id, other)) == 0
+    }
+
+    fn is_away(&self, id: NodeId) -> bool {
+        self.is(id, ProcessState::Crashed) || self.node(id).is_some() && self.is_alone(id)
+    }
+
+    fn has_running_peer(&self, id: NodeId) -> bool {
+        self.is_up(id) && self.count(|other| self.is_up(other) && self.talk(id, other)) > 0
+    }
+
+    fn has_quorum(&self) -> bool {
+        let is_running_voter = |id: NodeId| id.0 <= 5 && self.is_up(id);
+        let peers = |id| self.count(|other| is_running_voter(other) && self.talk(id, other));
+        self.count(|id| is_running_voter(id) && peers(id) >= 2) > 0
+    }
+
+    fn raft(&self, id: NodeId) -> Option<(Role, usize)> {
+        let raft = self.node(id).filter(|_| self.is_up(id))?.raft.as_ref()?;
+        Some((raft.role, usize::try_from(raft.term).ok()?))
+    }
+
+    fn elements(&self, id: NodeId) -> Vec<&str> {
+        let replica = self.0.sets.replicas.iter().filter(|it| it.node == id);
+        replica
+            .flat_map(|it| &it.elements)
+            .map(|it| it.name.as_str())
+            .collect()
+    }
+
+    fn has_nodes_of(&self, view: &View) -> bool {
+        let ids = view.nodes.iter().map(|it| it.id);
+        ids.eq(self.0.nodes.iter().map(|it| it.id))
+            && (5..=8).contains(&view.nodes.len())
+            && view.nodes.iter().all(|node| {
+                let live = node.items.iter().filter(|it| !it.0.is_tombstone);
+                let mut elements: Vec<_> = live.map(|it| it.0.element.name()).collect();
+                elements.sort_unstable();
+                let is_cut_off =
+                    matches!(node.condition, Condition::CutOff | Condition::CutOffServing);
+                elements == self.elements(node.id)
+                    && (node.condition == Condition::Crashed)
+                        == self.is(node.id, ProcessState::Crashed)
+                    && (node.rank == Rank::Leader)
+                        == matches!(self.raft(node.id), Some((Role::Leader, _)))
+                    && (!is_cut_off || self.is_alone(node.id))
+            })
+    }
+
+    fn supports_headline(&self, text: &str) -> bool {
+        let nodes = nodes_in(text);
+        let all = |condition: &dyn Fn(NodeId) -> bool| nodes.iter().all(|it| condition(*it));
+        match text {
+            _ if text.contains("is cut off") => all(&|it| self.is_alone(it)),
+            _ if text.contains("crashes") => all(&|it| self.is(it, ProcessState::Crashed)),
+            _ if text.contains("restarts") => all(&|it| self.is_up(it)),
+            _ if text.contains("wins the election") => self.0.leader == nodes.first().copied(),
+            _ if text.contains("for election") => {
+                self.count(|it| self.raft(it).is_some_and(|it| it.0 != Role::Follower)) > 0
+            }
+            _ if text.contains("quorum is lost") => !self.has_quorum(),
+            _ if text.contains("drains") => all(&|it| self.is(it, ProcessState::Draining)),
+            _ if text.contains("has stopped") => all(&|it| self.node(it).is_none()),
+            _ if text.contains("survives") => {
+                let element = words(text).next().unwrap_or_default();
+                self.count(|it| self.elements(it).contains(&element)) > 0
+            }
+            _ => true,
+        }
+    }
+
+    fn supports_detail(&self, view: &View) -> bool {
+        let text = view.sentence.detail.as_str();
+        let (named, numbers) = (nodes_in(text), numbers_in(text));
+        let it = nodes_in(&headline(&view.sentence))
+            .first()
+            .copied()
+            .unwrap_or(NodeId(0));
+        let serving = self.count(|it| self.is(it, ProcessState::Running));
+        match text {
+            _ if text.contains("cut off") => self.is_alone(it),
+            _ if text.contains("straight to its peers") || text.contains("Both sides merge") => {
+                self.has_running_peer(it)
+            }
+            _ if text.contains("still serves") => self.is(it, ProcessState::Running),
+            _ if text.contains("set still merges") => {
+                self.count(|it| self.has_running_peer(it)) > 1
+            }
+            _ if text.contains("not report") || text.contains("confirmed it") => {
+                named.iter().all(|it| self.is_away(*it))
+            }
+            _ if text.contains("It leads term") => {
+                self.raft(it) == Some((Role::Leader, numbers[0]))
+            }
+            _ if text.contains("The Raft leader") => self.0.leader == Some(named[0]),
+            _ if text.contains("fleet is at its") => self.0.nodes.len() == numbers[0],
+            _ if text.contains("requests a second") => {
+                numbers[0] == serving && numbers[1] <= serving * 100
+            }
+            _ if text.contains("their queues") => self.0.nodes.iter().any(|it| it.queue > 0),
+            _ => true,
+        }
+    }
+
+    fn supports_merges(&self, view: &View) -> bool {
+        let replicas = &self.0.sets.replicas;
+        let mut versions: Vec<_> = replicas.iter().map(|it| self.elements(it.node)).collect();
+        versions.sort_unstable();
+        versions.dedup();
+        let numbers = numbers_in(&view.merges.text);
+        numbers[0] == replicas.len() && numbers.get(1).copied().unwrap_or(1) == versions.len()
+    }
+
+    fn supports_elections(&self, view: &View) -> bool {
+        let text = &view.elections.text;
+        let (named, numbers) = (nodes_in(text), numbers_in(text));
+        let ticks = view.elections.chips.iter().filter(|it| it.1).count();
+        match (self.0.leader, named.first()) {
+            (Some(leader), _) => {
+                named == [leader]
+                    && self.raft(leader) == Some((Role::Leader, numbers[0]))
+                    && numbers[1] == ticks
+                    && ticks >= 3
+            }
+            (None, Some(&candidate)) => {
+                let votes = self.node(candidate).and_then(|it| it.raft.as_ref()?.votes);
+                votes.map(|it| it as usize) == Some(ticks) && numbers[0] == ticks
+            }
+            (None, None) => text.starts_with("No leader") && ticks == 0,
+        }
+    }
+
+    fn supports_scaling(&self, view: &View) -> bool {
+        let (text, decisions) = (&view.scaling.text, &self.0.scaling.decisions);
+        let numbers = numbers_in(text);
+        let is_by_leader = nodes_in(text).first().copied() == self.0.leader;
+        is_by_leader
+            && match text {
+                _ if text.contains("ordered") => decisions.iter().any(|it| {
+                    [it.decision.current, it.decision.target].map(|it| it as usize) == numbers[1..3]
+                }),
+                _ if text.contains("kept") => {
+                    let last = decisions.iter().rfind(|it| Some(it.by) == self.0.leader);
+                    last.is_some_and(|it| it.decision.chain.fleet.size() as usize == numbers[0])
+                }
+                _ => true,
+            }
+    }
+}

@@ -1,0 +1,82 @@
+//! The text above and below the cluster: the sentence with the tour's buttons, and the event log.
+
+use leptos::prelude::*;
+use quorate_sim::EventRow;
+
+use super::parts::{fruit, redrawn, text};
+use super::session::Session;
+use crate::icon::{Icon, IconName};
+use crate::protocol::dashboard::{Request, Sentence};
+
+pub(super) fn sentence(session: Session) -> AnyView {
+    let is_taken_over = Memo::new(move |_| session.with(|it| it.is_taken_over));
+    let hint = text(move || {
+        let hint = if is_taken_over.get() {
+            "Click an element or a name."
+        } else {
+            "This is a tour. Press a button to take over."
+        };
+        hint.into()
+    });
+    let icon = Signal::derive(move || {
+        if session.is_playing() {
+            IconName::Pause
+        } else {
+            IconName::Play
+        }
+    });
+    let label = text(move || {
+        if session.is_playing() {
+            "Pause"
+        } else {
+            "Play"
+        }
+        .into()
+    });
+    let pause = NodeRef::<leptos::html::Button>::new();
+    let replay = move |_| {
+        // The button is about to vanish. If the other one cannot take the focus, the page does.
+        let _ = pause.get_untracked().map(|it| it.focus());
+        session.play(Request::Replay);
+    };
+    view! {
+        <p class="say" aria-atomic="true" aria-live=move || session.is_engaged().then_some("polite")>
+            {redrawn(session, |it| it.sentence.clone(), lines)}
+        </p>
+        <div class="tour">
+            <span>{hint}</span>
+            <button class="btn small" type="button" hidden=move || !is_taken_over.get() on:click=replay>
+                "Replay the tour"
+            </button>
+            <button class="btn small pause" type="button" node_ref=pause on:click=move |_| session.toggle()>
+                <Icon name=icon />
+                {label}
+            </button>
+        </div>
+    }
+    .into_any()
+}
+
+fn lines(sentence: &Sentence) -> AnyView {
+    let rest = sentence.rest.clone();
+    let rest = rest.map(|(element, end)| view! { <i>{fruit(element)}{element.name()}</i>{end} });
+    view! { <b>{sentence.start.clone()}{rest}</b>" "<span>{sentence.detail.clone()}</span> }
+        .into_any()
+}
+
+pub(super) fn log(session: Session) -> AnyView {
+    let row = |row: &EventRow| {
+        view! {
+            <li>
+                {format!("#{:<6}", row.event)}
+                <time>{format!("{:>7} s  ", row.at.to_string())}</time>
+                <span>{row.text.clone()}</span>
+            </li>
+        }
+    };
+    redrawn(
+        session,
+        |it| it.log.clone(),
+        move |rows| rows.iter().map(row).collect_view().into_any(),
+    )
+}

@@ -1,0 +1,183 @@
+//! The state that the dashboard's views share, and the clock that drives the engine.
+
+use js_sys::Array;
+use leptos::prelude::*;
+use quorate::Micros;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen::closure::Closure;
+use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, MediaQueryList};
+
+use super::cursor::Cursor;
+use crate::connection::Connection;
+use crate::protocol::dashboard::{Address, Control, Flight, Frame, Request, View};
+
+/// After a longer gap between two frames, as when the tab was hidden, the run goes on where it was.
+const LONGEST_STEP_MS: f64 = 100.0;
+
+/// What the views read. Only the engine's frames and the methods below change it.
+#[derive(Clone, Copy)]
+pub(super) struct Session {
+    view: RwSignal<View>,
+    now: RwSignal<Micros>,
+    flights: RwSignal<Vec<Flight>>,
+    address: RwSignal<Address>,
+    is_playing: RwSignal<bool>,
+    /// Whether the visitor has pressed Play or acted. Until then, a screen reader is left alone.
+    is_engaged: RwSignal<bool>,
+    pub(super) is_motion_reduced: ReadSignal<bool>,
+    /// Whether the nodes are too small to be controls.
+    pub(super) is_narrow: ReadSignal<bool>,
+    pub(super) cursor: Cursor,
+    clock: StoredValue<Clock, LocalStorage>,
+}
+
+/// Each animation frame is requested when the engine has answered the one before, so requests never pile up.
+struct Clock {
+    engine: Connection,
+    is_in_view: bool,
+    is_frame_requested: bool,
+    /// The time of the last animation frame, unless the clock has stood still since.
+    last_frame_ms: Option<f64>,
+}
+
+impl Session {
+    pub(super) fn new(engine: Connection) -> Self {
+        let is_motion_reduced = media("(prefers-reduced-motion: reduce)");
+        Self {
+            view: RwSignal::default(),
+            now: RwSignal::default(),
+            flights: RwSignal::default(),
+            address: RwSignal::default(),
+            is_playing: RwSignal::new(!is_motion_reduced.get_untracked()),
+            is_engaged: RwSignal::default(),
+            is_motion_reduced,
+            is_narrow: media("(width < 720px)"),
+            cursor: Cursor::new(),
+            clock: StoredValue::new_local(Clock {
+                engine,
+                is_in_view: false,
+                is_frame_requested: false,
+                last_frame_ms: None,
+            }),
+        }
+    }
+
+    /// Reads the engine's latest view.
+    pub(super) fn with<T>(self, read: impl FnOnce(&View) -> T) -> T {
+        read(&self.view.read())
+    }
+
+    pub(super) fn now(self) -> Micros {
+        self.now.get()
+    }
+
+    pub(super) fn flights(self) -> Vec<Flight> {
+        if self.is_motion_reduced.get() {
+            return Vec::new();
+        }
+        self.flights.get()
+    }
+
+    pub(super) fn address(self) -> Address {
+        self.address.get()
+    }
+
+    pub(super) fn is_playing(self) -> bool {
+        self.is_playing.get()
+    }
+
+    pub(super) fn is_engaged(self) -> bool {
+        self.is_engaged.get()
+    }
+
+    pub(super) fn take(self, frame: Frame) {
+        if let Some(view) = frame.view {
+            self.cursor.stay_within(&view.nodes);
+            self.view.set(view);
+        }
+        if let Some(address) = frame.address {
+            self.address.set(address);
+        }
+        if *self.flights.read_untracked() != frame.flights {
+            self.flights.set(frame.flights);
+        }
+        self.now.set(frame.now);
+        self.request_frame();
+    }
+
+    /// Acts on the cluster. `None` stands for a control that is disabled.
+    pub(super) fn act(self, control: Option<Control>) {
+        if let Some(control) = control {
+            self.play(Request::Act(control));
+        }
+    }
+
+    pub(super) fn toggle(self) {
+        if self.is_playing.get_untracked() {
+            self.is_playing.set(false);
+            // The last view can be a tenth of a second old, and "Look closer" opens the moment of the view.
+            self.send(Request::Look);
+        } else {
+            self.play(Request::Look);
+        }
+    }
+
+    pub(super) fn play(self, request: Request) {
+        self.is_engaged.set(true);
+        self.is_playing.set(true);
+        self.send(request);
+    }
+
+    /// Stops the clock while `root` is out of view. In a hidden tab, the browser withholds the animation frames.
+    pub(super) fn watch(self, root: &Element) {
+        let on_change = Closure::<dyn Fn(Array)>::new(move |entries: Array| {
+            let latest: IntersectionObserverEntry = entries.at(-1).unchecked_into();
+            self.clock.write_value().is_in_view = latest.is_intersecting();
+            self.request_frame();
+        });
+        let observer = IntersectionObserver::new(on_change.into_js_value().unchecked_ref());
+        observer.expect("it is a function").observe(root);
+    }
+
+    fn send(self, request: Request) {
+        self.clock.read_value().engine.send(&request);
+    }
+
+    fn request_frame(self) {
+        let mut clock = self.clock.write_value();
+        if !clock.is_in_view || !self.is_playing.get_untracked() {
+            clock.last_frame_ms = None;
+        } else if !std::mem::replace(&mut clock.is_frame_requested, true) {
+            let on_frame = Closure::once_into_js(move |time_ms: f64| self.advance(time_ms));
+            // It fails only while the page is being torn down.
+            let _ = window().request_animation_frame(on_frame.unchecked_ref());
+        }
+    }
+
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "the value is clamped"
+    )]
+    fn advance(self, time_ms: f64) {
+        let mut clock = self.clock.write_value();
+        clock.is_frame_requested = false;
+        if self.is_playing.get_untracked() {
+            let last_ms = clock.last_frame_ms.replace(time_ms).unwrap_or(time_ms);
+            let step = (time_ms - last_ms).clamp(0.0, LONGEST_STEP_MS) * 1_000.0;
+            clock.engine.send(&Request::Advance(Micros(step as u64)));
+        }
+    }
+}
+
+/// Whether a media query matches, now and later.
+fn media(query: &str) -> ReadSignal<bool> {
+    let list = window().match_media(query).ok().flatten();
+    let (matches, set_matches) = signal(list.as_ref().is_some_and(MediaQueryList::matches));
+    if let Some(list) = list {
+        let observed = list.clone();
+        let on_change = Closure::<dyn Fn()>::new(move || set_matches.set(observed.matches()));
+        list.set_onchange(Some(on_change.into_js_value().unchecked_ref()));
+    }
+    matches
+}
