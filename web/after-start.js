@@ -13,12 +13,12 @@ await keepForOffline();
 
 /** Has the service worker store the laboratory's files. Rejects in a browser without service workers. */
 async function keepForOffline() {
-  const engine = ["_worker.js", ".js"].map((end) => `quorate-engine${end}`);
+  const engine = ["_worker.js?lab", ".js"].map((end) => `quorate-engine${end}`);
   // The service worker would download it a second time if it were still in flight.
   await window.quorateEngineProgram;
   const page = new URL(".", document.baseURI).href;
   const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
-  // The first screen redirects released links to this page.
+  // The home page redirects released links to this page.
   const modules = [`${page}handover.js`];
   const own = [page, page + location.pathname.split("/").pop(), import.meta.url, ...modules];
   const files = [...own, ...engine.map((name) => page + name), ...loaded.filter((name) => name.startsWith(page))];

@@ -23,13 +23,13 @@ export async function routeChoice(files) {
 }
 
 /**
- * Passes on scenarios, recordings and policies that were dropped on the first screen. Returns whether it did.
+ * Passes on scenarios, recordings and policies that were dropped on the home page. Returns whether it did.
  *
  * @param {File[]} files
  */
 export async function routeFromFront(files) {
   const kinds = await Promise.all(files.map(kindOf));
-  // The first screen explains what is wrong with any other file.
+  // The home page explains what is wrong with any other file.
   const isKnown = ({ name }, index) => kinds[index] === "policy" || /\.(csv|tsv|json)$/i.test(name);
   const page = kinds.includes("scenario") ? "lab.html" : files.some(isKnown) && WORKBENCH;
   if (!page || kinds.includes("document")) return false;

@@ -1,26 +1,29 @@
-// Makes the pictures of the site: the first screen for the manual, and the four subjects for README.md.
+// Makes the pictures of the site: the dashboard for README.md and link previews, and the four subjects for the manual.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run picture
 import { chromium, expect } from "@playwright/test";
 import { writeFile } from "node:fs/promises";
 import { atRest, LAUNCH } from "./browser.mjs";
 import { DIST, serve } from "./serve.mjs";
+import { Dashboard } from "./tests/dashboard.mjs";
 import { Lab } from "./tests/lab.mjs";
 
 const PORT = 4175;
 const origin = `http://127.0.0.1:${PORT}`;
+/** The second of the dashboard's run at which each of its tiles has something to show. */
+const MOMENT = 64.1;
 /** The step of each subject's first chapter that shows its mechanism. */
 const STEPS = { merges: 5, tombstones: 6, elections: 7, scaling: 3 };
 
 const server = await serve(DIST, PORT);
 const browser = await chromium.launch(LAUNCH);
 
-const front = await newPage(1366, 900);
-await front.goto(origin);
-await expect(front.getByText("All devices agree")).toBeVisible({ timeout: 60_000 });
-await atRest(browser);
-await save(front, "laboratory.webp");
-await front.close();
+const dashboard = new Dashboard(await newPage(1366, 860));
+await dashboard.open(origin);
+await dashboard.skipTo(MOMENT);
+await dashboard.page.mouse.move(0, 0);
+await save(dashboard.page, "laboratory.webp");
+await dashboard.page.close();
 
 let images = "";
 for (const [subject, step] of Object.entries(STEPS)) {

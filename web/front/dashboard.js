@@ -37,7 +37,8 @@ async function load() {
   try {
     const modules = (await findModules()) ?? (await waitForBuild());
     await start(modules);
-    return [MODULE_LIST, modules.script, modules.module, ENGINE, "quorate-engine.js", "quorate-engine_worker.js"];
+    const worker = ["quorate-engine_worker.js?dashboard", "quorate-engine.js"];
+    return [MODULE_LIST, modules.script, modules.module, ENGINE, ...worker];
   } catch (error) {
     fail(error instanceof Error ? error.message : String(error));
     return [];

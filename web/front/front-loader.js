@@ -1,4 +1,4 @@
-// Trunk calls these while it loads the first screen's module.
+// Trunk calls these while it loads the home page's module.
 
 /** @returns {{ onFailure: (reason: unknown) => void }} */
 export default function loader() {

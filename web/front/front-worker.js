@@ -1,4 +1,4 @@
-// Starts the first screen's worker. The first message is the compiled module, and the first reply says that it runs.
+// Starts the home page's worker. The first message is the compiled module, and the first reply says that it runs.
 import init from "./quorate-front.js";
 
 /** @param {MessageEvent<WebAssembly.Module>} event */

@@ -1,4 +1,4 @@
-// The button that switches between light and dark, on the first screen and in the manual.
+// The button that switches between light and dark, on the home page and in the manual.
 document.getElementById("theme")?.addEventListener("click", () => {
   const { dataset } = document.documentElement;
   const isDark = dataset.theme ? dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;

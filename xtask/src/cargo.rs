@@ -175,7 +175,7 @@ pub(crate) fn has_public_data(workspace: &Workspace) -> bool {
         .all(|data| workspace.path("../shared/data").join(data).exists())
 }
 
-/// The arguments with which trunk builds the first screen.
+/// The arguments with which trunk builds the home page.
 pub(crate) const fn front(profile: Profile) -> [&'static str; 5] {
     [
         "--target",

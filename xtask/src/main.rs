@@ -88,7 +88,7 @@ enum Command {
     /// Install the tools that trunk needs; trunk runs this
     #[command(hide = true)]
     TrunkTools,
-    /// Build the pages behind the first screen; trunk runs this
+    /// Build the pages behind the home page; trunk runs this
     #[command(hide = true)]
     Site(site::Options),
     /// Install every tool and print the line that puts them on PATH

@@ -138,7 +138,7 @@ const LOAD: &str = "declare const load: import(\"./module.js\").Load;\nexport de
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Contents {
     Everything,
-    /// The scripts and the main module, without types. It shares its libraries with the first screen.
+    /// The scripts and the main module, without types. It shares its libraries with the home page.
     MainModule,
 }
 

@@ -58,7 +58,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "on two cores, 2 to 4 minutes for the first screen and as long again for the rest; seconds after an edit"
+            "on two cores, 2 to 4 minutes for the home page and as long again for the rest; seconds after an edit"
         }
         Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
     };
@@ -96,7 +96,7 @@ pub(crate) fn build(workspace: &Workspace, tools: &Toolbox, profile: Profile) ->
     process::run(trunk(workspace, tools, "build", profile).envs([cargo::OPTIMIZED_CRDTS]))
 }
 
-/// Builds only the first screen into `dist/`, as `serve` does.
+/// Builds only the home page into `dist/`, as `serve` does.
 pub(crate) fn build_first_screen(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     tools.require(self::tools(Profile::Development))?;
     let mut trunk = trunk(workspace, tools, "build", Profile::Development);

@@ -1,4 +1,4 @@
-//! Builds the pages behind the first screen, as a hook of trunk: the manual, the cluster laboratory and the workbench.
+//! Builds the pages behind the home page, as a hook of trunk: the manual, the cluster laboratory and the workbench.
 //!
 //! They are not among the programs in `index.html`, because trunk serves nothing until all of those are built.
 
@@ -16,9 +16,9 @@ use crate::{background, laboratory, pack, page, process, workbench};
 
 /// Part of the script for reloading, which only `trunk serve` adds to the page.
 const SERVED: &str = "__TRUNK_ADDRESS__";
-/// The variable with the repository's address, which the first screen and the installation page then show.
+/// The variable with the repository's address, which the home page and the installation page then show.
 const REPOSITORY: &str = "QUORATE_REPOSITORY";
-/// The pages of the manual to which the first screen links.
+/// The pages of the manual to which the home page links.
 const MANUAL: [&str; 2] = ["manual/index.html", "manual/install.html"];
 const PLACEHOLDER: &str = include_str!("../../web/building.html");
 
@@ -87,7 +87,7 @@ fn is_plain_address(address: &str) -> bool {
     rest.is_some_and(|it| !it.is_empty() && it.chars().all(is_plain))
 }
 
-/// The first screen with commands that install from the repository, and with a link to it.
+/// The home page with commands that install from the repository, and with a link to it.
 fn with_repository(page: &str, address: &str) -> String {
     page.replace(
         "--install-links <var>../quorate</var>",

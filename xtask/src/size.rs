@@ -19,7 +19,7 @@ use crate::workspace::Workspace;
 /// The picture that others show beside a link to the page.
 const PREVIEW: &str = "laboratory.webp";
 
-/// Whether the first screen loads a file.
+/// Whether the home page loads a file.
 fn is_front(name: &str) -> bool {
     name.contains("front") || ["index.html", "offline.js"].contains(&name)
 }
@@ -112,7 +112,7 @@ const BUDGETS: [Budget; 11] = [
         bytes: 850_800,
     },
     Budget {
-        what: "first screen",
+        what: "home page",
         directory: "dist",
         part: Part::Named(is_front),
         // One module serves as its page and as its worker.

@@ -10,7 +10,7 @@ use crate::process;
 
 /// A step, its row in CI's tables, the number of tables to add up, and its most CPU time in reference builds.
 const BUDGETS: [(&str, &str, usize, f64); 3] = [
-    ("The first screen", "page", 1, 1.39),
+    ("The home page", "page", 1, 1.39),
     ("The quick tier", "total", 1, 6.22),
     ("CI", "total", 2, 22.43),
 ];

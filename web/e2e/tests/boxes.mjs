@@ -118,3 +118,20 @@ export const covered = (root, { whole = false } = {}) =>
     }
     return faults;
   }, whole);
+
+/** The box of each line of visible text within an element, without the space above and below its letters. */
+export const textLinesOf = (root, ignored) =>
+  root.evaluate((root, ignored) => {
+    const lines = [];
+    const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
+    for (let node = walker.nextNode(); node; node = walker.nextNode()) {
+      const parent = node.parentElement;
+      if (!node.data.trim() || parent.closest(ignored) || !parent.checkVisibility({ opacityProperty: true })) continue;
+      const range = document.createRange();
+      range.selectNode(node);
+      for (const { left, right, top, bottom, height } of range.getClientRects()) {
+        lines.push({ text: node.data, left, right, top: top + height / 8, bottom: bottom - height / 8 });
+      }
+    }
+    return lines;
+  }, ignored);

@@ -28,7 +28,7 @@ export class Dashboard {
 
   /** @param {string} name */
   tile(name) {
-    return this.root.getByRole("region", { name });
+    return this.root.getByRole("group", { name });
   }
 
   /** The simulated time in seconds, as the links to the laboratory have it. */

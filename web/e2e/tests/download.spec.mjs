@@ -3,6 +3,7 @@ import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { DIST, serve } from "../serve.mjs";
+import { Dashboard } from "./dashboard.mjs";
 import { Lab } from "./lab.mjs";
 import { BOTH, RELEASE } from "./tags.mjs";
 
@@ -22,7 +23,7 @@ test("no program travels twice, although all are kept for when there is no netwo
   }
 });
 
-test("the first screen prefetches the laboratory's modules", BOTH, async ({ playwright, launchOptions }) => {
+test("the laboratory does not download the dashboard's modules again", BOTH, async ({ playwright, launchOptions }) => {
   const server = await serve(DIST, 0);
   // A private window keeps its HTTP cache in memory, where a module does not fit.
   const context = await playwright.chromium.launchPersistentContext("", launchOptions);
@@ -34,10 +35,7 @@ test("the first screen prefetches the laboratory's modules", BOTH, async ({ play
       response.on("finish", () => isModule && response.statusCode === 200 && sent.push(url));
     });
     const page = await context.newPage();
-    await page.goto(`${origin}/#d1.AA`);
-    const prefetched = () =>
-      performance.getEntriesByType("resource").filter(({ name }) => /quorate-(web|engine)/.test(name)).length;
-    await expect.poll(() => page.evaluate(prefetched)).toBe(2);
+    await new Dashboard(page).open(origin);
     const lab = new Lab(page);
     await lab.goto("", { origin });
     await lab.leaderName();
@@ -60,7 +58,7 @@ test.describe(() => {
   test.use({ serviceWorkers: "block" });
 
   test("the engine's program does not wait for its scripts", async ({ page }) => {
-    await page.route("**/quorate-engine*.js", () => {});
+    await page.route(/quorate-engine[^/]*\.js/, () => {});
     const program = page.waitForResponse("**/quorate-engine_bg.wasm");
     await new Lab(page).goto("", { waitUntil: "commit" });
     expect((await program).ok()).toBe(true);

@@ -1,4 +1,4 @@
-// The first screen: three devices, links, and the visitor's own documents.
+// The home page below the dashboard: three devices, links, and the visitor's own documents.
 import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "@playwright/test";
@@ -38,11 +38,25 @@ test("the script plays without the cluster's code, and ends with the rule that d
   await page.context().route(/quorate-(web|engine|workbench)/, (route) => route.abort());
   await page.goto("/");
   await expect(page.getByRole("heading", { level: 1 })).toContainText(/Quorate is a library.*CRDT/);
+  await note(page, "Tablet").scrollIntoViewIfNeeded();
   await expect(page.getByText("Tablet holds back pruning.")).toBeVisible();
   await expect(page.getByText("both edits are kept")).toBeVisible();
   await expect(page.getByText("All devices agree")).toBeVisible();
   await expectEverywhere(page, await note(page, "Tablet").inputValue());
   expect(new URL(page.url()).hash).toBe("");
+});
+
+test("the script waits until the devices are in view", async ({ page }) => {
+  await page.context().route(/quorate-(web|engine|workbench)/, (route) => route.abort());
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.clock.install();
+  await page.goto("/");
+  await expect(note(page, "Tablet")).toHaveValue(NOTE);
+  await page.clock.runFor(60_000);
+  const isOnline = page.getByRole("switch", { name: "Tablet is online" });
+  await expect(isOnline).toBeChecked();
+  await isOnline.scrollIntoViewIfNeeded();
+  await expect(isOnline).not.toBeChecked();
 });
 
 test("offline edits and an undo merge, by keyboard, and the link reproduces them", QUICK, async ({ page }) => {
@@ -131,6 +145,8 @@ test("two saved copies are compared, edited and saved, and their contents stay t
     await typeAt(page, "Phone", 0, text);
     copies.push(await save(page, name));
   }
+  // The dashboard's own downloads are over by then.
+  await page.evaluate(() => window.quorateDashboardFiles);
   const requests = [];
   page.on("request", (request) => requests.push(request.url()));
   await choose(page, ...copies);
@@ -171,8 +187,7 @@ test("on a phone, it fits and works by touch", async ({ browser }) => {
   const context = await browser.newContext(phone);
   const page = await context.newPage();
   await openUntouched(page);
-  const top = async (name) => (await device(page, name).boundingBox()).y;
-  expect(await top("Laptop")).toBeLessThan(await top("Install"));
+  await expect(note(page, "Phone")).toBeInViewport();
   await device(page, "Phone").getByRole("checkbox", { name: "Tent" }).tap();
   await expect(device(page, "Tablet").getByRole("checkbox", { name: "Tent" })).toBeChecked();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
@@ -180,7 +195,7 @@ test("on a phone, it fits and works by touch", async ({ browser }) => {
   await context.close();
 });
 
-test("the first screen and the manual open without a network", BOTH, async ({ page }) => {
+test("the home page and the manual open without a network", BOTH, async ({ page }) => {
   const server = await serve(DIST, 0);
   try {
     await page.goto(`http://127.0.0.1:${server.address().port}/#d1.AA`);
@@ -192,6 +207,7 @@ test("the first screen and the manual open without a network", BOTH, async ({ pa
   }
   await page.reload();
   await expect(note(page, "Tablet")).toHaveValue(NOTE);
+  await expect(page.getByRole("list", { name: "Nodes" }).getByRole("listitem")).toHaveCount(5);
   await page.getByRole("link", { name: "How to install" }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Installation");
   await page.getByRole("link", { name: "Manual", exact: true }).click();

@@ -66,11 +66,7 @@ fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
         .leader
         .iter()
         .flat_map(|_| [GlyphKind::Heartbeat, GlyphKind::Reply]);
-    let flights = snapshot
-        .flights
-        .iter()
-        .filter(|it| motion::is_of_raft(it.kind));
-    let messages = flights.map(|it| {
+    let messages = snapshot.flights.iter().map(|it| {
         if it.lost {
             GlyphKind::Lost
         } else {

@@ -11,8 +11,6 @@ use crate::canvas::{Align, Font, GlyphKind, Mark, Pen, Point, Rect, Stroke, real
 
 /// The longest trail behind a message.
 const TRAIL: f64 = 30.0;
-/// The opacity of messages that belong to another subject.
-const FADED: f64 = 0.18;
 /// More labels than this are noise.
 const MOST_LABELS: usize = 9;
 /// Below this share of its time an election timer is shown as due.
@@ -36,9 +34,7 @@ pub(super) fn draw(
     captions: Captions,
 ) {
     draw_timers(pen, scene, snapshot, motion);
-    let is_read = |flight: &FlightView| {
-        is_of_raft(flight.kind) && flight.arrives.since(flight.sent) >= captions.shortest
-    };
+    let is_read = |flight: &FlightView| flight.arrives.since(flight.sent) >= captions.shortest;
     let has_room = matches!(
         scene.ring.density,
         Density::Stacked | Density::Full | Density::Brief
@@ -49,8 +45,7 @@ pub(super) fn draw(
             continue;
         };
         let position = trip.position(flight, snapshot.now, &scene.division, motion);
-        let opacity = if is_of_raft(flight.kind) { 1.0 } else { FADED };
-        draw_flight(pen, flight, &trip, position, opacity);
+        draw_flight(pen, flight, &trip, position);
         drawn.extend((has_room && is_read(flight)).then_some((flight, trip, position)));
     }
     if drawn.is_empty() {
@@ -67,13 +62,6 @@ pub(super) fn draw(
             draw_caption(pen, flight, &trip, position, &mut taken);
         }
     }
-}
-
-pub(super) const fn is_of_raft(kind: FlightKind) -> bool {
-    !matches!(
-        kind,
-        FlightKind::SetDelta | FlightKind::SetAck | FlightKind::Control
-    )
 }
 
 fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Motion) {
@@ -119,30 +107,14 @@ pub(super) const fn glyph(kind: FlightKind) -> GlyphKind {
     }
 }
 
-fn draw_flight(
-    pen: &mut Pen<'_>,
-    flight: &FlightView,
-    trip: &Trip,
-    position: Position,
-    opacity: f64,
-) {
+fn draw_flight(pen: &mut Pen<'_>, flight: &FlightView, trip: &Trip, position: Position) {
     let palette = pen.palette();
-    let color = match flight.kind {
-        FlightKind::SetDelta | FlightKind::SetAck | FlightKind::Control => palette.caption,
-        _ => palette.term(flight.term).line,
-    };
+    let color = palette.term(flight.term).line;
     let tail = position
         .at
         .moved(trip.direction, -TRAIL.min(position.travelled));
-    pen.round_line(
-        Stroke::solid(color.fade(0.45 * opacity), 2.0),
-        tail,
-        position.at,
-    );
-    let mark = Mark {
-        opacity,
-        ..Mark::new(position.at, 5.0, flight.term)
-    };
+    pen.round_line(Stroke::solid(color.fade(0.45), 2.0), tail, position.at);
+    let mark = Mark::new(position.at, 5.0, flight.term);
     if position.dead {
         pen.glyph(GlyphKind::Lost, mark);
         return;

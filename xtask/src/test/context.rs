@@ -32,7 +32,7 @@ pub(super) struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Whether only the first screen and the main module of the npm package are built.
+    /// Whether only the home page and the main module of the npm package are built.
     pub(super) fn is_minimal(&self) -> bool {
         self.selection == Selection::Quick && self.profile == Profile::Development
     }

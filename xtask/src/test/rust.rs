@@ -170,7 +170,7 @@ pub(super) fn wasm_in_node(context: &Context) -> Ran {
     if context.selection == Selection::Ci {
         // This leaves the digests, the codecs and damaged input, where the width of `usize` matters.
         cargo.args(["--no-default-features", "--features=wasm-tests/serde"]);
-        // The first screen's tests have its released links.
+        // The three devices' tests have their released links.
         cargo.args(["--test=shared", "--bin=quorate-front"]);
         return counted(cargo.arg("--test=dashboard"));
     }

@@ -9,6 +9,17 @@ import { ROOT, pageOf, serve } from "../page.js";
 const named = (label) => `[aria-label^="${label}"]`;
 
 const TASKS = {
+  async "index.html"(page) {
+    await page.shows(".say", "n2 adds");
+    await page.click(named("Remove pear on n4"));
+    await page.shows(".say", "n4 removes");
+    await page.click(".tile button", "Raise the load");
+    await page.shows(".member", "n8 Worker");
+    await page.click(".tile button", "Crash the leader");
+    await page.shows(".member", "n1 Crashed");
+    await page.draws(".ring", 250);
+    await page.draws(".load-chart", 20);
+  },
   async "index.html#d1.AA"(page) {
     await page.click(named("Text on Phone"));
     await page.type("Noon");

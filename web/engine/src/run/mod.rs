@@ -47,8 +47,8 @@ use quorate_sim::intervention::Intervention;
 use quorate_sim::load::Trace;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{
-    Action, DecisionView, Focus, Lab, Mutant, NodeView, ProcessState, Scenario, Snapshot, Told,
-    Verdict, presets,
+    Action, DecisionView, FlightKind, Focus, Lab, Mutant, NodeView, ProcessState, Scenario,
+    Snapshot, Told, Verdict, presets,
 };
 
 use crate::notice::{Notice, Offer};
@@ -283,6 +283,15 @@ impl Engine {
         let is_ready =
             |it: &&NodeView| matches!(it.process, ProcessState::Running | ProcessState::Paused);
         snapshot.scaling.ready = snapshot.nodes.iter().filter(is_ready).map(|_| 1).sum();
+        if self.subject == Subject::Elections {
+            // On a slow network, the messages of the set and the metrics would bury those of Raft.
+            let others = [
+                FlightKind::SetDelta,
+                FlightKind::SetAck,
+                FlightKind::Control,
+            ];
+            snapshot.flights.retain(|it| !others.contains(&it.kind));
+        }
         let stage = self.stage_notes(&snapshot, &evaluations);
         let lab = self.driver.lab();
         let describe = |chosen| match self.subject {

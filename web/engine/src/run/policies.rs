@@ -234,12 +234,18 @@ impl Engine {
                 .as_secs()
                 .next_multiple_of(60)
         });
+        // A young run would leave most of the chart empty.
+        let span = if now <= CHART_SECONDS / 2 {
+            CHART_SECONDS / 2
+        } else {
+            stride * CHART_SECONDS
+        };
         FleetNote {
             policy: kind_of(lab.world()),
             cooldown_until: cooldown_until(lab, evaluations),
             next_check: next_check(lab, lab.now() + Micros(1)),
             counts_requests: lab.scenario().version >= COUNTS_REQUESTS,
-            span: Micros::from_secs(story.unwrap_or(stride * CHART_SECONDS)),
+            span: Micros::from_secs(story.unwrap_or(span)),
             waits: sample(now, stride, &wait_at),
             load: sample(now, stride, &rate_at),
             scores,
