@@ -73,7 +73,7 @@ async function answer(request) {
   const url = new URL(request.url);
   await storing.get(url.href);
   // These files have the same name in every version, so the HTTP cache could mix two versions.
-  const unversioned = /\/quorate-(engine|front)[^/]*$|lab-modules\.json$|(workbench[^/]*|manual\/.*)\.(js|json|wasm)$|\.css$/;
+  const unversioned = /\/quorate-(engine|front)[^/]*$|(lab-modules|workbench[^/]*|manual\/.*)\.(js|json|wasm)$|\.css$/;
   const download = unversioned.test(url.pathname) ? fetch(url, { cache: "no-cache" }) : fetch(request);
   const response = await download.catch(() => undefined);
   if (response && response.status < 500) return response;

@@ -56,7 +56,8 @@ async function memory() {
 
 await page.goto(`http://127.0.0.1:${server.address().port}`, { waitUntil: "commit" });
 await dashboard.started();
-console.log(`The cluster moves after ${((await page.evaluate(() => performance.now())) / 1_000).toFixed(2)} s at 20 Mbit/s.`);
+const startedMs = await page.evaluate(() => performance.now());
+console.log(`The cluster moves after ${(startedMs / 1_000).toFixed(2)} s at 20 Mbit/s.`);
 
 const busyBefore = await metric("TaskDuration");
 const frames = await countFrames(TOUR_SECONDS);
@@ -66,7 +67,7 @@ console.log(`${(frames / TOUR_SECONDS).toFixed(1)} frames a second, ${perFrame.t
 await dashboard.pause();
 for (let loop = 1; loop <= LOOPS; loop += 1) {
   // Each step has its own view and its own messages, and is drawn.
-  for (let step = 0; step < 2 * TOUR_SECONDS; step += 1) await dashboard.skip(0.5);
+  for (let step = 0; step < 2 * TOUR_SECONDS; step += 1) await dashboard.advance(0.5);
   if ([1, LOOPS / 2, LOOPS].includes(loop)) console.log(`After loop ${loop}: ${await memory()}`);
 }
 

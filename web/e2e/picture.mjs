@@ -20,7 +20,7 @@ const browser = await chromium.launch(LAUNCH);
 
 const dashboard = new Dashboard(await newPage(1366, 860));
 await dashboard.open(origin);
-await dashboard.skipTo(MOMENT);
+await dashboard.advanceTo(MOMENT);
 await dashboard.page.mouse.move(0, 0);
 await save(dashboard.page, "laboratory.webp");
 await dashboard.page.close();

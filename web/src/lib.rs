@@ -93,7 +93,7 @@ pub fn start() {
             return;
         };
         if let Some(root) = dashboard::root() {
-            return dashboard::start(engine, &root);
+            return dashboard::start(&engine, &root);
         }
         let work = Rc::new(FrameWork::exposed());
         let state = Rc::new(Cell::new(None::<LabState>));

@@ -48,8 +48,8 @@ async function expectCalm(dashboard, sizes) {
 test("the fullest moment fits the smallest laptop and phone", CI, async ({ page }) => {
   const dashboard = new Dashboard(page);
   await dashboard.open();
-  await dashboard.skipTo(120);
-  await dashboard.skipTo(64.1);
+  await dashboard.advanceTo(120);
+  await dashboard.advanceTo(64.1);
   await expectCalm(dashboard, [[360, 740], [1366, 650]]);
 });
 
@@ -57,7 +57,7 @@ test("the tour fits every size", async ({ page }) => {
   const dashboard = new Dashboard(page);
   await dashboard.open();
   for (const moment of [41, 52.5, 55.44, 60, 64.1, 74.5, 93, 101.5, 104, 118]) {
-    await dashboard.skipTo(moment);
+    await dashboard.advanceTo(moment);
     await expectCalm(dashboard, SIZES);
   }
 });
@@ -66,11 +66,11 @@ for (const [count, moment] of [[5, 116], [6, 104], [7, 93], [8, 81]]) {
   test(`${count} overloaded nodes that are cut off fit every size`, async ({ page }) => {
     const dashboard = new Dashboard(page);
     await dashboard.open();
-    await dashboard.skipTo(moment);
+    await dashboard.advanceTo(moment);
     for (let node = count; node > 1; node -= 1) await dashboard.press(new RegExp(`Cut off n${node}$`));
     await dashboard.press("Raise the load");
     await dashboard.press("Crash the leader");
-    await dashboard.skip(600);
+    await dashboard.advance(600);
     await expect(dashboard.nodes).toHaveCount(count);
     await expectCalm(dashboard, SIZES);
   });

@@ -40,13 +40,13 @@ export class Dashboard {
   async pause() {
     if (await this.button("Pause").isVisible()) await this.button("Pause").click();
     await expect(this.button("Play")).toBeVisible();
-    await this.skip(0);
+    await this.advance(0);
   }
 
   /** Lets time pass in a paused run, by the requests `Advance` and `Look` of the page. @param {number} seconds */
-  async skip(seconds) {
+  async advance(seconds) {
     await this.page.evaluate(async (micros) => {
-      const varint = (number) => (number < 128 ? [number] : [128 + (number % 128), ...varint(Math.floor(number / 128))]);
+      const varint = (it) => (it < 128 ? [it] : [128 + (it % 128), ...varint(Math.floor(it / 128))]);
       for (const request of [[0, ...varint(micros)], [1]]) {
         window.quorateEngine.postMessage(Uint8Array.from(request));
         await new Promise((answered) => window.quorateEngine.addEventListener("message", answered, { once: true }));
@@ -57,8 +57,8 @@ export class Dashboard {
   }
 
   /** @param {number} seconds */
-  async skipTo(seconds) {
-    await this.skip(seconds - (await this.time()));
+  async advanceTo(seconds) {
+    await this.advance(seconds - (await this.time()));
   }
 
   /** Presses a button, which resumes the run, and pauses again. @param {string | RegExp} name */
@@ -69,9 +69,9 @@ export class Dashboard {
   }
 
   /** Lets time pass until an element has a text. @param {import("@playwright/test").Locator} locator */
-  async skipUntil(locator, /** @type {string | RegExp} */ text) {
+  async advanceUntil(locator, /** @type {string | RegExp} */ text) {
     for (let step = 0; step < 240 && (await locator.filter({ hasText: text }).count()) === 0; step += 1) {
-      await this.skip(0.5);
+      await this.advance(0.5);
     }
     await expect(locator).toContainText(text, { timeout: 1_000 });
   }

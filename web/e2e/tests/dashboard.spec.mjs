@@ -26,28 +26,28 @@ test("it plays without a click, and the buttons of each tile act on the cluster"
   await expect(dashboard.sentence).not.toHaveAttribute("aria-live");
   await dashboard.pause();
   // On a busy machine, the tour may have gone on for any time.
-  await dashboard.skipTo(120);
+  await dashboard.advanceTo(120);
 
   await dashboard.press("Cut off n3");
   await expect(dashboard.sentence).toHaveAttribute("aria-live", "polite");
   await dashboard.press("Add an element");
   await expect(merges).toContainText(/5 running replicas hold 2 versions.*n3, cut off/);
   await dashboard.press("Remove an element");
-  await dashboard.skipUntil(tombstones, "1 tombstone waits for n3 to confirm");
+  await dashboard.advanceUntil(tombstones, "1 tombstone waits for n3 to confirm");
   await dashboard.press("Reconnect n3");
-  await dashboard.skipUntil(tombstones, "No tombstones");
+  await dashboard.advanceUntil(tombstones, "No tombstones");
   await expect(merges).toContainText("All 5 running replicas agree");
 
   await expect(dashboard.button("Restart a node")).toBeDisabled();
   await dashboard.press("Crash the leader");
   await expect(dashboard.nodes.first()).toContainText("n1 Crashed");
   await dashboard.press("Raise the load");
-  await dashboard.skipUntil(elections, /n[2-5] leads term/);
-  await dashboard.skipUntil(scaling, "ordered 3 more nodes (5 to 8)");
+  await dashboard.advanceUntil(elections, /n[2-5] leads term/);
+  await dashboard.advanceUntil(scaling, "ordered 3 more nodes (5 to 8)");
   await dashboard.press("Restart n1");
-  await dashboard.skipUntil(scaling, "Capacity 800 (8 nodes)");
+  await dashboard.advanceUntil(scaling, "Capacity 800 (8 nodes)");
   await dashboard.press("Lower the load");
-  await dashboard.skipUntil(dashboard.sentence, "n8 has stopped.");
+  await dashboard.advanceUntil(dashboard.sentence, "n8 has stopped.");
   await expect(dashboard.nodes).toHaveCount(7);
 
   await dashboard.press("Replay the tour");
@@ -60,11 +60,11 @@ test("it plays without a click, and the buttons of each tile act on the cluster"
 test("each tile opens the same moment in the laboratory, with the visitor's actions", CI, async ({ page }) => {
   const dashboard = new Dashboard(page);
   await dashboard.open();
-  await dashboard.skipTo(120);
+  await dashboard.advanceTo(120);
   await dashboard.press("Raise the load");
   await dashboard.press("Cut off n3");
   await dashboard.press("Remove pear on n4");
-  await dashboard.skipTo(59.5);
+  await dashboard.advanceTo(59.5);
   const headlines = {
     Merges: "n4 removed “pear”",
     Tombstones: "n3 is cut off and has not seen the removal",
@@ -86,18 +86,18 @@ test("the nodes are one tab stop, and the focus survives a pruning and a stop", 
   const dashboard = new Dashboard(page);
   const focused = page.locator(":focus");
   await dashboard.open();
-  await dashboard.skipTo(64.1);
+  await dashboard.advanceTo(64.1);
   await page.keyboard.press("Tab");
   await expect(focused).toHaveAccessibleName("n1, crashed. Restart n1");
   for (const key of ["ArrowRight", "ArrowRight"]) await page.keyboard.press(key);
   await expect(focused).toHaveAccessibleName(/^n3, cut off, CPU 100%, 226 queued, holds apple .*\. Reconnect n3$/);
   for (const key of ["ArrowRight", "ArrowDown"]) await page.keyboard.press(key);
   await expect(focused).toHaveAccessibleName("Add apple again on n4");
-  await dashboard.skipTo(76);
+  await dashboard.advanceTo(76);
   await expect(focused).toHaveAccessibleName(/^n4, leader/);
   for (let step = 0; step < 4; step += 1) await page.keyboard.press("ArrowLeft");
   await expect(focused).toHaveAccessibleName(/^n8, worker/);
-  await dashboard.skipTo(93);
+  await dashboard.advanceTo(93);
   await expect(focused).toHaveAccessibleName(/^n7, worker/);
   for (const key of ["ArrowUp", "Enter"]) await page.keyboard.press(key);
   await expect(dashboard.sentence).toContainText("n7 removes pear.");
@@ -124,7 +124,7 @@ test("with reduced motion it opens paused, and draws no message and no slide", a
   await expect(dashboard.button("Play")).toBeVisible();
   expect(await dashboard.time()).toBe(30);
   // The new nodes have just been ordered, and the leader's appends are in flight.
-  await dashboard.skipTo(59);
+  await dashboard.advanceTo(59);
   await expect(dashboard.nodes.nth(4)).toHaveAttribute("style", "left: 50.0%; top: 100.0%");
   await expect(page.locator(".flight")).toHaveCount(0);
   await page.emulateMedia({ reducedMotion: "no-preference" });
@@ -150,7 +150,7 @@ for (const [colorScheme, width] of [["light", 1440], ["dark", 1440], ["light", 3
     await page.setViewportSize({ width, height: 900 });
     await dashboard.open();
     for (const moment of [55.44, 60.5, 64.1, 85]) {
-      await dashboard.skipTo(moment);
+      await dashboard.advanceTo(moment);
       expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
     }
   });

@@ -1,4 +1,4 @@
-//! The home page below the dashboard: three devices that share a document, and an inspector for the visitor's own documents.
+//! Below the dashboard: three devices that share a document, and an inspector for the visitor's own documents.
 //!
 //! One WebAssembly module runs twice. The [`worker`] owns the documents, so a large one never blocks the [`page`],
 //! which only draws. They exchange the messages of [`protocol`]. This program depends on the CRDTs alone, so it

@@ -50,16 +50,17 @@ impl Plot<'_> {
         }
         path + "H100"
     }
+}
 
-    fn overload(&self) -> String {
-        let rectangle = |it: &Sample| {
-            let (left, right) = (self.x(it.at), self.x(it.at + SAMPLE));
-            let (top, bottom) = (Self::y(it.load), Self::y(it.capacity));
-            format!("M{left:.1} {top:.1}H{right:.1}V{bottom:.1}H{left:.1}z")
-        };
-        let overloaded = self.samples.iter().filter(|it| it.load > it.capacity);
-        overloaded.map(rectangle).collect()
-    }
+/// The path of the areas in which the load exceeds the capacity.
+fn overload(plot: &Plot<'_>) -> String {
+    let rectangle = |it: &Sample| {
+        let (left, right) = (plot.x(it.at), plot.x(it.at + SAMPLE));
+        let (top, bottom) = (Plot::y(it.load), Plot::y(it.capacity));
+        format!("M{left:.1} {top:.1}H{right:.1}V{bottom:.1}H{left:.1}z")
+    };
+    let overloaded = plot.samples.iter().filter(|it| it.load > it.capacity);
+    overloaded.map(rectangle).collect()
 }
 
 pub(super) fn view(session: Session) -> AnyView {
@@ -83,7 +84,7 @@ pub(super) fn view(session: Session) -> AnyView {
             })
         })
     };
-    let overload = path(|it| it.overload());
+    let overload = path(overload);
     view! {
         <svg class="load-chart" viewBox="0 0 100 100" preserveAspectRatio="none">
             <path class="area" d=path(|it| it.steps(|it| it.load) + "V100H0z") />

@@ -140,7 +140,7 @@ fn describe(control: Control) -> String {
         Control::CutOff(node) => format!("Cut off {node}"),
         Control::Reconnect(node) => format!("Reconnect {node}"),
         Control::Restart(node) => format!("Restart {node}"),
-        Control::Crash(_) | Control::SetLoad(_) => unreachable!("only the tiles offer {control:?}"),
+        Control::Crash(_) | Control::SetLoad(_) => unreachable!("only the tiles offer these"),
     }
 }
 

@@ -30,7 +30,7 @@ pub(crate) fn root() -> Option<Element> {
 }
 
 /// Replaces the placeholder once the engine has sent its first frame.
-pub(crate) fn start(engine: Connection, root: &Element) {
+pub(crate) fn start(engine: &Connection, root: &Element) {
     let session = Session::new(engine.clone());
     let is_mounted = Cell::new(false);
     engine.listen(move |frame: Frame, _| {

@@ -106,6 +106,7 @@ pub(super) fn view(session: Session) -> AnyView {
             found.map(|it| flight(session, layout, &it)).into_any()
         }),
     );
+    let press = move |event| session.with(|it| session.cursor.press(&event, &it.nodes));
     view! {
         <svg class="layer" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
             <path class="raft" d=raft_lines />
@@ -113,9 +114,7 @@ pub(super) fn view(session: Session) -> AnyView {
         </svg>
         <div class="layer" aria-hidden="true">{flights}</div>
         <p class="demand"><b>{load}</b>" requests/s"</p>
-        <ul class="layer" aria-label="Nodes" on:keydown=move |event| session.with(|it| session.cursor.press(&event, &it.nodes))>
-            {members}
-        </ul>
+        <ul class="layer" aria-label="Nodes" on:keydown=press>{members}</ul>
     }
     .into_any()
 }

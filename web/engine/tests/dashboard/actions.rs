@@ -23,7 +23,15 @@ fn seconds(count: u64) -> Micros {
 fn the_first_action_ends_the_script_and_keeps_the_load() {
     // The load is rising, and the leader's crash is next.
     let mut visit = Visit::at(49_500);
-    let load = |visit: &Visit| visit.view.scaling.samples.last().unwrap().load;
+    let load = |visit: &Visit| {
+        visit
+            .view
+            .scaling
+            .samples
+            .last()
+            .expect("the view has it")
+            .load
+    };
     let before = load(&visit);
     visit.press("Add an element");
     assert_eq!(
@@ -71,7 +79,7 @@ fn an_add_survives_a_concurrent_removal_and_is_named_once() {
     let mut visit = Visit::open();
     visit.press("Cut off n3");
     for _ in 0..2 {
-        visit.act(visit.node(3).items[0].1.unwrap());
+        visit.act(visit.node(3).items[0].1.expect("the view has it"));
     }
     assert_eq!(
         visit.said(),
@@ -135,7 +143,7 @@ fn a_lost_quorum_is_named_again_after_every_other_sentence() {
     visit.wait(Micros::from_millis(200));
     assert_eq!(visit.said(), lost);
     assert_eq!(visit.view.merges.text, "All 2 running replicas agree");
-    visit.act(visit.control(Purpose::Restart).unwrap());
+    visit.act(visit.control(Purpose::Restart).expect("the view has it"));
     visit.wait_for(|it| headline(&it.sentence).ends_with("wins the election."));
 }
 
@@ -143,7 +151,7 @@ fn a_lost_quorum_is_named_again_after_every_other_sentence() {
 fn the_last_connected_voter_cannot_be_cut_off() {
     let mut visit = Visit::open();
     for id in 1..=4 {
-        visit.act(visit.node(id).control.unwrap());
+        visit.act(visit.node(id).control.expect("the view has it"));
     }
     assert_eq!(visit.node(5).control, None);
     assert_eq!(

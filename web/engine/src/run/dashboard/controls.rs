@@ -64,7 +64,7 @@ pub(super) fn change(facts: &Facts, control: Control) -> Change {
 /// What a click on a node's name does.
 pub(super) fn of_name(facts: &Facts, node: NodeId) -> Option<Control> {
     let controls = [Control::Restart, Control::Reconnect, Control::CutOff];
-    first_possible(facts, controls.map(|it| it(node)))
+    first_possible(facts, &controls.map(|it| it(node)))
 }
 
 /// What a click on an element or a tombstone does.
@@ -74,35 +74,40 @@ pub(super) fn of_item(facts: &Facts, node: NodeId, item: Item) -> Option<Control
         Control::Remove { node, element },
         Control::Add { node, element },
     ];
-    first_possible(facts, controls)
+    first_possible(facts, &controls)
 }
 
 pub(super) fn button(facts: &Facts, purpose: Purpose) -> Button {
-    let all = || facts.nodes.iter().map(|it| it.id);
+    let all = facts.ids(|_| true);
     let control = match purpose {
         Purpose::Add => {
             // An edit on a node that is cut off shows the most, so such a node comes first.
-            let nodes = facts.ids(|it| it.is_cut_off).into_iter();
-            let nodes = nodes.chain(connected_from(facts, ADDER));
-            first_edit(facts, nodes, |node, element| Control::Add { node, element })
+            let nodes = [facts.ids(|it| it.is_cut_off), connected_from(facts, ADDER)].concat();
+            first_edit(facts, &nodes, |node, element| Control::Add {
+                node,
+                element,
+            })
         }
         Purpose::Remove => {
-            let nodes = connected_from(facts, REMOVER).chain(all());
-            first_edit(facts, nodes, |node, element| Control::Remove {
+            let nodes = [connected_from(facts, REMOVER), all].concat();
+            first_edit(facts, &nodes, |node, element| Control::Remove {
                 node,
                 element,
             })
         }
         Purpose::Connection => {
-            let voters = facts.ids(|it| it.is_voter);
-            let nodes = connected_from(facts, FIRST_TO_CUT_OFF);
-            let cuts = nodes.filter(|it| voters.contains(it)).map(Control::CutOff);
-            first_possible(facts, all().map(Control::Reconnect).chain(cuts))
+            let mut voters = connected_from(facts, FIRST_TO_CUT_OFF);
+            voters.retain(|id| facts.node(*id).is_some_and(|it| it.is_voter));
+            first_node(facts, &all, Control::Reconnect).or(first_node(
+                facts,
+                &voters,
+                Control::CutOff,
+            ))
         }
         Purpose::Load if facts.demand > MIDDLE_LOAD => Some(Control::SetLoad(LOW_LOAD)),
         Purpose::Load => Some(Control::SetLoad(HIGH_LOAD)),
         Purpose::Crash => facts.leader.map(|(leader, _)| Control::Crash(leader)),
-        Purpose::Restart => first_possible(facts, all().map(Control::Restart)),
+        Purpose::Restart => first_node(facts, &all, Control::Restart),
     };
     let label = match (purpose, control) {
         (_, Some(Control::CutOff(node))) => format!("Cut off {node}"),
@@ -120,22 +125,29 @@ pub(super) fn button(facts: &Facts, purpose: Purpose) -> Button {
 }
 
 /// The connected nodes around the ring, starting at `first`.
-fn connected_from(facts: &Facts, first: NodeId) -> impl Iterator<Item = NodeId> {
-    let mut nodes = facts.ids(Node::is_connected);
-    let start = nodes.partition_point(|it| *it < first);
-    nodes.rotate_left(start);
-    nodes.into_iter()
+fn connected_from(facts: &Facts, first: NodeId) -> Vec<NodeId> {
+    let from_first = facts.ids(|it| it.is_connected() && it.id >= first);
+    let before_it = facts.ids(|it| it.is_connected() && it.id < first);
+    [from_first, before_it].concat()
 }
 
 fn first_edit(
     facts: &Facts,
-    nodes: impl Iterator<Item = NodeId>,
+    nodes: &[NodeId],
     edit: fn(NodeId, Element) -> Control,
 ) -> Option<Control> {
-    let edits = nodes.flat_map(|node| Element::ALL.map(|element| edit(node, element)));
-    first_possible(facts, edits)
+    nodes
+        .iter()
+        .find_map(|&node| first_possible(facts, &Element::ALL.map(|it| edit(node, it))))
 }
 
-fn first_possible(facts: &Facts, controls: impl IntoIterator<Item = Control>) -> Option<Control> {
-    controls.into_iter().find(|it| is_possible(facts, *it))
+fn first_node(facts: &Facts, nodes: &[NodeId], control: fn(NodeId) -> Control) -> Option<Control> {
+    nodes
+        .iter()
+        .map(|it| control(*it))
+        .find(|it| is_possible(facts, *it))
+}
+
+fn first_possible(facts: &Facts, controls: &[Control]) -> Option<Control> {
+    controls.iter().copied().find(|it| is_possible(facts, *it))
 }

@@ -105,6 +105,12 @@ impl Facts {
 
     /// The IDs of the nodes that meet a condition.
     pub(super) fn ids(&self, condition: impl Fn(&Node) -> bool) -> Vec<NodeId> {
+        self.select(&condition)
+    }
+
+    /// One copy of this code serves all conditions.
+    #[inline(never)]
+    fn select(&self, condition: &dyn Fn(&Node) -> bool) -> Vec<NodeId> {
         let nodes = self.nodes.iter().filter(|it| condition(it));
         nodes.map(|it| it.id).collect()
     }

@@ -34,8 +34,9 @@ pub(super) fn merges(facts: &Facts) -> Merges {
         (all, 1) => format!("All {all} running replicas hold the same elements"),
         (all, different) => format!("{all} running replicas hold {different} versions"),
     };
-    versions.sort_by_key(|it| std::cmp::Reverse(it.nodes.len()));
-    versions.truncate(MOST_VERSIONS);
+    let held_by = |count| versions.iter().filter(move |it| it.nodes.len() == count);
+    let most_common = (1..=running.len()).rev().flat_map(held_by);
+    let versions = most_common.take(MOST_VERSIONS).cloned().collect();
     Merges { text, versions }
 }
 
@@ -68,7 +69,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
         let subject = count(waiting.len(), "tombstone waits", "tombstones wait");
         format!("{subject} for {who} to confirm")
     };
-    // A crashed node keeps its tick if its confirmation had reached everybody, because the tombstone does not wait for it.
+    // A crashed node keeps its tick if its confirmation had reached everybody, because nothing waits for it.
     let has_removal = |node: &Node| {
         (node.is_crashed() || node.seen.contains(featured.dot))
             && !featured.awaited.contains(&node.id)
