@@ -259,7 +259,7 @@ pub struct Tombstones {
     pub text: String,
     /// The element of the featured tombstone.
     pub element: Option<Element>,
-    /// Each node, and whether it has that removal.
+    /// Each node, and whether it has that removal and holds back no tombstone.
     pub chips: Vec<(NodeId, bool)>,
 }
 

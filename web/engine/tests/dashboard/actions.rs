@@ -36,7 +36,7 @@ fn the_first_action_ends_the_script_and_keeps_the_load() {
     visit.press("Add an element");
     assert_eq!(
         visit.said(),
-        "n2 adds apple. / It sends the edit straight to its peers. The set needs no leader."
+        "n2 adds apple. / It sends the edit straight to its peers. The solid lines are only for Raft."
     );
     assert!(visit.view.log.iter().all(|it| !it.text.contains("load")));
     visit.wait(seconds(100));
@@ -172,6 +172,11 @@ fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
         visit.said(),
         "The load rises. / Above 80% CPU, the leader orders more nodes."
     );
+    visit.wait_for(says("n1 orders 3 more nodes"));
+    assert_eq!(
+        visit.view.sentence.detail,
+        "They boot once the order is committed to the Raft log."
+    );
     visit.wait_for(says("3 workers join"));
     visit.wait(seconds(10));
     visit.press("Cut off n3");
@@ -189,4 +194,28 @@ fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
     );
     visit.press("Reconnect n3");
     visit.wait_for(says("n8 has stopped."));
+}
+
+#[test]
+fn a_drain_that_waits_for_an_absent_node_names_it() {
+    let mut visit = Visit::at(79_000);
+    visit.press("Cut off n3");
+    visit.press("Lower the load");
+    visit.wait(seconds(30));
+    assert_eq!(
+        visit.said(),
+        "n8 drains. / It stops once every node has confirmed its edits, and n3 is away."
+    );
+}
+
+#[test]
+fn workers_that_boot_without_a_leader_say_why_they_are_empty() {
+    let mut visit = Visit::at(61_000);
+    visit.press("Crash the leader");
+    visit.wait(seconds(10));
+    assert_eq!(visit.node(8).items, []);
+    assert_eq!(
+        visit.view.merges.text,
+        "A worker merges only once a leader admits it"
+    );
 }

@@ -199,7 +199,7 @@ impl Truth {
             _ if text.contains("restarts") => all(&|it| self.is_up(it)),
             _ if text.contains("wins the election") => self.0.leader == nodes.first().copied(),
             _ if text.contains("for election") => {
-                self.count(|it| self.raft(it).is_some_and(|it| it.0 != Role::Follower)) > 0
+                all(&|it| self.raft(it).is_some_and(|it| it.0 != Role::Follower))
             }
             _ if text.contains("quorum is lost") => !self.has_quorum(),
             _ if text.contains("drains") => all(&|it| self.is(it, ProcessState::Draining)),
@@ -251,6 +251,9 @@ impl Truth {
         versions.sort_unstable();
         versions.dedup();
         let numbers = numbers_in(&view.merges.text);
+        if view.merges.text.contains("a leader admits it") {
+            return self.0.leader.is_none_or(|it| self.is_alone(it));
+        }
         numbers[0] == replicas.len() && numbers.get(1).copied().unwrap_or(1) == versions.len()
     }
 

@@ -85,7 +85,10 @@ fn of_scaling(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
 fn of_elections(before: &Facts, after: &Facts, events: &mut Vec<Event>) {
     // A node that is cut off asks for pre-votes again and again, which nobody hears.
     let stands = |node: &Node| node.is_candidate() && node.is_connected();
-    if !after.has_connected_leader() && !became(before, after, stands).is_empty() {
+    if after.has_quorum()
+        && !after.has_connected_leader()
+        && !became(before, after, stands).is_empty()
+    {
         events.push(Event::Stood(after.ids(stands)));
     }
     if after.split_term > before.split_term {

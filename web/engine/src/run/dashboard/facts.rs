@@ -32,6 +32,8 @@ pub(super) struct Facts {
     pub(super) latest_check: Option<DecisionView>,
     /// The latest decision to resize the fleet that has not failed.
     pub(super) order: Option<ScalingDecision>,
+    /// Whether the check before it did not take place, although the CPU usage was high.
+    pub(super) is_order_late: bool,
     pub(super) settings: Settings,
 }
 
@@ -74,6 +76,17 @@ impl Facts {
         };
         let (cpu_up, cpu_down) = scaling.cpu_thresholds.expect("the tour has thresholds");
         let mut decisions = lab.world().orders().decisions();
+        let order = decisions.rfind(|it| it.outcome.failure().is_none());
+        let interval = lab.scenario().autoscale.evaluation_interval();
+        let is_order_late = order
+            .map(|it| it.view.at.since(interval))
+            .is_some_and(|due| {
+                scaling.decisions.iter().all(|it| it.at != due)
+                    && scaling
+                        .points
+                        .iter()
+                        .any(|it| it.at == due && it.cpu_permille >= cpu_up)
+            });
         Self {
             now: snapshot.now,
             tombstones: tombstones::read(lab, &nodes),
@@ -85,9 +98,8 @@ impl Facts {
             split_term: ballots::split_term(lab),
             demand: per_second(rate_milli),
             latest_check: scaling.decisions.pop(),
-            order: decisions
-                .rfind(|it| it.outcome.failure().is_none())
-                .cloned(),
+            order: order.cloned(),
+            is_order_late,
             points: scaling.points,
             settings: Settings {
                 min_nodes: scaling.bounds.0 as usize,

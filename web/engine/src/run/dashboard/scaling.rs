@@ -81,7 +81,7 @@ impl Checks {
             "{leader} kept {} nodes at its last check",
             decision.chain.fleet.size()
         );
-        let reason = match self.obstacle(decision) {
+        let reason = match self.obstacle(decision, facts.settings.min_nodes) {
             Some(obstacle) => format!("{}, but {obstacle}", measurement(decision)),
             None => measurement(decision),
         };
@@ -89,7 +89,7 @@ impl Checks {
     }
 
     /// What kept a check from following its measurement.
-    fn obstacle(&self, decision: &Decision) -> Option<String> {
+    fn obstacle(&self, decision: &Decision, min_nodes: usize) -> Option<String> {
         let (size, rule) = (decision.current, threshold(&decision.chain.strategy).rule);
         Some(match (decision.binding, rule) {
             // The fleet then differs from the size that was ordered, which the autoscaler accepts only much later.
@@ -101,6 +101,10 @@ impl Checks {
             _ if decision.target != size => "it had to wait".into(),
             (BindingRule::Guard(GuardReason::MaxNodes), _) => format!("{size} is the maximum"),
             (BindingRule::Guard(GuardReason::MinNodes), _) => format!("{size} is the minimum"),
+            // The missing report would have changed nothing.
+            (_, ThresholdRule::MissingData) if size as usize <= min_nodes => {
+                format!("{size} is the minimum")
+            }
             (BindingRule::Guard(GuardReason::StaleMetrics), _)
             | (_, ThresholdRule::MissingData) => match self.silent[..] {
                 [node] => format!("{node} did not report"),

@@ -40,7 +40,7 @@ pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
         Event::Reconnected(node) => (Subject::Merges, reconnected(facts, node)?),
         Event::AddWon(conflict) => (Subject::Merges, add_won(facts, conflict)?),
         Event::Removed(node, element) => (Subject::Tombstones, removed(facts, node, element)?),
-        Event::Pruned(element) => (Subject::Tombstones, pruned(element)),
+        Event::Pruned(element) => (Subject::Tombstones, pruned(facts, element)),
         Event::Crashed { node, was_leader } => {
             (Subject::Elections, crashed(facts, node, was_leader))
         }
@@ -53,7 +53,7 @@ pub(super) fn of(event: &Event, facts: &Facts) -> Option<Sentence> {
         Event::LoadFell => (Subject::Scaling, load_fell(facts)),
         Event::Ordered { decided_at } => (Subject::Scaling, ordered(facts, decided_at)?),
         Event::Booted(ref nodes) => (Subject::Scaling, booted(facts, nodes)?),
-        Event::Draining(node) => (Subject::Scaling, draining(facts.node(node)?)?),
+        Event::Draining(node) => (Subject::Scaling, draining(facts, facts.node(node)?)?),
         Event::Stopped(node) => (Subject::Scaling, stopped(facts, node)?),
     };
     Some(Sentence {
@@ -93,8 +93,13 @@ fn obstacle(facts: &Facts, node: &Node) -> Option<&'static str> {
 }
 
 fn added(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
-    let detail = obstacle(facts, facts.node(id)?)
-        .unwrap_or("It sends the edit straight to its peers. The set needs no leader.");
+    // Once the edit has arrived, the only lines in the picture lead to the leader.
+    let usual = if facts.has_connected_leader() {
+        "It sends the edit straight to its peers. The solid lines are only for Raft."
+    } else {
+        "It sends the edit straight to its peers. The set needs no leader."
+    };
+    let detail = obstacle(facts, facts.node(id)?).unwrap_or(usual);
     Some(say_of(&format!("{id} adds "), element, ".", detail))
 }
 
@@ -145,8 +150,13 @@ fn removed(facts: &Facts, id: NodeId, element: Element) -> Option<Sentence> {
     Some(say_of(&format!("{id} removes "), element, ".", detail))
 }
 
-fn pruned(element: Element) -> Sentence {
-    let detail = "Every node has confirmed the removal, so it is no longer needed.";
+fn pruned(facts: &Facts, element: Element) -> Sentence {
+    let mut replicas = facts.nodes.iter().filter(|it| it.is_connected());
+    let detail = if replicas.all(|it| it.holds(element)) {
+        "Every node has confirmed that removal. Another add keeps the element."
+    } else {
+        "Every node has confirmed the removal, so it is no longer needed."
+    };
     say_of("The tombstone of ", element, " is pruned.", detail)
 }
 
@@ -171,8 +181,8 @@ fn stood(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
     // The winner's sentence is already waiting, so this one may have the rest of its time.
     let is_in_the_race = |it: &Node| it.is_candidate() || it.role == Some(Role::Leader);
     let remaining = facts.ids(|it| nodes.contains(&it.id) && is_in_the_race(it));
-    let headline = format!("{} for election.", with_verb(nodes, "stands", "stand"));
-    let who = if nodes.len() == 1 { "It" } else { "Each" };
+    let headline = format!("{} for election.", with_verb(&remaining, "stands", "stand"));
+    let who = if remaining.len() == 1 { "It" } else { "Each" };
     let share = format!("{} of {}", facts.majority(), facts.voters());
     let detail = format!("{who} needs {share} pre-votes, and then {share} votes.");
     (!remaining.is_empty()).then(|| say(&headline, &detail))
@@ -242,7 +252,11 @@ fn ordered(facts: &Facts, decided_at: Micros) -> Option<Sentence> {
     let added = (decision.target - decision.current) as usize;
     let headline = format!("{by} orders {}.", count(added, "more node", "more nodes"));
     let who = if added == 1 { "It boots" } else { "They boot" };
-    let detail = format!("{who} once the order is committed to the Raft log.");
+    let detail = if facts.is_order_late {
+        format!("The order is late, because there was no leader. {who} once it is committed.")
+    } else {
+        format!("{who} once the order is committed to the Raft log.")
+    };
     Some(say(&headline, &detail))
 }
 
@@ -278,9 +292,17 @@ fn booted(facts: &Facts, nodes: &[NodeId]) -> Option<Sentence> {
     Some(say(&headline, &detail))
 }
 
-fn draining(node: &Node) -> Option<Sentence> {
-    let detail = "It stops once the other nodes have all of its edits.";
-    (node.process == ProcessState::Draining).then(|| say(&format!("{} drains.", node.id), detail))
+fn draining(facts: &Facts, node: &Node) -> Option<Sentence> {
+    let away = facts.ids(Node::is_away);
+    let detail = if away.is_empty() {
+        "It stops once the other nodes have all of its edits.".into()
+    } else {
+        format!(
+            "It stops once every node has confirmed its edits, and {} away.",
+            with_verb(&away, "is", "are")
+        )
+    };
+    (node.process == ProcessState::Draining).then(|| say(&format!("{} drains.", node.id), &detail))
 }
 
 fn stopped(facts: &Facts, id: NodeId) -> Option<Sentence> {

@@ -26,6 +26,13 @@ pub(super) fn merges(facts: &Facts) -> Merges {
         }
     }
     let text = match (running.len(), versions.len()) {
+        _ if !facts.has_connected_leader()
+            && running
+                .iter()
+                .any(|it| it.is_serving() && it.epoch.is_none()) =>
+        {
+            "A worker merges only once a leader admits it".into()
+        }
         (1, _) => "Only 1 replica is running".into(),
         (all, 1) if running.iter().all(|it| it.seen == running[0].seen) => {
             format!("All {all} running replicas agree")
@@ -54,6 +61,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
             ..Tombstones::default()
         };
     };
+    let awaited = facts.ids(|node| waiting.iter().any(|it| it.awaited.contains(&node.id)));
     let text = if waiting.is_empty() {
         let stage = stage(facts, all);
         format!(
@@ -61,7 +69,6 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
             count(all.len(), "tombstone is", "tombstones are")
         )
     } else {
-        let awaited = facts.ids(|node| waiting.iter().any(|it| it.awaited.contains(&node.id)));
         let who = match awaited.len() {
             ..=MOST_NAMES => names(&awaited),
             many => format!("{many} nodes"),
@@ -71,8 +78,7 @@ pub(super) fn tombstones(facts: &Facts) -> Tombstones {
     };
     // A crashed node keeps its tick if its confirmation had reached everybody, because nothing waits for it.
     let has_removal = |node: &Node| {
-        (node.is_crashed() || node.seen.contains(featured.dot))
-            && !featured.awaited.contains(&node.id)
+        (node.is_crashed() || node.seen.contains(featured.dot)) && !awaited.contains(&node.id)
     };
     let nodes = facts.nodes.iter().filter(|it| !it.is_booting());
     Tombstones {
