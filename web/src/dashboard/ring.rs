@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use quorate::{Micros, NodeId};
 
 use super::member;
-use super::parts::{icon, keyed, text};
+use super::parts::{dynamic, icon, keyed, text};
 use super::session::Session;
 use crate::canvas::{Point, real};
 use crate::protocol::dashboard::{Cargo, Flight, View};
@@ -98,14 +98,13 @@ pub(super) fn view(session: Session) -> AnyView {
         Box::new(move || session.with(|it| it.nodes.iter().map(|it| it.id.0).collect())),
         Arc::new(move |id| positioned_member(session, layout, NodeId(id))),
     );
-    let flights = keyed(
-        Box::new(move || session.flights().iter().map(|it| it.id).collect()),
-        Arc::new(move |id| {
-            let mut flights = untrack(|| session.flights()).into_iter();
-            let found = flights.find(|it| it.id == id);
-            found.map(|it| flight(session, layout, &it)).into_any()
-        }),
-    );
+    // Not keyed: Leptos keeps a little memory for every key that a list has ever had, and messages never stop.
+    let flights = dynamic(Box::new(move || {
+        let (layout, now) = (layout.read(), session.now());
+        let flights = session.flights();
+        let views = flights.iter().map(|it| flight(&layout, now, it));
+        views.collect_view().into_any()
+    }));
     let press = move |event| session.with(|it| session.cursor.press(&event, &it.nodes));
     view! {
         <svg class="layer" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
@@ -135,19 +134,11 @@ fn positioned_member(session: Session, layout: Memo<Layout>, id: NodeId) -> AnyV
     view! { <li class=class style=style>{member::view(session, id)}</li> }.into_any()
 }
 
-fn flight(session: Session, layout: Memo<Layout>, flight: &Flight) -> AnyView {
-    let &Flight {
-        from,
-        to,
-        sent,
-        arrives,
-        ..
-    } = flight;
-    let style = text(move || {
-        let [from, to] = [from, to].map(|it| layout.read().place(it).unwrap_or_default());
-        let at = from.towards(to, share(session.now().since(sent), arrives.since(sent)));
-        format!("translate: {:.2}% {:.2}%", at.x, at.y)
-    });
+fn flight(layout: &Layout, now: Micros, flight: &Flight) -> AnyView {
+    let [from, to] = [flight.from, flight.to].map(|it| layout.place(it).unwrap_or_default());
+    let progress = share(now.since(flight.sent), flight.arrives.since(flight.sent));
+    let at = from.towards(to, progress);
+    let style = format!("translate: {:.2}% {:.2}%", at.x, at.y);
     let (class, word, items) = match &flight.cargo {
         Cargo::Replication => ("beat", "", &[][..]),
         Cargo::PreVote => ("parcel vote", "Pre-vote?", &[][..]),

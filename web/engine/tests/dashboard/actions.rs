@@ -199,8 +199,9 @@ fn the_fleet_stays_within_its_bounds_and_waits_for_a_silent_node() {
 #[test]
 fn a_drain_that_waits_for_an_absent_node_names_it() {
     let mut visit = Visit::at(79_000);
-    visit.press("Cut off n3");
     visit.press("Lower the load");
+    visit.wait(seconds(4));
+    visit.press("Cut off n3");
     visit.wait(seconds(30));
     assert_eq!(
         visit.said(),
