@@ -124,9 +124,9 @@ impl Decisions {
         if events.iter().any(cancels) {
             "the previous order had to be cancelled first"
         } else if open.is_some() {
-            "the previous order was still in progress, and only one order runs at a time"
+            "only one order runs at a time, and another was still in progress"
         } else if self.backoff.is_some_and(backs_off) {
-            "an earlier order had failed, and the controller was waiting before it tried again"
+            "an earlier order had failed, and the controller was waiting to retry"
         } else {
             "the controller had not yet seen the previous order take effect"
         }

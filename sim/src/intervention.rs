@@ -68,7 +68,7 @@ impl fmt::Display for Intervention {
     }
 }
 
-/// The latest [`Intervention::Write`] that a leader accepted.
+/// An [`Intervention::Write`] that a leader accepted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Write {
@@ -86,6 +86,12 @@ pub struct Write {
     pub is_committed: bool,
     /// Whether a later leader has committed an entry that rules this one out.
     pub is_superseded: bool,
+    /// Whether its leader was connected to fewer than a majority of the voters when it accepted the write.
+    #[doc(hidden)]
+    pub is_from_minority: bool,
+    /// The nodes on which the entries of a later leader have replaced it.
+    #[doc(hidden)]
+    pub overwritten_on: Vec<NodeId>,
     /// When any of this last changed.
     pub changed_at: Micros,
 }
@@ -104,4 +110,20 @@ pub struct Totals {
     pub node_seconds: u64,
     /// The seconds in which more requests arrived than the ready nodes could serve.
     pub overloaded_seconds: u64,
+    /// The most requests that have waited in all queues at the same time.
+    #[doc(hidden)]
+    pub most_waiting: u64,
+}
+
+/// The state of the fleet in one second, for charts.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FleetSample {
+    /// The nodes that are ready, booting or draining.
+    pub paid: u32,
+    /// The requests in all queues.
+    pub waiting: u64,
+    /// Whether the policy's latest decision kept spare nodes because of a recent peak.
+    pub is_holding: bool,
 }

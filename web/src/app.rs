@@ -12,7 +12,7 @@ use crate::live::LiveRegion;
 use crate::masthead::masthead;
 use crate::moment::{self, Moment};
 use crate::notice_bar::NoticeBar;
-use crate::panel::{Completed, EmbeddedCards, Side, Story};
+use crate::panel::{Completed, Side, Story};
 use crate::protocol::RunSource;
 use crate::share::{Caption, Writing};
 use crate::stage::Stage;
@@ -63,6 +63,7 @@ pub fn App() -> impl IntoView {
             class="app"
             class:embed=is_embedded
             class:plain=move || !state.is_advanced.get()
+            class:turn=move || state.is_turn()
             class:guided=move || state.is_guided()
             data-parts=move || state.story.get().map(|it| it.parts)
             data-focus=move || state.story.get().map(|it| it.focus)
@@ -75,7 +76,7 @@ pub fn App() -> impl IntoView {
                 {Step::Lead.makes(Lead)}
                 {Step::Side.makes(Story)}
                 {Step::Stage.makes(Stage)}
-                {if is_embedded { Step::Side.makes(EmbeddedCards) } else { Step::Side.makes(Side) }}
+                {(!is_embedded).then(|| Step::Side.makes(Side))}
                 {Step::Timeline.makes(|| view! { <Tip /> })}
             </main>
             {Step::Timeline.makes(Timeline)}

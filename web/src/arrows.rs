@@ -15,7 +15,7 @@ pub fn move_focus(event: &KeyboardEvent) {
 }
 
 /// Gives the focus to what the key leads to, if it leads anywhere.
-pub fn focus(event: &KeyboardEvent, next: Option<Element>) {
+fn focus(event: &KeyboardEvent, next: Option<Element>) {
     if let Some(next) = next.and_then(|next| next.dyn_into::<HtmlElement>().ok()) {
         event.prevent_default();
         // An element that cannot take the focus leaves it where it is.
@@ -25,8 +25,14 @@ pub fn focus(event: &KeyboardEvent, next: Option<Element>) {
 
 fn neighbour(event: &KeyboardEvent, step: i64) -> Option<Element> {
     let focused: Element = event.target()?.dyn_into().ok()?;
-    let group = focused.parent_element()?;
-    let members = group.query_selector_all(":scope > [tabindex]").ok()?;
+    // In a table's head, each button has a cell of its own.
+    let group = focused
+        .closest("tr")
+        .ok()?
+        .or_else(|| focused.parent_element())?;
+    let members = group
+        .query_selector_all(":scope > [tabindex], :scope > th > [tabindex]")
+        .ok()?;
     let is_focused = |at: &u32| members.item(*at).is_some_and(|member| member == *focused);
     let at = (0..members.length()).find(is_focused)?;
     let next = (i64::from(at) + step).rem_euclid(i64::from(members.length()));

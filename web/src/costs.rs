@@ -117,7 +117,7 @@ fn figure(state: LabState, all: &'static [Series]) -> AnyView {
     let legend = of_report(state, |report| legend(report, all));
     view! {
         <div class="plots" inner_html=charts></div>
-        <table class="table tight" aria-label="Current cost" inner_html=legend></table>
+        <table class="table tight" aria-label="Current cost" data-part="cost.figures" inner_html=legend></table>
     }
     .into_any()
 }

@@ -27,9 +27,13 @@ impl LabState {
         self.open(RunSource::Chapter((chapter.slug, done)));
     }
 
-    /// Starts the open chapter again, or else the one that introduces the subject.
+    /// Starts the visitor's turn or the open chapter again, or else the one that introduces the subject.
     pub fn start_over(self) {
-        let open = self.story.get_untracked().map(|it| it.listing);
+        let story = self.story.get_untracked();
+        if let Some(story) = story.as_ref().filter(|it| it.phase == Phase::Turn) {
+            return self.open_chapter(story.listing, story.done);
+        }
+        let open = story.map(|it| it.listing);
         let mut chapters = self.run.get_untracked().chapters.into_iter();
         if let Some(chapter) =
             open.or_else(|| chapters.find(|it| it.subject == self.subject.get_untracked()))
@@ -50,6 +54,9 @@ impl LabState {
                 self.open_chapter(chapter, done + 1);
             }
             (Direction::Forward, Phase::Waiting | Phase::Playing) => self.ask(&Request::Continue),
+            (Direction::Forward, Phase::Ended) if story.has_turn && !url::is_embedded() => {
+                self.open_chapter(chapter, done + 1);
+            }
             (Direction::Back, Phase::Playing) => self.open_chapter(chapter, done),
             (Direction::Back, _) if done > 0 => self.open_chapter(chapter, done - 1),
             _ => {

@@ -5,25 +5,16 @@ use leptos::prelude::*;
 use crate::state::LabState;
 use crate::subject::Subject;
 
-/// A headline with a line of more characters is set in smaller type.
-const LONGEST_LINE: usize = 54;
-
 /// What has just happened, and why.
 #[component]
 pub fn Lead() -> impl IntoView {
     let state = expect_context::<LabState>();
     let status = state.view(|snapshot| snapshot.status.clone());
     let line = move |index: usize| move || status.read().lines().nth(index).map(str::to_owned);
-    let is_long = move || {
-        status
-            .read()
-            .lines()
-            .any(|line| line.chars().count() > LONGEST_LINE)
-    };
     view! {
         <div class="lead">
             <p class="gloss">{move || gloss(state.subject.get())}</p>
-            <h1 id="headline" class:long=is_long>{line(0)}" "<span>{line(1)}</span></h1>
+            <h1 id="headline">{line(0)}" "<span>{line(1)}</span></h1>
         </div>
     }
 }

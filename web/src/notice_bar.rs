@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use crate::icon::{Icon, IconName};
 use crate::notice::{Notice, NoticeKind, Offer};
-use crate::protocol::{Request, RunSource};
+use crate::protocol::Request;
 use crate::state::LabState;
 use crate::tab::Tab;
 use crate::{files, format};
@@ -47,13 +47,11 @@ fn NoticeCard(notice: Notice, state: LabState) -> impl IntoView {
             Offer::ChooseFile => "Choose the file…".to_owned(),
             Offer::ShowInvariants => "Show details".to_owned(),
             Offer::Answer((_, words)) => words.clone(),
-            Offer::Nodes(count) => format!("Start with {count} nodes"),
         };
         let take = move |_| match &offer {
             Offer::ChooseFile => files::choose(),
             Offer::ShowInvariants => state.choose_tab(Tab::Invariants),
             Offer::Answer((number, _)) => state.ask(&Request::Answer(*number)),
-            Offer::Nodes(count) => state.open(RunSource::Nodes(*count)),
         };
         view! {
             <button class="btn small" type="button" on:click=take>

@@ -17,3 +17,13 @@ pub enum Selection {
     /// An event of the history.
     Event(u64),
 }
+
+impl Selection {
+    /// The index of the selected log entry.
+    pub const fn entry(self) -> Option<u64> {
+        match self {
+            Self::Entry(index) => Some(index),
+            _ => None,
+        }
+    }
+}

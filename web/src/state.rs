@@ -60,25 +60,25 @@ impl Deref for LabState {
 #[derive(Debug)]
 pub struct Shared {
     /// The picture, published at most once per animation frame: what canvases draw.
-    pub frame: RwSignal<Arc<Snapshot>>,
+    pub frame: ReadSignal<Arc<Snapshot>>,
     /// The same picture, at most ten times a second while the run moves: what text shows.
-    pub reading: RwSignal<Arc<Snapshot>>,
+    pub reading: ReadSignal<Arc<Snapshot>>,
     /// What stays the same while the run goes on.
-    pub run: RwSignal<Run>,
+    pub run: ReadSignal<Run>,
     /// The details of `reading`. Both change together, so that no two texts describe different moments.
-    pub notes: RwSignal<Notes>,
+    pub notes: ReadSignal<Notes>,
     /// The chapter that the run belongs to, and the reader's place in it.
-    pub story: RwSignal<Option<StoryView>>,
+    pub story: ReadSignal<Option<StoryView>>,
     /// What is selected.
     pub selection: RwSignal<Selection>,
     /// Whether the run moves by itself.
-    pub running: RwSignal<bool>,
+    pub running: ReadSignal<bool>,
     /// How fast it moves.
     pub speed: RwSignal<Speed>,
     /// What it reaches of that, in thousandths, if that is clearly less.
-    pub reached: RwSignal<Option<u32>>,
+    pub reached: ReadSignal<Option<u32>>,
     /// How far a seek has come, in thousandths, while one is under way.
-    pub seeking: RwSignal<Option<u32>>,
+    pub seeking: ReadSignal<Option<u32>>,
     /// Bumped when the theme or the root font size changes: canvases take a new palette.
     pub theme_epoch: RwSignal<u32>,
     /// What the page has to say outside the simulation.
@@ -98,12 +98,28 @@ pub struct Shared {
     /// Whether the cluster builder is open.
     pub is_building: RwSignal<bool>,
     /// The cluster builder's form, as the engine last sent it.
-    pub form: RwSignal<Form>,
+    pub form: ReadSignal<Form>,
     /// Changes when another run was opened.
-    pub run_epoch: RwSignal<u32>,
+    pub run_epoch: ReadSignal<u32>,
+    published: Published,
     /// The page's copy of what happened in the run.
     history: StoredValue<History>,
     dialogue: StoredValue<Dialogue, LocalStorage>,
+}
+
+/// The writable side of the signals that only the engine's replies set.
+#[derive(Debug)]
+struct Published {
+    frame: RwSignal<Arc<Snapshot>>,
+    reading: RwSignal<Arc<Snapshot>>,
+    run: RwSignal<Run>,
+    notes: RwSignal<Notes>,
+    story: RwSignal<Option<StoryView>>,
+    running: RwSignal<bool>,
+    reached: RwSignal<Option<u32>>,
+    seeking: RwSignal<Option<u32>>,
+    form: RwSignal<Form>,
+    run_epoch: RwSignal<u32>,
 }
 
 /// What the engine tells beside the picture.
@@ -149,17 +165,29 @@ struct Dialogue {
 impl LabState {
     /// The state of a page that shows nothing yet: the first reply brings the picture.
     pub fn new(connection: Connection, first: &Picture) -> Self {
-        Self(Box::leak(Box::new(Shared {
+        let published = Published {
             frame: RwSignal::new(first.snapshot.clone()),
             reading: RwSignal::new(first.snapshot.clone()),
-            run: RwSignal::new(Run::default()),
-            notes: RwSignal::new(Notes::default()),
-            story: RwSignal::new(None),
+            run: RwSignal::default(),
+            notes: RwSignal::default(),
+            story: RwSignal::default(),
+            running: RwSignal::default(),
+            reached: RwSignal::default(),
+            seeking: RwSignal::default(),
+            form: RwSignal::default(),
+            run_epoch: RwSignal::default(),
+        };
+        Self(Box::leak(Box::new(Shared {
+            frame: published.frame.read_only(),
+            reading: published.reading.read_only(),
+            run: published.run.read_only(),
+            notes: published.notes.read_only(),
+            story: published.story.read_only(),
             selection: RwSignal::new(Selection::None),
-            running: RwSignal::new(false),
+            running: published.running.read_only(),
             speed: RwSignal::new(Speed::INITIAL),
-            reached: RwSignal::new(None),
-            seeking: RwSignal::new(None),
+            reached: published.reached.read_only(),
+            seeking: published.seeking.read_only(),
             theme_epoch: RwSignal::new(0),
             notice: RwSignal::new(None),
             is_advanced: RwSignal::new(preferences::is_advanced() && !url::is_embedded()),
@@ -169,8 +197,9 @@ impl LabState {
             caption: RwSignal::new(String::new()),
             guess: RwSignal::new(None),
             is_building: RwSignal::new(false),
-            form: RwSignal::default(),
-            run_epoch: RwSignal::new(0),
+            form: published.form.read_only(),
+            run_epoch: published.run_epoch.read_only(),
+            published,
             history: StoredValue::new(History::default()),
             dialogue: StoredValue::new_local(Dialogue {
                 connection,
@@ -215,6 +244,11 @@ impl LabState {
             .is_some_and(|it| it.phase != Phase::Aside)
     }
 
+    /// Whether the visitor is trying to meet a chapter's goal.
+    pub fn is_turn(self) -> bool {
+        self.story.read().iter().any(|it| it.phase == Phase::Turn)
+    }
+
     /// Whether a story points at this part of the page.
     pub fn is_about(self, part: &str) -> bool {
         self.story.read().iter().any(|it| it.is_about(part))
@@ -234,6 +268,11 @@ impl LabState {
             dialogue.asked += 1;
             dialogue.connection.send(request);
         });
+    }
+
+    /// Whether the engine has answered every request.
+    pub fn is_answered(self) -> bool {
+        self.dialogue.with_value(|dialogue| dialogue.asked == 0)
     }
 
     /// Has the engine read a file.
@@ -278,9 +317,9 @@ impl LabState {
             .update_value(|dialogue| dialogue.arriving = Some(moment));
     }
 
-    /// Acts on the cluster by hand, now. What is refused is shown as a notice.
+    /// Acts on the cluster by hand, and starts the clock. What is refused is shown as a notice.
     pub fn act(self, action: Action) {
-        self.ask(&Request::Act(action));
+        self.gesture(Gesture::Act(action));
     }
 
     /// Does something on the stage, and shows its effect.
@@ -353,7 +392,7 @@ impl LabState {
             .scores
             .iter()
             .any(|it| it.behind.is_some());
-        if (moves || is_comparing) && self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
+        if (moves || is_comparing) && self.is_answered() {
             self.ask(&Request::Turn { cadence, wall_ms });
         }
     }
@@ -385,17 +424,17 @@ impl LabState {
         if let Some(subject) = reply.subject.or(reply.tab.and_then(Subject::of)) {
             self.set_subject(subject);
         }
-        renew(self.seeking, reply.seeking);
+        renew(self.published.seeking, reply.seeking);
         if let Some(run) = reply.run {
             self.take_run(run, reply.wanted.is_some());
         }
         let has_stopped = self.running.get_untracked() && !reply.running;
-        renew(self.running, reply.running);
+        renew(self.published.running, reply.running);
         // A later request may have set another already, from which the next key goes on.
-        if self.dialogue.with_value(|dialogue| dialogue.asked == 0) {
+        if self.is_answered() {
             renew(self.speed, reply.speed);
         }
-        renew(self.reached, reply.reached);
+        renew(self.published.reached, reply.reached);
         if let Some(tab) = reply.tab {
             self.show_tab(tab);
         }
@@ -403,7 +442,7 @@ impl LabState {
             self.look_for(name);
         }
         if let Some(form) = reply.form {
-            self.form.set(form);
+            self.published.form.set(form);
         }
         if let Some(text) = reply.text {
             download::text("scenario.json", &text);
@@ -440,7 +479,7 @@ impl LabState {
     /// of a link that waits for its file.
     fn take_run(self, run: Run, stands_in: bool) {
         let (number, before) = (run.number, self.run_epoch.get_untracked());
-        self.run.set(run);
+        self.published.run.set(run);
         if number == before {
             // This change succeeded, so the refusal of an earlier one is out of date.
             if self
@@ -454,7 +493,7 @@ impl LabState {
             self.write_url(Entry::Same);
             return;
         }
-        self.run_epoch.set(number);
+        self.published.run_epoch.set(number);
         self.notice.set(None);
         let take = |dialogue: &mut Dialogue| dialogue.arriving.take();
         let arrived = self.dialogue.try_update_value(take).flatten();
@@ -504,8 +543,8 @@ impl LabState {
         };
         self.dialogue
             .update_value(|dialogue| dialogue.unread = Some(notes));
-        renew(self.story, picture.story);
-        self.frame.set(picture.snapshot);
+        renew(self.published.story, picture.story);
+        self.published.frame.set(picture.snapshot);
     }
 
     fn publish_reading(self, wall_ms: f64) {
@@ -521,8 +560,8 @@ impl LabState {
                 Some(notes)
             };
             if let Some(notes) = self.dialogue.try_update_value(take).flatten() {
-                renew(self.notes, notes);
-                self.reading.set(picture);
+                renew(self.published.notes, notes);
+                self.published.reading.set(picture);
             }
         }
     }

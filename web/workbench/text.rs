@@ -3,27 +3,6 @@
 use quorate::Micros;
 use quorate_engine::format::thousands;
 
-/// The advisor's phrases for time above the utilization limit, and ours. On this site, "overloaded" means above 100%.
-const PHRASES: [(&str, &str); 9] = [
-    ("overload budget", "budget for time above {}"),
-    ("overload line", "limit of {}"),
-    ("overload level", "limit of {}"),
-    ("min of overload", "min above {}"),
-    ("often overloaded", "often above {}"),
-    ("were overloaded", "were above {}"),
-    ("is overloaded", "is above {}"),
-    (" overload ", " time above {} "),
-    (" overload.", " time above {}."),
-];
-
-/// A sentence of the advisor in the terms of the page. `percent` is the utilization limit.
-pub fn reworded(sentence: &str, percent: u32) -> String {
-    let limit = format!("{percent}% CPU");
-    PHRASES.iter().fold(sentence.into(), |text, (old, new)| {
-        text.replace(old, &new.replace("{}", &limit))
-    })
-}
-
 /// The change from `old` to `new`, such as `−12.5%`.
 pub fn change(new: f64, old: f64) -> String {
     if old == 0.0 {

@@ -79,8 +79,8 @@ impl World {
         self.env.observer.advance(self.env.now);
         let node = self.dispatch(event);
         self.absorb(event, node);
-        if let (Some(_), Some(node)) = (&self.interventions.write, node) {
-            self.follow_write(node);
+        if let (Some(_), Some(node)) = (self.interventions.writes.last(), node) {
+            self.follow_writes(node);
         }
         self.env.report_violations();
     }

@@ -1,14 +1,18 @@
-//! Carries out interventions, and follows the latest write through the logs.
+//! Carries out interventions, and follows the latest writes through the logs.
 
 use quorate::crdt::{self, PruneOptions};
+use quorate::raft::quorum::majority;
 use quorate::raft::{Entry, Raft, Role};
 use quorate::{Micros, NodeId};
 
 use super::World;
 use crate::action_error::ActionError;
-use crate::intervention::{self, Intervention, Timed, Totals, Write};
+use crate::intervention::{self, FleetSample, Intervention, Timed, Totals, Write};
 use crate::machine::Command;
 use crate::snapshot::FlightKind;
+
+/// How many of the latest writes are followed through the logs.
+const FOLLOWED_WRITES: usize = 2;
 
 /// The interventions of a run, sorted by time.
 #[derive(Clone, Debug, Default)]
@@ -17,7 +21,7 @@ pub(super) struct Interventions {
     done: usize,
     /// The number of the event that carried out the latest one.
     event: u64,
-    pub(super) write: Option<Write>,
+    pub(super) writes: Vec<Write>,
     /// The index and the term of each write, in the order of their values.
     written: Vec<(u64, u64)>,
 }
@@ -39,7 +43,13 @@ impl World {
     /// Returns the latest write that was made by an intervention.
     #[doc(hidden)]
     pub fn latest_write(&self) -> Option<&Write> {
-        self.interventions.write.as_ref()
+        self.interventions.writes.last()
+    }
+
+    /// Returns all such writes, oldest first. Only the last two are kept up to date.
+    #[doc(hidden)]
+    pub fn writes(&self) -> &[Write] {
+        &self.interventions.writes
     }
 
     /// Returns the log index and the term of each such write, oldest first.
@@ -52,6 +62,12 @@ impl World {
     #[doc(hidden)]
     pub fn ready_counts(&self) -> &[(Micros, u32)] {
         &self.platform.ready_counts
+    }
+
+    /// Returns the state of the fleet, from each second in which it changed visibly.
+    #[doc(hidden)]
+    pub fn fleet_samples(&self) -> &[(Micros, FleetSample)] {
+        &self.platform.samples
     }
 
     /// Returns the cost and the overload of the fleet so far.
@@ -133,9 +149,16 @@ impl World {
             .find(|it| it.id == leader && it.can_step())?;
         let raft = node.raft().filter(|it| it.role() == Role::Leader)?;
         let (index, term) = (raft.last_index() + 1, raft.term());
+        let voters = raft.membership().voters();
+        let is_reached = |voter: &&NodeId| {
+            let network = &self.env.network;
+            let is_cut = network.is_cut(leader, **voter) || network.is_cut(**voter, leader);
+            **voter == leader || self.nodes[**voter].is_up() && !is_cut
+        };
+        let is_from_minority = voters.iter().filter(is_reached).count() < majority(voters.len());
         let value = self.latest_write().map_or(1, |it| it.value + 1);
         self.interventions.written.push((index, term));
-        self.interventions.write = Some(Write {
+        self.interventions.writes.push(Write {
             value,
             leader,
             index,
@@ -143,36 +166,52 @@ impl World {
             holders: Vec::new(),
             is_committed: false,
             is_superseded: false,
+            is_from_minority,
+            overwritten_on: Vec::new(),
             changed_at: self.now(),
         });
         self.propose(leader, &Command::Write { value });
         Some(leader)
     }
 
-    /// Updates the latest write from the log of the node that has just taken a step.
+    /// Updates the latest writes from the log of the node that has just taken a step.
     #[cold]
-    pub(super) fn follow_write(&mut self, id: NodeId) {
-        let (Some(write), Some(raft)) = (&mut self.interventions.write, self.nodes[id].raft())
-        else {
+    pub(super) fn follow_writes(&mut self, id: NodeId) {
+        let Some(raft) = self.nodes[id].raft() else {
             return;
         };
-        let before = (write.holders.len(), write.is_committed, write.is_superseded);
-        // A snapshot replaces the entry, so a log that has been compacted past it says nothing new about it.
-        let is_compacted = raft.log().boundary().index >= write.index;
-        let holds =
-            term_at(raft, write.index) == Some(write.term) || is_compacted && write.is_committed;
-        write.holders.retain(|holder| *holder != id);
-        if holds {
-            let place = write.holders.partition_point(|holder| *holder < id);
-            write.holders.insert(place, id);
+        let writes = self.interventions.writes.iter_mut();
+        for write in writes.rev().take(FOLLOWED_WRITES) {
+            follow(write, raft, self.env.now);
         }
-        let committed = raft.commit_index().min(write.index);
-        write.is_committed |= holds && committed == write.index;
-        // Terms never decrease along a log, so a later term at or before its index leaves no place for the entry.
-        write.is_superseded |= term_at(raft, committed).is_some_and(|term| term > write.term);
-        if before != (write.holders.len(), write.is_committed, write.is_superseded) {
-            write.changed_at = self.env.now;
-        }
+    }
+}
+
+fn follow(write: &mut Write, raft: &Raft, now: Micros) {
+    let id = raft.id();
+    let before = (write.holders.len(), write.is_committed, write.is_superseded);
+    // A snapshot replaces the entry, so a log that has been compacted past it says nothing new about it.
+    let is_compacted = raft.log().boundary().index >= write.index;
+    let holds =
+        term_at(raft, write.index) == Some(write.term) || is_compacted && write.is_committed;
+    // A crash can lose the entry too, but leaves no entry of a later term behind.
+    let has_later_term = term_at(raft, raft.last_index()).is_some_and(|term| term > write.term);
+    if holds {
+        write.overwritten_on.retain(|node| *node != id);
+    } else if has_later_term && write.holders.contains(&id) {
+        write.overwritten_on.push(id);
+    }
+    write.holders.retain(|holder| *holder != id);
+    if holds {
+        let place = write.holders.partition_point(|holder| *holder < id);
+        write.holders.insert(place, id);
+    }
+    let committed = raft.commit_index().min(write.index);
+    write.is_committed |= holds && committed == write.index;
+    // Terms never decrease along a log, so a later term at or before its index leaves no place for the entry.
+    write.is_superseded |= term_at(raft, committed).is_some_and(|term| term > write.term);
+    if before != (write.holders.len(), write.is_committed, write.is_superseded) {
+        write.changed_at = now;
     }
 }
 

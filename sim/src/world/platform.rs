@@ -5,12 +5,16 @@
 use std::collections::VecDeque;
 
 use quorate::autoscale::controller::{Effect, Event, OrderId};
+use quorate::autoscale::hpa::HpaRule;
+use quorate::autoscale::kpa::KpaRule;
+use quorate::autoscale::quorate::QuorateRule;
+use quorate::autoscale::{BindingRule, StrategyRule};
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;
 use crate::environment::Environment;
-use crate::intervention::Totals;
+use crate::intervention::{FleetSample, Totals};
 use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
 use crate::notice::NoticeKind;
@@ -44,6 +48,7 @@ pub(crate) struct Platform {
     pub(super) totals: Totals,
     /// The number of ready nodes, from each second in which it changed.
     pub(super) ready_counts: Vec<(Micros, u32)>,
+    pub(super) samples: Vec<(Micros, FleetSample)>,
     pub(super) orders: Orders,
     /// The highest log index whose order was carried out.
     last_order: u64,
@@ -59,6 +64,7 @@ impl Platform {
             scalings: Scalings::default(),
             totals: Totals::default(),
             ready_counts: Vec::new(),
+            samples: Vec::new(),
             orders: Orders::default(),
             last_order: 0,
         }
@@ -79,7 +85,20 @@ impl Platform {
             self.points.pop_front();
         }
         let point = measure(env.now, rate_milli, nodes);
-        self.totals.node_seconds += u64::from(point.ready + point.starting + point.draining);
+        let sample = FleetSample {
+            paid: point.ready + point.starting + point.draining,
+            waiting: nodes.iter().map(|node| node.service.queue()).sum(),
+            is_holding: self.decisions.back().is_some_and(is_holding),
+        };
+        if self
+            .samples
+            .last()
+            .is_none_or(|(_, last)| differ(last, &sample))
+        {
+            self.samples.push((env.now, sample));
+        }
+        self.totals.most_waiting = self.totals.most_waiting.max(sample.waiting);
+        self.totals.node_seconds += u64::from(sample.paid);
         self.totals.overloaded_seconds += u64::from(rate_milli > u64::from(point.ready) * capacity);
         if self
             .ready_counts
@@ -253,6 +272,24 @@ fn measure(now: Micros, rate_milli: u64, nodes: &Nodes) -> LoadPoint {
         starting: count(|process| matches!(process, Process::Starting { .. })),
         draining: count(|process| *process == Process::Draining),
     }
+}
+
+/// Ignores small changes of a long queue, so that a lasting overload does not add a sample every second.
+fn differ(last: &FleetSample, next: &FleetSample) -> bool {
+    (last.paid, last.is_holding) != (next.paid, next.is_holding)
+        || last.waiting.abs_diff(next.waiting) > last.waiting / 128
+}
+
+fn is_holding(view: &DecisionView) -> bool {
+    use StrategyRule::{Hpa, Kpa, Quorate};
+    matches!(
+        view.decision.binding,
+        BindingRule::Strategy(
+            Hpa(HpaRule::ScaleDownWindow)
+                | Kpa(KpaRule::ScaleDownDelay | KpaRule::Panic)
+                | Quorate(QuorateRule::Hold)
+        )
+    ) && view.decision.target <= view.decision.current
 }
 
 /// An order's name, as the observer knows it.

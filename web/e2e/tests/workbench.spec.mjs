@@ -96,7 +96,7 @@ test("the saved manifest changes only the advised lines, and gives the promised 
   await expect(page.getByRole("combobox", { name: "Your autoscaler" })).toHaveValue("checkout-2");
   await expect.poll(() => bench.scores()).toContainEqual(expect.objectContaining({ name: "checkout-2", cost }));
   await expect(bench.card("How the replay works")).toContainText("--capacity 100");
-  await bench.set("Added high CPU", 2);
+  await bench.set("Added overload", 2);
   await expect(bench.card("How the replay works")).toContainText("--overload-budget 120s");
 });
 
@@ -125,7 +125,7 @@ test("an operator cancels the tuning, inspects an overload and runs it on the cl
   await expect(bench.card("Export")).toContainText("minReplicas: 2");
   expect(await bench.download("Download")).toMatch(/namespace: store.*kind: StatefulSet.*minReplicas: 2/s);
 
-  await bench.button("Next high CPU").click();
+  await bench.button("Next overload").click();
   const decisions = bench.card("Decisions");
   await expect(decisions.getByRole("heading")).toHaveText("Decisions at 2025-06-02 10:01");
   await expect(decisions.getByRole("listitem").first()).toContainText(/checkout4 ready, 6 short.*What would change it/);
@@ -162,7 +162,7 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   for (const { name, minutes } of await bench.scores()) expect(await bench.charted(name)).toBeCloseTo(minutes, 0);
 });
 
-test("the first sample has one warning, and its chart marks the high CPU that the figures count", async ({ bench, page }) => {
+test("the first sample has one warning, and its chart marks the overload that the figures count", async ({ bench, page }) => {
   await bench.tuned();
   await expect(page.locator(".warnings").getByRole("note")).toHaveCount(1);
   const overview = bench.card("Today against the proposal");
@@ -188,7 +188,7 @@ test("the advice for an edited policy has a download", async ({ bench, page }) =
 test("the headline does not say to keep settings that are often overloaded", async ({ bench, page }) => {
   await drop(page, { "spikes.csv": csv((row) => (row % 2 ? 240_000 : 12_000), 288, { step: 10 }), "hpa.yaml": MANIFEST });
   await bench.guess.click();
-  await expect(bench.verdict).toContainText("No advice for store/checkout: it is above 80% CPU in the replay");
+  await expect(bench.verdict).toContainText("No advice for store/checkout: it is overloaded in the replay");
 });
 
 test("a new result keeps typed digits, and a reload keeps the files", async ({ bench, page }) => {
@@ -234,7 +234,7 @@ test("the scores equal those of the command that the page shows", BOTH, async ({
       await bench.guess.click();
       await bench.tuned();
       await expect(bench.verdict).toContainText("does not justify a higher cost");
-      const matched = bench.card("Cost against high CPU").locator("td:nth-child(3)");
+      const matched = bench.card("Cost against overload").locator("td:nth-child(3)");
       await expect(matched).toHaveText(expected[command].matched);
     }
   }
@@ -275,7 +275,7 @@ test("a policy whose metric is missing gets no score until the metric is mapped"
   await bench.settled("hour.csv");
   await expect(bench.verdict).toContainText("depot has no score: it scales on parcels");
   expect((await bench.scores()).map(({ name }) => name)).toEqual(["Quorate", "HPA", "Knative", "Threshold", "Nomad"]);
-  await expect(bench.card("Cost against high CPU")).not.toContainText(/depot|yours/);
+  await expect(bench.card("Cost against overload")).not.toContainText(/depot|yours/);
   await expect(bench.button("Run sweep")).toBeDisabled();
 
   const source = page.getByRole("group", { name: "parcels" }).getByRole("combobox", { name: "Source" });

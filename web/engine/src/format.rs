@@ -93,6 +93,11 @@ pub fn digest(digest: u64) -> String {
     format!("{} {}", &digits[..4], &digits[4..8])
 }
 
+/// `470` as `47.0`.
+pub fn tenths(tenths: u64) -> String {
+    format!("{}.{}", thousands(tenths / 10), tenths % 10)
+}
+
 /// Thousandths as a percentage: `94%`.
 pub fn percent(permille: u32) -> String {
     format!("{}%", (permille + 5) / 10)

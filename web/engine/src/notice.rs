@@ -39,8 +39,6 @@ pub enum Offer {
     ShowInvariants,
     /// Reads the file again, with an answer to what it left open: its number, and the answer in words.
     Answer((usize, String)),
-    /// Discards the run, and opens a cluster of this many nodes.
-    Nodes(u32),
 }
 
 wire_struct!(Notice {
@@ -60,7 +58,6 @@ wire_enum!(Offer {
     0 ChooseFile,
     1 ShowInvariants,
     2 Answer(answer),
-    3 Nodes(count),
 });
 
 impl Notice {

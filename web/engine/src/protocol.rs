@@ -9,6 +9,7 @@ pub mod bugs;
 pub mod builder;
 pub mod dashboard;
 pub mod lanes;
+pub mod logs;
 pub mod merges;
 pub mod scaling;
 pub mod stage;
@@ -18,7 +19,7 @@ pub mod tombstones;
 use std::sync::Arc;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::{Action, Focus, LeaderTerm, MarkKind, Snapshot, Update, wire_enum, wire_struct};
+use quorate_sim::{Focus, LeaderTerm, MarkKind, Snapshot, Update, wire_enum, wire_struct};
 
 use crate::notice::Notice;
 use crate::speed::Speed;
@@ -41,12 +42,19 @@ pub enum Request {
     Open(RunSource),
     /// Read the file again that left a question open, with this one of its answers.
     Answer(usize),
-    /// Do something to the cluster, now.
-    Act(Action),
     /// Do something on the stage, and show its effect.
     Gesture(stage::Gesture),
     /// Play one step of the story.
     Continue,
+    /// Play a solution of the chapter's goal.
+    ShowMe,
+    /// Simulate the run again up to now, with other settings of its autoscaler.
+    Tune {
+        /// The settings.
+        tuning: scaling::Tuning,
+        /// Whether the visitor still holds the slider, so that more values will follow.
+        is_dragging: bool,
+    },
     /// Put the story aside.
     Explore,
     /// Take the last action back.
@@ -328,10 +336,11 @@ wire_enum!(Request {
     0 Turn { cadence, wall_ms },
     1 Open(source),
     2 Answer(number),
-    3 Act(action),
     21 Gesture(gesture),
     70 Continue,
     71 Explore,
+    72 ShowMe,
+    73 Tune { tuning, is_dragging },
     4 Undo,
     5 Redo,
     6 Seek(to),

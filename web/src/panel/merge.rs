@@ -1,11 +1,10 @@
-//! The merge inspector: one merge as "before + received = after", with the rule that decided each element.
+//! The merge inspector: the latest merge as a table, with the rule that decided it.
 
 use leptos::prelude::*;
 use quorate_sim::MarkKind;
 
-use crate::equation::equation;
 use crate::icon::{Icon, IconName};
-use crate::protocol::merges::MergeView;
+use crate::merge_table;
 use crate::protocol::{Direction, Request};
 use crate::state::LabState;
 
@@ -34,7 +33,9 @@ pub fn MergeCard() -> impl IntoView {
                 <h2>"Merge"</h2>
                 <span class="sub">{title}</span>
             </header>
-            <div class="merge-body">{move || merge.get().map_or_else(no_merge, explained)}</div>
+            <div class="merge-body">
+                {move || merge.get().map_or_else(no_merge, |it| merge_table::view(&it, &it.ours))}
+            </div>
             <div class="controls">
                 <label class="field">
                     <input
@@ -60,13 +61,4 @@ fn no_merge() -> AnyView {
     let text = "No replica has merged anything yet. When you add an element, its replica sends a delta, \
                 and the others merge it into their own copies.";
     view! { <p class="sub">{text}</p> }.into_any()
-}
-
-fn explained(merge: MergeView) -> AnyView {
-    let rule = |(verdict, reason): (String, String)| view! { <li><b>{verdict}</b>" "{reason}</li> };
-    view! {
-        {equation(merge.operands)}
-        <ul class="verdicts">{merge.rules.into_iter().map(rule).collect_view()}</ul>
-    }
-    .into_any()
 }

@@ -19,7 +19,6 @@ use leptos::html::{Div, Section};
 use leptos::prelude::*;
 use quorate_sim::observer::Invariant;
 
-use crate::ballot::BallotCard;
 use crate::state::LabState;
 use crate::subject::Subject;
 use crate::tab::Tab;
@@ -31,8 +30,8 @@ use bugs::BugsPanel;
 use events::EventsPanel;
 use invariants::InvariantsPanel;
 use merge::MergeCard;
-use raft::{LogCard, RaftPanel};
-use scaling::{DecisionCard, ScalingPanel};
+use raft::RaftPanel;
+use scaling::ScalingPanel;
 use scenario::ScenarioPanel;
 pub use story::{Completed, Story};
 use tombstones::{TombstoneCard, TombstonesPanel};
@@ -79,7 +78,7 @@ pub fn Side() -> impl IntoView {
     };
     view! {
         <section class="side" aria-label="Explanation" node_ref=side>
-            {cards(state)}
+            {card(state)}
             <div class="fold">
                 <button type="button" aria-expanded=move || is_advanced.get().to_string() on:click=toggle>
                     "Advanced "<span class="sub">"faults, speed, events, scenarios"</span>
@@ -90,39 +89,19 @@ pub fn Side() -> impl IntoView {
     }
 }
 
-/// All that an embed has of the side column: the cards that its story needs.
-#[component]
-pub fn EmbeddedCards() -> impl IntoView {
-    let state = expect_context::<LabState>();
-    view! { <Show when=move || state.is_guided()><div class="side">{cards(state)}</div></Show> }
-}
-
-/// The logs and the subject's card. A story shows one at a time, so that it is in view.
-fn cards(state: LabState) -> AnyView {
-    // On the way to a ballot, the one before it would look like its result.
-    let is_about_ballot = move || {
-        let is_current = state.notes.read().ballot.iter().any(|it| it.is_on_stage);
-        state.is_about("ballot") && (is_current || !state.running.get())
+/// The subject's card, unless a story is in its place. Elections has everything on the stage.
+fn card(state: LabState) -> AnyView {
+    let subject = Memo::new(move |_| Some(state.subject.get()).filter(|_| !state.is_guided()));
+    let card = move || {
+        let content = match subject.get()? {
+            Subject::Merges => MergeCard().into_any(),
+            Subject::Tombstones => TombstoneCard().into_any(),
+            Subject::Scaling => scaling::card(state),
+            Subject::Elections => return None,
+        };
+        Some(view! { <div class="card">{content}</div> })
     };
-    let has_card = Memo::new(move |_| !state.is_guided() || is_about_ballot());
-    let has_logs = Memo::new(move |_| match state.subject.get() {
-        Subject::Elections => !is_about_ballot(),
-        _ => state.is_about("logs"),
-    });
-    view! {
-        {move || has_logs.get().then(|| view! { <div class="card"><LogCard /></div> })}
-        {move || has_card.get().then(|| view! { <div class="card">{card(state.subject.get())}</div> })}
-    }
-    .into_any()
-}
-
-fn card(subject: Subject) -> AnyView {
-    match subject {
-        Subject::Merges => MergeCard().into_any(),
-        Subject::Tombstones => TombstoneCard().into_any(),
-        Subject::Elections => BallotCard().into_any(),
-        Subject::Scaling => DecisionCard().into_any(),
-    }
+    card.into_any()
 }
 
 fn panel(tab: Tab) -> AnyView {

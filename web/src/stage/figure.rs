@@ -4,7 +4,7 @@
 
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::{CellView, NodeView, ProcessState, RaftView, Safety, Snapshot};
+use quorate_sim::{CellView, NodeView, ProcessState, Safety, Snapshot};
 
 use super::ring::Density;
 use crate::canvas::GlyphKind;
@@ -102,7 +102,7 @@ impl<'a> Cluster<'a> {
         let title = title(self.snapshot, node);
         match (density, &node.raft) {
             (Density::Stacked | Density::Full | Density::Brief, Some(raft)) => {
-                one(term_and_commit(raft))
+                one(format!("term {}", raft.term))
             }
             (Density::Stacked | Density::Full | Density::Brief | Density::Terse, None) => {
                 one(NO_VOTE.to_owned())
@@ -256,10 +256,6 @@ pub(super) fn facts(node: &NodeView) -> String {
     }
 }
 
-fn term_and_commit(raft: &RaftView) -> String {
-    format!("term {} · commit {}", raft.term, raft.commit_index)
-}
-
 /// How safe an entry is, as the shape of its cell says it.
 pub(super) const fn safety_word(safety: Safety) -> &'static str {
     match safety {
@@ -272,7 +268,7 @@ pub(super) const fn safety_word(safety: Safety) -> &'static str {
 #[cfg(test)]
 pub(super) mod tests {
     use quorate::raft::EntryKind;
-    use quorate_sim::{Focus, Lab, presets};
+    use quorate_sim::{Focus, Lab, RaftView, presets};
 
     use super::*;
 
@@ -360,7 +356,7 @@ pub(super) mod tests {
         let mut snapshot = fresh();
         snapshot.nodes[0].cpu_permille = 420;
         let figure = Cluster::new(&snapshot).figure(&snapshot.nodes[0], Density::Brief);
-        assert_eq!(figure.numbers[0], "term 0 · commit 0");
+        assert_eq!(figure.numbers[0], "term 0");
     }
 
     #[test]

@@ -10,7 +10,7 @@ use quorate::NodeId;
 
 use super::figure::spoken;
 use super::hover::{link_words, since};
-use super::scene::{FULL_MESH, Laid};
+use super::scene::Laid;
 use crate::arrows::move_focus;
 use crate::canvas::Point;
 use crate::state::{LabState, Selection};
@@ -133,13 +133,8 @@ fn LinkHits(laid: Memo<Option<Laid>>) -> impl IntoView {
         let (Some(hub), Some(Laid { scene, .. })) = (hub.get(), &*laid.read()) else {
             return Vec::new();
         };
-        // In a crowd only links that are drawn can be chosen by hand: those between voters, and
-        // those of the hub to voters.
-        let is_crowd = scene.figures.len() > FULL_MESH;
-        let others = scene
-            .figures
-            .iter()
-            .filter(|other| other.votes || !is_crowd);
+        // Only the links to voters get a button, or a crowd would have fifty.
+        let others = scene.figures.iter().filter(|other| other.votes);
         let others = others.map(|figure| figure.node).filter(|node| *node != hub);
         others.map(|node| (hub.min(node), hub.max(node))).collect()
     });

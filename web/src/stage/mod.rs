@@ -1,7 +1,7 @@
 //! The stage: the cluster as it stands now, and the tools to break it.
 //!
-//! Each subject has its own picture: `replicas` for Merges and Tombstones, `fleet` for Scaling, and a ring for
-//! Elections. A table says the same in words.
+//! Each subject has its own picture: `replicas` for Merges and Tombstones, `fleet` for Scaling, and a ring beside
+//! `logs` for Elections. A table says the same in words.
 //!
 //! The ring is drawn on two canvases, because most of it stands still most of the time: the lower one is drawn when
 //! something happened, the upper one with every frame. Over both lie real buttons, one per node, per link of the
@@ -12,6 +12,7 @@
     reason = "`#[component]` makes the properties of components public that are not"
 )]
 
+mod arrows;
 mod density;
 mod edits;
 mod ellipse;
@@ -22,6 +23,7 @@ mod ground;
 mod hit;
 mod hover;
 mod key;
+mod logs;
 mod message_hit;
 mod more;
 mod motion;
@@ -36,7 +38,6 @@ mod strip;
 mod tools;
 mod trip;
 mod twin;
-mod votes;
 
 use leptos::prelude::*;
 
@@ -57,7 +58,9 @@ pub fn Stage() -> impl IntoView {
         other => other,
     });
     let picture = move || match kind.get() {
-        Subject::Elections => Step::Nodes.makes(picture::Picture),
+        Subject::Elections => Step::Nodes.makes(move || {
+            view! { <div class="election-stage"><picture::Picture />{logs::table(state)}</div> }
+        }),
         Subject::Scaling => Step::Nodes.makes(fleet::Fleet),
         Subject::Merges | Subject::Tombstones => Step::Nodes.makes(replicas::Replicas),
     };

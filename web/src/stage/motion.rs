@@ -39,6 +39,7 @@ pub(super) fn draw(
         scene.ring.density,
         Density::Stacked | Density::Full | Density::Brief
     );
+    draw_busy_links(pen, scene, snapshot);
     let mut drawn = Vec::new();
     for flight in &snapshot.flights {
         let Some(trip) = Trip::between(&scene.ring, flight.from, flight.to) else {
@@ -62,6 +63,20 @@ pub(super) fn draw(
             draw_caption(pen, flight, &trip, position, &mut taken);
         }
     }
+}
+
+/// A link is visible for as long as it carries a message.
+fn draw_busy_links(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot) {
+    let ring = &scene.ring;
+    let stroke = Stroke::solid(pen.palette().structure.fade(0.6), 1.0);
+    pen.lines(stroke, |lines| {
+        for flight in snapshot.flights.iter().filter(|it| !it.lost) {
+            if let (Some(from), Some(to)) = (ring.place(flight.from), ring.place(flight.to)) {
+                let (along, gap) = (from.at.direction(to.at), ring.clearance());
+                lines.add(from.at.moved(along, gap), to.at.moved(along, -gap));
+            }
+        }
+    });
 }
 
 fn draw_timers(pen: &mut Pen<'_>, scene: &Scene, snapshot: &Snapshot, motion: Motion) {

@@ -2,7 +2,7 @@
 
 use quorate::NodeId;
 
-use super::scene::{FULL_MESH, Scene};
+use super::scene::Scene;
 use crate::canvas::Point;
 
 /// How near to a link a click has to be.
@@ -12,33 +12,25 @@ const REACH: f64 = 8.0;
 ///
 /// Tries every pair: at most 190 of them, once per click.
 pub(super) fn link_at(scene: &Scene, at: Point) -> Option<(NodeId, NodeId)> {
-    let places = &scene.ring.places;
-    let is_drawn = |i: usize, j: usize| {
-        let votes = |i: usize| scene.figures[i].votes;
-        places.len() <= FULL_MESH || (votes(i) && votes(j))
-    };
-    let mut nearest: Option<(f64, (NodeId, NodeId))> = None;
-    for (i, a) in places.iter().enumerate() {
-        for (j, b) in places.iter().enumerate().skip(i + 1) {
-            let distance = at.distance_to_segment(a.at, b.at);
-            let is_nearer = nearest.is_none_or(|(best, _)| distance < best);
-            if distance <= REACH && is_nearer && is_drawn(i, j) {
-                nearest = Some((distance, (a.node.min(b.node), a.node.max(b.node))));
-            }
-        }
-    }
-    nearest.map(|(_, link)| link)
+    let distances = scene
+        .links
+        .iter()
+        .map(|it| (at.distance_to_segment(it.a, it.b), it.nodes));
+    let nearest = distances.min_by(|a, b| a.0.total_cmp(&b.0));
+    nearest
+        .filter(|(distance, _)| *distance <= REACH)
+        .map(|(_, nodes)| nodes)
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::figure::tests::fresh;
-    use super::super::scene::tests::scene;
+    use super::super::scene::tests::selecting;
     use super::*;
 
     #[test]
     fn a_click_on_a_link_finds_it_and_one_beside_it_does_not() {
-        let scene = scene(&fresh());
+        let scene = selecting(&fresh(), crate::state::Selection::Node(NodeId(3)));
         let (a, b) = (scene.ring.places[3].at, scene.ring.places[2].at);
         let near = a.towards(b, 0.4).moved(a.direction(b).right(), -3.0);
         assert_eq!(link_at(&scene, near), Some((NodeId(3), NodeId(4))));

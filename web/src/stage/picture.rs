@@ -12,8 +12,7 @@ use super::message_hit::MessageHits;
 use super::ring::Ring;
 use super::scene::{Laid, Scene};
 use super::trip::Motion;
-use super::{ground, hover, motion, pick, votes};
-use crate::ballot::use_ballot;
+use super::{arrows, ground, hover, motion, pick};
 use crate::canvas::{Extent, Palette, Point, ReducedMotion, Sheet, use_extent, use_palette};
 use crate::deferred::Step;
 use crate::state::{LabState, Selection};
@@ -94,17 +93,22 @@ fn draw_on_two_sheets(
     let (still, moving) = (Sheet::new(), Sheet::new());
     let is_due = Step::Drawing.is_due();
     let laid = Memo::new(move |_| laid.get().filter(|_| is_due.get()));
-    let ballot = use_ballot(state);
+    let arrows = Memo::new(move |_| {
+        let notes = state.notes.read();
+        let answers = notes.ballot.as_ref().map(|it| it.arrows.clone());
+        // While the run moves, the appends themselves are drawn.
+        let appends = || (!state.running.get()).then(|| notes.stage.log.appends.clone());
+        answers
+            .filter(|it| !it.is_empty())
+            .or_else(appends)
+            .unwrap_or_default()
+    });
     Effect::new(move |_| {
         let palette = palette.read();
-        let (laid, ballot) = (laid.read(), ballot.read());
+        let (laid, arrows) = (laid.read(), arrows.read());
         if let (Some(palette), Some(Laid { scene, extent })) = (&*palette, &*laid) {
             still.draw(palette, *extent, palette.page, &|pen| {
-                ground::draw(pen, scene, &|pen| {
-                    if let Some(ballot) = ballot.as_ref().filter(|it| it.is_on_stage) {
-                        votes::draw(pen, scene, ballot);
-                    }
-                });
+                ground::draw(pen, scene, &|pen| arrows::draw(pen, scene, &arrows));
             });
         }
     });

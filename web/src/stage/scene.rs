@@ -19,6 +19,8 @@ use crate::state::Selection;
 /// A link as it is drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Link {
+    /// Its two nodes, the lower ID first.
+    pub(super) nodes: (NodeId, NodeId),
     /// One end.
     pub(super) a: Point,
     /// The other end.
@@ -56,10 +58,6 @@ pub(super) struct Scene {
     /// Where the buttons of the selection's links may lie.
     pub(super) handles: Vec<Point>,
 }
-
-/// With more nodes than this, only links between voters are drawn, those of the selected node to
-/// voters, and those with a fault of their own.
-pub(super) const FULL_MESH: usize = 10;
 
 impl Scene {
     /// The scene of `snapshot` on a stage of `extent`, where its nodes stand on `ring`.
@@ -105,20 +103,22 @@ impl Scene {
     }
 }
 
-/// All links that are drawn. Learners count as `voters` here: they get the log as well.
+/// The links that are drawn even without a message: those with a fault of their own, and those from the selected node
+/// to the voters. Learners count as `voters` here: they get the log as well.
 fn links(faults: &Faults<'_>, ring: &Ring, voters: usize, selection: Selection) -> Vec<Link> {
-    let is_crowd = ring.places.len() > FULL_MESH;
     let mut links = Vec::new();
     for (i, first) in ring.places.iter().enumerate() {
-        for (j, second) in ring.places.iter().enumerate().skip(i + 1) {
+        for second in &ring.places[i + 1..] {
             let look = faults.look(first.node, second.node);
             let hub = [first.node, second.node]
                 .map(Selection::Node)
                 .contains(&selection);
-            // Voters come first, so the link has one at each end, or one at its first end.
-            let is_shown = j < voters || (i < voters && hub);
-            if matches!(look, Look::Cut | Look::Lossy) || !is_crowd || is_shown {
+            let nodes = (first.node.min(second.node), first.node.max(second.node));
+            // Voters come first, so a link to one has it at its first end.
+            let is_selected = i < voters && hub || selection == Selection::Link(nodes.0, nodes.1);
+            if matches!(look, Look::Cut | Look::Lossy) || is_selected {
                 links.push(Link {
+                    nodes,
                     a: first.at,
                     b: second.at,
                     look,
@@ -190,9 +190,13 @@ pub(super) mod tests {
 
     /// The scene of `snapshot` on a laptop, with nothing selected.
     pub(in crate::stage) fn scene(snapshot: &Snapshot) -> Scene {
+        selecting(snapshot, Selection::None)
+    }
+
+    pub(in crate::stage) fn selecting(snapshot: &Snapshot, selection: Selection) -> Scene {
         let ids: Vec<_> = snapshot.nodes.iter().map(|node| node.id).collect();
         let ring = Arc::new(Ring::new(&ids, &[], STAGE));
-        Scene::new(snapshot, ring, STAGE, Selection::None)
+        Scene::new(snapshot, ring, STAGE, selection)
     }
 
     fn count(scene: &Scene, look: Look) -> usize {
@@ -200,9 +204,15 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn five_nodes_have_ten_links() {
-        let scene = scene(&fresh());
-        assert_eq!(count(&scene, Look::Whole), 10);
+    fn idle_links_are_drawn_only_for_the_selected_node() {
+        assert_eq!(scene(&fresh()).links, []);
+        assert_eq!(
+            count(
+                &selecting(&fresh(), Selection::Node(NodeId(3))),
+                Look::Whole
+            ),
+            4
+        );
     }
 
     #[test]
@@ -217,14 +227,14 @@ pub(super) mod tests {
         let picture = scene(&snapshot);
         assert_eq!(
             (count(&picture, Look::Cut), count(&picture, Look::Whole)),
-            (1, 9)
+            (1, 0)
         );
         snapshot.links = vec![cut(1, 2), cut(1, 3), cut(1, 4), cut(1, 5)];
         snapshot.sides = vec![(2..=5).map(NodeId).collect(), vec![NodeId(1)]];
-        let picture = scene(&snapshot);
+        let picture = selecting(&snapshot, Selection::Node(NodeId(2)));
         assert_eq!(
             (count(&picture, Look::Severed), count(&picture, Look::Whole)),
-            (4, 6)
+            (1, 3)
         );
     }
 

@@ -9,7 +9,6 @@ use quorate_sim::{Action, ProcessState, Snapshot};
 
 use crate::icon::{Icon, IconName};
 use crate::partition;
-use crate::protocol::stage::Gesture;
 use crate::state::{LabState, Selection};
 use crate::subject::Subject;
 
@@ -69,20 +68,11 @@ pub(super) fn Tools() -> impl IntoView {
     let target =
         Memo::new(move |_| target(&state.reading.read(), state.selection.get(), victim.get()));
     view! {
-        <div class="faults" role="group" aria-label="Faults">
+        <div class="faults" role="group" aria-label="Faults" data-part="faults">
             <PartitionTool state target />
             <CrashTool state target victim />
             <LinkTool state target />
         </div>
-    }
-}
-
-/// Replicas merge when the network heals, so under their subjects a paused run moves on to show that.
-fn heal(state: LabState) {
-    if state.subject.get_untracked().shows_sets() {
-        state.gesture(Gesture::Act(Action::Heal));
-    } else {
-        state.act(Action::Heal);
     }
 }
 
@@ -105,7 +95,7 @@ fn PartitionTool(state: LabState, target: Memo<Option<Target>>) -> impl IntoView
     };
     let split = move |_| {
         if is_cut.get_untracked() {
-            heal(state);
+            state.act(Action::Heal);
         } else if let Some(Target { node, .. }) = target.get_untracked() {
             let groups = partition::around(&state.frame.read_untracked(), node);
             state.act(Action::Partition { groups });

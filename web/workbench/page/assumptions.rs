@@ -135,7 +135,7 @@ pub fn settings(state: State) -> impl IntoView {
             },
         ),
         field(
-            "High CPU is above",
+            "Overload is above",
             PER_MILLE,
             |it, used| {
                 it.slo_utilization
@@ -206,7 +206,7 @@ fn budget(state: State) -> AnyView {
         let budget = Micros::from_secs((minutes.min(1_440.0) * 60.0).round() as u64);
         state.edit(|it| it.inputs.overload_budget = Some(budget));
     };
-    number("Added high CPU", "min/day", minutes, Callback::new(set))
+    number("Added overload", "min/day", minutes, Callback::new(set))
 }
 
 fn timing(state: State) -> AnyView {
@@ -252,7 +252,7 @@ pub fn model(state: State) -> impl IntoView {
                 </li>
                 <li>
                     <b>"Cost. "</b>"You pay for a replica from the moment it is ordered. A removed replica stops at once. "
-                    "The oracle knows the future, and pays the least that avoids high CPU."
+                    "The oracle knows the future, and pays the least that avoids overload."
                 </li>
             </ul>
             <p class="sub">

@@ -63,7 +63,7 @@ pub fn overview(state: State) -> impl IntoView {
                 <span hidden=proposal.is_none()><i class="key saved"></i>"Saved"</span>
                 <span hidden=proposal.is_none()><i class="key added"></i>"Added"</span>
                 <span><i class="key demand"></i>"Needed to stay within "{state.sizes().overload_percent}"% CPU"</span>
-                <span hidden=is_unknown><i class="key overload"></i>"High CPU"</span>
+                <span hidden=is_unknown><i class="key overload"></i>"Overload"</span>
             </p>
         };
         Some(view.into_any())
@@ -104,7 +104,7 @@ pub fn card(state: State) -> impl IntoView {
                         <input type="checkbox" prop:checked=state.draws_all on:change=toggle_all />"All policies"
                     </label>
                     {selection_menu(state, "Inspect")}
-                    {button(IconName::Search, "Next high CPU", next_overload)}
+                    {button(IconName::Search, "Next overload", next_overload)}
                     <div class="group">
                         {icon_button(IconName::Prev, "Earlier", move || pan(state, -0.5))}
                         {icon_button(IconName::Minus, "Zoom out", move || zoom_at_selection(2.0))}
@@ -124,7 +124,7 @@ pub fn card(state: State) -> impl IntoView {
                 <span><i class="key demand"></i>"Replicas needed"</span>
                 <span>"Lines: replicas ready"</span>
                 <span hidden=lacks_record><i class="key recorded"></i>"Recorded"</span>
-                <span><i class="key overload"></i>"High CPU: above "{limit}"%"</span>
+                <span><i class="key overload"></i>"Overload: above "{limit}"% CPU"</span>
                 <span class="end">"Click a moment to see each decision. Drag to zoom."</span>
             </p>
         </section>
@@ -184,7 +184,7 @@ fn strips(state: State) -> impl IntoView {
             <div class="strip">
                 {name}
                 {overload(line)}
-                <span class="sub">{text::duration(line.overloaded)}<span class="sr">" of high CPU"</span></span>
+                <span class="sub">{text::duration(line.overloaded)}<span class="sr">" of overload"</span></span>
             </div>
         }
     };

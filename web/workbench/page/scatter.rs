@@ -14,14 +14,14 @@ pub fn card(state: State) -> impl IntoView {
     let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
     let caption = move || match state.phase.get() {
         Phase::Done => {
-            "Each policy got the same tuning. The budget is your autoscaler's time at high CPU."
+            "Each policy got the same tuning. The budget is your autoscaler's overload."
         }
         _ => "The table appears when the policies have been tuned.",
     };
     view! {
-        <section class="card trade-off" aria-label="Cost against high CPU">
+        <section class="card trade-off" aria-label="Cost against overload">
             <div>
-                <header><h2>"Cost against high CPU"</h2></header>
+                <header><h2>"Cost against overload"</h2></header>
                 {live(Box::new(move || plot(state, has_tuned.get())))}
                 <p class="sub">
                     "A line joins a policy's best settings. ◆ is its present one, and ○ its cheapest within the budget."
@@ -140,7 +140,7 @@ fn plot(state: State, has_tuned: bool) -> Option<AnyView> {
         .map(|(class, path)| view! { <path class=class d=path /> });
     let minutes = levels().map(|it| mark("bottom", axes.height(it), text::decimal(it, 0)));
     let view = view! {
-        <div class="scatter" role="img" aria-label="Cost against high CPU. The tables have the numbers.">
+        <div class="scatter" role="img" aria-label="Cost against overload. The tables have the numbers.">
             <div class="axis y"><b>{state.measure()}" (log scale)"</b>{minutes.collect_view()}</div>
             <div class="points">
                 <svg viewBox="0 0 100 100" preserveAspectRatio="none">{paths.collect_view()}</svg>

@@ -146,7 +146,10 @@ impl State {
 
     /// The name of the measure that advice weighs against cost.
     pub fn measure(self) -> String {
-        format!("Minutes above {}% CPU", self.sizes().overload_percent)
+        format!(
+            "Minutes of overload (CPU above {}%)",
+            self.sizes().overload_percent
+        )
     }
 
     /// Whether the selected policy has a score.
@@ -321,7 +324,7 @@ impl State {
             Reply::Overload(None) => {
                 let name = self.settings.read_untracked().selected.clone();
                 let state = if untrack(|| self.is_selected_scored()) {
-                    "never has high CPU"
+                    "is never overloaded"
                 } else {
                     "has no score"
                 };

@@ -140,7 +140,7 @@ impl Results {
             metrics: setup.metrics(),
             interval: setup
                 .fact(Topic::Interval)
-                .map(|it| setup.reworded(&it.text))
+                .map(|it| it.text.clone())
                 .unwrap_or_default(),
             warnings: setup.warnings(),
             command: command::of(self),

@@ -155,10 +155,6 @@ impl Setup {
         }
     }
 
-    pub fn reworded(&self, sentence: &str) -> String {
-        crate::text::reworded(sentence, self.sizes().overload_percent)
-    }
-
     pub fn fact(&self, topic: Topic) -> Option<Fact> {
         self.assumptions
             .iter()
@@ -199,7 +195,7 @@ impl Setup {
         warnings
             .filter(|it| !it.policy.as_ref().is_some_and(is_rival))
             .map(|it| Warning {
-                text: self.reworded(&it.text),
+                text: it.text.clone(),
                 remedy: self.remedy(it),
             })
             .collect()

@@ -70,7 +70,7 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
     let advice = findings.advice.as_ref().map(|advice| {
         // The budget says nothing about a proposal that reduces overload.
         let mut method = match advice.cheapest.proposal {
-            Some(_) => results.setup.reworded(&advice.method()),
+            Some(_) => advice.method(),
             None if advice.is_demand_unknown => "The recording lacks any demand that was not served.".to_owned(),
             None => "These figures are for the recording. Later load has other bursts.".to_owned(),
         };
@@ -85,7 +85,7 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
             .map(|it| it.text);
         Advice {
             method,
-            caveats: busiest.into_iter().chain(beside_diff.iter().map(|it| results.setup.reworded(it))).collect(),
+            caveats: busiest.into_iter().chain(beside_diff.iter().map(|it| (*it).clone())).collect(),
             period: format!("In {:.0} h", advice.tested_on.hours),
             today: advice.today,
             suggestions: advice
@@ -94,14 +94,13 @@ fn display(results: &Results, findings: &Findings) -> Tuned {
                 .collect(),
         }
     });
-    let reworded = |text: &String| results.setup.reworded(text);
     Tuned {
-        headline: advice.as_ref().and(findings.headline.first()).map(reworded),
+        headline: advice.as_ref().and(findings.headline.first()).cloned(),
         verdict: findings
             .headline
             .get(usize::from(advice.is_some()))
-            .map(reworded),
-        warnings: warnings.map(|it| reworded(&it.text)).collect(),
+            .cloned(),
+        warnings: warnings.map(|it| it.text.clone()).collect(),
         advice,
         budget: findings.overload_budget_min.unwrap_or_default(),
         frontiers: frontiers.collect(),

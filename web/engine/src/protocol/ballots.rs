@@ -5,31 +5,21 @@ use std::collections::BTreeMap;
 use quorate::{Micros, NodeId};
 use quorate_sim::{History, LaneRole, wire_enum, wire_struct};
 
+use super::logs::{Arrow, Meter};
+
 /// One candidate's request for votes or pre-votes, with every voter's answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BallotView {
-    /// Such as "Ballot for n2".
+    /// Such as "Vote for n2, term 3".
     pub title: String,
-    /// The node that asked.
-    pub candidate: NodeId,
-    /// The term that it wants to lead.
-    pub term: u64,
-    /// The voters, with the granted votes first.
+    /// The answer of each voter.
     pub rows: Vec<VoteRow>,
-    /// How many rows stand above the line that marks the majority.
-    pub line_after: usize,
-    /// The text on that line, such as "Majority: 3 of 5".
-    pub majority: String,
-    /// Whether the candidate has won.
-    pub is_won: bool,
-    /// Who has no vote, if anyone.
+    /// The votes that have reached the candidate.
+    pub meter: Meter,
+    /// What a reader needs to know about the membership, if anything.
     pub note: String,
-    /// Whether the stage draws its answers.
-    pub is_on_stage: bool,
-    /// The ballots of this term, each with its number and a label.
-    pub related: Vec<(u64, String)>,
-    /// The number of this ballot.
-    pub number: u64,
+    /// The answers that the ring draws, also those to the other candidates of the term.
+    pub arrows: Vec<Arrow>,
     /// The number of the ballot that began before it.
     pub earlier: Option<u64>,
     /// The number of the ballot that began after it.
@@ -45,10 +35,6 @@ pub struct VoteRow {
     pub answer: Answer,
     /// Why, as a sentence.
     pub reason: String,
-    /// The index and the term of its last entries when it was asked.
-    pub log: Vec<(u64, u64)>,
-    /// Whether the last of those entries is the reason for a refusal.
-    pub is_log_decisive: bool,
 }
 
 /// What a candidate has received from a voter.
@@ -122,16 +108,10 @@ impl LeaderlessTerm {
 
 wire_struct!(BallotView {
     title,
-    candidate,
-    term,
     rows,
-    line_after,
-    majority,
-    is_won,
+    meter,
     note,
-    is_on_stage,
-    related,
-    number,
+    arrows,
     earlier,
     later,
 });
@@ -139,8 +119,6 @@ wire_struct!(VoteRow {
     node,
     answer,
     reason,
-    log,
-    is_log_decisive,
 });
 wire_enum!(Answer {
     0 Yes,

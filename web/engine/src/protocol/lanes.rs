@@ -27,6 +27,8 @@ pub enum Presence {
 /// Something that happened to a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
+    /// Its position among the recorded events of all nodes. A message that has changed nothing yet has none.
+    pub number: Option<u64>,
     /// When it happened, or when the message is due.
     pub at: Micros,
     /// The replica's node.
@@ -80,7 +82,12 @@ wire_enum!(Presence {
     1 Offline,
     2 Down,
 });
-wire_struct!(Event { at, node, kind });
+wire_struct!(Event {
+    number,
+    at,
+    node,
+    kind
+});
 wire_enum!(Kind {
     0 Add(edit),
     1 Remove(edit),

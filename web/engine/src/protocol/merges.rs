@@ -1,58 +1,93 @@
-//! The data of the subject Merges: one merge in detail.
+//! One merge in detail: what each replica knew of each add.
 
-use quorate_sim::wire_struct;
+use quorate::NodeId;
+use quorate_sim::{wire_enum, wire_struct};
 
 /// A merge, ready for display.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MergeView {
     /// Who merged, and when.
     pub title: String,
-    /// The local set, the received updates, and the result.
-    pub operands: Vec<OperandView>,
-    /// For the most informative elements: the outcome, and the reason for it.
-    pub rules: Vec<(String, String)>,
-}
-
-/// An input or the result of a merge.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OperandView {
-    /// What it is, such as `n1 before`.
-    pub title: String,
-    /// Its elements and tombstones.
-    pub items: Vec<ItemView>,
-    /// How many elements `items` omits.
+    /// The replica that merged.
+    pub node: NodeId,
+    /// The replica that sent the delta or the full state.
+    pub from: NodeId,
+    /// The ID of each add that has a column.
+    pub adds: Vec<String>,
+    /// The position of the add that the rule is about.
+    pub deciding: usize,
+    /// How many elements the merge affected beyond those in the columns.
     pub omitted: usize,
-    /// Its version vector, shortened if there are many replicas.
-    pub version: String,
+    /// The merge in Quorate's set.
+    pub ours: MergeTable,
+    /// The same merge in the classic set, if a story compares the two.
+    pub classic: Option<MergeTable>,
 }
 
-/// An element or a tombstone in a merge.
+/// A merge in one kind of set.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ItemView {
-    /// The element.
-    pub element: String,
-    /// The adds that keep it in the set, or the one that the tombstone removes.
-    pub dots: String,
-    /// Whether it is a tombstone.
-    pub is_tombstone: bool,
-    /// Whether one replica removed it while another added it.
-    pub is_contested: bool,
+pub struct MergeTable {
+    /// A cell for each add: on the replica before the merge, in the message, and on the replica afterwards.
+    pub rows: Vec<Vec<Cell>>,
+    /// The fact that decided the merge.
+    pub rule: String,
+    /// What follows from it.
+    pub consequence: String,
+}
+
+/// What a replica knows of one add.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cell {
+    /// The kind of knowledge.
+    pub knowledge: Knowledge,
+    /// Its name, or the element.
+    pub text: String,
+    /// A second line, or nothing.
+    pub note: String,
+}
+
+/// The kinds of cells.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Knowledge {
+    /// It holds the add.
+    Held,
+    /// It has a tombstone for the add.
+    Tombstone,
+    /// It has seen the add, and does not hold it.
+    Seen,
+    /// It knows nothing of the add.
+    Unknown,
+    /// This merge has removed the add, without a tombstone.
+    Removed,
+    /// It holds an add that was removed.
+    Resurrected,
 }
 
 wire_struct!(MergeView {
     title,
-    operands,
-    rules
-});
-wire_struct!(OperandView {
-    title,
-    items,
+    node,
+    from,
+    adds,
+    deciding,
     omitted,
-    version
+    ours,
+    classic,
 });
-wire_struct!(ItemView {
-    element,
-    dots,
-    is_tombstone,
-    is_contested
+wire_struct!(MergeTable {
+    rows,
+    rule,
+    consequence
+});
+wire_struct!(Cell {
+    knowledge,
+    text,
+    note
+});
+wire_enum!(Knowledge {
+    0 Held,
+    1 Tombstone,
+    2 Seen,
+    3 Unknown,
+    4 Removed,
+    5 Resurrected,
 });

@@ -3,6 +3,24 @@
 use quorate::Micros;
 use quorate_sim::{wire_enum, wire_struct};
 
+/// The two settings that the visitor changes with sliders.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Tuning {
+    /// The policy's main setting, if it has one.
+    pub setting: Option<Setting>,
+    /// How long a node takes to boot.
+    pub startup: Micros,
+}
+
+/// The main setting of a policy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Setting {
+    /// The cooldown of Threshold.
+    Cooldown(Micros),
+    /// How busy the policy wants its nodes to be, in percent.
+    Target(u32),
+}
+
 /// A decision as a mark on a chart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DecisionMark {
@@ -97,6 +115,11 @@ pub struct StepWords {
     pub binding: bool,
 }
 
+wire_struct!(Tuning { setting, startup });
+wire_enum!(Setting {
+    0 Cooldown(length),
+    1 Target(percent),
+});
 wire_struct!(DecisionMark {
     at,
     current,

@@ -5,35 +5,26 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{Action, ReplicaView, wire_enum, wire_struct};
 
 use super::lanes::Lanes;
+use super::logs::LogNote;
+use super::scaling::Tuning;
 
 /// The most tombstones and version vector entries that a replica's card lists.
 pub const MOST_CHIPS: usize = 3;
 
 /// The policies that run side by side: the kind of each strategy, its name, and what it does.
 pub const POLICIES: [(&str, &str, &str); 4] = [
-    (
-        "threshold",
-        "Threshold",
-        "Adds 50% more nodes when they are busy.",
-    ),
-    (
-        "hpa",
-        "HPA",
-        "Kubernetes’ autoscaler aims for a CPU target.",
-    ),
-    (
-        "kpa",
-        "Knative",
-        "Averages the request rate, and panics at a surge.",
-    ),
-    ("quorate", "Quorate", "Forecasts demand, and adds headroom."),
+    ("threshold", "Threshold", "Adds 50% if busy"),
+    ("hpa", "HPA", "Aims for a CPU target"),
+    ("kpa", "Knative", "Counts requests"),
+    ("quorate", "Quorate", "Forecasts from CPU"),
 ];
 
 /// The reasons why a fleet's capacity does not follow the load at once: a key, and its label.
-pub const WAITS: [(&str, &str); 6] = [
+pub const WAITS: [(&str, &str); 7] = [
     ("check", "Next check"),
     ("boot", "Boot"),
     ("cooldown", "Cooldown"),
+    ("hold", "Scale-in delay"),
     ("drain", "Drain"),
     ("limit", "At its maximum"),
     ("unordered", "No order placed"),
@@ -133,6 +124,10 @@ pub struct FleetNote {
     pub waits: Vec<(Micros, &'static str)>,
     /// How each policy is doing under that load. The selected one comes first.
     pub scores: Vec<Score>,
+    /// The settings of the sliders.
+    pub tuning: Tuning,
+    /// The settings and the score before the visitor changed the settings at this moment.
+    pub before: Option<(Tuning, Score)>,
 }
 
 /// How a policy did from the start of the run.
@@ -146,21 +141,21 @@ pub struct Score {
     pub overloaded_seconds: u64,
     /// The number of ready nodes, from each sample at which it changed.
     pub ready: Vec<(Micros, u64)>,
+    /// The same for the nodes that cost money, which include those that boot or drain.
+    pub paid: Vec<(Micros, u64)>,
+    /// The requests in all queues, at each sample.
+    pub waiting: Vec<(Micros, u64)>,
+    /// The most that have waited at the same time.
+    pub most_waiting: u64,
     /// How far its simulation has come, while that is behind the run.
     pub behind: Option<Micros>,
 }
 
-/// What the Raft logs mean at this moment.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct LogNote {
-    /// The explanation.
-    pub text: String,
-    /// Whether simulated clients write to the log too.
-    pub has_clients: bool,
-    /// The index of the visitor's latest write, while some log has it. Under Scaling, that of the latest order.
-    pub write: Option<u64>,
-    /// The index and the term of each of the visitor's writes, oldest first.
-    pub written: Vec<(u64, u64)>,
+impl Score {
+    /// Its cost in tenths of a node-minute.
+    pub const fn cost_in_tenths(&self) -> u64 {
+        (self.node_seconds + 3) / 6
+    }
 }
 
 wire_enum!(Gesture {
@@ -197,18 +192,17 @@ wire_struct!(FleetNote {
     span,
     load,
     waits,
-    scores
+    scores,
+    tuning,
+    before,
 });
 wire_struct!(Score {
     policy,
     node_seconds,
     overloaded_seconds,
     ready,
+    paid,
+    waiting,
+    most_waiting,
     behind
-});
-wire_struct!(LogNote {
-    text,
-    has_clients,
-    write,
-    written
 });

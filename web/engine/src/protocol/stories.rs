@@ -23,6 +23,8 @@ pub struct StoryView {
     pub listing: Listing,
     /// The label of each step.
     pub steps: Vec<&'static str>,
+    /// Whether the last of them is the visitor's turn.
+    pub has_turn: bool,
     /// The number of steps that are finished.
     pub done: usize,
     /// When the last step ends.
@@ -31,7 +33,7 @@ pub struct StoryView {
     pub phase: Phase,
     /// The narration, with a paragraph on each line. `*` surrounds a new term.
     pub text: &'static str,
-    /// The parts of the page that the current pause, or else the coming one, talks about. See [`Self::is_about`].
+    /// The parts of the page that the current pause, or else the coming one, talks about. The first is outlined.
     pub focus: &'static str,
     /// The parts that any pause of the chapter talks about.
     pub parts: String,
@@ -45,6 +47,21 @@ pub struct StoryView {
     pub answers: Vec<&'static str>,
     /// The position of the right answer.
     pub right: usize,
+    /// The state of the goal, during the visitor's turn.
+    pub goal: Option<Goal>,
+    /// Whether the run is still on its way to this step, so that the stage shows an earlier moment.
+    pub is_seeking: bool,
+}
+
+/// How far the visitor has come with the goal of a chapter.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Goal {
+    /// It can still be met. The text says where the visitor stands.
+    Open(String),
+    /// It can no longer be met in this run. The text says why.
+    Missed(String),
+    /// It is met. The text says why that worked.
+    Met(String),
 }
 
 /// How a run relates to its chapter.
@@ -56,6 +73,8 @@ pub enum Phase {
     Playing,
     /// The last step is finished.
     Ended,
+    /// The visitor tries to meet the chapter's goal.
+    Turn,
     /// The reader is doing something else, so the narration may not hold.
     #[default]
     Aside,
@@ -72,7 +91,7 @@ impl StoryView {
         match self.phase {
             Phase::Waiting => self.done <= self.asked_after,
             Phase::Playing => self.done < self.asked_after,
-            Phase::Ended | Phase::Aside => false,
+            Phase::Ended | Phase::Turn | Phase::Aside => false,
         }
     }
 }
@@ -85,6 +104,7 @@ wire_struct!(Listing {
 wire_struct!(StoryView {
     listing,
     steps,
+    has_turn,
     done,
     end,
     phase,
@@ -95,11 +115,19 @@ wire_struct!(StoryView {
     answered_after,
     question,
     answers,
-    right
+    right,
+    goal,
+    is_seeking,
+});
+wire_enum!(Goal {
+    0 Open(text),
+    1 Missed(text),
+    2 Met(text),
 });
 wire_enum!(Phase {
     0 Waiting,
     1 Playing,
     2 Ended,
     3 Aside,
+    4 Turn,
 });

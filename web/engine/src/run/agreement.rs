@@ -17,6 +17,8 @@ const MOST: usize = 3;
 pub(super) struct Agreement {
     groups: Vec<Vec<NodeId>>,
     is_any_down: bool,
+    /// Whether all have seen the same edits. Otherwise equal elements can still change in a merge.
+    is_synced: bool,
 }
 
 impl Agreement {
@@ -33,21 +35,23 @@ impl Agreement {
         let mut groups: Vec<_> = by_dots.into_values().collect();
         groups.sort_by_key(|group| (std::cmp::Reverse(group.len()), group[0]));
         let mut nodes = snapshot.nodes.iter();
+        let mut pairs = snapshot.sets.replicas.windows(2);
         Self {
             groups,
+            is_synced: pairs.all(|pair| pair[0].context == pair[1].context),
             is_any_down: nodes.any(|node| node.process == ProcessState::Crashed),
         }
     }
 
     /// Whether there are several replicas, and all hold the same set.
     pub(super) fn is_converged(&self) -> bool {
-        matches!(&self.groups[..], [all] if all.len() > 1)
+        self.is_synced && matches!(&self.groups[..], [all] if all.len() > 1)
     }
 
     /// `All 3 replicas agree`, if they do and none is down.
     pub(super) fn announcement(&self) -> Option<String> {
         match &self.groups[..] {
-            [all] if self.is_any_down || all.len() < 2 => None,
+            _ if self.is_any_down || !self.is_converged() => None,
             [all] if all.len() == 2 => Some("Both replicas agree".into()),
             [all] => Some(format!("All {} replicas agree", all.len())),
             _ => None,
@@ -66,6 +70,7 @@ impl Agreement {
         };
         let changed_at = lab.world().set_activity().and_then(|it| it.changed_at);
         match (&self.groups[..], changed_at) {
+            ([_], _) if !self.is_synced => format!("{all} hold the same elements"),
             ([_], Some(at)) => format!("{all} converged at {}", format::moment(at, lab.end())),
             ([_], None) => format!("{all} are empty"),
             (groups, _) if groups.len() == count => format!("{all} differ"),
@@ -103,11 +108,12 @@ pub(super) fn holdings(snapshot: &Snapshot, cards: &[ReplicaNote]) -> Vec<(Vec<N
             is_last || tombstones(first) == tombstones(other) && ours.eq(theirs)
         };
         let nodes: Vec<_> = rest.extract_if(.., is_equal).map(|it| it.node).collect();
-        let names: Vec<_> = first.elements.iter().map(|it| &*it.name).collect();
-        let elements = match names.len() {
-            1..=MOST => names.join(", "),
-            count => format!("{count} elements"),
-        };
+        let others = snapshot
+            .sets
+            .replicas
+            .iter()
+            .filter(|it| tombstones(it) == tombstones(first));
+        let elements = elements(first, others.collect());
         let contents = match &cards[&first.node].tombstones[..] {
             _ if is_last => "something else".into(),
             [] => elements,
@@ -118,4 +124,36 @@ pub(super) fn holdings(snapshot: &Snapshot, cards: &[ReplicaNote]) -> Vec<(Vec<N
         groups.push((nodes, format!("{holders} {contents}")));
     }
     groups
+}
+
+/// The elements of a replica. If one of `alike` would get the same text, the adds that differ are named too.
+fn elements(replica: &ReplicaView, mut alike: Vec<&ReplicaView>) -> String {
+    let count = replica.elements.len();
+    let is_listed = (1..=MOST).contains(&count);
+    let looks_alike = |other: &&ReplicaView| {
+        let [ours, theirs] = [replica, other].map(|it| it.elements.iter().map(|it| &it.name));
+        other.elements.len() == count && (!is_listed || ours.eq(theirs))
+    };
+    alike.retain(looks_alike);
+    let differs = |at: &usize| {
+        let dots = &replica.elements[*at].dots;
+        let has_same = |other: &&ReplicaView| other.elements.iter().any(|it| it.dots == *dots);
+        !alike.iter().all(has_same)
+    };
+    let name = |at: usize| {
+        let element = &replica.elements[at];
+        let dots = element.dots.iter().filter(|_| differs(&at));
+        dots.fold(element.name.clone(), |text, dot| {
+            text + " " + &format::dot(*dot)
+        })
+    };
+    if is_listed {
+        return (0..count).map(name).collect::<Vec<_>>().join(", ");
+    }
+    let special: Vec<_> = (0..count).filter(differs).take(MOST).map(name).collect();
+    if special.is_empty() {
+        format!("{count} elements")
+    } else {
+        format!("{count} elements ({})", special.join(", "))
+    }
 }

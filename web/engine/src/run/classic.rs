@@ -12,6 +12,7 @@ use quorate::crdt::{Compaction, Dot, ReplicaId, Store};
 use quorate::{Micros, NodeId};
 use quorate_sim::watch::{Change, Cluster};
 
+use crate::protocol::merges::Knowledge;
 use crate::protocol::tombstones::Cost;
 
 /// Element names for each node.
@@ -24,6 +25,8 @@ const MOST_BYTES: u64 = 4 << 20;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Classic {
     sides: Vec<Side>,
+    /// The sides just before the latest repair that joined some of them.
+    before_join: Vec<Side>,
     /// Every element that was ever removed. The set cannot list its tombstones.
     removed: Arc<BTreeSet<String>>,
     is_dropped: bool,
@@ -92,16 +95,35 @@ impl Classic {
         let blank = blank.filter(|(_, replica)| replica.store().context().is_empty());
         let blank: Vec<NodeId> = blank.map(|(node, _)| node).collect();
 
-        let before = std::mem::take(&mut self.sides);
+        let (before, mut has_joined) = (std::mem::take(&mut self.sides), false);
         for nodes in components(cluster, nodes) {
             let brings = |node: &NodeId| nodes.contains(node) && !blank.contains(node);
             let mut parts = before.iter().filter(|side| side.nodes.iter().any(brings));
             let mut side = parts.next().cloned().unwrap_or_default();
             for part in parts {
                 Arc::make_mut(&mut side.set).join(&part.set);
+                has_joined = true;
             }
             self.sides.push(Side { nodes, ..side });
         }
+        if has_joined {
+            self.before_join = before;
+        }
+    }
+
+    /// The sets of two nodes just before the latest repair, and the join of both.
+    pub(super) fn last_join(&self, node: NodeId, other: NodeId) -> Option<[TombstoneOrSet; 3]> {
+        let set_of = |node| {
+            let side = self
+                .before_join
+                .iter()
+                .find(|it| it.nodes.contains(&node))?;
+            Some(TombstoneOrSet::clone(&side.set))
+        };
+        let (own, received) = (set_of(node)?, set_of(other)?);
+        let mut joined = own.clone();
+        joined.join(&received);
+        Some([own, received, joined])
     }
 
     /// The cost on the running node where it is highest, or `None` once the set has been dropped.
@@ -118,13 +140,15 @@ impl Classic {
     pub(super) fn drop_if_too_large(&mut self, cost: Option<Cost>) {
         if cost.is_some_and(|cost| cost.bytes > MOST_BYTES) {
             self.sides.clear();
+            self.before_join.clear();
             self.is_dropped = true;
         }
     }
 
     /// Estimates the bytes of a copy.
     pub(super) fn footprint(&self) -> usize {
-        let sizes = self.sides.iter().map(|side| side.set.size().total());
+        let all = self.sides.iter().chain(&self.before_join);
+        let sizes = all.map(|side| side.set.size().total());
         3 * sizes.sum::<usize>()
     }
 
@@ -182,6 +206,17 @@ impl Side {
     }
 }
 
+/// What a classic set knows of one add.
+pub(super) fn knowledge(set: &TombstoneOrSet, element: &str, add: Dot) -> Knowledge {
+    if live_dots(set, element).any(|dot| dot == add) {
+        Knowledge::Held
+    } else if set.remove_tags(element).any(|tag| dot_of(tag) == Some(add)) {
+        Knowledge::Tombstone
+    } else {
+        Knowledge::Unknown
+    }
+}
+
 /// Whether our replica has seen all of these adds and has removed them.
 fn has_removed(store: &Store, adds: &[Dot]) -> bool {
     let is_removed = |dot: &Dot| store.context().contains(*dot) && store.get(*dot).is_none();
@@ -209,16 +244,19 @@ fn add(set: &mut TombstoneOrSet, element: &str, dot: Dot) {
     set.add(element, &node.0.to_string(), unique);
 }
 
-/// Decodes the tags that [`add`] has made and that are not removed.
+/// The adds of an element that are not removed.
 fn live_dots(set: &TombstoneOrSet, element: &str) -> impl Iterator<Item = Dot> {
-    set.live_tags(element).filter_map(|tag| {
-        let (node, unique) = tag.split_once(':')?;
-        let (incarnation, counter) = unique.split_at_checked(16)?;
-        let replica = ReplicaId {
-            node: NodeId(node.parse().ok()?),
-            incarnation: u64::from_str_radix(incarnation, 16).ok()?,
-        };
-        let counter = u64::from_str_radix(counter, 16).ok()?;
-        Some(Dot { replica, counter })
-    })
+    set.live_tags(element).filter_map(dot_of)
+}
+
+/// Decodes a tag that [`add`] has made.
+fn dot_of(tag: &str) -> Option<Dot> {
+    let (node, unique) = tag.split_once(':')?;
+    let (incarnation, counter) = unique.split_at_checked(16)?;
+    let replica = ReplicaId {
+        node: NodeId(node.parse().ok()?),
+        incarnation: u64::from_str_radix(incarnation, 16).ok()?,
+    };
+    let counter = u64::from_str_radix(counter, 16).ok()?;
+    Some(Dot { replica, counter })
 }

@@ -148,7 +148,10 @@ mod tests {
         let mut engine = Engine::default();
         go_to(&mut engine, Micros::from_secs(9));
         go_to(&mut engine, Micros::from_secs(2));
-        engine.answer(Request::Act(Action::Crash { node: NodeId(2) }), &|| 0.0);
+        engine.answer(
+            crate::run::visits::act(Action::Crash { node: NodeId(2) }),
+            &|| 0.0,
+        );
         // Beyond the end of the other future, that end counts.
         for (now, compared) in [(5, "At 0:05.000 "), (20, "At 0:09.000 ")] {
             go_to(&mut engine, Micros::from_secs(now));

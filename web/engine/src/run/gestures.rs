@@ -5,7 +5,7 @@ use quorate::raft::Role;
 use quorate_sim::intervention::Intervention;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
-use super::driver::Mode;
+use super::driver::{Hold, Mode};
 use super::{Engine, replicas};
 use crate::notice::Notice;
 use crate::protocol::stage::Gesture;
@@ -15,7 +15,7 @@ impl Engine {
     /// Applies the gesture, and lets a paused run show its effect.
     pub(super) fn gesture(&mut self, gesture: Gesture) {
         // A subject opens with a seek, which the visitor did not ask for and need not wait for.
-        if self.driver.lab().seeking().is_some() {
+        if self.seeking().is_some() {
             return self.driver.postponed.push(gesture);
         }
         let snapshot = self.driver.lab().snapshot(self.driver.focus());
@@ -27,11 +27,7 @@ impl Engine {
                 offline.extend((!is_online).then_some(node));
                 self.act(&isolating(snapshot.nodes.iter().map(|it| it.id), offline))
             }
-            Gesture::PruneAll => {
-                // Its effect is immediate.
-                self.intervene(Intervention::PruneAll);
-                return;
-            }
+            Gesture::PruneAll => self.intervene(Intervention::PruneAll),
             Gesture::Write(node) => self.write_value(&snapshot, node),
             Gesture::SetLoad(rate) => self.intervene(Intervention::SetLoad(rate)),
             Gesture::Spike => self.intervene(Intervention::Spike(self.spike())),
@@ -41,10 +37,12 @@ impl Engine {
         }
     }
 
-    /// Runs on. A paused run about sets pauses again once the replicas have had time to sync.
-    pub(super) fn show_effect(&mut self) {
+    /// Runs on, unless the visitor has pressed Pause. A run about sets pauses again once the replicas could sync.
+    fn show_effect(&mut self) {
         let is_guided = self.story_phase() == Phase::Playing;
-        if !is_guided && self.subject.shows_sets() && self.driver.is_paused_or_settling() {
+        if self.driver.hold != Hold::Released {
+            self.driver.hold = Hold::Waiting;
+        } else if !is_guided && self.subject.shows_sets() && self.driver.is_paused_or_settling() {
             self.driver.settle();
         } else {
             self.driver.set_mode(Mode::Running);

@@ -23,6 +23,7 @@ mod lanes;
 mod linked_interventions;
 pub mod linked_load;
 mod load;
+mod logs;
 mod merges;
 mod offline;
 mod opening;
@@ -34,6 +35,7 @@ mod slow_motion;
 mod status;
 mod stories;
 mod tombstones;
+mod tuning;
 mod waits;
 pub mod worker;
 
@@ -55,18 +57,19 @@ use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;
 use crate::protocol::stage::StageNotes;
 use crate::protocol::stories::Phase;
-use crate::protocol::{Cadence, Direction, Link, Picture, Reply, Request, Run};
+use crate::protocol::{Cadence, Direction, Link, Picture, Reply, Request, Run, RunSource};
 use crate::speed::Speed;
 use crate::subject::Subject;
 use crate::tab::Tab;
 
 use cards::Cards;
-use driver::{COPIES, Driver, Mode, Stop};
+use driver::{COPIES, Driver, Hold, Mode, Stop};
 use futures::Other;
 use opening::Asked;
 use parking::Parked;
 use policies::Rivals;
 use stories::{Change, Pacing};
+use tuning::Tuner;
 
 /// A run, and what was given to it from outside.
 #[derive(Debug)]
@@ -100,6 +103,7 @@ pub struct Engine {
     parked: [Option<Parked>; Subject::ALL.len()],
     /// This run under the other scaling policies.
     rivals: Rivals,
+    tuner: Tuner,
     cards: Cards,
     pacing: Pacing,
     /// What the next reply brings beside the picture.
@@ -147,6 +151,7 @@ impl Default for Engine {
             other: None,
             parked: Default::default(),
             rivals: Rivals::default(),
+            tuner: Tuner::default(),
             cards: Cards::default(),
             pacing: Pacing::default(),
             news: News::default(),
@@ -161,9 +166,20 @@ impl Engine {
     pub fn answer(&mut self, request: Request, clock: &dyn Fn() -> f64) -> Reply {
         match request {
             Request::Turn { cadence, wall_ms } => self.turn(cadence, wall_ms, clock),
+            Request::Open(source @ RunSource::Chapter(_)) => {
+                self.enter(source);
+                self.start_seek(clock);
+            }
             Request::Open(source) => self.enter(source),
+            Request::ShowMe => {
+                self.show_solution();
+                self.start_seek(clock);
+            }
+            Request::Tune {
+                tuning,
+                is_dragging,
+            } => self.tune(tuning, is_dragging),
             Request::Answer(number) => self.settle(number),
-            Request::Act(action) => _ = self.act(&action),
             Request::Gesture(gesture) => self.gesture(gesture),
             Request::Continue => {
                 self.forget_later_steps();
@@ -227,19 +243,35 @@ impl Engine {
     fn turn(&mut self, cadence: Cadence, wall_ms: f64, clock: &dyn Fn() -> f64) {
         self.driver.watch(self.subject);
         let started_ms = clock();
-        if !self.waits_for_rivals() && self.lead_story(wall_ms) {
+        if self.tuner.is_busy() {
+            self.continue_tuning(&|| clock() - started_ms < cadence.budget_ms(true));
+        } else if !self.waits_for_rivals() && self.lead_story(wall_ms) {
             let stop = self.driver.turn(cadence, wall_ms, clock);
             self.report(stop);
             if stop == Some(Stop::Breakpoint) {
                 self.pass_pause(wall_ms);
             }
         }
-        if self.subject == Subject::Scaling {
+        if self.subject == Subject::Scaling && self.tuner.is_idle() {
             self.advance_rivals(cadence, &|| clock() - started_ms);
         }
         for gesture in std::mem::take(&mut self.driver.postponed) {
             self.gesture(gesture);
         }
+    }
+
+    /// Most steps of a story are reached within one turn. Then the page never shows the way there.
+    fn start_seek(&mut self, clock: &dyn Fn() -> f64) {
+        if self.driver.lab().seeking().is_some() {
+            let deadline_ms = clock() + Cadence::Frame.budget_ms(true);
+            let stop = self.driver.continue_seek(&|| clock() < deadline_ms);
+            self.report(stop);
+        }
+    }
+
+    /// How far a seek has come, in thousandths. New settings are simulated by a seek too.
+    fn seeking(&self) -> Option<u32> {
+        self.tuner.progress().or(self.driver.lab().seeking())
     }
 
     fn write_scenario(&mut self) {
@@ -264,7 +296,7 @@ impl Engine {
             run: news.of_run.then(|| self.run.clone()),
             picture: self.driver.has_news().then(|| self.picture()),
             running: self.driver.mode() != Mode::Paused,
-            seeking: self.driver.lab().seeking(),
+            seeking: self.seeking(),
             speed: self.driver.speed(),
             reached: self.driver.reached(),
             subject: news.subject,
@@ -326,12 +358,21 @@ impl Engine {
             Verdict::ExpectedLoss { breach, .. } => Some(breach.to_string()),
             Verdict::Clean | Verdict::Violated { .. } => None,
         };
+        if let Some(text) = tuning::headline(&stage.fleet) {
+            snapshot.status = text;
+        }
+        let story = self.tell_story(&mut snapshot.status);
+        if self.driver.hold == Hold::Waiting {
+            let news = snapshot.status.lines().next().unwrap_or_default();
+            snapshot.status = format!("{news}\nThe run is paused. Press Run to see what follows.");
+        }
+        let is_compared = story.iter().any(|it| it.is_about("merge.classic"));
         Picture {
-            story: self.tell_story(&mut snapshot.status),
+            story,
             merge: self
                 .subject
                 .shows_sets()
-                .then(|| merges::details(lab))
+                .then(|| merges::details(lab, is_compared))
                 .flatten(),
             ballot: (self.subject == Subject::Elections)
                 .then(|| ballots::view(lab, self.driver.chosen_ballot()))
@@ -366,10 +407,10 @@ impl Engine {
                         .extend(lanes::last_ignored(lab, &notes.lanes));
                 }
             }
-            Subject::Elections => notes.log = status::logs::note(self.driver.lab(), snapshot),
+            Subject::Elections => notes.log = logs::note(self.driver.lab(), &snapshot.log),
             Subject::Scaling => {
                 notes.fleet = self.fleet_note(evaluations);
-                notes.log.write = evaluations.iter().rev().find_map(|it| it.index);
+                notes.log.order = evaluations.iter().rev().find_map(|it| it.index);
             }
         }
         notes.is_slowed = self.driver.is_slowed();
@@ -386,20 +427,14 @@ impl Engine {
         self.change(&Change::Intervention(intervention))
     }
 
-    /// Makes a change for the visitor. A story follows it or steps aside, and the run shows its effect either way.
+    /// Makes a change for the visitor. A story follows it, or steps aside.
     fn change(&mut self, change: &Change) -> bool {
-        if self.driver.lab().seeking().is_some() {
-            let detail = "Try again when the clock reaches the time you chose.";
-            self.notify(Notice::error("The run is still seeking.", detail));
-            return false;
-        }
-        let was_guided = self.story_phase() != Phase::Aside;
+        let was_guided = !matches!(self.story_phase(), Phase::Turn | Phase::Aside);
         self.keep_up_with(change);
         let is_done = self.apply(change);
         if is_done && was_guided {
             self.pacing = Pacing::Stepwise;
             self.driver.set_mode(Mode::Paused);
-            self.show_effect();
         }
         is_done
     }
@@ -420,6 +455,7 @@ impl Engine {
             return false;
         }
         self.news.of_run = true;
+        self.tuner = Tuner::default();
         if let Some(future) = replaced {
             self.keep_future(future);
         }
@@ -428,6 +464,9 @@ impl Engine {
 
     /// Takes the last action back, or does it again.
     fn edit(&mut self, direction: Direction) {
+        if direction == Direction::Back && self.undo_tuning() {
+            return;
+        }
         if self.driver.edit(direction) {
             // A story that kept running would take the step again.
             if self.story_phase() == Phase::Waiting {
@@ -487,6 +526,9 @@ impl Engine {
         self.run.linked_load = trace.and_then(linked_load::write);
         self.run.other = self.other.as_ref().map(Other::outline);
         [self.run.undo, self.run.redo] = lab.describe_edits();
+        if self.tuner.can_undo() {
+            self.run.undo = Some("change the settings".into());
+        }
         self.run.interventions = linked_interventions::write(lab.interventions());
         self.run.chapters = stories::listings();
         self.run.is_kept = self.is_worth_keeping();

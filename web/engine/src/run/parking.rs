@@ -8,6 +8,7 @@ use quorate_sim::load::Trace;
 use super::Engine;
 use super::driver::{Driver, Mode};
 use super::futures::Other;
+use super::tuning::Tuner;
 use crate::protocol::Link;
 use crate::subject::Subject;
 
@@ -52,6 +53,7 @@ impl Engine {
         }
         self.told = quorate_sim::Told::default();
         self.decision = None;
+        self.tuner = Tuner::default();
         self.cards.open.clear();
         driver.breakpoints.marks = std::mem::take(&mut self.driver.breakpoints.marks);
         driver.set_focus(self.driver.focus().clone());

@@ -5,13 +5,14 @@
 
 use quorate::Micros;
 use quorate::autoscale::{Policy, Strategy};
-use quorate_sim::intervention::{Timed, Totals, load_at};
+use quorate_sim::intervention::{FleetSample, Timed, Totals, load_at};
 use quorate_sim::load::LoadCurve;
 use quorate_sim::{DecisionView, Recording, Scenario, World};
 
 use super::Engine;
 use super::driver::Mode;
-use super::waits::{cooldown_until, next_check, wait_at};
+use super::tuning::tuning_of;
+use super::waits::{cooldown_until, next_check, value_at, wait_at};
 use crate::builder::COUNTS_REQUESTS;
 use crate::notice::Notice;
 use crate::protocol::Cadence;
@@ -82,13 +83,10 @@ fn kind_of(world: &World) -> &'static str {
 }
 
 impl Engine {
-    /// The scenario's own policy if it is of this kind, or else the default one.
+    /// The policy of this kind as it was last selected, or else the default one.
     fn policy_of(&self, kind: &str) -> Option<Policy> {
-        let own = self
-            .driver
-            .own_policy
-            .clone()
-            .filter(|it| it.strategy().kind() == kind);
+        let mut earlier = self.driver.earlier_policies.iter();
+        let own = earlier.find(|it| it.strategy().kind() == kind).cloned();
         own.or_else(|| default_of(kind, self.driver.lab().scenario()))
     }
 
@@ -103,19 +101,18 @@ impl Engine {
             return self.notify(Notice::error("The policy was not changed.", detail));
         };
         let (now, is_exploring) = (self.driver.destination(), self.driver.is_exploring);
-        let own_policy = self
-            .driver
-            .own_policy
-            .as_ref()
-            .unwrap_or(&lab.scenario().autoscale)
-            .clone();
+        let mut earlier = self.driver.earlier_policies.clone();
+        earlier.retain(|it| it.strategy().kind() != kind);
+        earlier.push(lab.scenario().autoscale.clone());
+        let hold = self.driver.hold;
         self.reopen(|scenario| Scenario {
             autoscale,
             ..scenario.clone()
         });
         self.driver.seek(now);
         self.driver.is_exploring = is_exploring;
-        self.driver.own_policy = Some(own_policy);
+        self.driver.hold = hold;
+        self.driver.earlier_policies = earlier;
     }
 
     /// Whether the run holds back so that all policies stay level. It does not if the visitor wants to skip ahead.
@@ -185,14 +182,21 @@ impl Engine {
             Some(rival)
         };
         let mut kinds = POLICIES.map(|(kind, ..)| kind).to_vec();
-        let own = self
-            .driver
-            .own_policy
-            .as_ref()
-            .map(|it| it.strategy().kind());
-        kinds.extend(own.filter(|kind| !kinds.contains(kind)));
+        for policy in &self.driver.earlier_policies {
+            let kind = policy.strategy().kind();
+            kinds.extend((!kinds.contains(&kind)).then_some(kind));
+        }
         kinds.retain(|kind| *kind != kind_of(lab.world()));
         self.rivals.all = kinds.into_iter().filter_map(rival).collect();
+    }
+
+    /// The score of the selected policy.
+    pub(super) fn own_score(&self) -> Score {
+        let (world, now) = (self.driver.lab().world(), self.driver.lab().now().as_secs());
+        Score {
+            waiting: sample_every(now, stride(now), &|at| fleet_at(world, at).waiting),
+            ..score(world, world.totals(), now, now)
+        }
     }
 
     /// The notes of the subject Scaling.
@@ -200,25 +204,13 @@ impl Engine {
         self.update_rivals();
         let lab = self.driver.lab();
         let now = lab.now().as_secs();
-        let stride = now.div_ceil(CHART_SECONDS).max(1);
-        let ready_at = |world: &World, at| {
-            let counts = world.ready_counts();
-            let past = &counts[..counts.partition_point(|(from, _)| *from <= at)];
-            u64::from(past.last().map_or(lab.scenario().voters, |it| it.1))
-        };
-        let score = |world: &World, totals: Totals, until: u64| Score {
-            policy: kind_of(world),
-            node_seconds: totals.node_seconds,
-            overloaded_seconds: totals.overloaded_seconds,
-            ready: sample(until, stride, &|at| ready_at(world, at)),
-            behind: (until < now).then(|| Micros::from_secs(until)),
-        };
-        let mut scores = vec![score(lab.world(), lab.world().totals(), now)];
+        let stride = stride(now);
+        let mut scores = vec![self.own_score()];
         for rival in &self.rivals.all {
             let until = usize::try_from(now)
                 .unwrap_or(usize::MAX)
                 .min(rival.totals.len() - 1);
-            scores.push(score(&rival.world, rival.totals[until], until as u64));
+            scores.push(score(&rival.world, rival.totals[until], until as u64, now));
         }
         let curve = LoadCurve::build(&lab.scenario().load, self.shown_trace.clone());
         let rate_at = |at| {
@@ -249,20 +241,57 @@ impl Engine {
             waits: sample(now, stride, &wait_at),
             load: sample(now, stride, &rate_at),
             scores,
+            tuning: tuning_of(lab.scenario()),
+            before: self.tuner.before(lab),
         }
     }
 }
 
-/// Samples a value every `stride` seconds up to the second `until`, and keeps the changes.
+/// The seconds between two samples of a chart that ends at the second `now`.
+fn stride(now: u64) -> u64 {
+    now.div_ceil(CHART_SECONDS).max(1)
+}
+
+/// The score of a world that has reached the second `until`, without its queues.
+fn score(world: &World, totals: Totals, until: u64, now: u64) -> Score {
+    // The first sample comes after one second.
+    let paid_at = |at| ready_at(world, at).max(fleet_at(world, at).paid.into());
+    Score {
+        policy: kind_of(world),
+        node_seconds: totals.node_seconds,
+        overloaded_seconds: totals.overloaded_seconds,
+        ready: sample(until, stride(now), &|at| ready_at(world, at)),
+        paid: sample(until, stride(now), &paid_at),
+        waiting: Vec::new(),
+        most_waiting: totals.most_waiting,
+        behind: (until < now).then(|| Micros::from_secs(until)),
+    }
+}
+
+fn ready_at(world: &World, at: Micros) -> u64 {
+    let ready = value_at(world.ready_counts(), at);
+    ready.unwrap_or(world.scenario().voters).into()
+}
+
+fn fleet_at(world: &World, at: Micros) -> FleetSample {
+    value_at(world.fleet_samples(), at).unwrap_or_default()
+}
+
+/// Samples a value every `stride` seconds up to the second `until`.
+fn sample_every<T>(until: u64, stride: u64, value_at: &dyn Fn(Micros) -> T) -> Vec<(Micros, T)> {
+    (0..=until.div_ceil(stride))
+        .map(|step| Micros::from_secs(until.min(step * stride)))
+        .map(|at| (at, value_at(at)))
+        .collect()
+}
+
+/// The same, but only the changes.
 fn sample<T: Copy + PartialEq>(
     until: u64,
     stride: u64,
     value_at: &dyn Fn(Micros) -> T,
 ) -> Vec<(Micros, T)> {
-    let mut samples: Vec<_> = (0..=until.div_ceil(stride))
-        .map(|step| Micros::from_secs(until.min(step * stride)))
-        .map(|at| (at, value_at(at)))
-        .collect();
+    let mut samples = sample_every(until, stride, value_at);
     samples.dedup_by_key(|(_, value)| *value);
     samples
 }

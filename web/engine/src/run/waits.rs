@@ -28,11 +28,15 @@ pub(super) fn wait_at(lab: &Lab, at: Micros, ready: u64, rate_milli: u64) -> &'s
             return if at < end { "cooldown" } else { "check" };
         }
     }
+    let is_overloaded = rate_milli > ready * u64::from(service.capacity_per_node) * 1_000;
+    if !is_overloaded && value_at(lab.world().fleet_samples(), at).is_some_and(|it| it.is_holding) {
+        return "hold";
+    }
     // The simulator keeps only the latest decisions.
     let first_change = lab.history().fleet_sizes().get(1).zip(decisions().next());
     let is_forgotten = first_change.is_some_and(|(size, kept)| size.at.max(at) < kept.view.at);
     let check = next_check(lab, at);
-    if is_forgotten || rate_milli <= ready * u64::from(service.capacity_per_node) * 1_000 {
+    if is_forgotten || !is_overloaded {
         ""
     } else if ready >= lab.scenario().fleet_bounds().1.into() {
         "limit"
@@ -65,4 +69,10 @@ pub(super) fn cooldown_until(lab: &Lab, evaluations: &[DecisionView]) -> Option<
 pub(super) fn next_check(lab: &Lab, at: Micros) -> Micros {
     let interval = lab.scenario().autoscale.evaluation_interval();
     Micros(at.0.next_multiple_of(interval.max(Micros::from_secs(1)).0))
+}
+
+/// The latest of a series of changes at this time.
+pub(super) fn value_at<T: Copy>(changes: &[(Micros, T)], at: Micros) -> Option<T> {
+    let past = &changes[..changes.partition_point(|(from, _)| *from <= at)];
+    past.last().map(|(_, value)| *value)
 }

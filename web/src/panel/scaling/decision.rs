@@ -1,4 +1,4 @@
-//! The details of the decision on the stage: its outcome, what would change it, and its steps.
+//! The details of the decision on the stage: its outcome, its steps, and the way to its neighbours.
 
 use leptos::prelude::*;
 use quorate::Micros;
@@ -9,46 +9,29 @@ use crate::protocol::scaling::{Status, StepWords};
 use crate::protocol::{DecisionMark, DecisionWords, Request};
 use crate::state::LabState;
 
-/// What the stage's card leaves out, and the controls that step through the decisions.
-#[component]
-pub fn DecisionCard() -> impl IntoView {
-    let state = expect_context::<LabState>();
-    let words = Memo::new(move |_| state.notes.read().decision.clone());
-    let body = move || {
-        match &*words.read() {
-        Some(words) => summary(words).into_any(),
-        None => view! {
-            <p class="sub">
-                "The leader checks the nodes at regular intervals. Its first check is still to come."
-            </p>
-        }
-        .into_any(),
-    }
-    };
+/// The controls that step through the decisions.
+pub(super) fn controls(state: LabState) -> AnyView {
     view! {
-        <section class="sect decision-details" aria-label="About this decision">
-            <header><h2>"About this decision"</h2></header>
-            {body}
-            <div class="controls">
-                <label class="field">
-                    <input
-                        type="checkbox"
-                        role="switch"
-                        prop:checked=move || state.pause_on.read().contains(&DECISIONS[0])
-                        on:change:target=move |event| {
-                            state.set_pause_on(&DECISIONS, event.target().checked());
-                        }
-                    />
-                    <span>"Pause at each decision"</span>
-                </label>
-                {step_button("Previous decision", IconName::Prev, previous)}
-                {step_button("Next decision", IconName::Next, next)}
-            </div>
-        </section>
+        <div class="controls">
+            <label class="field">
+                <input
+                    type="checkbox"
+                    role="switch"
+                    prop:checked=move || state.pause_on.read().contains(&DECISIONS[0])
+                    on:change:target=move |event| {
+                        state.set_pause_on(&DECISIONS, event.target().checked());
+                    }
+                />
+                <span>"Pause at each decision"</span>
+            </label>
+            {step_button("Previous decision", IconName::Prev, previous)}
+            {step_button("Next decision", IconName::Next, next)}
+        </div>
     }
+    .into_any()
 }
 
-fn summary(words: &DecisionWords) -> impl IntoView + use<> {
+fn outcome(words: &DecisionWords) -> impl IntoView + use<> {
     let (class, icon, status) = match words.status {
         Status::NoChange => ("badge", IconName::Minus, "No change"),
         Status::Proposed => ("badge accent", IconName::Clock, "Proposed"),
@@ -62,10 +45,6 @@ fn summary(words: &DecisionWords) -> impl IntoView + use<> {
             " "
             {words.outcome.clone()}
         </p>
-        <div class="callout accent">
-            <Icon name=IconName::Help />
-            <p><b>"What would change it: "</b>{words.what_would_change_it.clone()}</p>
-        </div>
     }
 }
 
@@ -132,6 +111,7 @@ pub(super) fn Chain() -> impl IntoView {
                 <h2>"Steps of the decision"</h2>
                 <span class="sub">"It uses the nodes' last reports. The highlighted step determined the result."</span>
             </header>
+            {move || state.notes.read().decision.as_ref().map(outcome)}
             <ol class="chain">{move || steps.get().into_iter().map(row).collect_view()}</ol>
         </section>
     }

@@ -2,6 +2,7 @@
 
 mod decision;
 mod fleet;
+pub(super) mod sliders;
 
 use leptos::prelude::*;
 
@@ -10,8 +11,19 @@ use crate::protocol::{LoadKind, RunSource, TracePlay};
 use crate::state::LabState;
 
 use decision::Chain;
-pub(super) use decision::DecisionCard;
 use fleet::FleetForm;
+
+/// The card beside the stage: the autoscaler's settings, and the controls that step through its decisions.
+pub(super) fn card(state: LabState) -> AnyView {
+    view! {
+        <section class="sect" aria-label="Settings">
+            <header><h2>"Settings"</h2><span class="sub">"A change replays the same load up to now."</span></header>
+            {sliders::view(state)}
+            {decision::controls(state)}
+        </section>
+    }
+    .into_any()
+}
 
 /// The Scaling panel.
 #[component]

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
-use super::{Completed, catalogue, parts};
+use super::{Completed, catalogue, goal, parts};
 use crate::play_button::PlayButton;
-use crate::protocol::stories::{Phase, StoryView};
+use crate::protocol::stories::{Goal, Listing, Phase, StoryView};
 use crate::protocol::{Direction, Request};
 use crate::state::LabState;
 use crate::tab::Tab;
@@ -19,7 +19,14 @@ struct Reading {
 
 impl Reading {
     fn is_asking(&self) -> bool {
-        self.story.phase == Phase::Waiting && self.story.done == self.story.asked_after
+        let story = &self.story;
+        story.phase == Phase::Waiting && story.done == story.asked_after && !story.is_seeking
+    }
+
+    /// Whether the reader has nothing left to do at this step. The main button works either way.
+    fn is_ready_to_go_on(&self) -> bool {
+        let has_met_goal = self.story.goal.iter().all(|it| matches!(it, Goal::Met(_)));
+        has_met_goal && (!self.is_asking() || self.guess.is_some())
     }
 
     /// Judges the guess once the run has shown the answer.
@@ -31,7 +38,7 @@ impl Reading {
             ..
         } = &self.story;
         let guess = self.guess?;
-        if *done != self.story.answered_after {
+        if *done != self.story.answered_after || self.story.is_seeking {
             None
         } else if guess == *right {
             Some(format!("You were right: “{}”.", answers[guess]))
@@ -62,7 +69,7 @@ pub fn Story() -> impl IntoView {
     let text = Memo::new(move |_| reading.read().story.text);
     let is_asking = Memo::new(move |_| reading.read().is_asking());
     Effect::new(move |_| {
-        if phase.get() == Phase::Ended {
+        if matches!(phase.get(), Phase::Ended | Phase::Turn) {
             completed.insert(listing.get().slug);
         }
     });
@@ -78,7 +85,7 @@ pub fn Story() -> impl IntoView {
             <style>{move || parts::highlights(&reading.read().story)}</style>
             <header>{catalogue::menu(listing)}</header>
             <div class="progress">
-                <ol>{move || steps(state, &reading.read().story)}</ol>
+                <ol>{steps(state, reading)}</ol>
                 <span class="play" hidden=move || phase.get() == Phase::Ended><PlayButton /></span>
             </div>
             <div class="narration" aria-live="polite">
@@ -88,6 +95,7 @@ pub fn Story() -> impl IntoView {
                     <a href=move || state.subject.get().guide()>"Read the guide"</a>
                 </p>
                 {move || is_finished.get().then(farewell)}
+                {move || (phase.get() == Phase::Turn).then(|| goal::view(state))}
             </div>
             {move || is_asking.get().then(|| answers(state, &reading.read().story))}
             {actions(state, reading)}
@@ -110,30 +118,45 @@ fn farewell() -> impl IntoView {
     }
 }
 
-/// A button for each pause of the chapter.
-fn steps(state: LabState, story: &StoryView) -> AnyView {
-    let (chapter, current) = (story.listing, story.done);
-    let button = |(done, label): (usize, &&str)| {
-        let name = format!("Step {}: {label}", done + 1);
+/// A button for each pause of the chapter, and one for the visitor's turn.
+fn steps(state: LabState, reading: Memo<Reading>) -> AnyView {
+    let current = Memo::new(move |_| reading.read().story.done);
+    let all = move || {
+        let story = &reading.read().story;
+        let turn = story.has_turn.then_some(story.steps.len());
+        let labels = ["Start"].iter().chain(&story.steps).enumerate();
+        let step = |(done, label): (usize, &&'static str)| {
+            (story.listing, done, *label, turn == Some(done))
+        };
+        labels.map(step).collect::<Vec<_>>()
+    };
+    let button = move |(chapter, done, label, is_turn): (Listing, usize, &'static str, bool)| {
+        let (name, text) = if is_turn {
+            (label.to_owned(), label.to_owned())
+        } else {
+            (
+                format!("Step {}: {label}", done + 1),
+                (done + 1).to_string(),
+            )
+        };
         view! {
-            <li class:past={done < current} aria-current=(done == current).then_some("step")>
+            <li
+                class:past=move || current.get().gt(&done)
+                class:last=is_turn
+                aria-current=move || (done == current.get()).then_some("step")
+            >
                 <button
                     type="button"
                     title=name.clone()
                     aria-label=name
                     on:click=move |_| state.open_chapter(chapter, done)
                 >
-                    {done + 1}
+                    {text}
                 </button>
             </li>
         }
     };
-    ["Start"]
-        .iter()
-        .chain(&story.steps)
-        .enumerate()
-        .map(button)
-        .collect_view()
+    view! { <For each=all key=|(chapter, done, ..)| (chapter.slug, *done) children=button /> }
         .into_any()
 }
 
@@ -188,9 +211,10 @@ fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
             Phase::Playing => "Continue",
             Phase::Aside if story.steps.is_empty() => "Start the story",
             Phase::Aside => "Back to the story",
-            Phase::Ended if url::is_embedded() => "Start over",
+            Phase::Ended | Phase::Turn if url::is_embedded() => "Start over",
+            Phase::Ended if story.has_turn => "Your turn",
             Phase::Ended if ends_course(state, story) => "Try the injected bugs",
-            Phase::Ended => "Next chapter",
+            Phase::Ended | Phase::Turn => "Next chapter",
         }
     };
     view! {
@@ -207,7 +231,7 @@ fn actions(state: LabState, reading: Memo<Reading>) -> AnyView {
             </button>
             <button
                 class="btn next"
-                class:primary=move || !is_aside() && reading.with(|it| !it.is_asking() || it.guess.is_some())
+                class:primary=move || !is_aside() && reading.read().is_ready_to_go_on()
                 type="button"
                 aria-disabled=move || is_playing().to_string()
                 on:click=move |_| untrack(|| go_on(state, &reading.get().story))
@@ -229,11 +253,11 @@ fn go_on(state: LabState, story: &StoryView) {
         Phase::Waiting | Phase::Playing => state.ask(&Request::Continue),
         Phase::Aside if story.steps.is_empty() => state.start_over(),
         Phase::Aside => state.open_chapter(story.listing, story.done),
-        Phase::Ended if url::is_embedded() => state.start_over(),
+        Phase::Ended | Phase::Turn if url::is_embedded() => state.start_over(),
         Phase::Ended if ends_course(state, story) => {
             state.ask(&Request::Explore);
             state.choose_tab(Tab::Bugs);
         }
-        Phase::Ended => state.turn_page(Direction::Forward),
+        Phase::Ended | Phase::Turn => state.turn_page(Direction::Forward),
     }
 }

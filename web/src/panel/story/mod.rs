@@ -5,6 +5,7 @@
 
 mod card;
 mod catalogue;
+mod goal;
 mod parts;
 
 use leptos::prelude::*;

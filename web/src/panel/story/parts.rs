@@ -11,25 +11,30 @@ use crate::{turns, url};
 /// The space that is left around the parts, in pixels.
 const MARGIN: f64 = 14.0;
 
-/// A style sheet that outlines the parts that a pause talks about.
+/// A style sheet that outlines what the headline of a pause names.
 pub(super) fn highlights(story: &StoryView) -> String {
-    let is_paused = matches!(story.phase, Phase::Waiting | Phase::Ended);
-    let rule = |part| ["[data-part~='", part, "']{outline:var(--highlight)}"].concat();
-    let parts = story.focus.split(' ').filter(|_| is_paused);
-    parts.map(rule).collect()
+    let is_paused = matches!(story.phase, Phase::Waiting | Phase::Ended) && !story.is_seeking;
+    let part = story.focus.split(' ').next().filter(|_| is_paused);
+    part.map_or_else(String::new, |it| {
+        ["[data-part~='", it, "']{outline:var(--highlight)}"].concat()
+    })
 }
 
 /// In a narrow window, the pictures scroll between the headline and the card. Each pause scrolls to its parts.
 pub(super) fn keep_in_view(state: LabState) {
+    // The goal changes while the visitor acts, and the page must not scroll then.
+    let pause = Memo::new(move |_| {
+        let story = state.story.get()?;
+        let is_paused =
+            matches!(story.phase, Phase::Waiting | Phase::Ended | Phase::Turn) && !story.is_seeking;
+        is_paused.then_some(StoryView {
+            goal: None,
+            ..story
+        })
+    });
     Effect::new(move |_| {
-        if let Some(story) = state
-            .story
-            .get()
-            .filter(|it| matches!(it.phase, Phase::Waiting | Phase::Ended))
-            && state.seeking.get().is_none()
-            && !url::is_embedded()
-        {
-            // The logs are drawn over several turns.
+        if let Some(story) = pause.get().filter(|_| !url::is_embedded()) {
+            // Large pictures are drawn over several turns.
             turns::take_last(move || _ = scroll_to(&story));
         }
     });

@@ -49,6 +49,17 @@ pub(super) fn card(state: LabState) -> AnyView {
             seconds => format!("Measured {seconds} s ago"),
         }
     });
+    let otherwise = Memo::new(move |_| {
+        Some(
+            state
+                .notes
+                .read()
+                .decision
+                .as_ref()?
+                .what_would_change_it
+                .clone(),
+        )
+    });
     let is_chosen = Memo::new(move |_| state.chosen_decision().is_some());
     view! {
         <section class="decision" aria-label="Decision" data-part="decision">
@@ -65,6 +76,9 @@ pub(super) fn card(state: LabState) -> AnyView {
                 </button>
             </header>
             <ol>{move || shown.get().map(|it| columns(it, measured))}</ol>
+            <p class="otherwise" hidden=move || state.is_guided() || otherwise.read().is_none()>
+                <b>"What would change it: "</b>{otherwise}
+            </p>
         </section>
     }
     .into_any()
@@ -82,10 +96,14 @@ fn columns(it: Columns, heading: Memo<String>) -> AnyView {
         view! { <p class:refuses=refuses><i role="img" aria-label=verdict>{sign}</i>" "{text}</p> }
     };
     view! {
-        <li class:settled=!is_limited><h3>{heading}</h3>{it.gauge.map(gauge)}<p>{it.measured}</p></li>
+        <li class:settled=!is_limited data-part="measured">
+            <h3>{heading}</h3>{it.gauge.map(gauge)}<p>{it.measured}</p>
+        </li>
         <li><h3>"The policy wants"</h3><b>{format::count(it.wanted as usize, "node", "nodes")}</b><p>{it.rule}</p></li>
-        <li class:settled=is_limited><h3>"Limits"</h3>{it.limits.into_iter().map(limit).collect_view()}</li>
-        <li><h3>"Order"</h3><b>{it.order}</b><p>{it.effect}</p></li>
+        <li class:settled=is_limited data-part="limits">
+            <h3>"Limits"</h3>{it.limits.into_iter().map(limit).collect_view()}
+        </li>
+        <li data-part="order"><h3>"Order"</h3><b>{it.order}</b><p>{it.effect}</p></li>
     }
     .into_any()
 }

@@ -3,10 +3,15 @@
 mod chart;
 mod decision;
 mod nodes;
+mod orders;
+mod plot;
 mod policies;
+mod race;
 
 use leptos::prelude::*;
 
+use self::plot::Plot;
+use super::logs;
 use crate::format;
 use crate::protocol::stage::Gesture;
 use crate::state::LabState;
@@ -15,15 +20,51 @@ use crate::state::LabState;
 #[component]
 pub(super) fn Fleet() -> impl IntoView {
     let state = expect_context::<LabState>();
+    let plot = state.view(move |snapshot| Plot::new(state, snapshot));
+    let wants_race = RwSignal::new(false);
+    // A visitor who leaves a story keeps its picture.
+    Effect::new(move |_| {
+        if state.is_guided() {
+            wants_race.set(state.is_about("race"));
+        }
+    });
+    let is_race = Memo::new(move |_| {
+        if state.is_guided() {
+            state.is_about("race")
+        } else {
+            wants_race.get()
+        }
+    });
+    let has_logs = Memo::new(move |_| state.is_about("logs"));
+    let choice = move |label: &'static str, shows_race: bool| {
+        view! {
+            <button
+                class="btn small"
+                type="button"
+                aria-pressed=move || (is_race.get() == shows_race).to_string()
+                on:click=move |_| wants_race.set(shows_race)
+            >
+                {label}
+            </button>
+        }
+    };
     view! {
         <div class="stage-html fleet-stage">
             <section class="load" aria-label="Load and nodes">
-                <header>{slider(state)}</header>
-                {policies::policies(state)}
-                {nodes::nodes(state)}
+                <header>
+                    {slider(state)}
+                    <div class="group" role="group" aria-label="Policies shown" hidden=move || state.is_guided()>
+                        {choice("One policy", false)}{choice("All four", true)}
+                    </div>
+                </header>
+                {move || (!is_race.get()).then(|| (policies::policies(state), nodes::nodes(state)))}
             </section>
-            {decision::card(state)}
-            {chart::chart(state)}
+            {move || is_race.get().then(|| race::view(state, plot))}
+            <p class="sub caveat" hidden=move || state.notes.read().stage.fleet.counts_requests>
+                "This scenario has an older version, in which Knative sees only CPU. A real Knative counts requests."
+            </p>
+            {move || if has_logs.get() { logs::table(state) } else { decision::card(state) }}
+            {move || (!is_race.get() && !has_logs.get()).then(|| chart::chart(state, plot))}
         </div>
     }
 }

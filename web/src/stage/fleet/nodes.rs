@@ -133,6 +133,7 @@ fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
     // The figures are drawn from attributes. The button's name has them in words, and starts with its only text.
     let content = move || {
         let tile = tile.get();
+        let part = format!("{node} {}", tile.caption);
         let style = format!(
             "--fill:{}%;--rows:{};--rest:{}",
             tile.fill,
@@ -143,7 +144,7 @@ fn tile(state: LabState, node: NodeId, nodes: Memo<Vec<NodeId>>) -> AnyView {
             <span class=tile.class style=style>
                 <i class="drop"></i>
                 <i class="queue"></i>
-                <span class="body" data-part=node.to_string() data-value=tile.value data-caption=tile.caption>
+                <span class="body" data-part=part data-value=tile.value data-caption=tile.caption>
                     <b class:leads=tile.leads>{node.to_string()}</b>
                 </span>
             </span>

@@ -5,27 +5,39 @@ use quorate::Micros;
 
 use crate::format::{self, thousands};
 use crate::protocol::RunSource;
-use crate::protocol::stage::{POLICIES, policy_name};
+use crate::protocol::stage::{POLICIES, Score, policy_name};
 use crate::state::LabState;
 
-pub(super) fn policies(state: LabState) -> AnyView {
-    // A scenario may have a policy of a further kind.
-    let kinds = Memo::new(move |_| {
+/// The kind of each policy, and what it does.
+pub(super) fn kinds(state: LabState) -> Memo<Vec<(&'static str, &'static str)>> {
+    Memo::new(move |_| {
         let mut kinds = POLICIES.map(|(kind, _, about)| (kind, about)).to_vec();
+        // A scenario may have a policy of a further kind.
         for score in &state.notes.read().stage.fleet.scores {
             if kinds.iter().all(|(kind, _)| *kind != score.policy) {
-                kinds.push((score.policy, "The policy of this scenario."));
+                kinds.push((score.policy, "From this scenario"));
             }
         }
         kinds
-    });
+    })
+}
+
+/// The size of a policy's fleet, or how far its simulation has come if that is clearly behind the run.
+pub(super) fn size(score: &Score, now: Micros) -> Option<String> {
+    Some(
+        match score.behind.filter(|at| now.since(*at).as_secs() > 2) {
+            Some(at) => format!("as of {}", format::tick(at, Micros::from_secs(1), at)),
+            None => format::count(score.ready.last()?.1.try_into().ok()?, "node", "nodes"),
+        },
+    )
+}
+
+pub(super) fn policies(state: LabState) -> AnyView {
+    let kinds = kinds(state);
     view! {
-        <div class="policies" role="group" aria-label="Policies under the same load" data-part="policies">
-            {move || kinds.get().into_iter().map(|(kind, about)| tab(state, kind, about)).collect_view()}
+        <div class="policies" role="group" aria-label="Policies under the same load">
+            <For each=move || kinds.get() key=|it| it.0 children=move |(kind, about)| tab(state, kind, about) />
         </div>
-        <p class="sub caveat" hidden=move || state.notes.read().stage.fleet.counts_requests>
-            "This scenario has an older version, in which Knative sees only CPU. A real Knative counts requests."
-        </p>
     }
     .into_any()
 }
@@ -34,23 +46,18 @@ fn tab(state: LabState, kind: &'static str, about: &'static str) -> AnyView {
     let figures = state.view(move |snapshot| {
         let note = &state.notes.read_untracked().stage.fleet;
         let score = note.scores.iter().find(|it| it.policy == kind)?;
-        let size = match score
-            .behind
-            .filter(|at| snapshot.now.since(*at).as_secs() > 2)
-        {
-            Some(at) => format!("as of {}", format::tick(at, Micros::from_secs(1), at)),
-            None => format::count(score.ready.last()?.1.try_into().ok()?, "node", "nodes"),
-        };
-        let tenths = (score.node_seconds + 3) / 6;
-        let cost = format!("{}.{}", thousands(tenths / 10), tenths % 10);
-        Some([size, thousands(score.overloaded_seconds), cost])
+        let cost = format::tenths(score.cost_in_tenths());
+        Some([
+            size(score, snapshot.now)?,
+            thousands(score.overloaded_seconds),
+            cost,
+        ])
     });
     let figure = move |at: usize| move || figures.get().map(|it| it[at].clone());
     view! {
         <button
             type="button"
             title=about
-            data-part=format!("policies.{kind}")
             aria-pressed=move || (state.notes.read().stage.fleet.policy == kind).to_string()
             on:click=move |_| state.open(RunSource::Policy(kind.into()))
         >

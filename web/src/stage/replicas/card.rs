@@ -236,7 +236,11 @@ fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -
         } else {
             "Not every node has confirmed it"
         };
-        view! { <span class="tomb" class:confirmed=is_confirmed title=title><s>{name}</s>" "{dot(add)}</span> }
+        view! {
+            <span class="tomb" class:confirmed=is_confirmed title=title data-part="tombstone">
+                <s>{name}</s>" "{dot(add)}
+            </span>
+        }
     };
     let tombstones = move |note: ReplicaNote| {
         let chips = note.tombstones.into_iter().map(tombstone).collect_view();

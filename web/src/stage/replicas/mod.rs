@@ -10,8 +10,9 @@ use quorate::NodeId;
 use super::facts::node_button;
 use crate::arrows::move_focus;
 use crate::costs;
-use crate::equation::equation;
+use crate::merge_table::{self, colour};
 use crate::protocol::Request;
+use crate::protocol::merges::{MergeTable, MergeView};
 use crate::protocol::stage::ReplicaNote;
 use crate::protocol::stories::Phase;
 use crate::state::{LabState, Selection};
@@ -57,10 +58,10 @@ pub(super) fn Replicas() -> impl IntoView {
     let has_costs = Memo::new(move |_| state.is_about("cost"));
     let has_classic = Memo::new(move |_| state.subject.get() == Subject::Tombstones);
     let merge = Memo::new(move |_| {
-        let story = state.story.get().filter(|it| it.phase == Phase::Waiting)?;
-        story
-            .is_about("merge")
-            .then(|| state.notes.read().merge.clone())?
+        let story = state.story.get().filter(|it| !it.is_seeking)?;
+        // On the way to a merge, the one before it would look like its result.
+        let is_shown = story.phase != Phase::Playing && story.is_about("merge");
+        is_shown.then(|| state.notes.read().merge.clone())?
     });
     view! {
         <div class="stage-html replica-stage" style=move || format!("--cards:{}", shown.read().len())>
@@ -73,7 +74,7 @@ pub(super) fn Replicas() -> impl IntoView {
             </div>
             {history::history(state)}
             {move || has_costs.get().then(|| costs::with_and_without_pruning(state))}
-            {move || merge.get().map(|it| equation(it.operands))}
+            {move || merge.get().map(|it| tables(&it))}
             {move || has_classic.get().then(|| classic::comparison(shown))}
         </div>
     }
@@ -123,8 +124,21 @@ fn use_note(state: LabState, node: NodeId) -> Memo<Option<ReplicaNote>> {
     })
 }
 
-/// The class that gives a node, and the dots that it made, their colour.
-fn colour(node: NodeId) -> &'static str {
-    const COLOURS: [&str; 5] = ["t5", "t1", "t3", "t4", "t2"];
-    COLOURS[(node.0 % 5) as usize]
+/// The merge that a story talks about, beside the same one in the classic set if the story compares them.
+fn tables(merge: &MergeView) -> AnyView {
+    let section = |title: &'static str, about: &'static str, table: &MergeTable| {
+        view! {
+            <section aria-label=format!("Merge in {title}")>
+                <header><h2>{title}</h2><span class="sub">{about}</span></header>
+                {merge_table::view(merge, table)}
+            </section>
+        }
+    };
+    view! {
+        <div class="merge-tables" data-part="merge">
+            {section("Quorate", "Remembers which edits it has seen", &merge.ours)}
+            {merge.classic.as_ref().map(|it| section("Classic OR-Set", "Remembers only tombstones", it))}
+        </div>
+    }
+    .into_any()
 }

@@ -46,12 +46,12 @@ pub(super) enum Ending {
     Stopped,
 }
 
-/// The last entries of a log.
+/// The last entry of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct LogEnd {
-    pub(super) index: u64,
-    /// The terms of the entries from `index` backwards; zero where there is none.
-    pub(super) terms: [u64; 3],
+    index: u64,
+    /// Zero if the log is empty.
+    term: u64,
 }
 
 /// One voter's part in a ballot.
@@ -118,16 +118,13 @@ impl Ballot {
 impl LogEnd {
     pub(super) fn of(raft: &Raft) -> Self {
         let index = raft.last_index();
-        let term = |back| raft.log().term_at(index.checked_sub(back)?);
-        Self {
-            index,
-            terms: [0, 1, 2].map(|back| term(back).unwrap_or(0)),
-        }
+        let term = raft.log().term_at(index).unwrap_or(0);
+        Self { index, term }
     }
 
     /// The term and the index of the last entry, by which Raft compares logs.
     pub(super) const fn position(&self) -> (u64, u64) {
-        (self.terms[0], self.index)
+        (self.term, self.index)
     }
 }
 

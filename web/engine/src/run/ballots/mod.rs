@@ -3,6 +3,7 @@
 //! The `recorder` runs inside the simulation and takes each reason from the kernel's own decision. This file chooses
 //! the ballot to show, and `text` describes it.
 
+mod appends;
 mod ballot;
 mod recorder;
 #[cfg(test)]
@@ -11,15 +12,16 @@ mod text;
 
 use std::sync::Arc;
 
-use quorate::raft::VoteDecision;
 use quorate::{Micros, NodeId};
 use quorate_sim::Lab;
 use quorate_sim::watch::Cluster;
 
 pub(super) use recorder::Recorder;
 
+use self::appends::Append;
 use self::ballot::{Ballot, Fate, Trigger, Vote};
 use crate::protocol::ballots::{Answer, BallotView, VoteRow};
+use crate::protocol::logs::{Arrow, Meter, Verdict};
 
 /// How long the answers stay on the stage after a ballot has ended.
 const ON_STAGE: Micros = Micros::from_millis(500);
@@ -98,45 +100,88 @@ pub(super) fn is_being_decided(lab: &Lab, hold: Micros) -> bool {
 /// The same ballot for the page.
 pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
     let (all, ballot) = shown(lab, chosen)?;
-    let rows = rows(ballot);
-    let (line_after, majority) = text::majority(ballot, &rows);
     let numbers = || all.iter().map(|it| it.number);
-    let kind = if ballot.is_pre_vote {
-        "Pre-vote"
-    } else {
-        "Ballot"
-    };
     // Beside a later write or action, the arrows would look like answers to that.
     let has_write = lab
         .world()
         .latest_write()
         .is_some_and(|it| it.term >= ballot.term);
-    let has_acted_since = |at| {
-        lab.scenario()
-            .actions
-            .iter()
-            .any(|it| it.at > at && it.at <= lab.now())
-    };
-    let is_recent = !has_write
-        && ballot
-            .end
-            .is_none_or(|(at, _)| lab.now().since(at) < ON_STAGE && !has_acted_since(at));
+    let is_recent = !has_write && ballot.end.is_none_or(|(at, _)| is_on_stage(lab, at));
     // The stage shows the present, where the answers of another term would mislead.
     let is_current = || shown(lab, None).is_some_and(|(_, it)| it.term == ballot.term);
+    let drawn = match chosen.map_or(is_recent, |_| is_current()) {
+        false => Vec::new(),
+        true if ballot.is_pre_vote || ballot.is_won() => vec![ballot],
+        true => elections_of(all, ballot.term),
+    };
+    let row = |vote: &Vote| VoteRow {
+        node: vote.voter,
+        answer: vote.answer(),
+        reason: text::reason(ballot, vote, lab.world().written_entries()),
+    };
     Some(BallotView {
-        title: format!("{kind} for {}", ballot.candidate),
-        candidate: ballot.candidate,
-        term: ballot.term,
-        rows,
-        line_after,
-        majority,
-        is_won: ballot.is_won(),
+        title: text::title(ballot),
+        rows: ballot.votes.iter().map(row).collect(),
+        meter: meter(ballot),
         note: text::note(ballot),
-        is_on_stage: chosen.map_or(is_recent, |_| is_current()),
-        related: related(all, ballot),
-        number: ballot.number,
+        arrows: drawn.into_iter().flat_map(answers).collect(),
         earlier: numbers().rfind(|it| *it < ballot.number),
         later: numbers().find(|it| *it > ballot.number),
+    })
+}
+
+/// The latest append that changed a log, and those sent with it, for as long as nothing else has happened.
+pub(super) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
+    let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
+    let all = recorder.into_iter().flat_map(|it| it.appends.all());
+    let recent: Vec<_> = all.filter(|it| is_on_stage(lab, it.at)).collect();
+    let Some(newest) = recent.iter().max_by_key(|it| it.at) else {
+        return Vec::new();
+    };
+    // Appends that were sent together arrive within this time.
+    let spread = lab.scenario().network.latency_max;
+    let arrow = |it: &&Append| Arrow {
+        from: it.from,
+        to: it.to,
+        label: format!("Entry {}", it.last.1),
+        is_refusal: false,
+    };
+    let latest = recent
+        .iter()
+        .filter(|it| it.last == newest.last && newest.at.since(it.at) <= spread);
+    latest.map(arrow).collect()
+}
+
+/// Whether something that happened at this time is recent, and no action has come after it.
+fn is_on_stage(lab: &Lab, at: Micros) -> bool {
+    let mut actions = lab.scenario().actions.iter();
+    lab.now().since(at) < ON_STAGE && !actions.any(|it| it.at > at && it.at <= lab.now())
+}
+
+fn meter(ballot: &Ballot) -> Meter {
+    Meter {
+        label: format!("Votes for {}", ballot.candidate),
+        count: ballot.count(Answer::Yes),
+        voters: ballot.votes.len(),
+        verdict: match ballot.is_won() {
+            true if ballot.is_pre_vote => Verdict::MayCampaign,
+            true => Verdict::Elected,
+            false if ballot.is_pending() => Verdict::Counting,
+            false => Verdict::NotElected,
+        },
+    }
+}
+
+/// An arrow for each answer that has reached the candidate.
+fn answers(ballot: &Ballot) -> impl Iterator<Item = Arrow> {
+    let has_answered = |vote: &&Vote| {
+        vote.voter != ballot.candidate && matches!(vote.answer(), Answer::Yes | Answer::No)
+    };
+    ballot.votes.iter().filter(has_answered).map(|vote| Arrow {
+        from: vote.voter,
+        to: ballot.candidate,
+        label: vote.answer().label().into(),
+        is_refusal: vote.answer() == Answer::No,
     })
 }
 
@@ -179,59 +224,4 @@ fn elections_of(all: &[Arc<Ballot>], term: u64) -> Vec<&Ballot> {
     ballots
         .filter(|it| !it.is_pre_vote && it.term == term)
         .collect()
-}
-
-/// The candidate's pre-vote that is shown or was won, and the elections of the term.
-fn related(all: &[Arc<Ballot>], ballot: &Ballot) -> Vec<(u64, String)> {
-    let is_own_pre_vote = |it: &&Arc<Ballot>| {
-        it.is_pre_vote
-            && (it.candidate, it.term) == (ballot.candidate, ballot.term)
-            && (it.number == ballot.number || it.number < ballot.number && it.is_won())
-    };
-    let pre_vote = all.iter().rfind(is_own_pre_vote);
-    let pre_vote = pre_vote.map(|it| (it.number, format!("Pre-vote for {}", it.candidate)));
-    let elections = elections_of(all, ballot.term).into_iter();
-    let elections = elections.map(|it| (it.number, format!("Ballot for {}", it.candidate)));
-    pre_vote.into_iter().chain(elections).collect()
-}
-
-/// The candidate, the votes that counted, those that came late, the refusals, and then the rest.
-fn rows(ballot: &Ballot) -> Vec<VoteRow> {
-    let place = |vote: &Vote| match vote.answer() {
-        _ if vote.voter == ballot.candidate => 0,
-        Answer::Yes if vote.reply.fate == Fate::Arrived => 1,
-        Answer::Yes => 2,
-        Answer::No => 3,
-        Answer::Waiting => 4,
-        Answer::NoReply => 5,
-    };
-    let choices = ballot.votes.iter().filter_map(|vote| vote.choice);
-    let longest = choices.map(|it| it.log.index).max().unwrap_or(0);
-    let row = |vote: &Vote| VoteRow {
-        node: vote.voter,
-        answer: vote.answer(),
-        reason: text::reason(ballot, vote),
-        log: vote.choice.map_or_else(Vec::new, |choice| {
-            // Logs that end near each other start at the same index, so that their lengths can be compared.
-            let log = choice.log;
-            let entries = log.terms.into_iter().zip([0, 1, 2]).rev();
-            let is_shown = |&(term, back): &(u64, u64)| {
-                term > 0 && (back == 0 || log.index + 2 >= longest + back)
-            };
-            let entries = entries.filter(is_shown);
-            entries
-                .map(|(term, back)| (log.index - back, term))
-                .collect()
-        }),
-        is_log_decisive: vote
-            .choice
-            .is_some_and(|it| it.decision == VoteDecision::NewerLog),
-    };
-    let at = |wanted| {
-        ballot
-            .votes
-            .iter()
-            .filter(move |vote| place(vote) == wanted)
-    };
-    (0..6).flat_map(at).map(row).collect()
 }

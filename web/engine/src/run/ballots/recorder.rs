@@ -10,6 +10,7 @@ use quorate::raft::{Body, Message, Raft, Role, RoleChangeReason, Verdict, VoteDe
 use quorate::{Micros, NodeId};
 use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 
+use super::appends::Appends;
 use super::ballot::{Ballot, Choice, Ending, Fate, Leg, LogEnd, Trigger, Vote};
 
 /// How many ballots are kept. Rewinding brings back older ones.
@@ -22,6 +23,7 @@ const KEPT_PRE_VOTES: usize = 32;
 pub(in crate::run) struct Recorder {
     /// Oldest first.
     pub(super) ballots: Vec<Arc<Ballot>>,
+    pub(super) appends: Appends,
     /// Indexed by node ID.
     nodes: Vec<Seen>,
     /// Whether the next step answers a vote request, which may restart a timer without starting a campaign.
@@ -38,6 +40,7 @@ struct Seen {
 
 impl ElectionWatcher for Recorder {
     fn observe(&mut self, now: Micros, event: RaftEvent<'_>) {
+        self.appends.observe(now, &event);
         match event {
             RaftEvent::Sent { message, obstacle } => self.sent(message, obstacle),
             RaftEvent::Blocked { message, obstacle } => {

@@ -5,11 +5,12 @@ use std::cmp::Ordering;
 use quorate::NodeId;
 use quorate::raft::VoteDecision;
 use quorate::raft::quorum::majority as majority_of;
+use quorate_sim::intervention::letter;
 use quorate_sim::watch::Obstacle;
 
 use super::ballot::{Ballot, Choice, Ending, Fate, Trigger, Vote};
 use crate::format;
-use crate::protocol::ballots::{Answer, VoteRow};
+use crate::protocol::ballots::Answer;
 
 /// What came of a ballot and why, on a line each. `elections` are those of its term.
 pub(super) fn headline(ballot: &Ballot, elections: &[&Ballot]) -> String {
@@ -163,8 +164,17 @@ fn names(nodes: &[NodeId]) -> String {
     }
 }
 
-/// Why the candidate has this answer from a voter.
-pub(super) fn reason(ballot: &Ballot, vote: &Vote) -> String {
+/// The heading of a ballot's answers.
+pub(super) fn title(ballot: &Ballot) -> String {
+    if ballot.is_pre_vote {
+        format!("Pre-vote for {}", ballot.candidate)
+    } else {
+        format!("Vote for {}, term {}", ballot.candidate, ballot.term)
+    }
+}
+
+/// Why the candidate has this answer from a voter. `written` has the index and the term of the visitor's writes.
+pub(super) fn reason(ballot: &Ballot, vote: &Vote, written: &[(u64, u64)]) -> String {
     let candidate = ballot.candidate;
     if vote.voter == candidate {
         return match vote.reply.fate {
@@ -186,7 +196,7 @@ pub(super) fn reason(ballot: &Ballot, vote: &Vote) -> String {
             _ => "The request is in flight.".into(),
         };
     };
-    let decided = decided(ballot, vote.voter, choice);
+    let decided = decided(ballot, vote.voter, choice, written);
     let said = match choice.decision {
         VoteDecision::Granted => "Its “yes”",
         other if other.verdict().is_some() => "Its “no”",
@@ -196,7 +206,7 @@ pub(super) fn reason(ballot: &Ballot, vote: &Vote) -> String {
         Fate::Arrived => return decided,
         // A refusal changes nothing by being late.
         Fate::Late if vote.answer() == Answer::No => return decided,
-        Fate::Late => "came after the decision".into(),
+        Fate::Late => "came too late".into(),
         Fate::Unsent => "waits for its disk".into(),
         Fate::Withdrawn => "was never sent".into(),
         Fate::InFlight => "is in flight".into(),
@@ -208,7 +218,7 @@ pub(super) fn reason(ballot: &Ballot, vote: &Vote) -> String {
     format!("{decided} {said} {fate}.")
 }
 
-fn decided(ballot: &Ballot, voter: NodeId, choice: Choice) -> String {
+fn decided(ballot: &Ballot, voter: NodeId, choice: Choice, written: &[(u64, u64)]) -> String {
     let candidate = ballot.candidate;
     let ((term, index), theirs) = (choice.log.position(), ballot.log.position());
     match choice.decision {
@@ -221,7 +231,9 @@ fn decided(ballot: &Ballot, voter: NodeId, choice: Choice) -> String {
             Ordering::Greater => "It agreed although its log is newer.".into(),
         },
         VoteDecision::NewerLog if index > theirs.1 && term >= theirs.0 => {
-            format!("Its log is newer: it has entry {index}, which {candidate} lacks.")
+            let write = written.iter().position(|it| *it == (index, term));
+            let entry = write.map_or(format!("entry {index}"), |at| letter(at as u64 + 1).into());
+            format!("It has {entry}, which {candidate} lacks.")
         }
         VoteDecision::NewerLog => {
             format!("Its log is newer: it ends with an entry of term {term}.")
@@ -249,39 +261,10 @@ fn decided(ballot: &Ballot, voter: NodeId, choice: Choice) -> String {
     }
 }
 
-/// How many rows stand above the line that marks the majority, and the text on that line.
-pub(super) fn majority(ballot: &Ballot, rows: &[VoteRow]) -> (usize, String) {
-    let (new, old) = (ballot.membership.incoming(), ballot.membership.outgoing());
-    let is_majority = |rows: &[VoteRow], half: &[NodeId]| {
-        half.is_empty()
-            || rows.iter().filter(|it| half.contains(&it.node)).count() >= majority_of(half.len())
-    };
-    let is_enough =
-        |count: &usize| is_majority(&rows[..*count], new) && is_majority(&rows[..*count], old);
-    let share = |half: &[NodeId]| format!("{} of {}", majority_of(half.len()), half.len());
-    let needed = if old.is_empty() {
-        share(new)
-    } else {
-        format!("{} old and {} new voters", share(old), share(new))
-    };
-    let state = if ballot.is_won() {
-        ""
-    } else if ballot.is_pending() {
-        ", not yet reached"
-    } else {
-        ", not reached"
-    };
-    let line_after = (0..rows.len()).find(is_enough).unwrap_or(rows.len());
-    (line_after, format!("Majority: {needed}{state}"))
-}
-
 /// What a reader needs to know about the membership.
 pub(super) fn note(ballot: &Ballot) -> String {
     let membership = &ballot.membership;
     let mut sentences = Vec::new();
-    if ballot.is_pre_vote {
-        sentences.push("A pre-vote asks whether a node could win. It changes no term.".into());
-    }
     let only_in = |half: &[NodeId], other: &[NodeId]| -> Vec<_> {
         half.iter()
             .copied()
@@ -289,6 +272,14 @@ pub(super) fn note(ballot: &Ballot) -> String {
             .collect()
     };
     let (new, old) = (membership.incoming(), membership.outgoing());
+    if membership.is_joint() {
+        let share = |half: &[NodeId]| format!("{} of {}", majority_of(half.len()), half.len());
+        sentences.push(format!(
+            "It takes {} old and {} new voters.",
+            share(old),
+            share(new)
+        ));
+    }
     for (nodes, name) in [(only_in(old, new), "old"), (only_in(new, old), "new")] {
         if membership.is_joint() && !nodes.is_empty() {
             sentences.push(format!("Only among the {name} voters: {}.", names(&nodes)));

@@ -2,18 +2,17 @@
 
 use quorate::Micros;
 use quorate::autoscale::guard::GuardNumbers;
-use quorate::autoscale::hpa::{
-    Basis, Course, HpaMetric, HpaRecord, HpaRule, Outcome, ResourceName, Usage,
-};
-use quorate::autoscale::kpa::{KpaRecord, KpaSettings, Mode};
+use quorate::autoscale::hpa::{Basis, Course, HpaRecord, HpaRule, Outcome};
+use quorate::autoscale::kpa::{KpaRecord, KpaSettings, Mode, Tick};
 use quorate::autoscale::quorate::QuorateRecord;
-use quorate::autoscale::threshold::{ThresholdRecord, ThresholdRule, Verdict};
+use quorate::autoscale::threshold::{ThresholdRecord, ThresholdRule};
 use quorate::autoscale::{
-    Action, Decision, Resource, Signal, StepName, Strategy, StrategyRecord, StrategyRule,
+    Action, Change, Decision, Resource, Signal, StepName, Strategy, StrategyRecord, StrategyRule,
 };
-use quorate_sim::{DecisionOutcome, ScalingDecision, Scenario, reason_in_words};
+use quorate_sim::{DecisionOutcome, ScalingDecision, Scenario};
 
 use super::nodes;
+use super::reading::Reading;
 use crate::builder::COUNTS_REQUESTS;
 use crate::format::{self, sentence};
 use crate::protocol::scaling::{Columns, Gauge};
@@ -43,7 +42,11 @@ pub(super) fn of(
     );
     if columns.limits.is_empty() && columns.wanted != strategy.nodes() && !is_bounded {
         let text = format!("Held at {} by {}", strategy.nodes(), strategy.rule());
-        columns.limits.push((text, true));
+        let left = match decision.counterfactual.map(|it| it.change) {
+            Some(Change::Later { after }) => format!(": {} left", seconds(after)),
+            _ => String::new(),
+        };
+        columns.limits.push((text + &left, true));
     }
     for verdict in decision.chain.guards.verdicts() {
         if let GuardNumbers::Bounds(bounds) = verdict.numbers {
@@ -98,30 +101,17 @@ fn effect(decision: &Decision, outcome: Option<&DecisionOutcome>, startup: Micro
 }
 
 fn threshold(record: &ThresholdRecord, current: u32) -> Option<Columns> {
-    let (verdict, rule) = match record.winner.rule {
-        ThresholdRule::UpThreshold(_) => (Verdict::High, format!("{current} plus 50%, rounded up")),
-        ThresholdRule::DownThresholds => (Verdict::Low, format!("One fewer than {current}")),
-        ThresholdRule::WithinRange => (Verdict::Between, "Neither busy nor idle".into()),
-        _ => return None,
+    let reading = Reading::of_threshold(record)?;
+    let (rule, limit) = match record.winner.rule {
+        ThresholdRule::UpThreshold(_) => (format!("{current} plus 50%, rounded up"), "limit"),
+        ThresholdRule::DownThresholds => (format!("One fewer than {current}"), "lower limit"),
+        _ => ("Neither busy nor idle".into(), "limit"),
     };
-    let proposal = record.proposals.iter().find(|it| it.verdict == verdict)?;
-    let level = proposal.level.value()?;
-    let limit = if verdict == Verdict::Low {
-        proposal.down
-    } else {
-        proposal.up
-    };
-    let gauge = match proposal.resource {
-        Resource::Queue => open_gauge(
-            "Mean queue",
-            format::thousands(level.unsigned_abs()),
-            level,
-            limit,
-        ),
-        Resource::Cpu => usage_gauge("CPU", level, limit),
-        Resource::Memory => usage_gauge("Memory", level, limit),
-        _ => return None,
-    };
+    let measured = format!(
+        "{} the {limit} of {}",
+        reading.side(),
+        reading.amount(reading.limit)
+    );
     let cooldown = if record.cooldown.is_active() {
         format!(
             "Cooldown: {} of {} left",
@@ -132,8 +122,8 @@ fn threshold(record: &ThresholdRecord, current: u32) -> Option<Columns> {
         "No cooldown running".into()
     };
     Some(Columns {
-        gauge: Some(gauge),
-        measured: sentence(proposal.to_string().split_once(", ")?.1),
+        gauge: Some(gauge(reading)),
+        measured: sentence(&measured),
         wanted: record.winner.nodes,
         rule,
         limits: vec![(cooldown, record.nodes != record.winner.nodes)],
@@ -149,64 +139,48 @@ fn hpa(record: &HpaRecord) -> Option<Columns> {
         return None;
     };
     let winner = record.metrics.get(metric as usize)?;
-    let HpaMetric::Utilization {
-        resource,
-        target_percent,
-    } = &winner.metric
-    else {
+    let Outcome::Proposed { basis, .. } = winner.outcome else {
         return None;
     };
-    let Outcome::Proposed {
-        usage: Usage::Utilization { percent, .. },
-        basis,
-        ..
-    } = winner.outcome
-    else {
-        return None;
-    };
-    let name = match resource {
-        ResourceName::Cpu => "CPU",
-        ResourceName::Memory => "Memory",
-    };
+    let reading = Reading::of_hpa(record)?;
+    let [level, target] = [reading.level, reading.limit].map(|it| reading.amount(it));
     Some(Columns {
-        gauge: Some(usage_gauge(
-            name,
-            10 * i64::from(percent),
-            10 * i64::from(*target_percent),
-        )),
-        measured: format!("The target is {target_percent}%"),
+        gauge: Some(gauge(reading)),
+        measured: format!("The target is {target}"),
         wanted: desired.try_into().ok()?,
         rule: match basis {
             Basis::Tolerated => "Close enough to the target".into(),
             Basis::FilledIn | Basis::FilledInHolds => {
                 "Allowing for nodes that do not report yet".into()
             }
-            _ => format!(
-                "{} × {percent}% ÷ {target_percent}%, rounded up",
-                winner.pods.ready
-            ),
+            _ => format!("{} × {level} ÷ {target}, rounded up", winner.pods.ready),
         },
         ..Columns::default()
     })
 }
 
+/// The recent load counts only during a panic.
+pub(super) fn needed_by_knative(tick: &Tick) -> u32 {
+    match tick.mode {
+        Mode::Panic => tick.stable_needed.max(tick.panic_needed),
+        Mode::Stable => tick.stable_needed,
+    }
+}
+
 fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> Option<Columns> {
     let reading = record.reading.filter(|_| settings.signal == Signal::Work)?;
     let tick = reading.tick;
-    let (load, wanted, measured) = if tick.mode == Mode::Panic
-        && tick.panic_needed > tick.stable_needed
-    {
+    let wanted = needed_by_knative(&tick);
+    let (load, measured) = if wanted > tick.stable_needed {
         let window =
             Micros(settings.stable_window.0 / 100 * u64::from(settings.panic_window_percentage));
         (
             reading.panic,
-            tick.panic_needed,
             format!("Panic: mean of only {}", seconds(window)),
         )
     } else {
         (
             reading.stable,
-            tick.stable_needed,
             format!("Mean of {}", seconds(settings.stable_window)),
         )
     };
@@ -267,8 +241,16 @@ fn from_steps(strategy: &StrategyRecord) -> Columns {
         wanted: proposal
             .and_then(|it| it.value.parse().ok())
             .unwrap_or_else(|| strategy.nodes()),
-        rule: proposal.map_or_else(String::new, |it| sentence(&reason_in_words(&it.detail))),
+        rule: proposal.map_or_else(String::new, |it| sentence(&it.detail)),
         ..Columns::default()
+    }
+}
+
+fn gauge(reading: Reading) -> Gauge {
+    let Reading { level, limit, .. } = reading;
+    match reading.resource {
+        Resource::Queue => open_gauge(reading.name(), reading.amount(level), level, limit),
+        _ => usage_gauge(reading.name(), level, limit),
     }
 }
 

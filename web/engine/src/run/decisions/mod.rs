@@ -1,13 +1,14 @@
 //! The autoscaler's decisions and their outcomes, as text.
 
 mod columns;
+mod reading;
 
 use quorate::autoscale::quorate::QuorateRule;
-use quorate::autoscale::threshold::{Proposal, ThresholdRule, Verdict};
-use quorate::autoscale::{Action, Decision, StrategyRecord};
+use quorate::autoscale::{Action, Change, Counterfactual, Decision, StrategyRecord};
 use quorate::{Micros, NodeId};
-use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision, reason_in_words};
+use quorate_sim::{DecisionOutcome, DecisionView, Lab, ScalingDecision};
 
+use self::reading::Reading;
 use crate::format;
 use crate::protocol::scaling::{DecisionMark, DecisionWords, Status, StepWords};
 
@@ -36,11 +37,7 @@ pub(super) fn describe(
             status,
             outcome,
             steps: steps(view),
-            what_would_change_it: view
-                .decision
-                .what_would_change_it()
-                .replace("max_nodes set to", "a maximum of")
-                .replace("min_nodes set to", "a minimum of"),
+            what_would_change_it: what_would_change(&view.decision),
             columns: columns::of(&view.decision, change, lab.scenario()),
             is_chosen: chosen == Some(view.at),
         }
@@ -54,71 +51,51 @@ pub(super) fn describe(
     (marks, words)
 }
 
-/// `Mean CPU was 91% at 1:30, above the 80% limit.` The stage shows each node's value now, so this says what it is.
+/// `CPU was 91% at 1:30, above 80%.` The stage shows each node's value now, so this has the time of the measurement.
 pub(super) fn cause(view: &DecisionView, end: Micros) -> String {
     let at = format::tick(view.at, Micros::from_secs(1), end);
-    if let Some(demand) = demand(&view.decision) {
-        return format!("At {at}, {demand}.");
-    }
-    let reading = match &view.decision.chain.strategy {
-        StrategyRecord::Hpa(record) if record.metrics.len() == 1 => Some(record.evidence()),
-        _ => decisive(&view.decision).map(ToString::to_string),
-    };
-    let parts = reading.as_deref().and_then(|reading| {
-        let (quantity, rest) = reading.split_once(" is at ")?;
-        Some((quantity.trim_start_matches("the "), rest.split_once(", ")?))
-    });
-    match parts {
-        Some((quantity, (level, limit))) => {
-            format!("Mean {quantity} was {level} at {at}, {limit}.")
+    let strategy = &view.decision.chain.strategy;
+    let text = match strategy {
+        StrategyRecord::Threshold(record) => {
+            Reading::of_threshold(record).map(|it| it.sentence(&at))
         }
-        None => format!("Reported at {at}: {}", reason(&view.decision)),
-    }
-}
-
-/// The kernel's sentence, without the units and names that only its settings explain.
-fn reason(decision: &Decision) -> String {
-    let mut text = decision.to_string();
-    if let Some(demand) = demand(decision) {
-        let evidence = decision.chain.strategy.evidence();
-        text.replace_range(..evidence.len(), &format::sentence(&demand));
-    }
-    text.replace("The strategy proposed", "The policy wanted")
-        .replace("max_nodes", "its maximum")
-        .replace("min_nodes", "its minimum")
-}
-
-/// The load in nodes, for the policies that measure it in a unit of their own.
-fn demand(decision: &Decision) -> Option<String> {
-    match &decision.chain.strategy {
+        StrategyRecord::Hpa(record) => Reading::of_hpa(record).map(|it| it.sentence(&at)),
         StrategyRecord::Quorate(record) if record.rule != QuorateRule::NoData => Some(format!(
-            "the expected demand, with all reserves, needed {}",
+            "At {at}, the forecast needed {}.",
             nodes(record.need)
         )),
-        StrategyRecord::Kpa(record) => record.reading.as_ref().map(|it| {
-            let (average, recent) = (nodes(it.tick.stable_needed), it.tick.panic_needed);
-            format!("the average load needed {average}, and the recent load {recent}")
+        StrategyRecord::Kpa(record) => record.reading.map(|it| {
+            format!(
+                "At {at}, the load needed {}.",
+                nodes(columns::needed_by_knative(&it.tick))
+            )
         }),
         _ => None,
+    };
+    text.unwrap_or_else(|| format!("At {at}, the policy wanted {}.", nodes(strategy.nodes())))
+}
+
+/// The kernel's sentence, except where that names a setting of a policy file or leaves a missed check unexplained.
+fn what_would_change(decision: &Decision) -> String {
+    let Some(Counterfactual { change, target }) = decision.counterfactual else {
+        return decision.what_would_change_it();
+    };
+    let size = nodes(target);
+    match change {
+        Change::MaxNodes(most) => format!("With a maximum of {most}, the fleet would have {size}."),
+        Change::MinNodes(least) => {
+            format!("With a minimum of {least}, the fleet would have {size}.")
+        }
+        Change::CooldownOver { remaining } if remaining < Micros::from_secs(1) => format!(
+            "This check came {} too early, because the cooldown began only when the last order took effect.",
+            format::span(remaining)
+        ),
+        _ => decision.what_would_change_it(),
     }
 }
 
 fn nodes(count: u32) -> String {
     format::count(count as usize, "node", "nodes")
-}
-
-/// The measurement that gave a decision its direction, if a single one did.
-fn decisive(decision: &Decision) -> Option<&Proposal> {
-    let StrategyRecord::Threshold(record) = &decision.chain.strategy else {
-        return None;
-    };
-    let verdict = match (record.rule, decision.action) {
-        (ThresholdRule::UpThreshold(_), Action::Out) => Verdict::High,
-        (ThresholdRule::DownThresholds, Action::In) => Verdict::Low,
-        (ThresholdRule::WithinRange, Action::None) => Verdict::Between,
-        _ => return None,
-    };
-    record.proposals.iter().find(|it| it.verdict == verdict)
 }
 
 fn mark(view: &DecisionView, status: Status) -> DecisionMark {
@@ -135,7 +112,7 @@ fn steps(view: &DecisionView) -> Vec<StepWords> {
     steps
         .map(|step| StepWords {
             name: step.name.to_string(),
-            detail: reason_in_words(&step.detail),
+            detail: step.detail,
             value: step.value,
             binding: step.binding,
         })
@@ -215,7 +192,7 @@ mod tests {
         }
         let words = shown(&lab, Some(90));
         assert_eq!(shown(&lab, None).mark.at, Micros::from_secs(135));
-        assert!(words.cause.contains("above the 80% limit"));
+        assert!(words.cause.ends_with("at 1:30, above 80%."));
         assert!(words.steps.iter().all(|it| !it.detail.contains(['<', '>'])));
         assert_eq!(shown(&lab, Some(135)).status, Status::NoChange);
         let sizes = lab.history().fleet_sizes().iter().map(|it| it.value);

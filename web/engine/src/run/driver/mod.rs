@@ -41,8 +41,10 @@ pub(super) struct Driver {
     pub(super) postponed: Vec<Gesture>,
     /// Whether the visitor has put the story aside.
     pub(super) is_exploring: bool,
-    /// The scenario's own scaling policy, once the visitor has selected another.
-    pub(super) own_policy: Option<Policy>,
+    /// The scaling policies that were selected before the current one, with their settings.
+    pub(super) earlier_policies: Vec<Policy>,
+    /// Whether the visitor has pressed Pause.
+    pub(super) hold: Hold,
     /// The number of events between two looks at the clock.
     pub(super) chunk: u64,
     /// The time that the latest seek was asked to reach.
@@ -97,6 +99,15 @@ pub(super) enum Mode {
     FlatOut,
 }
 
+/// A pause that the visitor asked for. Unlike the run's own pauses, it outlasts an action on the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Hold {
+    Released,
+    Pressed,
+    /// The visitor has acted since, and may be waiting for an effect.
+    Waiting,
+}
+
 impl Cadence {
     /// Wall time one turn may work, in milliseconds: the page draws meanwhile. On the way to a moment, or to the end,
     /// some pictures a second are enough, and waiting for the page would take most of the time.
@@ -142,7 +153,8 @@ impl Driver {
             breakpoints: Breakpoints::default(),
             postponed: Vec::new(),
             is_exploring: false,
-            own_policy: None,
+            earlier_policies: Vec::new(),
+            hold: Hold::Released,
             chunk: EVENTS_PER_CHUNK,
             sought: Micros::ZERO,
             last_turn_ms: None,
@@ -167,6 +179,9 @@ impl Driver {
     /// Changes what the run does.
     pub(super) fn set_mode(&mut self, mode: Mode) {
         self.mode = mode;
+        if mode != Mode::Paused {
+            self.hold = Hold::Released;
+        }
         self.settles_at = None;
         self.unseen = true;
         self.pace = Pace::default();
@@ -174,10 +189,15 @@ impl Driver {
 
     /// Runs until every replica has had two rounds of sync, and then pauses.
     pub(super) fn settle(&mut self) {
-        self.set_mode(Mode::Running);
         // A round takes up to one and a half intervals.
         let rounds = Micros(self.lab.scenario().sets.sync_interval.0.saturating_mul(3));
-        self.settles_at = Some(self.lab.now() + rounds);
+        self.run_until(self.lab.now() + rounds);
+    }
+
+    /// Runs, and pauses at this time.
+    pub(super) fn run_until(&mut self, at: Micros) {
+        self.set_mode(Mode::Running);
+        self.settles_at = Some(at);
     }
 
     /// Whether the run is paused, or will pause again by itself.
@@ -200,10 +220,12 @@ impl Driver {
 
     /// Runs or pauses.
     pub(super) fn toggle(&mut self) {
-        self.set_mode(match self.mode {
-            Mode::Paused => Mode::Running,
-            Mode::Running | Mode::FlatOut => Mode::Paused,
-        });
+        if self.mode == Mode::Paused {
+            self.set_mode(Mode::Running);
+        } else {
+            self.set_mode(Mode::Paused);
+            self.hold = Hold::Pressed;
+        }
     }
 
     /// How fast it is to run.
@@ -421,7 +443,8 @@ impl Driver {
         progress.map_or(Some(Stop::Breakpoint), stop_of)
     }
 
-    fn continue_seek(&mut self, in_time: &dyn Fn() -> bool) -> Option<Stop> {
+    /// Carries out a seek for as long as there is time.
+    pub(super) fn continue_seek(&mut self, in_time: &dyn Fn() -> bool) -> Option<Stop> {
         self.unseen = true;
         self.pace = Pace::default();
         let mut progress = self.lab.continue_seek(self.chunk);

@@ -143,7 +143,7 @@ mod tests {
         let first = settle(&mut engine, Request::Open(RunSource::Bug(CASSANDRA.into())));
         settle(&mut engine, Request::Seek(Micros::from_millis(2_500)));
         let restart = Action::Restart { node: NodeId(3) };
-        let changed = settle(&mut engine, Request::Act(restart));
+        let changed = settle(&mut engine, crate::run::visits::act(restart));
         assert_eq!((changed.harm_at, changed.cause), (None, None));
         assert_eq!(settle(&mut engine, Request::Undo).harm_at, first.harm_at);
     }

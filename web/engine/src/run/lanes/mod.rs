@@ -35,8 +35,6 @@ struct Lane {
 
 #[derive(Debug)]
 struct Entry {
-    /// Its position among the events of all nodes.
-    number: u64,
     presence_before: Presence,
     event: Event,
 }
@@ -73,7 +71,7 @@ impl Recorder {
     pub(super) fn view(&self, nodes: &[NodeId], flights: &[FlightView]) -> Lanes {
         let lanes = nodes.iter().filter_map(|node| self.lanes.get(node));
         let mut entries: Vec<_> = lanes.flat_map(|lane| &lane.entries).collect();
-        entries.sort_unstable_by_key(|entry| entry.number);
+        entries.sort_unstable_by_key(|entry| entry.event.number);
         let latest = &entries[entries.len().saturating_sub(MOST_EVENTS)..];
         let first_presence = |node: NodeId| match latest.iter().find(|it| it.event.node == node) {
             Some(first) => first.presence_before,
@@ -127,9 +125,13 @@ impl Recorder {
         }
         self.recorded += 1;
         lane.entries.push_back(Arc::new(Entry {
-            number: self.recorded,
             presence_before,
-            event: Event { at, node, kind },
+            event: Event {
+                number: Some(self.recorded),
+                at,
+                node,
+                kind,
+            },
         }));
     }
 }
@@ -147,6 +149,7 @@ pub(super) fn last_ignored(lab: &Lab, lanes: &Lanes) -> Option<Event> {
         label: "ignored".into(),
     };
     Some(Event {
+        number: None,
         at: last.arrives,
         node: last.to,
         kind: Kind::Ignored(transfer),
@@ -192,6 +195,7 @@ fn only_add(change: &Change<'_>) -> Option<crdt::Dot> {
 
 fn in_flight(flight: &FlightView) -> Event {
     Event {
+        number: None,
         at: flight.arrives,
         node: flight.to,
         kind: Kind::InFlight(Transfer {

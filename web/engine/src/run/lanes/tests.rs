@@ -52,8 +52,8 @@ fn arrows_lead_to_each_replica_from_every_add_that_it_holds() {
 #[test]
 fn the_second_chapter_records_its_offline_period_prunings_and_full_state() {
     let mut visit = Visit::of(Subject::Tombstones);
-    visit.open(RunSource::Chapter(("tombstones", usize::MAX)));
-    let describe = |Event { node, kind, at }: &Event| match kind {
+    visit.open(RunSource::Chapter(("tombstones", 5)));
+    let describe = |Event { node, kind, at, .. }: &Event| match kind {
         Kind::Remove(edit) => format!("{node} removes {}", edit.adds),
         Kind::Merge(it) => {
             assert!((70..=90).contains(&at.since(it.sent).as_millis()));
@@ -80,9 +80,9 @@ fn the_second_chapter_records_its_offline_period_prunings_and_full_state() {
 #[test]
 fn a_long_history_stays_bounded_and_remembers_who_is_away() {
     let mut visit = Visit::of(Subject::Merges);
-    visit.ask(Request::Act(Action::Crash { node: N3 }));
+    visit.ask(crate::run::visits::act(Action::Crash { node: N3 }));
     for _ in 0..3 * MOST_EVENTS {
-        visit.ask(Request::Act(add(N1, MILK)));
+        visit.ask(crate::run::visits::act(add(N1, MILK)));
     }
     let lanes = visit.skip(2_000).stage.lanes;
     assert_eq!(lanes.events.len(), MOST_EVENTS);

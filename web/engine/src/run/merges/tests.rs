@@ -4,7 +4,9 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{Action, FlightKind, Focus, Scenario, presets};
 
 use super::*;
+use crate::protocol::merges::{Cell, MergeTable};
 use crate::protocol::{Cadence, Picture, Request, RunSource};
+use crate::run::visits::Visit;
 use crate::subject::Subject;
 
 /// Sends a request, then turns until the run pauses. Returns the last picture.
@@ -34,18 +36,11 @@ fn merge_of(picture: &Picture) -> MergeView {
     picture.merge.clone().unwrap()
 }
 
-/// `eggs n3·1, −milk n1·1`.
-fn items(operand: &OperandView) -> String {
-    let item = |item: &ItemView| {
-        let sign = if item.is_tombstone { "−" } else { "" };
-        format!("{sign}{} {}", item.element, item.dots)
-    };
-    operand
-        .items
-        .iter()
-        .map(item)
-        .collect::<Vec<_>>()
-        .join(", ")
+/// Each row of a table, with the text of its cells.
+fn rows(table: &MergeTable) -> Vec<String> {
+    let text = |cell: &Cell| format!("{} {}", cell.text, cell.note).trim().to_owned();
+    let row = |cells: &Vec<Cell>| cells.iter().map(text).collect::<Vec<_>>().join(" | ");
+    table.rows.iter().map(row).collect()
 }
 
 /// Three replicas without a workload, which prune a tombstone after two seconds.
@@ -93,7 +88,7 @@ fn heal(lab: &mut Lab) -> Vec<Merge> {
 
 fn first_rule_at(merges: &[Merge], node: u64) -> String {
     let merge = merges.iter().find(|it| it.node == NodeId(node)).unwrap();
-    let (verdict, reason) = explain(merge, &merge.outcomes[0]);
+    let (verdict, reason) = table::explain(merge, &merge.outcomes[0]);
     format!("{verdict} {reason}")
 }
 
@@ -101,21 +96,19 @@ fn first_rule_at(merges: &[Merge], node: u64) -> String {
 fn the_three_carts_pause_at_the_merge_that_milk_survives() {
     let (_, picture) = showcase();
     let merge = merge_of(&picture);
-    let operands: Vec<_> = merge.operands.iter().map(items).collect();
+    assert_eq!(merge.adds, ["n1·1", "n3·2", "n3·3"]);
     assert_eq!(
-        operands,
+        rows(&merge.ours),
         [
-            "−bread n2·1, eggs n3·1, −milk n1·1",
-            "milk n3·2, tea n3·3",
-            "−bread n2·1, eggs n3·1, milk n3·2, −milk n1·1, tea n3·3"
+            "milk Tombstone | Not seen | Not seen",
+            "Not sent | milk | tea",
+            "milk Tombstone | milk | tea"
         ]
     );
-    let versions: Vec<_> = merge.operands.iter().map(|it| &it.version).collect();
-    assert_eq!(versions, ["n1·1–2 n2·1–2 n3·1", "", "n1·1–2 n2·1–2 n3·1–3"]);
-    assert_eq!(merge.rules[0].0, "milk survives.");
+    assert_eq!(merge.ours.rule, "n1's removal had not seen the add n3·2.");
     assert_eq!(
-        merge.rules[0].1,
-        "n1 removed it (n1·1) without having seen n3's add (n3·2). A removal cancels only the adds it has seen."
+        merge.ours.consequence,
+        "It cancels only n1·1, so milk survives."
     );
     assert!(picture.snapshot.status.starts_with("“milk” survives"));
 }
@@ -129,7 +122,12 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
     assert_eq!(back.merge, first.merge);
 
     let later = settle(&mut engine, Request::Visit(Micros::from_secs(24)));
-    assert_eq!(merge_of(&later).rules[0].0, "milk survives.");
+    assert!(
+        merge_of(&later)
+            .ours
+            .consequence
+            .ends_with("milk survives.")
+    );
     assert!(
         later
             .snapshot
@@ -139,7 +137,12 @@ fn stepping_from_merge_to_merge_and_rewinding_show_the_same_merges() {
     let agreement = later.stage.agreement;
     assert!(agreement.starts_with("All 3 replicas converged at 0:20."));
     let apart = settle(&mut engine, Request::Visit(Micros::from_secs(15)));
-    assert_eq!(merge_of(&apart).rules[0].0, "bread is removed.");
+    assert!(
+        merge_of(&apart)
+            .ours
+            .consequence
+            .ends_with("removes bread.")
+    );
     assert!(apart.snapshot.status.starts_with("n3 added “tea”.\n"));
     assert_eq!(apart.stage.agreement, "n1 and n2 agree; n3 differs");
     let start = settle(&mut engine, Request::Visit(Micros::ZERO));
@@ -190,7 +193,7 @@ fn an_add_after_a_removal_is_not_a_conflict() {
     add(&mut lab, 1, "milk");
     let merges = heal(&mut lab);
     assert!(merges.iter().all(|merge| merge.conflict().is_none()));
-    assert!(first_rule_at(&merges, 3).starts_with("milk stays."));
+    assert!(first_rule_at(&merges, 3).starts_with("An earlier add of milk is gone."));
 }
 
 #[test]
@@ -201,7 +204,7 @@ fn concurrent_adds_keep_both_dots() {
     add(&mut lab, 3, "milk");
     let rule = first_rule_at(&heal(&mut lab), 3);
     assert!(
-        rule.starts_with("milk was added twice. The adds n1·1 and n3·1"),
+        rule.starts_with("The adds n1·1 and n3·1 were concurrent."),
         "{rule}"
     );
 }
@@ -217,7 +220,7 @@ fn a_full_state_removes_an_element_whose_tombstone_was_pruned() {
     let merges = heal(&mut lab);
     assert!(merges[0].is_full_state);
     assert!(merges[0].summary().ends_with("(−milk)"));
-    assert!(first_rule_at(&merges, 3).ends_with("but no longer holds it."));
+    assert!(first_rule_at(&merges, 3).contains("has seen this add, and does not hold it."));
 }
 
 #[test]
@@ -235,5 +238,49 @@ fn a_large_merge_lists_its_conflict_and_counts_the_rest() {
     let merge = merges.iter().find(|it| it.from == NodeId(3)).unwrap();
     assert_eq!(merge.conflict(), Some("zucchini"));
     assert_eq!((merge.result.items.len(), merge.result.omitted), (6, 26));
+    let view = table::view(merge, None, lab.end());
+    assert_eq!((view.adds.len(), view.omitted), (3, 29));
     assert_eq!(merge.summary(), "+zucchini +item 0 and 29 more from n3");
+}
+
+#[test]
+fn the_tables_of_the_two_sets_differ_in_one_cell_before_the_merge() {
+    let mut visit = Visit::of(Subject::Tombstones);
+    visit.open(RunSource::Chapter(("tombstones", 5)));
+    let merge = merge_of(&visit.engine.picture());
+    assert_eq!((merge.node, merge.from), (NodeId(3), NodeId(2)));
+    assert_eq!(
+        rows(&merge.ours),
+        [
+            "eggs | milk",
+            "eggs | Seen, not held Has seen n1·1–3",
+            "eggs | Removed"
+        ]
+    );
+    assert_eq!(
+        rows(&merge.classic.unwrap()),
+        [
+            "eggs | milk",
+            "eggs | No record Tombstone pruned",
+            "eggs | milk stays and spreads again"
+        ]
+    );
+}
+
+#[test]
+fn a_delta_that_adds_an_element_again_shows_that_it_replaces_the_earlier_add() {
+    let mut lab = quiet();
+    for node in [1, 3] {
+        add(&mut lab, node, "milk");
+        wait(&mut lab, 10);
+    }
+    let table = details(&lab, false).unwrap().ours;
+    assert_eq!(
+        rows(&table),
+        [
+            "milk | Not seen",
+            "Replaced by a later edit | milk",
+            "Removed | milk"
+        ]
+    );
 }

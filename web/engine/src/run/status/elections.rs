@@ -28,7 +28,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
         if let Some(mark) = fault_since(lab, None).filter(is_news) {
             return format!(
                 "{}.\n{}",
-                format::sentence(&event(mark)),
+                format::sentence(&event(lab, mark)),
                 leadership(snapshot)
             );
         }

@@ -1,30 +1,10 @@
-//! Explains the Raft logs: the fate of the visitor's write, and why an entry may be lost.
+//! The headline about the visitor's write: what has become of it, and why.
 
 use quorate::NodeId;
+use quorate_sim::Snapshot;
 use quorate_sim::intervention::{Write, letter};
-use quorate_sim::{CellView, Lab, LogRow, Safety, Snapshot};
 
-use crate::protocol::stage::LogNote;
 use crate::tombstone::names;
-
-const RULE: &str = "A leader commits its own entry, and all before it, once a majority has it.";
-
-/// The note beside the logs.
-pub(in crate::run) fn note(lab: &Lab, snapshot: &Snapshot) -> LogNote {
-    let write = lab.world().latest_write();
-    let text = write.map(|write| {
-        let (what, why) = fate(write, snapshot);
-        format!("{what} {why}")
-    });
-    LogNote {
-        text: text
-            .or_else(|| doomed(snapshot))
-            .unwrap_or_else(|| RULE.into()),
-        has_clients: lab.scenario().workload.client_operations_per_second_milli > 0,
-        write: write.filter(|it| !it.holders.is_empty()).map(|it| it.index),
-        written: lab.world().written_entries().to_vec(),
-    }
-}
 
 /// Whether the write is neither committed nor lost.
 pub(super) fn is_pending(write: &Write) -> bool {
@@ -47,8 +27,11 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
     let author = snapshot.nodes.iter().find(|it| it.id == *leader);
     let term = author.and_then(|it| Some(it.raft.as_ref()?.term));
     let is_inherited = snapshot.leader != Some(*leader) || term != Some(write.term);
+    let successor = snapshot
+        .leader
+        .filter(|it| is_inherited && !holders.contains(it));
     let (what, why) = if write.is_committed && is_inherited {
-        let why = "A leader's own entry reached a majority, which commits the log up to it";
+        let why = "A leader's own entry reached a majority, and committed it too";
         ("is committed", why.into())
     } else if write.is_committed {
         (
@@ -66,6 +49,14 @@ pub(super) fn fate(write: &Write, snapshot: &Snapshot) -> (String, String) {
             format!(
                 "A new leader was elected without it. Only {} had it",
                 names(holders)
+            ),
+        )
+    } else if let Some(successor) = successor {
+        (
+            "is not committed",
+            format!(
+                "{successor} leads without {}, and will overwrite it",
+                letter(*value)
             ),
         )
     } else if copies < needed && !reaches_majority(snapshot, *leader, needed) {
@@ -99,40 +90,4 @@ fn reaches_majority(snapshot: &Snapshot, leader: NodeId, needed: usize) -> bool 
     let mut reached: Vec<_> = running.map(|row| row.node).collect();
     reached.retain(|node| side.unwrap_or(&snapshot.log.voters).contains(node));
     reached.contains(&leader) && reached.len() >= needed
-}
-
-/// Explains the entries of earlier terms that the leader does not have.
-fn doomed(snapshot: &Snapshot) -> Option<String> {
-    let (leader, rows) = (snapshot.leader?, &snapshot.log.rows);
-    let own = rows.iter().find(|row| row.node == leader)?;
-    let is_doomed = |cell: &CellView| {
-        let is_shared = own
-            .cells
-            .iter()
-            .any(|it| (it.index, it.term) == (cell.index, cell.term));
-        // The leader may have compacted an entry that it has.
-        let is_compacted = own
-            .cells
-            .first()
-            .is_none_or(|first| cell.index < first.index);
-        cell.safety != Safety::Committed && !is_shared && !is_compacted
-    };
-    let holders = rows
-        .iter()
-        .filter(|row: &&LogRow| row.cells.iter().any(is_doomed));
-    let cells = holders
-        .clone()
-        .flat_map(|row| &row.cells)
-        .filter(|cell| is_doomed(cell));
-    let indexes = cells.map(|cell| cell.index);
-    let entries = match (indexes.clone().min()?, indexes.max()?) {
-        (first, last) if first == last => format!("Entry {first}"),
-        (first, last) if first + 1 == last => format!("Entries {first} and {last}"),
-        (first, last) => format!("Entries {first} to {last}"),
-    };
-    let holders = names(&holders.map(|row| row.node).collect::<Vec<_>>());
-    Some(format!(
-        "{entries} on {holders} will be lost. Raft commits only what a majority has, and the new leader, {leader}, \
-         overwrites whatever else differs from its log."
-    ))
 }

@@ -3,14 +3,14 @@
 //! It is two sentences with a line break between them.
 
 mod elections;
-pub(super) mod logs;
+mod logs;
 mod scaling;
 mod sets;
 #[cfg(test)]
 mod tests;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::{Lab, Mark, MarkKind, Snapshot};
+use quorate_sim::{Action, Lab, Mark, MarkKind, Snapshot, Verdict};
 
 use super::driver::{Driver, Mode};
 use crate::subject::Subject;
@@ -42,7 +42,7 @@ pub(super) fn caption(
         Subject::Merges => sets::merges(lab, snapshot),
         Subject::Tombstones => tombstone.unwrap_or_else(|| {
             let fault = fault_since(lab, lab.world().set_activity().and_then(|it| it.changed_at));
-            let news = fault.map_or("There are no tombstones yet".into(), event);
+            let news = fault.map_or("There are no tombstones yet".into(), |it| event(lab, it));
             crate::format::sentence(&news) + ".\nRemove an element to create a tombstone."
         }),
         Subject::Elections => elections::caption(lab, snapshot, driver.chosen_ballot()),
@@ -75,30 +75,26 @@ fn fault_since(lab: &Lab, since: Option<Micros>) -> Option<&Mark> {
 }
 
 /// `n3 crashes`.
-fn event(mark: &Mark) -> String {
+fn event(lab: &Lab, mark: &Mark) -> String {
     if mark.kind == MarkKind::Violation
-        && let Some((title, _)) = mark.text.split_once(" is violated: ")
+        && let Verdict::Violated { invariant, .. } | Verdict::ExpectedLoss { invariant, .. } =
+            lab.world().verdict()
     {
-        return format!("the invariant “{title}” is violated");
+        return format!("“{}” is violated", invariant.title());
     }
-    match mark.text.strip_prefix("partition ") {
-        Some(sides) => cut_off(sides),
-        None => mark.text.clone(),
+    let action = lab.scenario().actions.iter().rfind(|it| it.at == mark.at);
+    match action.map(|it| &it.action) {
+        Some(Action::Partition { groups }) => cut_off(groups),
+        _ => mark.text.clone(),
     }
 }
 
-/// Describes a partition such as `n3 n4 n5 | n1 n2` by its smaller side.
-fn cut_off(sides: &str) -> String {
-    let nodes = |side: &str| -> Vec<NodeId> {
-        let numbers = side
-            .split_whitespace()
-            .filter_map(|name| name.strip_prefix('n')?.parse().ok());
-        numbers.map(NodeId).collect()
-    };
-    let mut sides: Vec<_> = sides.rsplit('|').map(nodes).collect();
-    sides.sort_by_key(Vec::len);
-    match &sides[..] {
-        [minority] | [minority, _] => format!("{} cut off from the others", nodes_are(minority)),
+/// Describes a partition by its smaller side.
+fn cut_off(sides: &[Vec<NodeId>]) -> String {
+    match sides.iter().rev().min_by_key(|it| it.len()) {
+        Some(minority) if sides.len() <= 2 => {
+            format!("{} cut off from the others", nodes_are(minority))
+        }
         _ => format!("the network splits into {} parts", sides.len()),
     }
 }

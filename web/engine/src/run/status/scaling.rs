@@ -43,7 +43,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
     let state = if load > capacity {
         let (nodes, capacity) = (count(ready, "node", "nodes"), format::exact_rate(capacity));
         format!(
-            "{nodes} can serve {capacity} of {} requests a second.",
+            "{nodes} serve {capacity} of {} requests a second.",
             format::exact_rate(load)
         )
     } else {
@@ -53,7 +53,12 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
     // An earlier order may still be in progress after a later one has failed.
     let why = booting(snapshot).map_or_else(
         || waiting(lab, &snapshot.scaling, autoscaler),
-        |progress| format!("{}. {progress}.", level(&snapshot.scaling)),
+        |left| {
+            format!(
+                "{}. New nodes are ready in {left}.",
+                level(&snapshot.scaling)
+            )
+        },
     );
     format!("{policy}'s {state}\n{why}")
 }
@@ -87,7 +92,7 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     };
     Some(format!(
         "{}.\n{consequence}.",
-        format::sentence(&event(news))
+        format::sentence(&event(lab, news))
     ))
 }
 
@@ -116,9 +121,9 @@ fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Opti
         Status::Proposed => decision.cause.clone(),
         Status::InProgress => {
             let progress = match booting(snapshot) {
-                Some(progress) => progress,
-                None if target > current => "The new nodes are joining".into(),
-                None => "A node drains before it stops".into(),
+                Some(left) => format!("Ready in {left}"),
+                None if target > current => "They are joining".into(),
+                None => "Draining comes first".into(),
             };
             format!("{} {progress}.", decision.cause)
         }
@@ -126,27 +131,24 @@ fn resizing(policy: &str, snapshot: &Snapshot, decision: &DecisionWords) -> Opti
     Some(format!("{policy}'s fleet {verb}s {change}.\n{why}"))
 }
 
-/// When the nodes that are booting will be ready, if there are any.
+/// How long it takes until the nodes that are booting are ready, if there are any.
 fn booting(snapshot: &Snapshot) -> Option<String> {
     let boots = snapshot.nodes.iter().filter_map(|node| match node.process {
         ProcessState::Starting { until } => Some(until.since(snapshot.now)),
         _ => None,
     });
-    Some(format!(
-        "The new nodes are ready in {}",
-        seconds(boots.max()?)
-    ))
+    boots.max().map(seconds)
 }
 
 /// Why the fleet keeps its size.
 fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String {
     let (level, now) = (level(fleet), lab.now());
     let next = seconds(waits::next_check(lab, now + Micros(1)).since(now));
-    let checks_again = format!("{level}. The autoscaler checks again in {next}.");
+    let checks_again = format!("{level}. The next check is in {next}.");
     let Some(point) = fleet.points.last() else {
         return "Their CPU usage has not been measured yet.".into();
     };
-    let at_limit = |limit, size| format!("{level}, but the fleet is at its {limit} of {size}.");
+    let at_limit = |limit, size| format!("{level}, but {size} nodes is the {limit}.");
     let (Some((up, down)), Some((queue_up, queue_down))) =
         (fleet.cpu_thresholds, fleet.queue_thresholds)
     else {
@@ -168,13 +170,10 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
     } else if is_low && size <= fleet.bounds.0 {
         at_limit("minimum", fleet.bounds.0)
     } else if !is_high && !is_low {
-        format!(
-            "{level}, below the {} at which the fleet grows.",
-            format::percent(up)
-        )
+        format!("{level}. The fleet grows at {}.", format::percent(up))
     } else if let Some(end) = autoscaler.cooldown_until {
         format!(
-            "{level}, but the first check after the cooldown is in {}.",
+            "{level}, but the cooldown delays orders by {}.",
             seconds(end.since(now))
         )
     } else {
@@ -197,7 +196,7 @@ fn restraint(rule: BindingRule, (least, most): (u32, u32)) -> Option<String> {
             Hpa(HpaRule::ScaleDownWindow)
             | Kpa(KpaRule::ScaleDownDelay | KpaRule::Panic)
             | Quorate(QuorateRule::Hold),
-        ) => "It kept spare nodes after a recent peak".into(),
+        ) => "It still keeps spare nodes".into(),
         _ => return None,
     })
 }
@@ -209,10 +208,9 @@ fn level(fleet: &ScalingView) -> String {
     };
     let (cpu, queue) = (point.cpu_permille, point.queue_per_node);
     let (name, value) = match fleet.cpu_thresholds.zip(fleet.queue_thresholds) {
-        Some(((cpu_up, _), (queue_up, _))) if cpu < cpu_up && queue >= queue_up => (
-            "The mean queue",
-            format!("{} requests", format::thousands(queue)),
-        ),
+        Some(((cpu_up, _), (queue_up, _))) if cpu < cpu_up && queue >= queue_up => {
+            ("The mean queue", format::thousands(queue))
+        }
         _ => ("CPU", format::percent(cpu)),
     };
     // The first line has the current load and size. A sample from before they changed must not read as their result.
@@ -221,7 +219,7 @@ fn level(fleet: &ScalingView) -> String {
     {
         format!("{name} is at {value}")
     } else {
-        format!("{name} was at {value} a moment ago")
+        format!("{name} was just at {value}")
     }
 }
 

@@ -32,7 +32,7 @@ pub(super) fn merges(lab: &Lab, snapshot: &Snapshot) -> String {
         } else {
             Agreement::of(snapshot).describe(lab)
         };
-        return format!("{}.\n{consequence}.", format::sentence(&event(mark)));
+        return format!("{}.\n{consequence}.", format::sentence(&event(lab, mark)));
     }
     let merge = merges::shown(lab).filter(|_| merged_at > edited_at);
     // While the edit cannot reach every replica, that matters more than which one it has reached.

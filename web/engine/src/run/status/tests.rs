@@ -187,7 +187,8 @@ fn a_tombstone_that_only_some_nodes_have_pruned_names_its_holders() {
     scenario.sets.prune.interval = Micros::ZERO;
     let mut engine = open(scenario, Subject::Tombstones);
     visit(&mut engine, 18_000);
-    let picture = settle(&mut engine, Request::Act(Action::Prune { node: NodeId(1) }));
+    assert!(engine.act(&Action::Prune { node: NodeId(1) }));
+    let picture = engine.picture();
     let lives = &picture.tombstones.as_ref().unwrap().lives;
     let status = Status::of(&picture.snapshot, lives, lives[0].dot);
     assert_eq!(status.to_string(), "pruned by age, still on n2");

@@ -5,6 +5,7 @@ use quorate_sim::intervention::{Intervention, Timed};
 use quorate_sim::{Action, Lab, Scenario, TimedAction};
 
 use super::script::{N1, N2, N3, N4, N5, add, partition, remove};
+use super::turns::Turn;
 use crate::protocol::stories::Phase;
 
 /// An action gets the first free microsecond, so it can be this much later than its step.
@@ -32,6 +33,8 @@ pub(in crate::run) struct Chapter {
     pub(super) answered_after: usize,
     pub(super) answers: &'static [&'static str],
     pub(super) right: usize,
+    /// The goal that follows the last step.
+    pub(super) turn: Option<&'static Turn>,
 }
 
 /// The label of a button, what it does, and the pause that follows.
@@ -43,7 +46,8 @@ pub(super) struct Pause {
     pub(super) at_ms: u64,
     pub(super) headline: &'static str,
     pub(super) text: &'static str,
-    /// The parts of the page that the text talks about, which the page shows and highlights.
+    /// The parts of the page that the text talks about, which the page brings into view. It outlines the first,
+    /// which is what the headline names.
     pub(super) focus: &'static str,
 }
 
@@ -52,9 +56,11 @@ pub(super) struct Pause {
 pub(super) enum Task {
     Watch,
     TakeN3Offline,
-    CutOffN1AndN2,
+    /// Cuts these of five nodes off from the others.
+    CutOff([NodeId; 2]),
     Heal,
     Crash(NodeId),
+    Campaign(NodeId),
     Add(NodeId, &'static str),
     Remove(NodeId, &'static str),
     Intervene(Intervention),
@@ -73,12 +79,35 @@ impl Task {
             Self::Watch => return None,
             Self::Intervene(intervention) => return Some(Change::Intervention(intervention)),
             Self::TakeN3Offline => partition(&[N1, N2], &[N3]),
-            Self::CutOffN1AndN2 => partition(&[N3, N4, N5], &[N1, N2]),
+            Self::CutOff(minority) => {
+                let mut majority = vec![N1, N2, N3, N4, N5];
+                majority.retain(|it| !minority.contains(it));
+                partition(&majority, &minority)
+            }
+            Self::Campaign(node) => Action::Campaign { node },
             Self::Heal => Action::Heal,
             Self::Crash(node) => Action::Crash { node },
             Self::Add(node, element) => add(node, element),
             Self::Remove(node, element) => remove(node, element),
         }))
+    }
+
+    /// Adds the task to a run, as a reader would at a pause at this time.
+    pub(super) fn schedule(
+        self,
+        pause: Micros,
+        (scenario, interventions): &mut (Scenario, Vec<Timed>),
+    ) {
+        // The events of the pause itself come first.
+        let at = pause + Micros(1);
+        match self.change() {
+            Some(Change::Action(action)) => {
+                let place = scenario.actions.partition_point(|it| it.at <= at);
+                scenario.actions.insert(place, TimedAction { at, action });
+            }
+            Some(Change::Intervention(intervention)) => interventions.push((at, intervention)),
+            None => {}
+        }
     }
 }
 
@@ -96,22 +125,15 @@ impl Chapter {
 
     /// The run with the actions of its first `done` steps.
     pub(super) fn run(&self, done: usize) -> (Scenario, Vec<Timed>) {
-        let mut scenario = Scenario {
+        let scenario = Scenario {
             name: self.slug.into(),
             ..(self.script)()
         };
-        let mut interventions = Vec::new();
+        let mut run = (scenario, Vec::new());
         for (step, (_, task, _)) in self.steps[..done].iter().enumerate() {
-            // As for a reader, the events of the pause itself come first.
-            let at = self.time(step) + Micros(1);
-            match task.change() {
-                Some(Change::Action(action)) => scenario.actions.push(TimedAction { at, action }),
-                Some(Change::Intervention(intervention)) => interventions.push((at, intervention)),
-                None => {}
-            }
+            task.schedule(self.time(step), &mut run);
         }
-        scenario.actions.sort_by_key(|timed| timed.at);
-        (scenario, interventions)
+        run
     }
 
     /// The number of steps that the run has finished at `now`, and what it is doing then.

@@ -5,7 +5,8 @@ use quorate_sim::Scenario;
 use quorate_sim::intervention::Intervention;
 
 use super::chapter::{Chapter, Pause, Task};
-use super::script::{N1, N4, N5, cluster};
+use super::script::{N1, N2, N4, N5, cluster};
+use super::turns;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 3] = [
@@ -19,7 +20,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             at_ms: 1_250,
             headline: "n1 leads five nodes.\nThe other four follow it.",
             text: "Each node has a *log*: a numbered list of entries. Only the elected *leader* adds to it. Its time \
-                   in office is a *term*. The two entries with a dot are the cluster's own, from term 1.",
+                   in office is a *term*. The two circles are the cluster's own, from term 1.",
             focus: "n1 logs entry.1",
         },
         steps: &[
@@ -30,7 +31,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        Committed entries are drawn solid. Now split the network.",
                 focus: "entry.A",
             }),
-            ("Cut off n1 and n2", Task::CutOffN1AndN2, Pause {
+            ("Cut off n1 and n2", Task::CutOff([N1, N2]), Pause {
                 at_ms: 1_405,
                 headline: "n1 and n2 are cut off from the rest.\nn1 has not noticed, and still leads.",
                 text: "A leader cannot tell at once whether its followers are gone or only slow. So n1 still accepts \
@@ -42,7 +43,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "What will happen to B?\nOnly n1 and n2 have it.",
                 text: "The ring around a follower is a timer of random length. The leader resets it with regular \
                        messages, or *heartbeats*. The split will heal only after a timer has started an election.",
-                focus: "logs entry.B",
+                focus: "entry.B",
             }),
             ("Let the timers run out", Task::Watch, Pause {
                 at_ms: 1_700,
@@ -56,27 +57,29 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "n3's timer ran out first.\nIt asks the others for their votes.",
                 text: "n3 has checked that it could win, in a trial called a *pre-vote*. Now it is a *candidate* for \
                        term 2, and has voted for itself. Its requests are in flight. It needs 3 of the 5 votes.",
-                focus: "n3 ballot majority",
+                focus: "n3 ballot votes",
             }),
             ("Let the others vote", Task::Watch, Pause {
                 at_ms: 1_809,
-                headline: "n3 wins term 2 with 3 of 5 votes.\nn1 and n2 cannot elect anyone.",
-                text: "n4 and n5 said yes, which with n3's own vote is a majority.\n\
-                       Each node has one vote in a term, so a term never has two leaders.",
-                focus: "n3 ballot majority",
+                headline: "n3 wins term 2 with 3 of 5 votes.\nNone of its voters has B.",
+                text: "n4 and n5 said yes, which with n3's own vote is a majority. Each node has one vote in a \
+                       term, so a term never has two leaders.\n\
+                       n3's first entry is number 4, where n1 and n2 have B.",
+                focus: "votes n3 ballot",
             }),
             ("Heal the network", Task::Heal, Pause {
                 at_ms: 1_987,
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
-                text: "B was never committed, so the new leader replaced it with its own first entry, marked 2. A is \
-                       safe: a majority has A, and votes only for candidates that have it too.",
-                focus: "logs entry.A entry.2",
+                text: "n3 has sent its log to n1 and n2. Where their logs differed from it, they took n3's entry.\n\
+                       You were never told that B was committed, so no promise was broken.",
+                focus: "overwritten entry.A entry.2",
             }),
         ],
         asked_after: 3,
         answered_after: 7,
         answers: &["It commits after healing", "It is overwritten", "It stays on n1 and n2"],
         right: 1,
+        turn: Some(&turns::ELECTIONS),
     },
     Chapter {
         slug: "split-vote",
@@ -95,9 +98,9 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Let the timers run out", Task::Watch, Pause {
                 at_ms: 505,
                 headline: "What happens after a tie?\nTwo candidates have 2 votes each.",
-                text: "In a cluster of 4 nodes, two candidates have 2 votes each in term 1: n1, whose ballot you \
-                       see, and n2.",
-                focus: "n1 n2 ballot majority",
+                text: "In a cluster of 4 nodes, two candidates have 2 votes each in term 1: n1 and n2. The table \
+                       shows the votes for n1.",
+                focus: "votes n1 n2 ballot",
             }),
             ("Let the run continue", Task::Watch, Pause {
                 at_ms: 1_000,
@@ -105,53 +108,78 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 text: "A leader needs a majority, so term 1 had none. Election timeouts are random, so one node \
                        timed out first, asked again and won term 2. n3 timed out too, but later, so the others \
                        refuse its *pre-vote*.",
-                focus: "n2 ballot majority",
+                focus: "n2 ballot votes",
             }),
         ],
         asked_after: 1,
         answered_after: 2,
         answers: &["The lower node ID wins", "Both become leaders", "The nodes vote again"],
         right: 2,
+        turn: None,
     },
     Chapter {
-        slug: "no-majority",
-        title: "Too few voters",
+        slug: "stale-node",
+        title: "A stale node cannot win",
         script: || cluster(5, Vec::new()),
-        speed_stop: 3,
+        speed_stop: 1,
         compares_policies: false,
         opening: Pause {
-            at_ms: 1_500,
-            headline: "n1 leads five nodes.\nSeveral are about to crash.",
-            text: "A crashed node keeps its disk, but sends and answers nothing.",
-            focus: "n1",
+            at_ms: 1_250,
+            headline: "n1 leads five nodes.\nAll five logs are equal.",
+            text: "A committed write must survive every election. But some nodes may not have it when the leader \
+                   crashes. First, let two nodes fall behind.",
+            focus: "n1 logs",
         },
         steps: &[
-            ("Crash n4", Task::Crash(N4), Pause {
-                at_ms: 2_000,
-                headline: "n4 is down.\nn1 still leads.",
-                text: "n4 has both entries on its disk. The second looks hollow only because n4 had not saved that it \
-                       is committed.\n\
-                       The cluster keeps working. Take away another node.",
-                focus: "n4",
+            ("Cut off n4 and n5", Task::CutOff([N4, N5]), Pause {
+                at_ms: 1_260,
+                headline: "n4 and n5 are cut off.\nn1 still reaches a majority.",
+                text: "n1, n2 and n3 are 3 of the 5 nodes, so they can commit a write by themselves.",
+                focus: "n5 n4",
             }),
-            ("Crash n5", Task::Crash(N5), Pause {
-                at_ms: 3_000,
-                headline: "If n1 crashes too, who will lead?\nn2 and n3 would remain.",
-                text: "n4 and n5 are down, and n1 leads the remaining nodes.",
-                focus: "n1",
+            ("Write A", Task::Intervene(Intervention::Write(N1)), Pause {
+                at_ms: 1_400,
+                headline: "A is committed with 3 of 5 copies.\nn4 and n5 do not have it.",
+                text: "You were told that A is final. The logs of n4 and n5 are now *stale*: they lack a committed \
+                       entry.",
+                focus: "entry.A",
             }),
             ("Crash n1", Task::Crash(N1), Pause {
-                at_ms: 5_100,
-                headline: "No node leads.\nTwo votes of five are not a majority.",
-                text: "After 2 s of trying, there is no leader. A majority is 3 of all 5 voters, and only n2 and n3 \
-                       are up. They cannot tell a crash from a partition, so they must not go on alone.",
-                focus: "n2 n3 ballot majority",
+                at_ms: 1_720,
+                headline: "If n5 asks for votes first, will it lead?\nn1 is down, and n5 lacks A.",
+                text: "The network is about to heal. A leader overwrites whatever differs from its own log, so n5 as \
+                       the leader would erase A.\n\
+                       n1's A is hollow only because n1 had not saved that it is committed.",
+                focus: "n5 entry.A",
+            }),
+            ("Heal the network", Task::Heal, Pause {
+                at_ms: 1_722,
+                headline: "Four nodes can reach each other.\nNone of them leads.",
+                text: "Any of them may ask for votes. Tell n5 to go first. It begins with a *pre-vote*, which follows \
+                       the same rule as a real vote.",
+                focus: "n5",
+            }),
+            ("Let n5 campaign", Task::Campaign(N5), Pause {
+                at_ms: 1_750,
+                headline: "n5 asks first, but cannot win.\nIt lacks A, and n2 and n3 have it.",
+                text: "A node refuses a candidate whose log is behind its own.\n\
+                       Three nodes have A, and a winner needs three votes. Among five nodes, two groups of three \
+                       always share a node. So *every future leader has A*.",
+                focus: "refusal ballot votes",
+            }),
+            ("Wait for a winner", Task::Watch, Pause {
+                at_ms: 1_950,
+                headline: "n3 wins, and gives A to n4 and n5.\nThe committed write has survived.",
+                text: "Only a node that has A could collect three votes. As the leader, it has copied its log to the \
+                       stale nodes.",
+                focus: "entry.A",
             }),
         ],
-        asked_after: 2,
-        answered_after: 3,
-        answers: &["No node", "The first to time out", "The one with the longer log"],
-        right: 0,
+        asked_after: 3,
+        answered_after: 5,
+        answers: &["Yes, and A is lost", "Yes, and it fetches A", "No, it gets too few votes"],
+        right: 2,
+        turn: None,
     },
 ];
 

@@ -5,6 +5,7 @@ use quorate_sim::{Action, LinkChange, Scenario};
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{MILK, N1, N2, N3, add, eggs_and_milk, remove, replicas};
+use super::turns;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 2] = [
@@ -42,7 +43,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                 text: "n1 recorded the removal in a *tombstone*, which names the add that it removes: milk n1·2. n2 \
                        has received it.\n\
                        The add and the removal are *concurrent*: in History, no arrow leads from one to the other.",
-                focus: "n1.tombstones n2.tombstones n3.milk add.n3·1 removal.n1·2",
+                focus: "n3.milk n1.tombstones n2.tombstones add.n3·1 removal.n1·2",
             }),
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_100,
@@ -50,7 +51,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                 text: "n3 has sent n2 a *delta*: a message with only its change. n2 *merges* that into its replica.\n\
                        No arrow leads from the add n3·1 to the removal, so n1 could not have seen it. The tombstone \
                        removes n1·2, and no other add.",
-                focus: "merge merge.milk add.n3·1 removal.n1·2",
+                focus: "merge.sent merge add.n3·1 removal.n1·2",
             }),
             ("Let the others merge", Task::Watch, Pause {
                 at_ms: 5_750,
@@ -64,6 +65,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
         answered_after: 5,
         answers: &["No: the removal came last", "Yes, everywhere", "Only on n3"],
         right: 1,
+        turn: Some(&turns::MERGES),
     },
     Chapter {
         slug: "late-delta",
@@ -75,14 +77,14 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             at_ms: 1_900,
             headline: "Three replicas hold bread.\nOne link is about to become slow.",
             text: "Networks delay, reorder and duplicate messages. Follow one delta on its way from n1 to n3.",
-            focus: "n1 n3",
+            focus: "bread",
         },
         steps: &[
             ("Watch n1 add milk", Task::Watch, Pause {
                 at_ms: 2_250,
                 headline: "n1 and n2 have milk.\nThe delta to n3 is delayed.",
                 text: "While that delta travels, the replicas keep editing and syncing.",
-                focus: "milk delta",
+                focus: "delta milk",
             }),
             ("Watch n2 remove it", Task::Watch, Pause {
                 at_ms: 3_200,
@@ -103,6 +105,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
         answered_after: 3,
         answers: &["Nothing changes", "Milk comes back", "n3 reports a conflict"],
         right: 0,
+        turn: None,
     },
 ];
 

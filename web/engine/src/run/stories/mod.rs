@@ -12,18 +12,22 @@ pub(super) mod script;
 #[cfg(test)]
 mod tests;
 mod tombstones;
+mod turns;
 
 use quorate::Micros;
 use quorate_sim::{Mutant, Scenario};
 
 use super::Engine;
-use super::driver::Mode;
+use super::driver::{Hold, Mode};
+use super::tuning::tuning_of;
+use crate::protocol::scaling::Tuning;
 use crate::protocol::stories::{Listing, Phase, StoryView};
 use crate::speed::Speed;
 use crate::subject::Subject;
 
 pub(super) use chapter::Change;
 use chapter::Chapter;
+use turns::{Solution, Turn};
 
 /// The time that Play leaves to read each character of a pause, in milliseconds.
 const READING_MS: f64 = 30.0;
@@ -79,7 +83,8 @@ pub(super) fn listings() -> Vec<Listing> {
 pub(super) fn chapter_of(scenario: &Scenario) -> Option<&'static Chapter> {
     let released = released::NAMES.iter().find(|it| it.0 == scenario.name);
     let slug = released.map_or(&*scenario.name, |(_, slug)| slug);
-    all().map(|(_, it)| it).find(|it| it.slug == slug)
+    let has_name = |it: &&Chapter| it.slug == slug || it.turn.is_some_and(|turn| turn.name == slug);
+    all().map(|(_, it)| it).find(has_name)
 }
 
 impl Engine {
@@ -88,19 +93,59 @@ impl Engine {
         self.enter_chapter(chapters(subject)[0].slug, 0);
     }
 
-    /// Opens a chapter, paused after `done` of its steps.
+    /// Opens a chapter, paused after `done` of its steps. The visitor's turn counts as the last step.
     pub(super) fn enter_chapter(&mut self, slug: &str, done: usize) {
         let Some((subject, chapter)) = all().find(|(_, it)| it.slug == slug) else {
             return;
         };
-        let done = done.min(chapter.steps.len());
-        let (scenario, interventions) = chapter.run(done);
-        if self.open_with(scenario, Mutant::NONE, interventions) {
-            self.driver.set_speed(Speed::at(chapter.speed_stop));
+        let (run, speed_stop, done) = match chapter.turn {
+            Some(turn) if done > chapter.steps.len() => {
+                (turn.run(chapter), turn.speed_stop, turn.after)
+            }
+            _ => {
+                let done = done.min(chapter.steps.len());
+                (chapter.run(done), chapter.speed_stop, done)
+            }
+        };
+        if self.open_with(run.0, Mutant::NONE, run.1) {
+            self.driver.set_speed(Speed::at(speed_stop));
             self.driver.seek(chapter.time(done));
             self.subject = subject;
             self.news.subject = Some(subject);
         }
+    }
+
+    /// Starts the visitor's turn again, and plays a solution.
+    pub(super) fn show_solution(&mut self) {
+        let Some((chapter, turn)) = self.turn_in_progress() else {
+            return;
+        };
+        let (mut run, start) = (turn.run(chapter), chapter.time(turn.after));
+        match turn.solution {
+            Solution::Tune(setting) => {
+                let tuning = Tuning {
+                    setting: Some(setting),
+                    ..tuning_of(&run.0)
+                };
+                self.tune(tuning, false);
+            }
+            Solution::Play(tasks) => {
+                let mut at = start;
+                for (millis, task) in tasks {
+                    at = start + Micros::from_millis(*millis);
+                    task.schedule(at, &mut run);
+                }
+                if self.open_with(run.0, Mutant::NONE, run.1) {
+                    self.driver.seek(start);
+                    self.driver.run_until(at);
+                }
+            }
+        }
+    }
+
+    fn turn_in_progress(&self) -> Option<(&'static Chapter, &'static Turn)> {
+        let (chapter, _, phase) = self.place()?;
+        Some((chapter, chapter.turn.filter(|_| phase == Phase::Turn)?))
     }
 
     fn place(&self) -> Option<(&'static Chapter, usize, Phase)> {
@@ -109,7 +154,13 @@ impl Engine {
         let chapter = chapters(self.subject)
             .iter()
             .find(|it| it.slug == slug && self.mutant == Mutant::NONE)?;
-        match chapter.place(lab, self.driver.destination()) {
+        let place = match chapter.turn {
+            Some(turn) if turn.name == lab.scenario().name => {
+                (chapter.steps.len() + 1, Phase::Turn)
+            }
+            _ => chapter.place(lab, self.driver.destination()),
+        };
+        match place {
             (done, _) if self.driver.is_exploring => Some((chapter, done, Phase::Aside)),
             (done, phase) => Some((chapter, done, phase)),
         }
@@ -117,8 +168,12 @@ impl Engine {
 
     /// The time of the pause at which the story waits, or for which it is heading.
     pub(super) fn next_pause(&self) -> Option<Micros> {
-        let (chapter, done, phase) = self.place().filter(|it| it.2 != Phase::Aside)?;
-        Some(chapter.time(done + usize::from(phase == Phase::Playing)))
+        match self.place()? {
+            (_, _, Phase::Aside) => None,
+            (_, _, Phase::Turn) => Some(self.driver.destination()),
+            (chapter, done, Phase::Playing) => Some(chapter.time(done + 1)),
+            (chapter, done, Phase::Waiting | Phase::Ended) => Some(chapter.time(done)),
+        }
     }
 
     pub(super) fn story_phase(&self) -> Phase {
@@ -153,16 +208,22 @@ impl Engine {
     /// Describes the reader's place, and replaces the headline where the story has its own.
     pub(super) fn tell_story(&self, headline: &mut String) -> Option<StoryView> {
         let (chapter, done, phase) = self.place()?;
-        let focus = |done| chapter.pause(done).focus;
-        let parts: Vec<_> = (0..=chapter.steps.len()).map(focus).collect();
-        let view = StoryView {
+        let (lab, last) = (self.driver.lab(), chapter.steps.len());
+        let parts: Vec<_> = (0..=last).map(|done| chapter.pause(done).focus).collect();
+        let steps = chapter.steps.iter().map(|(label, ..)| *label);
+        let pause = chapter.pause(done.min(last));
+        let mut view = StoryView {
             listing: listing((self.subject, chapter)),
-            steps: chapter.steps.iter().map(|(label, ..)| *label).collect(),
+            steps: steps.chain(chapter.turn.map(|_| "Your turn")).collect(),
+            has_turn: chapter.turn.is_some(),
             done,
-            end: chapter.time(chapter.steps.len()),
+            end: chapter.time(last),
             phase,
-            text: chapter.pause(done).text,
-            focus: focus(done + usize::from(phase == Phase::Playing)),
+            text: pause.text,
+            focus: match phase {
+                Phase::Playing => chapter.pause(done + 1).focus,
+                _ => pause.focus,
+            },
             parts: parts.join(" "),
             asked_after: chapter.asked_after,
             answered_after: chapter.answered_after,
@@ -174,12 +235,30 @@ impl Engine {
                 .unwrap_or_default(),
             answers: chapter.answers.to_vec(),
             right: chapter.right,
+            goal: None,
+            is_seeking: phase != Phase::Aside && lab.seeking().is_some(),
         };
+        if let Some((_, turn)) = self.turn_in_progress() {
+            let start = chapter.time(turn.after);
+            (view.text, view.focus) = (turn.text, turn.focus);
+            view.goal = Some((turn.judge)(lab, start));
+            if lab.now() == start
+                && *lab.scenario() == turn.run(chapter).0
+                && self.driver.hold != Hold::Waiting
+            {
+                turn.headline.clone_into(headline);
+            }
+        }
         match phase {
+            // The step's text is about a moment that the stage has not reached.
+            _ if view.is_seeking => {
+                (view.text, view.goal) = ("", None);
+                *headline = "One moment…\nThe run is replayed up to this step.".into();
+            }
             _ if self.driver.chosen_ballot().is_some() => {}
-            Phase::Waiting | Phase::Ended => chapter.pause(done).headline.clone_into(headline),
+            Phase::Waiting | Phase::Ended => pause.headline.clone_into(headline),
             Phase::Playing if view.keeps_secret() => *headline = format!("{}…", view.steps[done]),
-            Phase::Playing | Phase::Aside => {}
+            Phase::Playing | Phase::Turn | Phase::Aside => {}
         }
         Some(view)
     }

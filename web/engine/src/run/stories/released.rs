@@ -3,12 +3,11 @@
 //! The link of a chapter that no longer exists opens its run without a story.
 
 /// The name of each chapter that remains, and its slug.
-pub(super) const NAMES: [(&str, &str); 7] = [
+pub(super) const NAMES: [(&str, &str); 6] = [
     ("Two edits collide", "merges"),
     ("A late duplicate", "late-delta"),
     ("Pruning a tombstone", "tombstones"),
     ("A leader is cut off", "elections"),
     ("A split vote", "split-vote"),
-    ("Too few voters", "no-majority"),
     ("A crash during an order", "order-survives"),
 ];

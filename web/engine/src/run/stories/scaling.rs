@@ -7,6 +7,7 @@ use quorate_sim::load::LoadSpec;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{N1, cluster, steady, with_fleet};
+use super::turns;
 use crate::builder::COUNTS_REQUESTS;
 use crate::run::policies;
 
@@ -24,7 +25,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             text: "A *fleet* is a group of servers, or nodes. These five have a *capacity* of 500 requests a second.\n\
                    Every 15 s, the autoscaler measures them, and asks its *policy* how many nodes it wants. The card \
                    shows its latest decision.",
-            focus: "nodes decision capacity",
+            focus: "measured nodes decision capacity",
         },
         steps: &[
             ("Send a spike", Task::Intervene(Intervention::Spike(600)), Pause {
@@ -33,28 +34,29 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 text: "The fleet is *overloaded*: what it cannot serve waits in *queues*, the red dots. The last check \
                        came before the spike.\n\
                        This policy, *Threshold*, adds 50% more nodes if CPU or queues are high.",
-                focus: "nodes waiting",
+                focus: "waiting nodes",
             }),
             ("Wait for the check", Task::Watch, Pause {
                 at_ms: 50_100,
                 headline: "The autoscaler has ordered 3 more nodes.\nWhile they boot, the queues keep growing.",
                 text: "CPU cannot exceed 100%, so it does not show how large the spike is. Threshold adds 50% \
                        whatever the load. That makes 8 nodes, one too few.",
-                focus: "decision n6 n7 n8",
+                focus: "order decision booting",
             }),
             ("Let the nodes boot", Task::Watch, Pause {
                 at_ms: 76_000,
                 headline: "Eight nodes are still overloaded.\nThe cooldown refuses to add more.",
                 text: "The policy wants 12 nodes. But for 60 s after an order, a *cooldown* forbids another.\n\
                        Without it, each check during a boot would order more nodes for the same overload.",
-                focus: "decision cooldown",
+                focus: "limits decision cooldown",
             }),
             ("Wait for the cooldown", Task::Watch, Pause {
                 at_ms: 125_100,
                 headline: "The cooldown is over.\nThe autoscaler orders 4 more nodes.",
-                text: "The cooldown ended just after a check, so the order came only at 2:00.\n\
-                       The red area is load that had to queue. The strip below it shows what the fleet waited for.",
-                focus: "decision overload check",
+                text: "The cooldown began when the order was committed, 18 ms after its check. So it missed the \
+                       check at 1:45 by 18 ms, and this order came at 2:00.\n\
+                       The red area is load that had to queue. The strip below shows what the fleet waited for.",
+                focus: "order decision overload check",
             }),
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 273_000,
@@ -62,13 +64,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 text: "After the spike, the queues were still long, so Threshold ordered 2 more nodes, and another \
                        cooldown followed. Now one node *drains*: it finishes its work, and stops.\n\
                        Select a circle in the chart to see that decision.",
-                focus: "decision chart capacity",
+                focus: "order decision chart capacity",
             }),
         ],
         asked_after: 1,
         answered_after: 2,
         answers: &["No, too few", "Yes, exactly", "Yes, too many"],
         right: 0,
+        turn: Some(&turns::SCALING),
     },
     Chapter {
         slug: "race",
@@ -81,8 +84,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             headline: "Four fleets serve 300 requests a second.\nEach has five nodes, and its own policy.",
             text: "*Threshold* adds 50% when its nodes are busy. *HPA*, the autoscaler of Kubernetes, aims for a CPU \
                    target. *Knative* counts requests. *Quorate*, our own policy, makes a forecast from CPU usage.\n\
-                   One node for one minute costs a *node-minute*. Select a policy to see its fleet.",
-            focus: "policies capacity",
+                   One node for one minute costs a *node-minute*. Select a row to see its decisions.",
+            focus: "race.names race",
         },
         steps: &[
             ("Send a spike", Task::Intervene(Intervention::Spike(600)), Pause {
@@ -90,22 +93,22 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "Which policy will catch up first?\nThe load is 900 for two minutes.",
                 text: "Every fleet is overloaded, and needs nine nodes. Knative counts the requests, every 2 s. The \
                        others check how busy their nodes are, every 15 s.",
-                focus: "load",
+                focus: "race.names race",
             }),
             ("Let the policies react", Task::Watch, Pause {
                 at_ms: 100_000,
                 headline: "Knative caught up first.\nThreshold is still overloaded.",
-                text: "The request rate showed Knative the size of the spike, so its capacity reached the load first. \
-                       Its red nodes are still working off their queues.\n\
+                text: "The request rate showed Knative the size of the spike, so its capacity reached the load \
+                       first.\n\
                        CPU stops at 100%. Quorate assumed a large spike, and came second. HPA needed two orders.",
-                focus: "policies.kpa rival chart",
+                focus: "race.kpa race",
             }),
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 239_500,
                 headline: "Knative is back at five serving nodes.\nThe others still pay for 14.",
                 text: "Knative follows a one-minute average, so it soon drained its spare nodes. The others wait \
                        longer before they shrink.",
-                focus: "policies.kpa rival chart",
+                focus: "race.kpa race",
             }),
             ("Send a second spike", Task::Intervene(Intervention::Spike(600)), Pause {
                 at_ms: 280_000,
@@ -114,13 +117,14 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        *panics*: it averages only the last seconds.\n\
                        Knative reacts fastest. But over both spikes, Quorate was overloaded least and cost most, and \
                        Threshold was overloaded most and cost least.",
-                focus: "policies.kpa rival chart",
+                focus: "race.kpa race",
             }),
         ],
         asked_after: 1,
         answered_after: 2,
         answers: &["Threshold", "HPA", "Knative", "Quorate"],
         right: 2,
+        turn: None,
     },
     Chapter {
         slug: "order-survives",
@@ -140,20 +144,21 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 at_ms: 33_000,
                 headline: "What happens to the order if n1 crashes now?\nThe new nodes are not ready yet.",
                 text: "The leader, n1, runs the autoscaler. It has ordered n4 and n5, which are still starting.",
-                focus: "n1 n4 n5",
+                focus: "booting n1",
             }),
             ("Crash n1", Task::Crash(N1), Pause {
                 at_ms: 52_000,
                 headline: "The order was carried out once.\nIt was in the Raft log.",
                 text: "n4 and n5 are serving, and no other node was ordered. The outlined log entry holds the order. \
                        It was committed, so the new leader knew about it.",
-                focus: "n4 n5 logs entry.marked",
+                focus: "entry.marked n4 n5 logs",
             }),
         ],
         asked_after: 1,
         answered_after: 2,
         answers: &["It is carried out once", "It is lost", "The next leader repeats it"],
         right: 0,
+        turn: None,
     },
 ];
 

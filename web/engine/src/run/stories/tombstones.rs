@@ -6,6 +6,7 @@ use quorate_sim::intervention::Intervention;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{MILK, N1, N2, add, eggs_and_milk, remove, replicas};
+use super::turns;
 
 #[rustfmt::skip]
 pub(super) const CHAPTERS: [Chapter; 2] = [
@@ -28,7 +29,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                 headline: "n3 is offline.\nIt keeps its copy, with milk.",
                 text: "“Has seen” lists the edits that a replica knows of. *n1·1–2* means edits 1 and 2 of n1, which \
                        added eggs and milk. n3 will miss edit 3.",
-                focus: "n3.seen n3.milk",
+                focus: "n3 n3.seen n3.milk",
             }),
             ("Remove milk on n1", Task::Remove(N1, MILK), Pause {
                 at_ms: 3_250,
@@ -36,34 +37,36 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                 text: "The removal is edit 3. Its *tombstone* tells the replicas that missed it.\n\
                        Tombstones pile up, so a set must *prune* them. It normally waits until every node has seen \
                        them. Try it without waiting.",
-                focus: "n1.tombstones n2.tombstones n3.milk",
+                focus: "tombstone n3.milk",
             }),
             ("Prune anyway", Task::Intervene(Intervention::PruneAll), Pause {
                 at_ms: 3_750,
                 headline: "Will milk come back when n3 reconnects?\nBoth sets have pruned their tombstones.",
                 text: "n3 never saw the removal. It still has milk, and will sync with the others.",
-                focus: "n1.tombstones n2.tombstones n3.milk classic.tombstones",
+                focus: "n3.milk n1.tombstones n2.tombstones classic.tombstones",
             }),
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 4_320,
                 headline: "n3 drops its old milk, without a tombstone.\nn2 has seen that add, and does not hold it.",
                 text: "“Has seen” is a *version vector*. n2's is *n1·1–3*: edits 1, 2 and 3 of n1. Edit 2 added milk.\n\
                        n2 has seen that add and no longer holds it, so it must have been removed.",
-                focus: "merge merge.milk sender.seen",
+                focus: "merge.sent merge",
             }),
             ("Compare the classic set", Task::Watch, Pause {
                 at_ms: 5_750,
                 headline: "In Quorate, milk stays removed.\nIn the classic OR-Set, it has come back.",
-                text: "*Quorate* keeps “Has seen”, so it recognized milk as old. The only cost: n3 was sent the \
-                       *full state*, a copy of the whole set.\n\
-                       *The classic set* had only the tombstone. Without it, n3's old milk looks like a new add.",
-                focus: "seen classic.milk",
+                text: "In both sets, n2 has neither milk nor its tombstone. Was milk removed, or has it not arrived \
+                       yet?\n\
+                       Only Quorate can tell, because it keeps “Has seen”. The cost is that n3 needed the *full \
+                       state*, a copy of the whole set.",
+                focus: "merge.sent merge merge.classic",
             }),
         ],
         asked_after: 3,
         answered_after: 5,
         answers: &["In both sets", "Only in Quorate", "Only in the classic set", "In neither"],
         right: 2,
+        turn: Some(&turns::TOMBSTONES),
     },
     Chapter {
         slug: "pile-up",
@@ -76,7 +79,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
             headline: "Three replicas hold bread and milk.\nThey try to prune every second.",
             text: "This time, the replicas decide when to prune. A node *confirms* a tombstone by telling the others \
                    that it has stored it.",
-            focus: "tombstones",
+            focus: "milk",
         },
         steps: &[
             ("Take n3 offline", Task::TakeN3Offline, Pause {
@@ -89,21 +92,21 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                 at_ms: 4_040,
                 headline: "Where will the tombstone be after 5 s?\nn1 has just created it.",
                 text: "n3 is cut off, and n1 has just removed milk. The nodes try to prune every second.",
-                focus: "n1.tombstones n3",
+                focus: "tombstone n3",
             }),
             ("Wait 5 s", Task::Watch, Pause {
                 at_ms: 9_100,
                 headline: "n1 and n2 keep the tombstone.\nIt lets n3 catch up with a small delta.",
                 text: "n3 has not confirmed the tombstone, and a majority is not enough. The others keep it until n3 \
                        confirms it or it reaches the age limit of 1 min.",
-                focus: "n1.tombstones n2.tombstones n3",
+                focus: "tombstone n3",
             }),
             ("Reconnect n3", Task::Heal, Pause {
                 at_ms: 12_500,
                 headline: "Every node has confirmed the removal.\nSo each has pruned its tombstone.",
                 text: "n3 merged the removal, and no replica needs the tombstone any more.\n\
                        One tombstone is small, but a busy set makes many. Next, n1 adds and removes 100 items.",
-                focus: "tombstones pruned",
+                focus: "pruned tombstones",
             }),
             ("Remove 100 items", Task::Watch, Pause {
                 at_ms: 24_500,
@@ -111,13 +114,14 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                 text: "The set holds only bread again. Without pruning, its metadata would grow with every removal, \
                        for ever.\n\
                        With pruning, a replica stores only the removals that some node has yet to confirm.",
-                focus: "cost",
+                focus: "cost.figures cost",
             }),
         ],
         asked_after: 2,
         answered_after: 3,
         answers: &["Pruned: a majority has it", "On n1 only", "Still on n1 and n2"],
         right: 2,
+        turn: None,
     },
 ];
 

@@ -11,7 +11,7 @@ mod tests;
 
 use std::sync::Arc;
 
-use quorate::Micros;
+use quorate::{Micros, NodeId, crdt};
 use quorate_sim::Lab;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::{Change, Cluster, SetWatcher};
@@ -31,7 +31,9 @@ const MOST_SAMPLES: usize = 240;
 pub(super) struct Tracker {
     pub(super) lanes: Recorder,
     lives: Lives,
-    classic: Classic,
+    pub(super) classic: Classic,
+    /// The first node that had to be sent a full state.
+    pub(super) needed_full_state: Option<NodeId>,
     /// All tombstones that were ever created.
     created: Cost,
     samples: Vec<Sample>,
@@ -45,6 +47,16 @@ impl SetWatcher for Tracker {
         if event.is_some_and(|event| !event.kills.is_empty()) {
             let journal = change.replica.store().size().journal;
             self.created.bytes += journal.saturating_sub(change.journal_before) as u64;
+        }
+        let mut persisted = change.effects.persist.iter().flat_map(|it| &it.changes);
+        let is_full = |it| {
+            matches!(
+                it,
+                &crdt::Change::Full(_) | &crdt::Change::Readmitted { .. }
+            )
+        };
+        if change.sender.is_some() && persisted.any(is_full) {
+            self.needed_full_state.get_or_insert(change.node);
         }
         let has_pruned = self.lives.follow(change);
         self.created.tombstones = self.lives.removals();

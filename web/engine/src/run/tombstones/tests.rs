@@ -101,11 +101,20 @@ fn a_crash_resurrects_like_a_partition_and_undo_takes_it_back() {
     let (_, before) = visit(&mut engine, 60_000);
     visit(&mut engine, 30_000);
     let (node, element) = (NodeId(1), "eggs".into());
-    ask(&mut engine, Request::Act(Action::Crash { node: NodeId(2) }));
-    ask(&mut engine, Request::Act(Action::Remove { node, element }));
+    ask(
+        &mut engine,
+        crate::run::visits::act(Action::Crash { node: NodeId(2) }),
+    );
+    ask(
+        &mut engine,
+        crate::run::visits::act(Action::Remove { node, element }),
+    );
     visit(&mut engine, 50_000);
     let node = NodeId(2);
-    ask(&mut engine, Request::Act(Action::Restart { node }));
+    ask(
+        &mut engine,
+        crate::run::visits::act(Action::Restart { node }),
+    );
     let (_, report) = visit(&mut engine, 60_000);
     assert_eq!(report.resurrected[0].1, ["eggs", "milk"]);
     for _ in 0..3 {
@@ -185,7 +194,7 @@ fn cards_groups_merges_and_the_chart_count_the_same_tombstones() {
     let count = lives::MOST + 6;
     for _ in 0..count {
         for action in [remove(N1, MILK), add(N1, MILK), add(N1, MILK)] {
-            visit.ask(Request::Act(action));
+            visit.ask(crate::run::visits::act(action));
         }
     }
     let picture = visit.skip(3_000);
@@ -200,12 +209,8 @@ fn cards_groups_merges_and_the_chart_count_the_same_tombstones() {
         picture.stage.groups[0],
         format!("2 hold eggs, milk and {count} tombstones")
     );
-    assert!(
-        picture.merge.unwrap().operands[2]
-            .items
-            .iter()
-            .any(|it| it.is_tombstone)
-    );
+    let after = &picture.merge.unwrap().ours.rows[2];
+    assert!(after.iter().any(|it| it.note == "Tombstone"));
     let sample = *picture.tombstones.unwrap().samples.last().unwrap();
     assert_eq!(
         [sample.ours.tombstones, sample.never_pruned.tombstones],

@@ -213,6 +213,7 @@ mod tests {
 
     fn layout(events: Vec<(u64, u64, Kind)>) -> Layout {
         let event = |(at, node, kind)| Event {
+            number: None,
             at: Micros(at),
             node: NodeId(node),
             kind,

@@ -6,7 +6,7 @@ mod layout;
 
 use leptos::html::Section;
 use leptos::prelude::*;
-use quorate::NodeId;
+use quorate::{Micros, NodeId};
 use quorate_sim::History;
 
 use super::colour;
@@ -25,6 +25,18 @@ const TIPS: &str = "\
     <path d='M0 0L8 4L0 8z'/></marker>\
     <marker id=latest-tip markerUnits=userSpaceOnUse markerWidth=11 markerHeight=11 refX=15 refY=5.5 orient=auto>\
     <path d='M0 0L11 5.5L0 11z'/></marker>";
+
+/// The number of an event, and for a message without one: when it is due, and where from and to.
+type Key = (Option<u64>, Micros, NodeId, Option<(NodeId, Micros)>);
+
+fn key(event: &Event) -> Key {
+    (
+        event.number,
+        event.at,
+        event.node,
+        transfer(event).map(|it| (it.from, it.sent)),
+    )
+}
 
 pub(super) fn history(state: LabState) -> AnyView {
     let frame = NodeRef::<Section>::new();
@@ -54,11 +66,31 @@ pub(super) fn history(state: LabState) -> AnyView {
             _ => None,
         })
     });
-    let marks = move || {
-        let layout = layout.read();
-        let stop = layout.marks.iter().rposition(|it| is_button(&it.event));
-        let view = |(index, it)| mark(state, it, latest.get() == Some(index), stop == Some(index));
-        layout.marks.iter().enumerate().map(view).collect_view()
+    let tab_stop = Memo::new(move |_| {
+        layout
+            .read()
+            .marks
+            .iter()
+            .rposition(|it| is_button(&it.event))
+    });
+    // An event keeps its element while it moves to the left, so that it keeps the focus too.
+    let keys =
+        move || layout.with(|it| it.marks.iter().map(|it| key(&it.event)).collect::<Vec<_>>());
+    let keyed_mark = move |wanted: Key| {
+        let found = Memo::new(move |_| {
+            let layout = layout.read();
+            let index = layout
+                .marks
+                .iter()
+                .position(|it| key(&it.event) == wanted)?;
+            let is = |other: Memo<Option<usize>>| other.get() == Some(index);
+            Some((layout.marks[index].clone(), is(latest), is(tab_stop)))
+        });
+        move || {
+            found
+                .get()
+                .map(|(it, is_latest, is_tab_stop)| mark(state, &it, is_latest, is_tab_stop))
+        }
     };
     let size =
         move || layout.with(|it| format!("--lanes:{};--width:{:.2}em", it.nodes.len(), it.width));
@@ -71,7 +103,7 @@ pub(super) fn history(state: LabState) -> AnyView {
                     {move || layout.read().absences.iter().map(absence).collect_view()}
                     <svg aria-hidden="true" inner_html=delivered></svg>
                     <svg aria-hidden="true" inner_html=in_flight></svg>
-                    {marks}
+                    <For each=keys key=|it| *it children=keyed_mark />
                 </div>
             </div>
         </section>

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::raft::{Body, Message, Raft, Verdict};
+use quorate::raft::{Body, Message, Raft, Verdict, VoteDecision};
 use quorate_sim::watch::{ElectionWatcher, Obstacle, RaftEvent};
 use quorate_sim::{History, LaneRole, Scenario};
 
@@ -272,7 +272,7 @@ pub(super) fn run(scenario: Scenario, until: Micros) -> BTreeSet<String> {
                 .filter(|it| it.voter != ballot.candidate)
             {
                 spy.check_vote(ballot, vote, lab.history());
-                sentences.insert(text::reason(ballot, vote));
+                sentences.insert(text::reason(ballot, vote, &[]));
             }
             let headline = text::headline(ballot, &elections_of(all, ballot.term));
             spy.check_headline(ballot, &headline, lab.history());

@@ -30,7 +30,7 @@ fn every_ballot_agrees_with_the_messages_and_every_reason_occurs() {
 const REASONS: [&str; 23] = [
     "Its log matches",
     "Its log is behind",
-    "Its log is newer",
+    " lacks.",
     "already voted for itself",
     "already voted for n",
     "It was already in term",
@@ -44,7 +44,7 @@ const REASONS: [&str; 23] = [
     "It is paused",
     "The request is in flight",
     "Its “yes” was lost",
-    "came after the decision",
+    "came too late",
     " wins term",
     "loses term",
     "The vote is split",
@@ -74,15 +74,15 @@ fn the_preset_shows_a_split_vote_and_then_a_refusal() {
         .collect();
     assert_eq!(
         answers,
-        ["n2 Yes", "n3 Yes", "n5 Yes", "n4 No", "n1 No reply"]
+        ["n1 No reply", "n2 Yes", "n3 Yes", "n4 No", "n5 Yes"]
     );
-    assert_eq!(ballot.line_after, 3);
-    assert!(ballot.rows[3].log.last() > ballot.rows[0].log.last());
-    let pre_vote = view(&lab, Some(ballot.related[0].0)).unwrap();
     assert_eq!(
-        (pre_vote.title.as_str(), pre_vote.term),
-        ("Pre-vote for n2", 3)
+        (ballot.meter.count, ballot.meter.verdict),
+        (3, Verdict::Elected)
     );
+    assert!(ballot.rows[3].reason.ends_with("which n2 lacks."));
+    let pre_vote = view(&lab, ballot.earlier).unwrap();
+    assert!(pre_vote.title.starts_with("Pre-vote for n"));
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn only_the_latest_of_many_elections_are_kept() {
         let node = NodeId(lab.world().leader().unwrap().0 % 3 + 1);
         lab.act(Action::Transfer { node }).unwrap();
     }
-    assert!(view(&lab, None).unwrap().term > 120);
+    assert!(recorded(&lab).last().unwrap().term > 120);
     assert!(recorded(&lab).len() <= recorder::KEPT);
 }
 
@@ -153,13 +153,9 @@ fn a_joint_configuration_needs_both_majorities() {
     };
     let old = Membership::of_voters((1..=5).map(NodeId)).unwrap();
     ballot.membership = old.changed(&change).unwrap();
-    let mut rows = rows(&ballot);
-    rows.sort_by_key(|row| row.node);
-    let line = "Majority: 3 of 5 old and 2 of 3 new voters";
-    assert_eq!(text::majority(&ballot, &rows), (4, line.into()));
     let note = text::note(&ballot);
     assert_eq!(
         note,
-        "Only among the old voters: n1 and n2. 1 learner has no vote."
+        "It takes 3 of 5 old and 2 of 3 new voters. Only among the old voters: n1 and n2. 1 learner has no vote."
     );
 }

@@ -26,7 +26,7 @@ pub(super) fn of(slug: &str, lab: &Lab) -> Facts {
         "late-delta" => late_delta(run),
         "pile-up" => pile_up(run),
         "split-vote" => split_vote(run),
-        "no-majority" => no_majority(run),
+        "stale-node" => stale_node(run),
         "order-survives" => order_survives(run),
         _ => panic!("the chapter {slug} has no checks"),
     }
@@ -105,21 +105,18 @@ fn split_vote(run: &Run<'_>) -> Facts {
     }
 }
 
-fn no_majority(run: &Run<'_>) -> Facts {
-    let history = run.lab.history();
-    let ended = history.leaders()[0].to;
-    let has_waited = ended.is_some_and(|at| run.snapshot.now >= at + Micros::from_secs(2));
-    let has_tried = |node| run.raft(node).role == Role::PreCandidate;
+fn stale_node(run: &Run<'_>) -> Facts {
+    let write = run.lab.world().latest_write().expect("A is written");
+    let leaders = run.lab.history().leaders().iter();
     facts! {
         given {
-            "n4 and n5 are down" => run.in_state(ProcessState::Crashed) == [N4, N5],
-            "n1 leads the remaining nodes" => run.snapshot.leader == Some(N1),
+            "n1 is down" => run.in_state(ProcessState::Crashed) == [N1],
+            "n5 lacks A" => write.is_committed && write.holders == [N1, N2, N3],
         }
         shown {
-            "After 2 s of trying" => has_waited && (has_tried(N2) || has_tried(N3)),
-            "there is no leader" => run.snapshot.leader.is_none() && history.leaders().len() == 1,
-            "3 of all 5 voters" => run.snapshot.log.voters.len() == 5,
-            "only n2 and n3 are up" => run.in_state(ProcessState::Running) == [N2, N3],
+            "n5 asks first" => run.did(&[Action::Heal, Action::Campaign { node: N5 }]),
+            "n3 wins" => leaders.map(|it| it.node).eq([N1, N3]),
+            "gives A to n4 and n5" => write.holders == [N1, N2, N3, N4, N5],
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Plays every chapter through the engine, as the page does, and checks its text against the run.
 
 mod facts;
+mod turns;
 
 use std::fmt::Write as _;
 
@@ -15,12 +16,14 @@ use crate::protocol::stage::Gesture;
 use crate::protocol::stories::Phase;
 use crate::protocol::{Cadence, Picture, Request, RunSource};
 use crate::run::driver::Mode;
-use crate::run::visits::Visit;
+use crate::run::visits::{Visit, assert_fits};
 use crate::subject::Subject;
 
 fn open(chapter: &Chapter, done: usize) -> Visit {
     let mut visit = Visit::of(Subject::Merges);
     visit.open(RunSource::Chapter((chapter.slug, done)));
+    // The other scaling policies catch up.
+    visit.frame();
     visit
 }
 
@@ -46,8 +49,12 @@ fn stage(subject: Subject, picture: &Picture) -> String {
         parts.push(words);
     }
     if picture.story.as_ref().unwrap().is_about("merge") {
-        let operands = picture.merge.iter().flat_map(|it| &it.operands);
-        parts.extend(operands.map(|it| vec![it.title.clone(), it.version.clone()]));
+        let tables = picture
+            .merge
+            .iter()
+            .flat_map(|it| [&it.ours].into_iter().chain(&it.classic));
+        let rows = tables.flat_map(|it| &it.rows);
+        parts.extend(rows.map(|row| row.iter().map(|it| format!("{:?}", it.knowledge)).collect()));
     }
     for row in snapshot
         .log
@@ -141,6 +148,7 @@ fn every_pause_shows_the_state_that_its_text_was_written_for() {
                 );
             }
             assert_eq!(visit.headline(), chapter.pause(done).headline);
+            assert_fits(&visit.headline());
             let shown = stage(subject, &visit.engine.picture());
             let rewound = stage(subject, &open(chapter, done).engine.picture());
             assert_eq!(rewound, shown, "{} {done}", chapter.slug);
@@ -167,13 +175,17 @@ fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
     let further = further.filter(|it| !it.compares_policies);
     for (chapter, version) in further.flat_map(|it| [(it, 2), (it, 3)]) {
         let mut visit = open(chapter, 0);
-        let (mut scenario, _) = chapter.run(chapter.asked_after);
+        let (mut scenario, interventions) = chapter.run(chapter.asked_after);
         scenario.version = version;
         let released = super::released::NAMES
             .iter()
             .find(|it| it.1 == chapter.slug);
         scenario.name = released.map_or(chapter.slug, |it| it.0).into();
-        assert!(visit.engine.open(scenario, Mutant::NONE));
+        assert!(
+            visit
+                .engine
+                .open_with(scenario, Mutant::NONE, interventions)
+        );
         visit.watch(Request::Visit(chapter.time(chapter.asked_after)));
         assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
         let facts = |visit: &mut Visit| facts::of(chapter.slug, visit.engine.driver.lab());
@@ -184,7 +196,15 @@ fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
             chapter.slug
         );
         visit.ask(Request::SetSpeed(crate::speed::Speed::FASTEST));
-        visit.watch(Request::Continue);
+        // The answer of a longer chapter takes several steps.
+        let last = if chapter.answered_after > chapter.asked_after + 1 {
+            chapter.steps.len()
+        } else {
+            chapter.answered_after
+        };
+        for _ in chapter.asked_after..last {
+            visit.watch(Request::Continue);
+        }
         let pauses = (0..=chapter.steps.len()).map(|done| chapter.pause(done));
         let text = pauses
             .flat_map(|it| [it.headline, it.text])
@@ -267,7 +287,7 @@ fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_lin
             let link = visit.link();
             let crash = Action::Crash { node: N2 };
             assert_ne!(task.change(), Some(Change::Action(crash.clone())));
-            visit.ask(Request::Act(crash));
+            visit.ask(crate::run::visits::act(crash));
             visit.frame();
             assert_eq!(place(&mut visit), (done, Phase::Aside), "{}", chapter.slug);
             visit.watch(Request::Undo);
@@ -315,4 +335,51 @@ fn continuing_after_a_rewind_keeps_the_readers_own_edits_as_the_other_branch() {
         assert_eq!(place(&mut visit), (2, Phase::Waiting));
         assert_eq!(visit.engine.other.is_some(), has_edited);
     }
+}
+
+#[test]
+fn a_step_has_no_text_until_the_stage_has_reached_it() {
+    let wall = std::cell::Cell::new(0.0);
+    let clock = || wall.replace(wall.get() + 100.0);
+    let mut visit = Visit::of(Subject::Scaling);
+    let request = Request::Open(RunSource::Chapter(("spike", 3)));
+    let picture = visit.engine.answer(request, &clock).picture.unwrap();
+    assert_eq!(picture.snapshot.nodes.len(), 5);
+    assert_eq!(picture.story.unwrap().text, "");
+    assert!(picture.snapshot.status.starts_with("One moment"));
+    visit.frame();
+    assert!(visit.headline().starts_with("Eight nodes"));
+}
+
+#[test]
+fn the_link_of_a_removed_chapter_replays_without_a_story() {
+    for name in ["no-majority", "Too few voters"] {
+        let mut visit = Visit::of(Subject::Elections);
+        let mut scenario = super::script::cluster(5, vec![(1_500, Action::Crash { node: N2 })]);
+        scenario.name = name.into();
+        assert!(visit.engine.open(scenario, Mutant::NONE));
+        let picture = visit.skip(2_000);
+        assert_eq!(
+            (picture.story, picture.snapshot.log.rows[1].role),
+            (None, None)
+        );
+    }
+}
+
+#[test]
+fn the_cooldown_misses_its_check_by_as_much_as_the_story_says() {
+    let chapter = &chapters(Subject::Scaling)[0];
+    let mut visit = open(chapter, 4);
+    let reply = visit.ask(Request::SetDecision(Some(Micros::from_secs(105))));
+    let change = reply
+        .picture
+        .unwrap()
+        .decision
+        .unwrap()
+        .what_would_change_it;
+    assert!(
+        change.starts_with("This check came 18 ms too early"),
+        "{change}"
+    );
+    assert!(chapter.pause(4).text.contains("at 1:45 by 18 ms"));
 }

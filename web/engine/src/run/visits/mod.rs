@@ -1,5 +1,7 @@
 //! Uses the stage of each subject as a visitor would, and checks what the page would show.
 
+mod truth;
+
 use std::collections::BTreeSet;
 
 use quorate::{Micros, NodeId, Random};
@@ -7,6 +9,7 @@ use quorate_sim::Action;
 use quorate_testing::scaled;
 
 use super::Engine;
+use crate::protocol::logs::Verdict;
 use crate::protocol::stage::{Gesture, POLICIES};
 use crate::protocol::{Cadence, Link, LoadKind, Picture, Reply, Request, RunSource};
 use crate::subject::Subject;
@@ -49,7 +52,11 @@ impl Visit {
     pub(super) fn frame(&mut self) -> Reply {
         self.wall_ms += FRAME_MS;
         let (cadence, wall_ms) = (Cadence::Frame, self.wall_ms);
-        self.ask(Request::Turn { cadence, wall_ms })
+        let reply = self.ask(Request::Turn { cadence, wall_ms });
+        if let Some(picture) = &reply.picture {
+            assert_fits(&picture.snapshot.status);
+        }
+        reply
     }
 
     /// Sends a request, and returns the pictures until the run stands still.
@@ -103,6 +110,20 @@ impl Visit {
             interventions: self.engine.run.interventions.clone(),
         }
     }
+}
+
+/// The headline has one size, at which lines of these lengths fit beside the story in a laptop's window.
+#[track_caller]
+pub(super) fn assert_fits(headline: &str) {
+    let mut lines = headline.lines().zip([62, 70]);
+    assert!(
+        lines.all(|(line, most)| line.chars().count() <= most),
+        "too long: {headline}"
+    );
+}
+
+pub(super) const fn act(action: Action) -> Request {
+    Request::Gesture(Gesture::Act(action))
 }
 
 fn add(node: u64, element: &str) -> Gesture {
@@ -234,11 +255,6 @@ fn a_deleted_element_returns_in_the_classic_set_only_after_pruning_anyway() {
 #[test]
 fn a_write_commits_with_a_majority_and_is_lost_without_one() {
     let mut visit = Visit::at("refused-vote", 2_315);
-    let note = visit.engine.picture().stage.log.text;
-    assert!(
-        note.starts_with("Entry 5 on n1 and n4 will be lost."),
-        "{note}"
-    );
     let write = |visit: &mut Visit, millis| {
         visit.ask(Request::Gesture(Gesture::Write(None)));
         visit.skip(millis).snapshot.status.clone()
@@ -246,7 +262,7 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
     visit.skip(1_000);
     assert!(write(&mut visit, 100).starts_with("Your write A is committed."));
     let groups = crate::partition::around(&visit.engine.picture().snapshot, NodeId(2));
-    visit.ask(Request::Act(Action::Partition { groups }));
+    visit.ask(act(Action::Partition { groups }));
     assert!(
         write(&mut visit, 50).starts_with("Your write B cannot commit.\nIt is on 1 of 5 nodes")
     );
@@ -259,8 +275,8 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
     );
 
     // Three nodes remain, and a partition leaves none of them a majority.
-    visit.ask(Request::Act(Action::Crash { node: NodeId(2) }));
-    visit.ask(Request::Act(Action::Isolate { node: NodeId(3) }));
+    visit.ask(act(Action::Crash { node: NodeId(2) }));
+    visit.ask(act(Action::Isolate { node: NodeId(3) }));
     visit.skip(2_000);
     let notice = visit.ask(Request::Gesture(Gesture::Write(None))).notice;
     assert!(notice.as_ref().unwrap().is_refusal());
@@ -274,24 +290,33 @@ fn a_write_commits_with_a_majority_and_is_lost_without_one() {
 fn the_write_of_a_crashed_leader_waits_for_an_entry_of_the_next() {
     let mut visit = Visit::at("refused-vote", 3_315);
     visit.ask(Request::Gesture(Gesture::Write(None)));
-    assert!((0..100).any(|_| visit.skip(1).stage.log.text.contains("awaits")));
-    visit.ask(Request::Act(Action::Crash { node: NodeId(2) }));
-    assert!(visit.skip(50).stage.log.text.contains("must first commit"));
-    assert!(visit.skip(2_000).stage.log.text.contains("own entry"));
+    assert!((0..100).any(|_| visit.skip(1).snapshot.status.contains("awaits")));
+    visit.ask(act(Action::Crash { node: NodeId(2) }));
+    let picture = visit.skip(50);
+    assert!(picture.snapshot.status.contains("must first commit"));
+    let meter = &picture.stage.log.meters[0];
+    assert!(
+        meter.count >= 3 && meter.verdict == Verdict::NotCommitted,
+        "{meter:?}"
+    );
+    assert_eq!(
+        visit.skip(2_000).stage.log.meters[0].verdict,
+        Verdict::Committed
+    );
 }
 
 #[test]
 fn the_answers_of_a_ballot_leave_the_stage_when_a_write_begins() {
     let mut visit = Visit::at("refused-vote", 2_315);
-    assert!(visit.engine.picture().ballot.unwrap().is_on_stage);
+    assert!(!visit.engine.picture().ballot.unwrap().arrows.is_empty());
     visit.ask(Request::Gesture(Gesture::Write(None)));
-    assert!(!visit.engine.picture().ballot.unwrap().is_on_stage);
+    assert!(visit.engine.picture().ballot.unwrap().arrows.is_empty());
 }
 
 #[test]
 fn each_headline_of_an_election_stays_for_a_second() {
     let mut visit = Visit::of(Subject::Elections);
-    visit.ask(Request::Act(Action::Crash { node: NodeId(1) }));
+    visit.ask(act(Action::Crash { node: NodeId(1) }));
     let pictures: Vec<_> = (0..600).filter_map(|_| visit.frame().picture).collect();
     for phrase in ["crashes", "holds a pre-vote", "asks for votes", "wins term"] {
         let frames = pictures
@@ -328,7 +353,7 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
             if let Some((_, left)) = before
                 .snapshot
                 .status
-                .split_once("after the cooldown is in ")
+                .split_once("the cooldown delays orders by ")
             {
                 // The autoscaler sees the nodes' reports, which lag behind a change of load.
                 let is_steady = second % 70 > 10;
@@ -339,7 +364,7 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
                 kept_promises += u32::from(has_decided);
             }
             if has_decided && headline.starts_with("Threshold's fleet grows") {
-                let (_, cause) = headline.split_once("\nMean ").unwrap();
+                let (_, cause) = headline.split_once('\n').unwrap();
                 let (quantity, numbers) = cause.split_once(" was ").unwrap();
                 let level: u32 = numbers
                     .split([' ', '.', '%'])
@@ -365,7 +390,7 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
 #[test]
 fn the_headline_of_scaling_reports_a_takeover() {
     let mut visit = Visit::of(Subject::Scaling);
-    visit.ask(Request::Act(Action::Crash { node: NodeId(1) }));
+    visit.ask(act(Action::Crash { node: NodeId(1) }));
     let snapshot = visit.skip(3_000).snapshot;
     let takeover = format!("n1 crashes.\n{} now leads", snapshot.leader.unwrap());
     assert!(
@@ -380,6 +405,8 @@ fn each_score_is_that_of_the_fleet_that_selecting_its_policy_shows() {
     let scores = |visit: &mut Visit| {
         visit.frame();
         let mut scores = visit.engine.picture().stage.fleet.scores;
+        // Only the selected policy has a chart of its queues.
+        scores[0].waiting.clear();
         scores.sort_by_key(|it| it.policy);
         scores
     };
@@ -389,7 +416,7 @@ fn each_score_is_that_of_the_fleet_that_selecting_its_policy_shows() {
         for _ in 0..7 {
             let request = match random.below(5) {
                 0 => Request::Gesture(Gesture::Spike),
-                1 => Request::Act(Action::Crash {
+                1 => act(Action::Crash {
                     node: NodeId(1 + random.below(2)),
                 }),
                 2 => Request::Undo,
@@ -505,7 +532,7 @@ fn the_headline_does_not_give_an_old_sample_as_the_result_of_a_new_load() {
             .skip(100)
             .snapshot
             .status
-            .contains("CPU was at 60% a moment ago")
+            .contains("CPU was just at 60%")
     );
     assert!(visit.skip(1_000).snapshot.status.contains("CPU is at 70%"));
 }

@@ -1,0 +1,101 @@
+//! The notes of the table "Logs and votes": how many copies the latest writes have, and what has become of them.
+
+use quorate::NodeId;
+use quorate::raft::EntryKind;
+use quorate_sim::intervention::{Write, letter};
+use quorate_sim::{Action, CellView, Lab, LogView, Safety};
+
+use super::ballots;
+use crate::protocol::logs::{LogNote, Meter, Verdict};
+
+/// How many writes have a meter.
+const METERS: usize = 2;
+
+pub(super) fn note(lab: &Lab, log: &LogView) -> LogNote {
+    let (scenario, writes) = (lab.scenario(), lab.world().writes());
+    let mut actions = scenario.actions.iter();
+    let is_scripted = actions.any(|it| matches!(it.action, Action::Put { .. }));
+    let meters = if writes.is_empty() && is_scripted {
+        last_commands(log)
+    } else {
+        let last = &writes[writes.len().saturating_sub(METERS)..];
+        last.iter().map(|it| copies(it, &log.voters)).collect()
+    };
+    LogNote {
+        has_clients: is_scripted || scenario.workload.client_operations_per_second_milli > 0,
+        order: None,
+        written: lab.world().written_entries().to_vec(),
+        overwritten: writes
+            .last()
+            .map_or_else(Vec::new, |it| overwritten(it, lab, log)),
+        meters,
+        appends: ballots::latest_appends(lab),
+    }
+}
+
+fn copies(write: &Write, voters: &[NodeId]) -> Meter {
+    Meter {
+        label: format!("Copies of {}", letter(write.value)),
+        count: write
+            .holders
+            .iter()
+            .filter(|it| voters.contains(it))
+            .count(),
+        voters: voters.len(),
+        verdict: if write.is_superseded || write.holders.is_empty() {
+            Verdict::Lost
+        } else if write.is_committed {
+            Verdict::Committed
+        } else {
+            Verdict::NotCommitted
+        },
+    }
+}
+
+/// The meters of a script's writes, such as that of an injected bug. They have no letters, so the logs identify them.
+fn last_commands(log: &LogView) -> Vec<Meter> {
+    let rows = log.rows.iter().filter(|it| log.voters.contains(&it.node));
+    let cells = rows.flat_map(|row| &row.cells);
+    let commands = cells.clone().filter(|it| it.kind == EntryKind::Command);
+    let mut entries: Vec<_> = commands.clone().map(|it| (it.index, it.term)).collect();
+    entries.sort_unstable();
+    entries.dedup();
+    let meter = |&(index, term): &(u64, u64)| {
+        let is_copy = |it: &&CellView| (it.index, it.term) == (index, term);
+        let replaces =
+            |it: &CellView| it.index == index && it.term != term && it.safety == Safety::Committed;
+        let copies = || commands.clone().filter(is_copy);
+        Meter {
+            label: format!("Entry {index}, term {term}"),
+            count: copies().count(),
+            voters: log.voters.len(),
+            verdict: if cells.clone().any(replaces) {
+                Verdict::Lost
+            } else if copies().any(|it| it.safety == Safety::Committed) {
+                Verdict::Committed
+            } else {
+                Verdict::NotCommitted
+            },
+        }
+    };
+    let last = &entries[entries.len().saturating_sub(METERS)..];
+    last.iter().map(meter).collect()
+}
+
+/// The nodes that have dropped a write, each with the entry that took its place.
+fn overwritten(write: &Write, lab: &Lab, log: &LogView) -> Vec<(NodeId, String)> {
+    let cause = |node: NodeId| {
+        let row = log.rows.iter().find(|it| it.node == node)?;
+        let entry = row.cells.iter().rfind(|it| it.index <= write.index)?;
+        let leader = lab
+            .history()
+            .leaders()
+            .iter()
+            .find(|it| it.term == entry.term)?;
+        Some(format!("by {}'s entry {}", leader.node, entry.index))
+    };
+    let nodes = write.overwritten_on.iter();
+    nodes
+        .map(|node| (*node, cause(*node).unwrap_or("by a later leader".into())))
+        .collect()
+}

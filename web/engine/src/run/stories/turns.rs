@@ -1,0 +1,241 @@
+//! "Your turn": the goal that ends each introduction, and how a run is judged against it.
+//!
+//! A goal is judged from the run alone, so every route to it counts, and a rewind or a link gives the same verdict.
+
+use quorate::Micros;
+use quorate::crdt::Store;
+use quorate_sim::intervention::{Intervention, Timed, letter};
+use quorate_sim::sets::removals;
+use quorate_sim::watch::Cluster;
+use quorate_sim::{Action, Focus, Lab, Scenario};
+
+use super::chapter::{Chapter, Task};
+use super::script::{MILK, N1, N2, N3, N4};
+use crate::format;
+use crate::protocol::scaling::Setting;
+use crate::protocol::stories::Goal;
+use crate::run::tombstones::Tracker;
+use crate::run::{offline, tuning};
+use crate::tombstone::names;
+
+#[derive(Debug)]
+pub(super) struct Turn {
+    /// The name of its scenario, by which a link returns to the goal.
+    pub(super) name: &'static str,
+    /// The number of the chapter's steps that its run begins with.
+    pub(super) after: usize,
+    /// A position on the scale of speeds.
+    pub(super) speed_stop: usize,
+    /// It stays until the visitor acts.
+    pub(super) headline: &'static str,
+    pub(super) text: &'static str,
+    /// The parts of the page that the goal needs.
+    pub(super) focus: &'static str,
+    /// Judges a run. The time is that at which the turn began.
+    pub(super) judge: fn(&Lab, Micros) -> Goal,
+    pub(super) solution: Solution,
+}
+
+/// What "Show me" does.
+#[derive(Debug)]
+pub(super) enum Solution {
+    /// It plays these tasks, each this many milliseconds into the turn, and pauses at the last.
+    Play(&'static [(u64, Task)]),
+    /// It moves the first slider.
+    Tune(Setting),
+}
+
+impl Turn {
+    /// The run with which the turn begins.
+    pub(super) fn run(&self, chapter: &Chapter) -> (Scenario, Vec<Timed>) {
+        let (mut scenario, interventions) = chapter.run(self.after);
+        scenario.name = self.name.into();
+        (scenario, interventions)
+    }
+}
+
+pub(super) const MERGES: Turn = Turn {
+    name: "merges-turn",
+    after: 0,
+    speed_stop: 4,
+    headline: "Your turn: make the removal win.\nAll three replicas hold milk again.",
+    text: "Add milk again on one replica, as before. Then *make the removal win*, so that milk is on no replica while \
+           all are online.\nEach card has a switch, a field to add an element, and a cross to remove one.",
+    focus: "milk",
+    judge: removal_wins,
+    solution: Solution::Play(&[
+        (0, Task::Add(N3, MILK)),
+        (1_000, Task::Remove(N1, MILK)),
+        (2_000, Task::Watch),
+    ]),
+};
+
+pub(super) const TOMBSTONES: Turn = Turn {
+    name: "tombstones-turn",
+    after: 2,
+    speed_stop: 4,
+    headline: "Your turn: prune at the right moment.\nn3 is offline, and has missed the removal.",
+    text: "*Prune the tombstone without making n3 need the full state.*\n\
+           Use the switches on the cards, and “Prune anyway” above them.",
+    focus: "tombstone",
+    judge: prunes_safely,
+    solution: Solution::Play(&[
+        (0, Task::Heal),
+        (2_000, Task::Intervene(Intervention::PruneAll)),
+        (2_500, Task::Watch),
+    ]),
+};
+
+pub(super) const ELECTIONS: Turn = Turn {
+    name: "elections-turn",
+    after: 7,
+    speed_stop: 0,
+    headline: "Your turn: save a write of the minority.\nn3 leads all five nodes.",
+    text: "*Write C on the minority's side, and make it survive.*\n\
+           “Partition” cuts the leader off, and “Write a value” writes to it. Each starts the clock, so watch the \
+           timers. Press Pause if you need time.",
+    focus: "n3 faults",
+    judge: minority_write_survives,
+    solution: Solution::Play(&[
+        (0, Task::CutOff([N3, N4])),
+        (20, Task::Intervene(Intervention::Write(N3))),
+        (70, Task::Heal),
+        (250, Task::Watch),
+    ]),
+};
+
+pub(super) const SCALING: Turn = Turn {
+    name: "spike-turn",
+    after: 5,
+    speed_stop: 6,
+    headline: "Your turn: shorten the overload.\nMove a slider, and the same spike comes again.",
+    text: "*Keep the overload under 70 s.*",
+    focus: "comparison",
+    judge: overload_is_short,
+    solution: Solution::Tune(Setting::Cooldown(Micros::from_secs(25))),
+};
+
+/// The overload must be shorter than this, in seconds.
+const LONGEST_OVERLOAD: u64 = 70;
+
+/// What the visitor has done since the turn began.
+fn actions_since(lab: &Lab, start: Micros) -> impl DoubleEndedIterator<Item = &Action> {
+    let actions = lab.scenario().actions.iter();
+    let done = actions.filter(move |it| (start..=lab.now()).contains(&it.at));
+    done.map(|it| &it.action)
+}
+
+/// Says which nodes are down or offline, if any.
+fn absence(lab: &Lab) -> Option<String> {
+    let (cluster, all) = (Cluster(lab.world()), [N1, N2, N3]);
+    let offline = offline::among(cluster, all.into_iter());
+    let is_away =
+        |node: &_| offline.contains(node) || cluster.replicas().all(|(it, _)| it != *node);
+    let away: Vec<_> = all.into_iter().filter(is_away).collect();
+    let verb = if away.len() == 1 { "is" } else { "are" };
+    (!away.is_empty()).then(|| format!("{} {verb} not online", names(&away)))
+}
+
+fn removal_wins(lab: &Lab, start: Micros) -> Goal {
+    let is_add = |it: &Action| matches!(it, Action::Add { element, .. } if element == MILK);
+    let is_removal = |it: &Action| matches!(it, Action::Remove { element, .. } if element == MILK);
+    if !actions_since(lab, start).any(is_add) {
+        return Goal::Open("First add milk again on one replica.".into());
+    }
+    let replicas = lab.snapshot(&Focus::default()).sets.replicas;
+    let holders = replicas
+        .iter()
+        .filter(|it| it.elements.iter().any(|it| it.name == MILK));
+    let holders: Vec<_> = holders.map(|it| it.node).collect();
+    let last_edit = actions_since(lab, start).rfind(|it| is_add(it) || is_removal(it));
+    match absence(lab) {
+        None if holders.is_empty() => {
+            Goal::Met("The removal had seen the new add, so it cancelled that too.".into())
+        }
+        None if holders.len() == replicas.len() && last_edit.is_some_and(is_removal) => Goal::Open(
+            "The add won, because the removal had not seen it. Now every replica has seen it."
+                .into(),
+        ),
+        None => Goal::Open(format!("Milk is still on {}.", names(&holders))),
+        Some(absence) => Goal::Open(format!(
+            "{absence}. A removal cancels only the adds that it has seen."
+        )),
+    }
+}
+
+fn prunes_safely(lab: &Lab, _: Micros) -> Goal {
+    let cluster = Cluster(lab.world());
+    if let Some(node) = cluster
+        .watcher::<Tracker>()
+        .and_then(|it| it.needed_full_state)
+    {
+        return Goal::Missed(format!(
+            "{node} needed the full state, because the tombstone was pruned before {node} had seen it."
+        ));
+    }
+    let stores: Vec<&Store> = cluster.replicas().map(|(_, it)| it.store()).collect();
+    let is_pruned = stores.iter().all(|it| removals(it).is_empty());
+    let have_all_seen = stores
+        .windows(2)
+        .all(|it| it[0].context() == it[1].context());
+    match absence(lab) {
+        // A node that is down may have the tombstone on its disk.
+        _ if is_pruned && have_all_seen && stores.len() == 3 => Goal::Met(
+            "n3 got the tombstone in a small delta first. After that, no replica needed it.".into(),
+        ),
+        Some(absence) if is_pruned => Goal::Open(format!("The tombstone is gone, but {absence}.")),
+        _ if have_all_seen => Goal::Open(
+            "Every replica has seen the removal, and the tombstone is still there.".into(),
+        ),
+        _ => Goal::Open("Not every replica has seen the removal yet.".into()),
+    }
+}
+
+fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
+    // The chapter has written A and B.
+    let own = lab.world().writes().get(2..).unwrap_or_default();
+    if let Some(write) = own.iter().find(|it| it.is_from_minority && it.is_committed) {
+        let name = letter(write.value);
+        return Goal::Met(format!(
+            "{name} reached a majority before a leader without {name} was elected."
+        ));
+    }
+    let Some(write) = own.last() else {
+        return Goal::Open("Cut the leader off, and then write.".into());
+    };
+    let name = letter(write.value);
+    if !write.is_from_minority {
+        Goal::Missed(format!(
+            "You wrote {name} to a leader that had a majority, so {name} was never in danger."
+        ))
+    } else if write.is_superseded || write.holders.is_empty() {
+        Goal::Missed(format!(
+            "{name} is lost: the majority elected a leader without it. Heal sooner."
+        ))
+    } else {
+        Goal::Open(format!(
+            "{name} needs a majority before the others elect a new leader."
+        ))
+    }
+}
+
+fn overload_is_short(lab: &Lab, start: Micros) -> Goal {
+    let changes = lab.interventions().len() + lab.scenario().actions.len();
+    if changes != 1 || lab.now() < start {
+        return Goal::Missed(
+            "This is no longer the whole spike, or no longer the same one.".into(),
+        );
+    }
+    let seconds = lab.world().totals().overloaded_seconds;
+    if seconds >= LONGEST_OVERLOAD {
+        return Goal::Open(format!("The fleet is overloaded for {seconds} s."));
+    }
+    let orders = lab.world().orders().decisions();
+    let second = orders.filter(|it| it.committed_at.is_some()).nth(1);
+    let at = second.map_or(start, |it| it.view.at);
+    let startup = tuning::tuning_of(lab.scenario()).startup.as_secs();
+    Goal::Met(format!(
+        "{seconds} s. The second order comes at {}, and its nodes serve {startup} s later.",
+        format::tick(at, Micros::from_secs(1), at)
+    ))
+}
