@@ -123,6 +123,31 @@ async function firstPicture(megabits, slowdown) {
   );
 }
 
+/** How long the chart of "A spike arrives" takes to follow a slider, from the event to the new headline. */
+async function sliderDelay() {
+  const lab = new Lab(await browser.newPage({ viewport: { width: 1440, height: 900 } }), { isAdvanced: false });
+  await lab.open("#scaling", { origin: `http://127.0.0.1:${PORT}` });
+  await lab.openStep("spike", "Your turn");
+  const delays = [];
+  for (const seconds of [50, 40, 30, 25, 15, 5, 90]) {
+    await atRest(browser);
+    const delay = await lab.page.getByRole("slider", { name: "Cooldown" }).evaluate(async (slider, value) => {
+      const start = performance.now();
+      slider.value = value;
+      for (const type of ["input", "change"]) slider.dispatchEvent(new Event(type, { bubbles: true }));
+      const headline = document.querySelector("h1");
+      while (!headline.textContent.includes(`of ${value} s`)) await new Promise(requestAnimationFrame);
+      return performance.now() - start;
+    }, seconds);
+    delays.push(delay);
+  }
+  delays.sort((a, b) => a - b);
+  const [fastest, median, slowest] = [0, 0.5, 1].map((share) => Math.round(percentile(delays, share)));
+  console.log(`the chart follows a slider after ${median} ms (${fastest} to ${slowest} in ${delays.length} moves)`);
+  await lab.page.close();
+}
+
+await sliderDelay();
 await firstPicture(20, 1);
 await firstPicture(9, 4);
 

@@ -1,4 +1,4 @@
-// Makes the pictures of the site: the dashboard for README.md and link previews, and the four subjects for the manual.
+// Makes the pictures of the site: the dashboard for README.md and link previews, and each subject for the manual.
 //
 //   cargo xtask build && cd web/e2e && npm ci && npm run picture
 import { chromium, expect } from "@playwright/test";
@@ -13,7 +13,7 @@ const origin = `http://127.0.0.1:${PORT}`;
 /** The second of the dashboard's run at which each of its tiles has something to show. */
 const MOMENT = 64.1;
 /** The step of each subject's first chapter that shows its mechanism. */
-const STEPS = { merges: 5, tombstones: 6, elections: 7, scaling: 3 };
+const STEPS = { merges: 5, tombstones: 6, elections: 7, scaling: 5 };
 
 const server = await serve(DIST, PORT);
 const browser = await chromium.launch(LAUNCH);
@@ -32,6 +32,7 @@ for (const [subject, step] of Object.entries(STEPS)) {
   await lab.story.getByRole("button", { name: `Step ${step}:` }).click();
   await expect(lab.story.locator("[aria-current=step]")).toHaveText(String(step));
   await atRest(browser);
+  await save(lab.page, `${subject}.webp`, await lab.page.locator(".stage").boundingBox());
   images += `<img width="900" src="data:image/png;base64,${(await lab.page.screenshot()).toString("base64")}">`;
   await lab.page.close();
 }
@@ -47,11 +48,12 @@ function newPage(width, height) {
   return browser.newPage({ viewport: { width, height }, colorScheme: "light" });
 }
 
-/** @param {import("@playwright/test").Page} page @param {string} name */
-async function save(page, name) {
+/** @param {import("@playwright/test").Page} page @param {string} name @param {object} [box] */
+async function save(page, name, box) {
   // Playwright writes only PNG, which is three times as large, and JPEG, which is less sharp.
   const session = await page.context().newCDPSession(page);
-  const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85 });
+  const clip = box && { ...box, scale: 1 };
+  const { data } = await session.send("Page.captureScreenshot", { format: "webp", quality: 85, clip });
   await writeFile(new URL(`../../docs/${name}`, import.meta.url), Buffer.from(data, "base64"));
   console.log(`docs/${name}`);
 }

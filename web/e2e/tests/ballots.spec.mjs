@@ -1,4 +1,4 @@
-// Elections: the ballot with each node's reason, and the ways to earlier ballots.
+// Elections: the table with each node's log and vote, and the ways to earlier ballots.
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import { test } from "./lab.mjs";
@@ -8,36 +8,38 @@ test("the ballot explains a refusal, its pre-vote and a split vote", CI, async (
   await lab.visit("refused-vote", /vote/i, 2.315);
   await expect(lab.headline).toContainText("n2 wins term 3 with 3 of 5 votes.");
   await expect(lab.headline).toContainText("n4 refused, because its log is newer.");
-  const ballot = page.getByRole("region", { name: "Ballot", exact: true });
-  const rows = ballot.getByRole("listitem");
-  await expect(rows).toHaveText([/^n2Yes/, /^n3Yes/, /^n5Yes/, /^n4NoIts log is newer/, /^n1No replyIt was down/]);
-  expect((await new AxeBuilder({ page }).include(".ballot").analyze()).violations).toEqual([]);
+  const answers = lab.logs.locator("td.remark");
+  await expect(answers).toHaveText([/^No reply It was down/, /^Yes/, /^Yes/, /^No It has entry 5, which n2/, /^Yes/]);
+  expect((await new AxeBuilder({ page }).include(".logs").analyze()).violations).toEqual([]);
 
-  await ballot.getByRole("button", { name: "Earlier" }).press("Enter");
-  await expect(ballot.getByRole("heading")).toHaveText("Pre-vote for n2");
+  await lab.logs.getByRole("button", { name: "Earlier" }).press("Enter");
+  await expect(lab.logs.getByRole("columnheader").last()).toHaveText("Pre-vote for n2", { useInnerText: true });
   await expect(lab.headline).toContainText("n2 wins its pre-vote");
-  await expect(ballot.getByRole("button", { name: "Earlier" })).toBeFocused();
+  await expect(lab.logs.getByRole("button", { name: "Earlier" })).toBeFocused();
 
   // The axis is three seconds long, and term 2 lasts from 1.86 s to 2.29 s.
   const track = page.getByRole("slider", { name: "Simulated time" });
   const { width } = await track.boundingBox();
   await track.click({ position: { x: 104 + ((width - 120) * 2.1) / 3, y: 28 } });
   await expect(lab.headline).toContainText("No one wins term 2.");
-  await expect(ballot).toContainText("Majority: 3 of 5, not reached");
-  await expect(rows.filter({ hasText: "It had already voted for itself" })).toHaveText(/^n5No/);
-  const shown = await ballot.getByRole("heading").textContent();
-  const rival = ballot.getByRole("button", { name: /^Ballot for/ }).filter({ hasNotText: shown });
-  const name = await rival.textContent();
-  await rival.click();
-  await expect(ballot.getByRole("heading")).toHaveText(name);
+  await expect(lab.logs.locator(".meter")).toHaveText(/^Votes for n\d 2 of 5 Not elected$/);
+  await expect(answers.last()).toHaveText("No It had already voted for itself.");
 });
 
 test("a value is written to the logs, which stay in view", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.visit("refused-vote", /vote/i, 2.315);
-  const logs = page.getByRole("region", { name: "Raft logs" });
-  await expect(logs).toContainText("Entry 5 on n1 and n4 will be lost.");
-  await expect(logs).toBeInViewport({ ratio: 1 });
-  await logs.getByRole("button", { name: "Write a value" }).click();
-  await expect(logs).toContainText("Your write A is committed.");
+  await expect(lab.logs).toBeInViewport({ ratio: 1 });
+  await lab.logs.getByRole("button", { name: "Write a value" }).click();
+  await lab.ensureRunning();
+  await expect(lab.logs).toContainText("Copies of A 4 of 5 Committed");
+});
+
+test("the logs are in view beside an injected bug", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await lab.injectBug("Figure 8");
+  await expect(lab.headline).toContainText("was confirmed to the client");
+  await expect(lab.logs).toContainText("Entry 5, term 1 1 of 5 Lost");
+  await expect(lab.logs.getByRole("row").last()).toBeInViewport({ ratio: 1 });
+  await expect(lab.logs.locator(".meter").last()).toBeInViewport({ ratio: 0.9 });
 });

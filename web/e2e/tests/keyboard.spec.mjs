@@ -40,19 +40,25 @@ test("nodes and messages are explained, until Escape is pressed", async ({ lab, 
   await expect(tip).toBeHidden();
 });
 
-test("the arrow keys go through the log, and Enter selects an entry", async ({ lab, page }) => {
-  const leader = await pausedAtWork(lab);
-  await lab.tab("Raft");
-  const grid = page.getByRole("region", { name: "Log grid" });
-  await tabTo(page, grid.locator("thead"));
-  await page.keyboard.press("ArrowDown");
-  await expect(page.getByRole("tooltip")).toHaveText(/^n1, index \d+: no entry/);
-  for (let column = 0; column < 48; column += 1) await page.keyboard.press("ArrowLeft");
-  await expect(page.getByRole("tooltip")).toHaveText(new RegExp(`^n1, index 1: .*appended by ${leader}.*majority`));
-  await page.keyboard.press("ArrowDown");
-  await expect(page.getByRole("tooltip")).toHaveText(/^n2, index 1: /);
-  await page.keyboard.press("Enter");
-  await expect(page.getByText("entry 1 selected")).toBeVisible();
+test("the arrow keys go through the columns of the logs, and Enter selects an entry", async ({ lab, page }) => {
+  await lab.goto("#elections");
+  await expect(lab.logs.getByRole("img", { name: "The leader's first entry, term 1: committed" })).toHaveCount(5);
+  await tabTo(page, lab.logs.locator("thead"));
+  for (const key of ["ArrowRight", "Enter"]) await page.keyboard.press(key);
+  await expect(page.getByRole("region", { name: "Selection" })).toHaveText("Entry 1 of term 1: no-op");
+});
+
+test("an event of History keeps the focus while later ones push it to the left", async ({ lab, page }) => {
+  await lab.visit("five-nodes", /Five nodes/, 20);
+  await lab.explain("Merges");
+  await expect(lab.time).toContainText("0:20.000");
+  const events = lab.history.locator("button.event");
+  await events.last().focus();
+  const name = await events.last().getAttribute("aria-label");
+  await page.getByRole("button", { name: "Run", exact: true }).dispatchEvent("click");
+  const laterEvents = () => events.evaluateAll((all) => all.toReversed().indexOf(document.activeElement));
+  await expect.poll(laterEvents).toBeGreaterThan(2);
+  await expect(page.locator(":focus")).toHaveAccessibleName(name);
 });
 
 test("the arrow keys move through History, and Enter rewinds", async ({ lab, page }) => {

@@ -126,6 +126,19 @@ export class Lab {
     return this.page.getByRole("region", { name: "History", exact: true });
   }
 
+  get logs() {
+    return this.page.getByRole("region", { name: "Logs and votes" });
+  }
+
+  /** Opens a step of a chapter by the name of its button. */
+  async openStep(chapter, name) {
+    await this.story.getByLabel("Chapter").selectOption(chapter);
+    await expect(this.story.getByRole("listitem").first()).toHaveAttribute("aria-current", "step");
+    await this.story.getByRole("list").getByRole("button", { name }).click();
+    await expect(this.story.locator("[aria-current=step]").getByRole("button")).toHaveAccessibleName(name);
+    await expect(this.headline).not.toContainText("One moment");
+  }
+
   get decision() {
     return this.page.getByRole("region", { name: "Decision", exact: true });
   }

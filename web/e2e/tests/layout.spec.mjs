@@ -120,18 +120,13 @@ test("the timeline has room for all its controls, at every width and with a viol
   expect(lab.complaints).toEqual([]);
 });
 
-test("the bar of a commit index in the last column of the log is not cut off", async ({ page }) => {
-  const lab = new Lab(page);
-  await lab.open();
-  await lab.faster(6);
-  await lab.tab("Raft");
-  const grid = page.getByRole("region", { name: "Log grid" });
-  const roomBeside = () =>
-    grid.evaluate((frame) => {
-      const cell = frame.querySelector("td:last-child .cidx");
-      return cell ? frame.getBoundingClientRect().right - cell.getBoundingClientRect().right : 0;
-    });
-  await expect.poll(roomBeside, { timeout: 30_000 }).toBeGreaterThanOrEqual(5);
+test("the cards of free exploration show their last row, also in the classic set", async ({ page }) => {
+  const lab = new Lab(page, { isAdvanced: false });
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await lab.open("#tombstones");
+  await lab.follow("Explore freely");
+  const hidden = (cards) => cards.map((it) => it.scrollHeight - it.clientHeight);
+  await expect.poll(() => page.locator(".replica-card").evaluateAll(hidden)).toEqual([0, 0, 0, 0, 0, 0]);
 });
 
 test("on a phone the lane of another branch takes nothing from the track", async ({ page }) => {

@@ -18,11 +18,13 @@ async function openShowcase(lab) {
 test("the three carts show what merged, and why milk survived", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await openShowcase(lab);
-  const operand = (name) => inspector(page).getByRole("group", { name });
-  await expect(operand("n1 before")).toContainText(/tombstone of milk.*n1·1–2 n2·1–2 n3·1/);
-  await expect(operand("Delta from n3")).toContainText(/milkn3·2tean3·3/);
-  await expect(operand("n1 after")).toContainText(/eggs.*milk.*tea.*n1·1–2 n2·1–2 n3·1–3/);
-  await expect(inspector(page).getByRole("listitem").first()).toHaveText(/^milk survives\. n1 removed it .* n3's add/);
+  await expect(inspector(page).getByRole("row")).toHaveText([
+    /Add n1·1Add n3·2Add n3·3/,
+    /n1 beforemilk TombstoneNot seen Not seen/,
+    /n3 sendsNot sent milk tea/,
+    /n1 aftermilk Tombstonemilk tea/,
+  ]);
+  await expect(inspector(page)).toContainText("n1's removal had not seen the add n3·2.");
   await expect(inspector(page)).toBeInViewport({ ratio: 1 });
   await expect(lab.history.getByRole("button", { name: /^n1 merges .*milk.* from n3/ })).toBeInViewport();
   expect((await new AxeBuilder({ page }).include(".side").analyze()).violations).toEqual([]);
@@ -35,7 +37,7 @@ test("the three carts show what merged, and why milk survived", CI, async ({ lab
 test("merges are stepped through until the replicas converge", async ({ lab, page }) => {
   await openShowcase(lab);
   await page.getByRole("button", { name: "Previous merge" }).click();
-  await expect(inspector(page)).toContainText("bread is removed.");
+  await expect(inspector(page)).toContainText("removes bread.");
   await expect(summary(page)).toContainText("n1 and n2 agree; n3 differs");
   await page.getByRole("button", { name: "Next merge" }).click();
   await expect(inspector(page)).toContainText("milk survives.");

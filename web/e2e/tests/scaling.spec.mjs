@@ -5,24 +5,23 @@ import { scenario } from "../fleet.mjs";
 import { test } from "./lab.mjs";
 import { BOTH, CI } from "./tags.mjs";
 
-const decisionOf = (page) => page.getByRole("region", { name: "About this decision" });
+const settingsOf = (page) => page.getByRole("region", { name: "Settings" });
 const trackOf = (page) => page.getByRole("slider", { name: "Simulated time" });
 
 test("the first flash crowd pauses at its scale-out, with the whole reason in view", CI, async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.choose("flash-crowd");
-  const decision = decisionOf(page);
-  const pauses = decision.getByRole("switch", { name: "Pause at each decision" });
+  const pauses = settingsOf(page).getByRole("switch", { name: "Pause at each decision" });
   await expect(pauses).toBeChecked();
   await expect(lab.decision.getByRole("heading", { name: "decision at 1:30" })).toBeVisible({ timeout: 60_000 });
   await expect(page.getByRole("button", { name: "Run", exact: true })).toBeVisible();
   const columns = lab.decision.getByRole("listitem");
-  await expect(columns).toHaveText([/CPU 100%Above the 80% limit/, /8 nodes5 plus 50%/, /No cooldown/, /Add 3/]);
+  await expect(columns).toHaveText([/CPU 100%Above the limit of 80%/, /8 nodes5 plus 50%/, /No cooldown/, /Add 3/]);
   await expect(lab.decision).toBeInViewport({ ratio: 1 });
-  await expect(decision.getByText("What would change it")).toBeInViewport({ ratio: 1 });
-  await expect(decision).toContainText("Proposed");
-  await expect(lab.headline).toHaveText(/^Threshold's fleet grows from 5 to 8 nodes\. Mean CPU was 100% at 1:30/);
+  await expect(lab.decision.getByText("What would change it")).toBeInViewport({ ratio: 1 });
+  await expect(lab.headline).toHaveText(/^Threshold's fleet grows from 5 to 8 nodes\. CPU was 100% at 1:30/);
   await lab.tab("Scaling");
+  await expect(lab.panel).toContainText("Proposed");
   await expect(page.getByRole("listitem").filter({ hasText: "Proposals" })).toContainText("80%");
   expect((await new AxeBuilder({ page }).include(".side").include(".timeline").analyze()).violations).toEqual([]);
 
@@ -48,8 +47,8 @@ test("the load slider overloads the fleet, and all policies are scored on that l
   await expect(page.getByRole("button", { name: "Undo" })).toHaveAttribute("title", /load changes to 1300/);
   await lab.pause();
   await lab.goto(`${new URL(page.url()).hash.replace(/&t=[\d.]+/, "&t=100")}`);
-  await expect(lab.headline).toContainText("8 nodes can serve 800 of 1,300 requests a second.");
-  await expect(lab.headline).toContainText("CPU is at 100%, but the first check after the cooldown is in 20 s.");
+  await expect(lab.headline).toContainText("8 nodes serve 800 of 1,300 requests a second.");
+  await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown delays orders by 20 s.");
   await expect(lab.node("n1")).toHaveAccessibleName(/CPU: 100%; own queue: [\d,]{3,}/);
 
   const policies = page.getByRole("group", { name: "Policies under the same load" });
@@ -69,11 +68,9 @@ test("the load slider overloads the fleet, and all policies are scored on that l
 test("a decision that was not carried out says so in the headline, the card and the timeline", async ({ lab, page }) => {
   await lab.visit("diurnal", /Two days/, 280);
   await expect(lab.time).toContainText("4:40.000", { timeout: 60_000 });
-  const decision = decisionOf(page);
-  await expect(decision).toContainText(/Not carried out.*previous order was still in progress/);
   await expect(lab.headline).toContainText("Threshold's fleet did not shrink from 11 to 10 nodes.");
-  await expect(lab.decision.locator(".settled")).toContainText("previous order was still in progress");
-  await decision.getByRole("button", { name: "Previous decision" }).click();
+  await expect(lab.decision.locator(".settled")).toContainText("another was still in progress");
+  await settingsOf(page).getByRole("button", { name: "Previous decision" }).click();
   await expect(lab.decision).toContainText("One fewer than 12");
   await page.getByRole("button", { name: "Share" }).click();
   await page.reload();
@@ -138,4 +135,21 @@ test("the subject opens while nodes boot, also if the engine answers late", CI, 
   await page.evaluate(() => window.release());
   await expect(page.getByText("After boot")).toBeVisible();
   expect(lab.complaints).toEqual([]);
+});
+
+test("all four policies are rows, which select a policy and keep the focus on its orders", async ({ lab, page }) => {
+  await lab.goto("#scaling");
+  await lab.openStep("spike", /^Step 3/);
+  await lab.follow("Explore freely");
+  await page.getByRole("button", { name: "All four" }).click();
+  const race = page.getByRole("region", { name: "Policies under the same load" });
+  await expect(race.locator(".overloaded b")).toHaveText(["16 s", "16 s", "16 s", "16 s"]);
+  await race.getByRole("button", { name: /^Knative/ }).click();
+  await expect(lab.decision).toContainText("Knative’s decision");
+  await expect(settingsOf(page).getByRole("slider", { name: "Target usage" })).toHaveValue("70");
+  await lab.faster(4);
+  await lab.ensureRunning();
+  await race.getByRole("button", { name: "+8 at 0:36" }).focus();
+  await expect(race.getByRole("button", { name: /^-\d/ }).first()).toBeVisible();
+  await expect(page.locator(":focus")).toHaveAccessibleName("+8 at 0:36");
 });

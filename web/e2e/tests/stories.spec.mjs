@@ -40,7 +40,7 @@ test("a story steps aside for a crash, and Advanced is remembered", async ({ pag
   const lab = await open(page, "#elections");
   await lab.follow("Write A");
   await expect(lab.headline).toContainText("A is committed");
-  await expect(page.getByRole("region", { name: "Log grid" }).getByText("A", { exact: true })).toHaveCount(5);
+  await expect(lab.logs.getByText("A", { exact: true })).toHaveCount(5);
   await page.getByRole("button", { name: "Crash" }).click();
   await expect(lab.node("n1")).toHaveAccessibleName(/Crashed/);
   await lab.follow("Back to the story");
@@ -61,13 +61,17 @@ function missingParts() {
     return height > 0 && tops.every((it) => element.contains(it));
   };
   const isMarked = (element) => getComputedStyle(element).outlineStyle === "solid";
-  const parts = document.querySelector(".app").dataset.focus.split(" ");
+  const { dataset, classList } = document.querySelector(".app");
+  const parts = dataset.focus.split(" ");
   const all = (part) => [...document.querySelectorAll(`[data-part~="${part}"]`)];
   const shown = [...document.querySelectorAll(".stage, .side")].map((it) => it.innerText).join();
   const notation = document.querySelector(".narration").innerText.match(/n\d[·:][\d–]+|\d:\d\d|Has seen|\(.\)/g);
   return [
     ...parts.filter((part) => all(part).length === 0 || !all(part).every(isInView)),
-    ...(parts.flatMap(all).some(isMarked) ? [] : ["a highlight"]),
+    ...(classList.contains("turn") || all(parts[0]).some(isMarked) ? [] : ["an outline"]),
+    ...[...document.querySelectorAll(".stage *")]
+      .filter((it) => isMarked(it) && !all(parts[0]).includes(it))
+      .map((it) => `an outline around ${it.className}`),
     ...(notation ?? []).filter((it) => !shown.includes(it)),
   ];
 }
@@ -78,17 +82,18 @@ for (const [width, height] of [[1366, 650], [390, 664]]) {
     const lab = await open(page, "#merges", width, height);
     const [next, steps] = [lab.story.locator(".next"), lab.story.getByRole("listitem")];
     const overflow = () => lab.story.locator(".narration").evaluate((it) => it.scrollHeight - it.clientHeight);
+    const sizeOfHeadline = () => lab.headline.evaluate((it) => getComputedStyle(it).fontSize);
+    const [place, size] = [await next.boundingBox(), await sizeOfHeadline()];
     for (let chapter = 1; chapter <= 10; chapter += 1) {
       await expect(lab.story).toContainText(`Chapter ${chapter} of 10`);
       await lab.faster(6);
-      let place;
       for (const [index, step] of (await steps.all()).entries()) {
         const where = `chapter ${chapter}, step ${index + 1}`;
         await expect(step).toHaveAttribute("aria-current", "step");
         await expect.poll(() => page.evaluate(missingParts), where).toEqual([]);
         await expect(lab.headline).toBeInViewport({ ratio: 0.9 });
         expect(await overflow(), where).toBe(0);
-        place ??= await next.boundingBox();
+        expect(await sizeOfHeadline(), where).toBe(size);
         expect((await next.boundingBox()).y, where).toBeCloseTo(place.y, 0);
         await page.mouse.click(place.x + place.width / 2, place.y + place.height / 2);
       }
@@ -105,14 +110,14 @@ test("Back and the arrow keys take steps, also across chapters", CI, async ({ pa
   await lab.follow("Back");
   await expect(lab.headline).toContainText("Two kinds of set");
   await page.keyboard.press("ArrowLeft");
-  await expect(lab.headline).toContainText("Milk survives on all");
+  await expect(lab.headline).toContainText("Your turn: make the removal win.");
   await page.keyboard.press("ArrowRight");
   await expect(lab.story).toContainText("Chapter 2 of 10");
 });
 
 test("on a phone, each picture is accessible, and names contain their visible text", async ({ page }) => {
   const lab = await open(page, "#merges", 390, 2_000);
-  for (const chapter of ["tombstones", "spike", "pile-up", "order-survives"]) {
+  for (const chapter of ["tombstones", "elections", "spike", "pile-up", "race", "order-survives"]) {
     await lab.story.getByLabel("Chapter").selectOption(chapter);
     await expect(lab.story.getByRole("listitem").first()).toHaveAttribute("aria-current", "step");
     await lab.story.getByRole("button", { name: /^Step/ }).last().click();

@@ -27,10 +27,11 @@ test("a campaign that comes to nothing is explained, at a time as the clock writ
 test("what lies under the pointer is named", async ({ lab, page }) => {
   await lab.leaderName();
   await lab.pause();
+  await lab.node("n1").click();
   const [a, b] = await Promise.all(["n1", "n2"].map((name) => lab.node(name).boundingBox()));
   const middle = (box) => [box.x + box.width / 2, box.y + box.height / 2];
   const [[ax, ay], [bx, by]] = [middle(a), middle(b)];
-  await page.mouse.move((ax + bx) / 2, (ay + by) / 2);
+  await page.mouse.move(0.35 * ax + 0.65 * bx, 0.35 * ay + 0.65 * by);
   const stage = page.locator(".stage-canvas");
   await expect(stage).toHaveAttribute("title", /^(Link n1–n2: connected|n1 to n2: |n2 to n1: )/);
 });
@@ -52,16 +53,6 @@ test("a node says since when it has its role, and why", async ({ lab }) => {
   await lab.pause();
   await leader.hover();
   await expect(leader).toHaveAccessibleDescription(/Since 0:0\d\S* .*leads term 1.*: a majority voted for it/);
-});
-
-test("an entry says where it comes from", async ({ lab, page }) => {
-  const leader = await lab.leaderName();
-  await expect(lab.node("n1")).toHaveAccessibleName(/commit [1-9]/);
-  await lab.pause();
-  await lab.tab("Raft");
-  const entry = page.getByRole("region", { name: "Log grid" }).getByRole("cell").first();
-  await entry.hover();
-  await expect(entry).toHaveAttribute("title", new RegExp(`appended by ${leader}, which was elected at 0:0.*majority`));
 });
 
 test("a disk that lies is an expected loss, in the words of the command line", async ({ lab, page }) => {
