@@ -22,16 +22,16 @@ test("the ballot explains a refusal, its pre-vote and a split vote", CI, async (
   const { width } = await track.boundingBox();
   await track.click({ position: { x: 104 + ((width - 120) * 2.1) / 3, y: 28 } });
   await expect(lab.headline).toContainText("No one wins term 2.");
-  await expect(lab.logs.locator(".meter")).toHaveText(/^Votes for n\d 2 of 5 Not elected$/);
+  await expect(lab.logs.locator(".meter").last()).toHaveText(/^Votes for n\d 2 of 5 Not elected$/);
   await expect(answers.last()).toHaveText("No It had already voted for itself.");
 });
 
 test("a value is written to the logs, which stay in view", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.visit("refused-vote", /vote/i, 2.315);
+  await expect(lab.headline).toContainText("n2 wins term 3");
   await expect(lab.logs).toBeInViewport({ ratio: 1 });
   await lab.logs.getByRole("button", { name: "Write a value" }).click();
-  await lab.ensureRunning();
   await expect(lab.logs).toContainText("Copies of A 4 of 5 Committed");
 });
 

@@ -48,7 +48,7 @@ test("the load slider overloads the fleet, and all policies are scored on that l
   await lab.pause();
   await lab.goto(`${new URL(page.url()).hash.replace(/&t=[\d.]+/, "&t=100")}`);
   await expect(lab.headline).toContainText("8 nodes serve 800 of 1,300 requests a second.");
-  await expect(lab.headline).toContainText("CPU is at 100%, but the cooldown delays orders by 20 s.");
+  await expect(lab.headline).toContainText("CPU is at 100%. First check after the cooldown: in 20 s.");
   await expect(lab.node("n1")).toHaveAccessibleName(/CPU: 100%; own queue: [\d,]{3,}/);
 
   const policies = page.getByRole("group", { name: "Policies under the same load" });
@@ -147,9 +147,9 @@ test("all four policies are rows, which select a policy and keep the focus on it
   await race.getByRole("button", { name: /^Knative/ }).click();
   await expect(lab.decision).toContainText("Knative’s decision");
   await expect(settingsOf(page).getByRole("slider", { name: "Target usage" })).toHaveValue("70");
-  await lab.faster(4);
-  await lab.ensureRunning();
-  await race.getByRole("button", { name: "+8 at 0:36" }).focus();
+  await lab.faster(1);
+  await race.getByRole("button", { name: /^\+\d+ at 0:40/ }).focus();
+  await page.getByRole("button", { name: "Run", exact: true }).dispatchEvent("click");
   await expect(race.getByRole("button", { name: /^-\d/ }).first()).toBeVisible();
-  await expect(page.locator(":focus")).toHaveAccessibleName("+8 at 0:36");
+  await expect(page.locator(":focus")).toHaveAccessibleName(/at 0:40$/);
 });

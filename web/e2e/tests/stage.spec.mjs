@@ -57,7 +57,7 @@ test("replicas show their copies and tombstones, and then converge", BOTH, async
   await expect(stage(page).getByRole("row", { name: "n1 milk bread, milk" })).toBeVisible();
 });
 
-test("nodes show their load under Scaling, and term and commit under Elections", async ({ lab, page }) => {
+test("nodes show their load under Scaling, and their term under Elections", async ({ lab, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await lab.give("seven.json", scenario(7, 7));
   await expect(lab.nodes).toHaveCount(7);
@@ -67,7 +67,7 @@ test("nodes show their load under Scaling, and term and commit under Elections",
   await expect(lab.node("n7")).toHaveAccessibleName(/CPU: [1-9]\d*%; own queue: 0/);
   await lab.pause();
   await lab.tab("Raft");
-  await expect.poll(() => drawn(page)).toMatch(/commit \d/);
+  await expect.poll(() => drawn(page)).toMatch(/term \d/);
 });
 
 test("among fifty nodes any one can get a card, crash and restart", async ({ lab, page }) => {
@@ -78,6 +78,8 @@ test("among fifty nodes any one can get a card, crash and restart", async ({ lab
   await lab.pause();
   await lab.node("n50").click();
   await lab.add("n50", "saffron");
+  await expect(lab.headline).toContainText("The run is paused.");
+  await lab.ensureRunning();
   await expect(page.getByRole("button", { name: /^Remove saffron at/ }).nth(1)).toBeAttached();
   await page.getByRole("group", { name: "Faults" }).getByRole("button", { name: "Crash" }).click();
   await expect(lab.card("n50")).toContainText("Crashed");

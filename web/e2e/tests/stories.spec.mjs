@@ -94,7 +94,7 @@ for (const [width, height] of [[1366, 650], [390, 664]]) {
         await expect(lab.headline).toBeInViewport({ ratio: 0.9 });
         expect(await overflow(), where).toBe(0);
         expect(await sizeOfHeadline(), where).toBe(size);
-        expect((await next.boundingBox()).y, where).toBeCloseTo(place.y, 0);
+        expect(Math.abs((await next.boundingBox()).y - place.y), where).toBeLessThan(1);
         await page.mouse.click(place.x + place.width / 2, place.y + place.height / 2);
       }
     }

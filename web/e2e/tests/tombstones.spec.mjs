@@ -46,13 +46,14 @@ test("pruning anyway brings milk back in the classic set only, also from the lin
   await lab.follow("Take n3 offline", "Remove milk on n1");
   await page.locator(".stage").getByRole("button", { name: "Prune anyway" }).click();
   await page.getByRole("switch", { name: "n3 is online" }).click();
-  await expect(lab.card("n3").getByRole("list")).toHaveText(/^eggs[^m]*$/);
+  await expect(page.getByRole("region", { name: "Merge in Quorate" }).getByRole("cell").last()).toHaveText("Removed");
   await lab.follow("Compare the classic set");
   await expect(lab.headline).toContainText("it has come back");
   await page.reload();
-  const back = resurrected(page);
-  await expect(back).toHaveCount(3);
-  await expect(back.last()).toBeInViewport({ ratio: 1 });
+  const classic = page.getByRole("region", { name: "Merge in Classic OR-Set" });
+  await expect(classic.getByRole("cell").last()).toHaveText("milk stays and spreads again");
+  await lab.follow("Explore freely");
+  await expect(resurrected(page)).toHaveCount(3);
   expect((await new AxeBuilder({ page }).include(".stage").analyze()).violations).toEqual([]);
 });
 

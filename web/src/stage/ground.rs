@@ -21,11 +21,11 @@ pub(super) fn draw(pen: &mut Pen<'_>, scene: &Scene, on_links: &dyn Fn(&mut Pen<
         clear_labels(pen);
     }
     draw_links(pen, scene);
-    on_links(pen);
     // These words lie within the ring: links pass behind them.
     if scene.ring.density == Density::Narrow {
         clear_labels(pen);
     }
+    on_links(pen);
     draw_division(pen, scene);
     if scene.division == Division::None {
         let radius = scene.ring.radius;

@@ -37,7 +37,7 @@ pub(super) fn draw(
     let is_read = |flight: &FlightView| flight.arrives.since(flight.sent) >= captions.shortest;
     let has_room = matches!(
         scene.ring.density,
-        Density::Stacked | Density::Full | Density::Brief
+        Density::Stacked | Density::Full | Density::Brief | Density::Narrow
     );
     draw_busy_links(pen, scene, snapshot);
     let mut drawn = Vec::new();

@@ -95,7 +95,12 @@ fn draw_on_two_sheets(
     let laid = Memo::new(move |_| laid.get().filter(|_| is_due.get()));
     let arrows = Memo::new(move |_| {
         let notes = state.notes.read();
-        let answers = notes.ballot.as_ref().map(|it| it.arrows.clone());
+        let is_told = !state.is_guided() || state.is_turn() || state.is_about("ballot");
+        let answers = notes
+            .ballot
+            .as_ref()
+            .filter(|_| is_told)
+            .map(|it| it.arrows.clone());
         // While the run moves, the appends themselves are drawn.
         let appends = || (!state.running.get()).then(|| notes.stage.log.appends.clone());
         answers

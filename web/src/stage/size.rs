@@ -21,7 +21,7 @@ pub(super) fn menu(state: LabState) -> AnyView {
     });
     let choose = move |event| {
         let count = event_target_value(&event).parse().unwrap_or(SIZES[0]);
-        if untrack(|| state.is_guided() || !state.run.read().is_edited) {
+        if untrack(|| state.is_guided() && !state.is_turn() || !state.run.read().is_edited) {
             return state.open(RunSource::Nodes(count));
         }
         let size = current.get_untracked().to_string();

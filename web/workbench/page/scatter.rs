@@ -13,9 +13,7 @@ use crate::text;
 pub fn card(state: State) -> impl IntoView {
     let has_tuned = Memo::new(move |_| state.phase.get() == Phase::Done);
     let caption = move || match state.phase.get() {
-        Phase::Done => {
-            "Each policy got the same tuning. The budget is your autoscaler's overload."
-        }
+        Phase::Done => "Each policy got the same tuning. The budget is your autoscaler's overload.",
         _ => "The table appears when the policies have been tuned.",
     };
     view! {

@@ -81,13 +81,19 @@ fn markers(plot: &Plot, gap: f64) -> Vec<Marker> {
         }
     }
     let orders = || plot.decisions.iter().filter(|it| is_order(it));
-    let nearest_button = |at: Micros| {
-        let buttons = orders().map(|it| it.at).filter(|it| with_room.contains(it));
-        buttons.min_by_key(|it| it.0.abs_diff(at.0))
+    // Orders in opposite directions would cancel each other in a label.
+    let nearest_button = |order: &DecisionMark| {
+        let is_alike =
+            |it: &&DecisionMark| (it.target > it.current) == (order.target > order.current);
+        let buttons = orders()
+            .filter(is_alike)
+            .map(|it| it.at)
+            .filter(|it| with_room.contains(it));
+        buttons.min_by_key(|it| it.0.abs_diff(order.at.0))
     };
     let total = |at| -> i64 {
         orders()
-            .filter(|it| nearest_button(it.at) == Some(at))
+            .filter(|it| nearest_button(it) == Some(at))
             .map(|it| i64::from(it.target) - i64::from(it.current))
             .sum()
     };

@@ -49,6 +49,8 @@ fn row(
     let frame = NodeRef::<Div>::new();
     let width = width::observed(move || frame.get().map(Into::into));
     let is_selected = Memo::new(move |_| state.notes.read().stage.fleet.policy == kind);
+    // The selected policy is also the answer to the story's question.
+    let is_marked = move || is_selected.get() && !state.keeps_secret();
     let drawn = move |draw: fn(&Plot, &Score) -> AnyView| {
         move || {
             let plot = plot.read();
@@ -60,7 +62,7 @@ fn row(
         }
     };
     view! {
-        <div class="row" class:selected=is_selected>
+        <div class="row" class:selected=is_marked>
             <button
                 type="button"
                 aria-pressed=move || is_selected.get().to_string()

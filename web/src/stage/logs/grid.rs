@@ -27,6 +27,8 @@ pub(super) struct Row {
     pub(super) term: u64,
     /// Whether a partition leaves it without a majority.
     pub(super) is_in_minority: bool,
+    /// Whether the partition runs between it and the row above.
+    pub(super) is_below_cut: bool,
     /// One for each column.
     pub(super) entries: Vec<Option<Entry>>,
 }
@@ -69,18 +71,32 @@ impl Grid {
                     is_marked: marked == Some(last),
                 })
             };
-            let side = snapshot.sides.iter().find(|it| it.contains(&row.node));
+            let side = side_of(snapshot, row.node);
+            let above = log.rows.iter().take_while(|it| it.node != row.node).last();
             Row {
                 node: row.node,
                 glyph: glyph_of(row.role),
                 term: row.term,
                 is_in_minority: side.is_some_and(|it| 2 * it.len() <= log.voters.len()),
+                is_below_cut: above.is_some_and(|it| side_of(snapshot, it.node) != side),
                 entries: columns.iter().map(entry).collect(),
             }
         };
         let rows = log.rows.iter().map(row).collect();
         Self { columns, rows }
     }
+}
+
+/// The running voters on a node's side of the partition. A node that is down is on no list, but still has its links.
+fn side_of(snapshot: &Snapshot, node: NodeId) -> Option<&Vec<NodeId>> {
+    let reaches = |other: &NodeId| {
+        let ends = (node.min(*other), node.max(*other));
+        let mut links = snapshot.links.iter();
+        !links.any(|it| (it.a, it.b) == ends && it.state.is_cut())
+    };
+    let sides = || snapshot.sides.iter();
+    let listed = sides().find(|it| it.contains(&node));
+    listed.or_else(|| sides().find(|it| it.iter().any(reaches)))
 }
 
 fn cell_at(row: &LogRow, index: u64) -> Option<&CellView> {
@@ -190,6 +206,8 @@ const fn glyph_of(role: Option<Role>) -> GlyphKind {
 
 #[cfg(test)]
 mod tests {
+    use quorate_sim::{LinkState, LinkView};
+
     use super::*;
     use crate::stage::figure::tests::fresh;
 
@@ -260,6 +278,24 @@ mod tests {
             rows.iter()
                 .map(|it| it.is_in_minority)
                 .eq([true, true, false, false, false])
+        );
+    }
+
+    #[test]
+    fn a_node_that_is_down_stays_on_its_side_of_the_cut() {
+        let mut snapshot = fresh();
+        snapshot.sides = vec![[4, 5].map(NodeId).into(), [2, 3].map(NodeId).into()];
+        let cut = |b| LinkView {
+            a: NodeId(1),
+            b: NodeId(b),
+            state: LinkState::Cut,
+        };
+        snapshot.links = vec![cut(4), cut(5)];
+        let rows = Grid::new(&snapshot, &[], None, 4).rows;
+        assert!(
+            rows.iter()
+                .map(|it| it.is_below_cut)
+                .eq([false, false, false, true, false])
         );
     }
 }

@@ -14,7 +14,10 @@ pub(super) fn view(state: LabState) -> AnyView {
             .meters
             .iter()
             .map(|it| (it.clone(), "copies"));
-        let votes = notes.ballot.iter().map(|it| (it.meter.clone(), "votes"));
+        // A story leaves out the ballots that it does not talk about. They could give its answer away.
+        let is_shown = !state.is_guided() || state.is_turn() || state.is_about("votes");
+        let ballot = notes.ballot.iter().filter(|_| is_shown);
+        let votes = ballot.map(|it| (it.meter.clone(), "votes"));
         copies.chain(votes).collect::<Vec<_>>()
     });
     let mark = move || {

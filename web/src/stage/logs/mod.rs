@@ -120,7 +120,7 @@ fn header(state: LabState) -> AnyView {
         if state.notes.read().stage.log.has_clients {
             "Circle: an entry, with its term. Solid: committed."
         } else {
-            "Circle: the cluster's own entry. Solid: committed."
+            "Circle: Raft's own entry, with its term. Solid: committed."
         }
     };
     // It is never `disabled`, so that it keeps the focus at the first and the last ballot.
@@ -221,7 +221,10 @@ fn row(
         Some(Remark::Answer(vote.answer, vote.reason.clone()))
     });
     view! {
-        <tr class:minority=move || row.read().iter().any(|it| it.is_in_minority)>
+        <tr
+            class:minority=move || row.read().iter().any(|it| it.is_in_minority)
+            class:cut=move || row.read().iter().any(|it| it.is_below_cut)
+        >
             <th scope="row">
                 <Glyph kind=Signal::derive(move || glyph.get().0) term=Signal::derive(move || glyph.get().1) />
                 {node.to_string()}

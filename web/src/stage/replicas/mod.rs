@@ -126,18 +126,27 @@ fn use_note(state: LabState, node: NodeId) -> Memo<Option<ReplicaNote>> {
 
 /// The merge that a story talks about, beside the same one in the classic set if the story compares them.
 fn tables(merge: &MergeView) -> AnyView {
-    let section = |title: &'static str, about: &'static str, table: &MergeTable| {
-        view! {
-            <section aria-label=format!("Merge in {title}")>
-                <header><h2>{title}</h2><span class="sub">{about}</span></header>
-                {merge_table::view(merge, table)}
-            </section>
-        }
+    let section =
+        |title: &'static str, about: &'static str, table: &MergeTable, part: &'static str| {
+            view! {
+                <section aria-label=format!("Merge in {title}") data-part=part>
+                    <header><h2>{title}</h2><span class="sub">{about}</span></header>
+                    {merge_table::view(merge, table)}
+                </section>
+            }
+        };
+    let classic = |table| {
+        section(
+            "Classic OR-Set",
+            "Remembers only tombstones",
+            table,
+            "merge.classic",
+        )
     };
     view! {
-        <div class="merge-tables" data-part="merge">
-            {section("Quorate", "Remembers which edits it has seen", &merge.ours)}
-            {merge.classic.as_ref().map(|it| section("Classic OR-Set", "Remembers only tombstones", it))}
+        <div class="merge-tables">
+            {section("Quorate", "Remembers which edits it has seen", &merge.ours, "merge")}
+            {merge.classic.as_ref().map(classic)}
         </div>
     }
     .into_any()

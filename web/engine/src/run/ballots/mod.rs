@@ -134,7 +134,9 @@ pub(super) fn view(lab: &Lab, chosen: Option<u64>) -> Option<BallotView> {
 pub(super) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
     let recorder = Cluster(lab.world()).election_watcher::<Recorder>();
     let all = recorder.into_iter().flat_map(|it| it.appends.all());
-    let recent: Vec<_> = all.filter(|it| is_on_stage(lab, it.at)).collect();
+    let is_current =
+        |it: &&Append| Some(it.from) == lab.world().leader() && is_on_stage(lab, it.at);
+    let recent: Vec<_> = all.filter(is_current).collect();
     let Some(newest) = recent.iter().max_by_key(|it| it.at) else {
         return Vec::new();
     };

@@ -173,7 +173,7 @@ fn waiting(lab: &Lab, fleet: &ScalingView, autoscaler: Autoscaler<'_>) -> String
         format!("{level}. The fleet grows at {}.", format::percent(up))
     } else if let Some(end) = autoscaler.cooldown_until {
         format!(
-            "{level}, but the cooldown delays orders by {}.",
+            "{level}. First check after the cooldown: in {}.",
             seconds(end.since(now))
         )
     } else {
@@ -209,7 +209,7 @@ fn level(fleet: &ScalingView) -> String {
     let (cpu, queue) = (point.cpu_permille, point.queue_per_node);
     let (name, value) = match fleet.cpu_thresholds.zip(fleet.queue_thresholds) {
         Some(((cpu_up, _), (queue_up, _))) if cpu < cpu_up && queue >= queue_up => {
-            ("The mean queue", format::thousands(queue))
+            ("The queue", format::thousands(queue))
         }
         _ => ("CPU", format::percent(cpu)),
     };

@@ -43,7 +43,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "What will happen to B?\nOnly n1 and n2 have it.",
                 text: "The ring around a follower is a timer of random length. The leader resets it with regular \
                        messages, or *heartbeats*. The split will heal only after a timer has started an election.",
-                focus: "entry.B",
+                focus: "entry.B copies",
             }),
             ("Let the timers run out", Task::Watch, Pause {
                 at_ms: 1_700,
@@ -64,15 +64,15 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "n3 wins term 2 with 3 of 5 votes.\nNone of its voters has B.",
                 text: "n4 and n5 said yes, which with n3's own vote is a majority. Each node has one vote in a \
                        term, so a term never has two leaders.\n\
-                       n3's first entry is number 4, where n1 and n2 have B.",
+                       A new leader adds an entry of its own. n3's is number 4, where n1 and n2 have B.",
                 focus: "votes n3 ballot",
             }),
             ("Heal the network", Task::Heal, Pause {
                 at_ms: 1_987,
                 headline: "B is overwritten, and A survives.\nOnly A had reached a majority.",
-                text: "n3 has sent its log to n1 and n2. Where their logs differed from it, they took n3's entry.\n\
+                text: "n3 has sent its log to n1 and n2. Where their logs differed from it, they took n3's entry 4.\n\
                        You were never told that B was committed, so no promise was broken.",
-                focus: "overwritten entry.A entry.2",
+                focus: "overwritten copies votes",
             }),
         ],
         asked_after: 3,
@@ -142,25 +142,25 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "A is committed with 3 of 5 copies.\nn4 and n5 do not have it.",
                 text: "You were told that A is final. The logs of n4 and n5 are now *stale*: they lack a committed \
                        entry.",
-                focus: "entry.A",
+                focus: "entry.A copies",
             }),
             ("Crash n1", Task::Crash(N1), Pause {
                 at_ms: 1_720,
-                headline: "If n5 asks for votes first, will it lead?\nn1 is down, and n5 lacks A.",
+                headline: "Will n5 lead if it asks first after the heal?\nn1 is down, and n5 lacks A.",
                 text: "The network is about to heal. A leader overwrites whatever differs from its own log, so n5 as \
                        the leader would erase A.\n\
                        n1's A is hollow only because n1 had not saved that it is committed.",
                 focus: "n5 entry.A",
             }),
             ("Heal the network", Task::Heal, Pause {
-                at_ms: 1_722,
+                at_ms: 1_727,
                 headline: "Four nodes can reach each other.\nNone of them leads.",
-                text: "Any of them may ask for votes. Tell n5 to go first. It begins with a *pre-vote*, which follows \
-                       the same rule as a real vote.",
+                text: "n4 and n5 are diamonds, because they have already asked for votes, unheard. Now let n5 ask \
+                       again. It begins with a *pre-vote*, a trial with the rules of a real vote.",
                 focus: "n5",
             }),
             ("Let n5 campaign", Task::Campaign(N5), Pause {
-                at_ms: 1_750,
+                at_ms: 1_753,
                 headline: "n5 asks first, but cannot win.\nIt lacks A, and n2 and n3 have it.",
                 text: "A node refuses a candidate whose log is behind its own.\n\
                        Three nodes have A, and a winner needs three votes. Among five nodes, two groups of three \

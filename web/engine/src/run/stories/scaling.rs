@@ -53,16 +53,16 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             ("Wait for the cooldown", Task::Watch, Pause {
                 at_ms: 125_100,
                 headline: "The cooldown is over.\nThe autoscaler orders 4 more nodes.",
-                text: "The cooldown began when the order was committed, 18 ms after its check. So it missed the \
-                       check at 1:45 by 18 ms, and this order came at 2:00.\n\
+                text: "The cooldown began only when the last order was committed. So it ended 18 ms after a check, \
+                       and the fleet waited 15 s for the next.\n\
                        The red area is load that had to queue. The strip below shows what the fleet waited for.",
                 focus: "order decision overload check",
             }),
             ("Let the spike pass", Task::Watch, Pause {
                 at_ms: 273_000,
                 headline: "The spike is long over.\nOnly now does the fleet shrink, by one node.",
-                text: "After the spike, the queues were still long, so Threshold ordered 2 more nodes, and another \
-                       cooldown followed. Now one node *drains*: it finishes its work, and stops.\n\
+                text: "After the spike, the nodes stayed busy until their queues were empty, so Threshold ordered 2 \
+                       more. Now one node *drains*: it finishes its work, and stops.\n\
                        Select a circle in the chart to see that decision.",
                 focus: "order decision chart capacity",
             }),

@@ -59,8 +59,8 @@ pub(super) const MERGES: Turn = Turn {
     after: 0,
     speed_stop: 4,
     headline: "Your turn: make the removal win.\nAll three replicas hold milk again.",
-    text: "Add milk again on one replica, as before. Then *make the removal win*, so that milk is on no replica while \
-           all are online.\nEach card has a switch, a field to add an element, and a cross to remove one.",
+    text: "Add milk again on one replica. Then *make the removal win*, so that milk is on no replica while all \
+           are online.\nEach card has a switch, a field to add an element, and a cross to remove one.",
     focus: "milk",
     judge: removal_wins,
     solution: Solution::Play(&[
@@ -76,7 +76,7 @@ pub(super) const TOMBSTONES: Turn = Turn {
     speed_stop: 4,
     headline: "Your turn: prune at the right moment.\nn3 is offline, and has missed the removal.",
     text: "*Prune the tombstone without making n3 need the full state.*\n\
-           Use the switches on the cards, and “Prune anyway” above them.",
+           Use the switches on the cards, and “Prune anyway”, which prunes at once whether or not that is safe.",
     focus: "tombstone",
     judge: prunes_safely,
     solution: Solution::Play(&[
@@ -92,8 +92,7 @@ pub(super) const ELECTIONS: Turn = Turn {
     speed_stop: 0,
     headline: "Your turn: save a write of the minority.\nn3 leads all five nodes.",
     text: "*Write C on the minority's side, and make it survive.*\n\
-           “Partition” cuts the leader off, and “Write a value” writes to it. Each starts the clock, so watch the \
-           timers. Press Pause if you need time.",
+           Use “Partition”, “Write a value” and “Heal”. Each starts the clock. The small button above pauses it.",
     focus: "n3 faults",
     judge: minority_write_survives,
     solution: Solution::Play(&[

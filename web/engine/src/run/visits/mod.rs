@@ -350,11 +350,7 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
                     .copied()
             };
             let has_decided = order(&after) != order(&before);
-            if let Some((_, left)) = before
-                .snapshot
-                .status
-                .split_once("the cooldown delays orders by ")
-            {
+            if let Some((_, left)) = before.snapshot.status.split_once("after the cooldown: in ") {
                 // The autoscaler sees the nodes' reports, which lag behind a change of load.
                 let is_steady = second % 70 > 10;
                 assert!(

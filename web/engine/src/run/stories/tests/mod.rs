@@ -381,5 +381,5 @@ fn the_cooldown_misses_its_check_by_as_much_as_the_story_says() {
         change.starts_with("This check came 18 ms too early"),
         "{change}"
     );
-    assert!(chapter.pause(4).text.contains("at 1:45 by 18 ms"));
+    assert!(chapter.pause(4).text.contains("ended 18 ms after a check"));
 }
