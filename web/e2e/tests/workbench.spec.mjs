@@ -143,7 +143,7 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   await expect(bench.verdict).toContainText(`from ${before[0]} min to ${after[0]} min`);
   await expect.poll(() => bench.charted("With advice")).toBeCloseTo(Number(after[0]), 0);
   expect((await bench.scores())[0].minutes).toBe(Number(before[0]));
-  await expect(bench.card("Today against the proposal")).toContainText(`80% CPU${before[0]} → ${after[0]}`);
+  await expect(bench.card("Today against the proposal")).toContainText(`above 80%)${before[0]} → ${after[0]}`);
   await expect(page.getByRole("main")).not.toContainText(/slo_utilization|[Oo]verload|KPA/);
   const [, billed, cost] = await bench.advised("Table of scores", "Knative");
   expect(billed * 0.1).toBeCloseTo(Number(cost.slice(1)), 1);

@@ -54,7 +54,9 @@ fn glyphs(state: LabState) -> AnyView {
 /// The shapes that the ring shows, with the short-lived ones last.
 fn on_stage(snapshot: &Snapshot) -> Vec<GlyphKind> {
     let nodes = snapshot.nodes.iter().map(figure::kind);
-    let links = snapshot.links.iter().map(|link| {
+    // A partition is drawn as a border, without its links.
+    let is_drawn = |link: &&LinkView| snapshot.sides.is_empty() || !link.state.is_cut();
+    let links = snapshot.links.iter().filter(is_drawn).map(|link| {
         if link.state.is_cut() {
             GlyphKind::CutLink
         } else {

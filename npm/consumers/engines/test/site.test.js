@@ -38,7 +38,9 @@ const TASKS = {
     const steps = ["Take n3 offline", "Remove milk on n1", "Prune anyway", "In neither", "Reconnect n3"];
     for (const step of [...steps, "Compare the classic set"]) await page.click(".story button", step);
     await page.shows("h1", "it has come back");
-    await until(() => page.run((it) => !document.querySelector(it), named("Remove milk at n3")));
+    await page.draws(named("Merge in Classic"), 120);
+    for (const step of ["Your turn", "Show me"]) await page.click(".story button", step);
+    await page.shows(".goal", "Goal met");
     await page.draws(named("Card of n3"), 120);
   },
   async "lab.html#elections"(page) {
@@ -47,6 +49,8 @@ const TASKS = {
     await page.click(".story button", "Write A");
     await page.shows("h1", "A is committed");
     await page.draws(".stage-canvas", 250);
+    await page.draws(".logs tbody", 150);
+    await page.draws(".meter", 15);
     await page.click("button", "Explore freely");
     await page.draws(".track canvas", 20);
   },
@@ -59,6 +63,8 @@ const TASKS = {
     await page.shows("button[aria-pressed=true]", "HPA");
     await page.draws(".plot > svg", 60);
     await page.draws(named("n2, "), 30);
+    await page.click("button", "All four");
+    await page.draws(".race .selected", 40);
   },
   async "workbench.html"(page) {
     await page.shows("main", "flash-sale.csv");

@@ -60,9 +60,11 @@ pub(super) fn card(state: LabState) -> AnyView {
                 .clone(),
         )
     });
+    // Its title names the selected policy, which wins the race.
+    let is_secret = move || state.is_about("race") && state.keeps_secret();
     let is_chosen = Memo::new(move |_| state.chosen_decision().is_some());
     view! {
-        <section class="decision" aria-label="Decision" data-part="decision">
+        <section class="decision" aria-label="Decision" data-part="decision" hidden=is_secret>
             <header>
                 <h2>{title}</h2>
                 <span class="sub" hidden=is_chosen>{next}</span>

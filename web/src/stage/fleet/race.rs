@@ -12,6 +12,7 @@ use crate::{format, width};
 
 pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>) -> AnyView {
     let kinds = policies::kinds(state);
+    let load = state.view(|snapshot| format::exact_rate(snapshot.scaling.rate_milli));
     let times = move || {
         let plot = plot.read();
         let plot = plot.as_ref()?;
@@ -23,7 +24,7 @@ pub(super) fn view(state: LabState, plot: Memo<Option<Plot>>) -> AnyView {
         <section class="race" aria-label="Policies under the same load" data-part="race">
             <header aria-hidden="true">
                 <p class="swatches">
-                    <b data-part="load">"Load"</b>
+                    <b data-part="load">"Load "{load}</b>
                     <b data-part="capacity">"Capacity"</b>
                     <span><i data-wait="overload"></i>"Overload"</span>
                     <span><i data-wait="unused"></i>"Unused"</span>

@@ -116,7 +116,7 @@ pub(super) fn elections(facts: &Facts) -> Elections {
             format!("No leader: {candidate} has {share} {kind}, and needs {majority}")
         }
         (None, None) if facts.nodes.iter().any(Node::is_candidate) => {
-            "No leader, and every candidate is cut off".into()
+            "No leader, and no connected candidate yet".into()
         }
         (None, None) => "No leader, and no candidate yet".into(),
     };

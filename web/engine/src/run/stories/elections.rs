@@ -150,7 +150,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 text: "The network is about to heal. A leader overwrites whatever differs from its own log, so n5 as \
                        the leader would erase A.\n\
                        n1's A is hollow only because n1 had not saved that it is committed.",
-                focus: "n5 entry.A",
+                focus: "entry.A copies",
             }),
             ("Heal the network", Task::Heal, Pause {
                 at_ms: 1_727,

@@ -84,7 +84,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             headline: "Four fleets serve 300 requests a second.\nEach has five nodes, and its own policy.",
             text: "*Threshold* adds 50% when its nodes are busy. *HPA*, the autoscaler of Kubernetes, aims for a CPU \
                    target. *Knative* counts requests. *Quorate*, our own policy, makes a forecast from CPU usage.\n\
-                   One node for one minute costs a *node-minute*. Select a row to see its decisions.",
+                   One node for one minute costs a *node-minute*.",
             focus: "race.names race",
         },
         steps: &[
@@ -100,7 +100,8 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 headline: "Knative caught up first.\nThreshold is still overloaded.",
                 text: "The request rate showed Knative the size of the spike, so its capacity reached the load \
                        first.\n\
-                       CPU stops at 100%. Quorate assumed a large spike, and came second. HPA needed two orders.",
+                       CPU stops at 100%. Quorate assumed a large spike, and came second. HPA needed two orders. \
+                       Select a row to see its decisions.",
                 focus: "race.kpa race",
             }),
             ("Let the spike pass", Task::Watch, Pause {
