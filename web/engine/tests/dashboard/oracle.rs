@@ -238,7 +238,8 @@ impl Truth {
             _ if text.contains("The Raft leader") => self.0.leader == Some(named[0]),
             _ if text.contains("fleet is at its") => self.0.nodes.len() == numbers[0],
             _ if text.contains("requests a second") => {
-                numbers[0] == serving && numbers[1] <= serving * 100
+                numbers[0] == serving
+                    && numbers[1] == (serving * 100).min(numbers[numbers.len() - 1])
             }
             _ if text.contains("their queues") => self.0.nodes.iter().any(|it| it.queue > 0),
             _ => true,

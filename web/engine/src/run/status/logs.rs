@@ -91,3 +91,23 @@ fn reaches_majority(snapshot: &Snapshot, leader: NodeId, needed: usize) -> bool 
     reached.retain(|node| side.unwrap_or(&snapshot.log.voters).contains(node));
     reached.contains(&leader) && reached.len() >= needed
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::RunSource;
+    use crate::run::visits::Visit;
+    use crate::subject::Subject;
+
+    #[test]
+    fn a_write_that_the_new_leader_lacks_is_going_to_be_overwritten() {
+        let mut visit = Visit::of(Subject::Elections);
+        visit.open(RunSource::Chapter(("elections", 6)));
+        let snapshot = visit.engine.picture().snapshot;
+        let write = visit.engine.driver.lab().world().latest_write().unwrap();
+        assert_eq!(
+            fate(write, &snapshot).1,
+            "n3 leads without B, and will overwrite it."
+        );
+    }
+}
