@@ -28,10 +28,6 @@ impl Cursor {
         self.0.set(stop);
     }
 
-    pub(super) fn notify(self) {
-        self.0.notify();
-    }
-
     pub(super) fn press(self, event: &KeyboardEvent, nodes: &[Node]) {
         let current = self.0.get_untracked();
         let names = || nodes.iter().map(|it| (it.id, None)).collect();

@@ -109,7 +109,7 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
             Some(element) => find_item(view, id, element)?.1,
             None => find(view, id)?.control,
         });
-        control.filter(|_| !session.is_narrow())
+        control.filter(|_| !session.is_narrow.get())
     };
     let label = text(move || session.with(|view| label(view, stop, control()).unwrap_or_default()));
     let tooltip = text(move || control().map(describe).unwrap_or_default());
@@ -123,7 +123,7 @@ fn button(session: Session, stop: Stop, content: AnyView) -> AnyView {
             aria-label=label
             aria-disabled=move || tooltip.read().is_empty().then_some("true")
             hidden=move || label.read().is_empty()
-            disabled=move || session.is_narrow()
+            disabled=move || session.is_narrow.get()
             on:focus=move |_| session.cursor.set(stop)
             on:click=move |_| session.act(control())
         >

@@ -26,7 +26,7 @@ pub(super) struct Session {
     is_engaged: RwSignal<bool>,
     pub(super) is_motion_reduced: ReadSignal<bool>,
     /// Whether the nodes are too small to be controls.
-    is_narrow: RwSignal<bool>,
+    pub(super) is_narrow: ReadSignal<bool>,
     pub(super) cursor: Cursor,
     clock: StoredValue<Clock, LocalStorage>,
 }
@@ -42,7 +42,7 @@ struct Clock {
 
 impl Session {
     pub(super) fn new(engine: Connection) -> Self {
-        let is_motion_reduced = media("(prefers-reduced-motion: reduce)").read_only();
+        let is_motion_reduced = media("(prefers-reduced-motion: reduce)");
         Self {
             view: RwSignal::default(),
             now: RwSignal::default(),
@@ -82,10 +82,6 @@ impl Session {
         self.address.get()
     }
 
-    pub(super) fn is_narrow(self) -> bool {
-        self.is_narrow.get()
-    }
-
     pub(super) fn is_playing(self) -> bool {
         self.is_playing.get()
     }
@@ -97,11 +93,6 @@ impl Session {
     pub(super) fn take(self, frame: Frame) {
         if let Some(view) = frame.view {
             self.cursor.stay_within(&view.nodes);
-            if view.nodes.len() < self.view.read_untracked().nodes.len() {
-                // A signal forgets the views of a stopped worker only when it notifies, and these two rarely change.
-                self.is_narrow.notify();
-                self.cursor.notify();
-            }
             self.view.set(view);
         }
         if let Some(address) = frame.address {
@@ -180,12 +171,12 @@ impl Session {
 }
 
 /// Whether a media query matches, now and later.
-fn media(query: &str) -> RwSignal<bool> {
+fn media(query: &str) -> ReadSignal<bool> {
     let list = window().match_media(query).ok().flatten();
-    let matches = RwSignal::new(list.as_ref().is_some_and(MediaQueryList::matches));
+    let (matches, set_matches) = signal(list.as_ref().is_some_and(MediaQueryList::matches));
     if let Some(list) = list {
         let observed = list.clone();
-        let on_change = Closure::<dyn Fn()>::new(move || matches.set(observed.matches()));
+        let on_change = Closure::<dyn Fn()>::new(move || set_matches.set(observed.matches()));
         list.set_onchange(Some(on_change.into_js_value().unchecked_ref()));
     }
     matches

@@ -120,13 +120,13 @@ mod tests {
     use quorate_sim::FlightKind;
 
     use super::super::figure::tests::fresh;
-    use super::super::scene::tests::scene;
+    use super::super::scene::tests::selecting;
     use super::*;
 
     #[test]
     fn a_message_is_named_before_its_link() {
         let mut picture = fresh();
-        let scene = scene(&picture);
+        let scene = selecting(&picture, crate::state::Selection::Node(NodeId(1)));
         let [a, b] = [0, 1].map(|place: usize| scene.ring.places[place].at);
         let middle = a.towards(b, 0.5);
         assert_eq!(
