@@ -17,7 +17,7 @@ const TASKS = {
     await page.shows(".member", "n8 Worker");
     await page.click(".tile button", "Crash the leader");
     await page.shows(".member", "n1 Crashed");
-    await page.draws(".ring", 250);
+    await page.draws("#ring", 250);
     await page.draws(".load-chart", 20);
   },
   async "index.html#d1.AA"(page) {
