@@ -144,7 +144,7 @@ test("a figure is the same wherever it appears, also for hourly rows", async ({ 
   await expect.poll(() => bench.charted("With advice")).toBeCloseTo(Number(after[0]), 0);
   expect((await bench.scores())[0].minutes).toBe(Number(before[0]));
   await expect(bench.card("Today against the proposal")).toContainText(`above 80%)${before[0]} → ${after[0]}`);
-  await expect(page.getByRole("main")).not.toContainText(/slo_utilization|[Oo]verload|KPA/);
+  await expect(page.getByRole("main")).not.toContainText(/slo_utilization|[Hh]igh CPU|KPA/);
   const [, billed, cost] = await bench.advised("Table of scores", "Knative");
   expect(billed * 0.1).toBeCloseTo(Number(cost.slice(1)), 1);
   await expect(page.locator(".scatter .x")).toHaveText(/^(\$\d*[05]){2,}$/);
