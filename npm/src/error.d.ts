@@ -93,7 +93,19 @@ export type LaterErrorCode =
   /** The node, connection, store or server is closed. */
   | "closed";
 
-/** The error that this package throws. A synchronous call that is rejected changes nothing. */
+/**
+ * The error that this package throws. A synchronous call that is rejected changes nothing.
+ *
+ * @example
+ * import { init, QuorateError, Raft } from "quorate/raft";
+ *
+ * await init();
+ * try {
+ *   new Raft({ id: 1, voters: [1, 2, 3] }).step({ do: "propose", payload: Uint8Array.of(1) });
+ * } catch (error) {
+ *   console.log(error instanceof QuorateError && error.is("no-leader")); // true
+ * }
+ */
 export class QuorateError extends Error {
   constructor(
     code: QuorateErrorCode | LaterErrorCode,
@@ -103,6 +115,10 @@ export class QuorateError extends Error {
     options?: { cause?: unknown },
   );
   readonly name: "QuorateError";
+  /**
+   * The stable code of the error. Compare it with `is`: this type has only the codes of the first release, so
+   * `error.code === "no-leader"` does not compile.
+   */
   readonly code: QuorateErrorCode;
   /** Returns whether the error has this code. It accepts the codes of all releases. */
   is(code: QuorateErrorCode | LaterErrorCode): boolean;

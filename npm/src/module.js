@@ -3,16 +3,13 @@
 import { QuorateError } from "./error.js";
 
 /** @typedef {import("./types.js").ModuleSource} ModuleSource */
+/** @typedef {ModuleSource | Promise<ModuleSource>} Source */
 
 /**
- * Loads the WebAssembly module of this entry point. Await it before anything else.
- *
- * Calling it again has no effect. Without a source, it loads the package's own file, in browsers and in Node.
- *
- * Rejects with the code `load-failed`. A later call tries again.
+ * The type of `init`. Each `index.js` describes its own, because an editor shows no description from this type.
  *
  * @callback Init
- * @param {ModuleSource | Promise<ModuleSource>} [source]
+ * @param {Source} [source]
  * @returns {Promise<void>}
  */
 

@@ -1,9 +1,9 @@
 // `quorate` in Node.
 
-import { module } from "./crdt.js";
+import { module } from "./sets.js";
 import { readPackaged } from "./packaged.js";
 
-export { GCounter, OrSet } from "./crdt.js";
+export { GCounter, OrSet } from "./sets.js";
 export { Counter, Flag, SharedList, SharedMap, SharedSet } from "./doc/containers.js";
 export { Doc } from "./doc/doc.js";
 export { History } from "./doc/history.js";

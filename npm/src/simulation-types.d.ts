@@ -33,9 +33,9 @@ export interface Guards {
 
 /** A recorded load, as in `quorate/autoscale`, with playback options. */
 export interface TraceFile extends RecordedLoad {
-  /** Where to begin: `1998-07-07` or `1998-07-07 18:30:00`. Its first row by default. */
+  /** The time at which playback starts, such as `1998-07-07` or `1998-07-07 18:30:00`. By default, the first row. */
   from?: string;
-  /** How many seconds of it pass in one simulated second. One by default. */
+  /** How many seconds of the recording pass in one simulated second. 1 by default. */
   speed?: number;
 }
 
@@ -51,8 +51,12 @@ export interface Preset {
 /** The result of `run`. */
 export interface Progress {
   /**
-   * `reached` the time that was asked for, `paused` because `maxEvents` are used up, `violated` an
-   * invariant just now, or `finished` the scenario.
+   * Why the run stopped:
+   *
+   * - `reached`: the simulation is at the requested time.
+   * - `paused`: it has processed `maxEvents` events. Call `run` again to continue.
+   * - `violated`: the last event violated an invariant.
+   * - `finished`: the scenario has ended.
    */
   status: "reached" | "paused" | "violated" | "finished";
   now: Micros;
@@ -97,13 +101,13 @@ export interface NodeView {
   process:
     | { kind: "running" | "draining" | "paused" | "crashed" }
     | { kind: "starting"; until: Micros };
-  /** Its part in the consensus; `null` for a worker. */
+  /** Its Raft state, or `null` for a worker, which does not run Raft. */
   raft: RaftView | null;
   cpu_permille: number;
   memory_permille: number;
-  /** Requests that wait. */
+  /** The number of waiting requests. */
   queue: number;
-  /** Live elements in its set. */
+  /** The number of elements in its set. */
   live: number;
   /** The number of tombstones in its set. */
   tombstones: number;
@@ -114,9 +118,9 @@ export interface RaftView {
   term: number;
   commit_index: number;
   last_index: number;
-  /** Highest index on its disk. */
+  /** The last log index that is on its disk. */
   stable_index: number;
-  /** Share of the election timer that is left, in thousandths. */
+  /** The remaining share of its election timeout, in thousandths. */
   timer_permille: number | null;
   /** Votes or pre-votes granted so far, while it campaigns. */
   votes: number | null;
@@ -203,7 +207,7 @@ export interface LogView {
 /** The replicated sets of all replicas. */
 export interface SetsView {
   replicas: ReplicaView[];
-  /** What every active replica is known to hold durably. */
+  /** The version that every active replica is known to have stored. */
   frontier: Version;
   /** The replica that is furthest behind, and by how many events. */
   held_back_by: [replica: string, events: number] | null;
@@ -221,7 +225,7 @@ export interface ReplicaView {
   counter: number;
   context: Version;
   durable: Version;
-  /** Exact bytes that it holds in memory. */
+  /** Its memory in bytes: for elements, for its version vector and for tombstones. */
   bytes: { live: number; context: number; journal: number };
 }
 
@@ -257,14 +261,18 @@ export interface LoadPoint {
   draining: number;
 }
 
-/** A scaling decision with every number between the samples and the answer. */
+/** A scaling decision, with each step of the calculation from the observed metrics to the target size. */
 export interface Decision {
   at_micros: Micros;
+  /** The size of the fleet that the decision started from. */
   current: number;
+  /** The size that the fleet should have. */
   target: number;
+  /** `out` adds nodes, and `in` removes nodes. */
   action: "out" | "in" | "none";
   /** The rule that determined the target. */
   binding: BindingRule;
+  /** The steps of the calculation: the observed fleet, the proposal of the strategy, and the guards. */
   chain: {
     fleet: {
       samples: { fresh: number; stale: number; absent: number };
@@ -282,7 +290,7 @@ export interface Decision {
     strategy: ThresholdRecord | OtherRecord;
     guards: { verdicts: GuardVerdict[] };
   };
-  /** A small change that would have led to another answer, and that answer. */
+  /** A small change that would have led to another target, and that target. */
   counterfactual: { change: Change; target: number } | null;
 }
 
@@ -320,7 +328,10 @@ export interface GuardVerdict {
 
 export type Resource = "cpu" | "memory" | "queue";
 
-/** From some or from all of the ready nodes. */
+/**
+ * The usage of a resource, in thousandths. It is `complete` if every ready node reported a fresh value, `partial` if
+ * only some did, and `unknown` if none did.
+ */
 export type Level = "unknown" | { partial: number } | { complete: number };
 
 export type ThresholdRule =
@@ -330,7 +341,7 @@ export type ThresholdRule =
   | "missing_data"
   | "cooldown";
 
-/** A rule of the strategy, by the strategy's name, or the reason of a guard. */
+/** What determined the target: a rule of the strategy, under the strategy's name, or a guard that limited the target. */
 export type BindingRule =
   | { strategy: { threshold: ThresholdRule } | { [kind in OtherRecord["kind"]]?: unknown } }
   | { guard: string };
@@ -349,7 +360,7 @@ export type Change =
 export interface InvariantView {
   name: string;
   statement: string;
-  /** What it is about. */
+  /** The part of the system that the invariant concerns. */
   group: "Consensus" | "Clients" | "Sets" | "Scaling";
   /** How often it was checked. */
   checks: number;

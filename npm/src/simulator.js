@@ -6,7 +6,10 @@ import { Module } from "./module.js";
 
 export const module = new Module(load);
 
-/** @inheritdoc */
+/**
+ * A deterministic simulation of a cluster that runs the kernel's sets, Raft and autoscaler under faults, and checks
+ * its invariants. The same scenario always gives the same run.
+ */
 export class Simulation extends generated.Simulation {
   /**
    * Creates a simulation from a scenario object, its JSON, or the name of a preset.

@@ -28,7 +28,7 @@ export type Micros = number;
 /** A version vector: the number of events seen from each replica, such as `{ "n1": 4 }`. */
 export type Version = Record<string, number>;
 
-/** The identity of a new set or counter. Replicas that run at the same time need different identities. */
+/** The identity of a new set, counter or register. Replicas that run at the same time need different identities. */
 export interface ReplicaOptions {
   /** The node: a whole number from 0 to 2^53 − 1. */
   node: number;
@@ -39,7 +39,7 @@ export interface ReplicaOptions {
   incarnation?: number;
 }
 
-/** Options for loading a saved set or counter. */
+/** Options for loading a saved set, counter or register. */
 export interface DecodeOptions {
   /**
    * Keeps the saved replica ID. You must guarantee that no other tab, process or copy ever loads these bytes, and that
@@ -60,13 +60,13 @@ export interface AutoPruneOptions {
 
 /** Options for a new `OrSet`. */
 export interface SetOptions extends ReplicaOptions {
-  /** Prunes tombstones when `apply` leaves too many. Off by default. */
+  /** Prunes tombstones when an edit or a merge leaves too many. Off by default. */
   autoPrune?: boolean | AutoPruneOptions;
 }
 
 /** Options for loading a saved `OrSet`. */
 export interface SetDecodeOptions extends DecodeOptions {
-  /** Prunes tombstones when `apply` leaves too many. Off by default, and not part of the saved state. */
+  /** Prunes tombstones when an edit or a merge leaves too many. Off by default, and not part of the saved state. */
   autoPrune?: boolean | AutoPruneOptions;
 }
 
@@ -76,6 +76,7 @@ export interface Update {
   kind: "delta" | "full";
   /** The number of events that the receiver lacks or has conflicting versions of. If it is zero, send nothing. */
   events: number;
+  /** Send these, and pass them to the receiver's `apply`. */
   bytes: Bytes;
 }
 
@@ -95,11 +96,11 @@ export interface MergeReport {
   recordsPruned: number;
 }
 
-/** The effect of a merge on a counter. */
+/** The effect of a merge on a counter or a register. */
 export interface CounterMergeReport {
-  /** Increments that were not known before. */
+  /** Events that were not known before. */
   newEvents: number;
-  /** Records that were pruned here because the sender had pruned them. */
+  /** Tombstones that were pruned here because the sender had pruned them. */
   recordsPruned: number;
 }
 
@@ -111,7 +112,7 @@ export interface PruneOptions {
   maxTombstones?: number;
   /** Prunes the tombstones covered by this version, which all replicas must have reached. */
   frontier?: Version;
-  /** The time, by default that of `Date.now()`. */
+  /** The time in microseconds, by default `Date.now() * 1000`. */
   now?: Micros;
 }
 

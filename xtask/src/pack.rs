@@ -47,7 +47,7 @@ struct Module {
 }
 
 /// The slowest to build comes first: `wasm-opt` works on it while the others are compiled.
-const MODULES: [Module; 8] = [
+const MODULES: [Module; 9] = [
     // Whole campaigns may run in it. Higher levels make it a fifth faster, but double its build time.
     Module {
         name: "quorate_simulation",
@@ -60,7 +60,7 @@ const MODULES: [Module; 8] = [
     // A second round of `wasm-opt` saves almost a kilobyte after gzip, and a third a few hundred bytes.
     Module {
         name: "quorate",
-        directory: "crdt",
+        directory: "main",
         compiled: "'z'",
         linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-O3", "-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
@@ -94,12 +94,20 @@ const MODULES: [Module; 8] = [
         linked: &[FEW_LOCALS, SMALL_FRAMES],
         optimised: &["-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
+    // Built like the main module, so that a set is as fast in both.
+    Module {
+        name: "quorate_crdt",
+        directory: "crdt",
+        compiled: "'z'",
+        linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
+        optimised: &["-O3", "-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
+    },
     Module {
         name: "quorate_raft",
         directory: "raft",
         compiled: "'z'",
-        linked: &[],
-        optimised: &["-Oz"],
+        linked: &["-inline-threshold=15", FEW_LOCALS, SMALL_FRAMES],
+        optimised: &["-O3", "-O3", "-O3", KEEP_REPETITIONS, MERGE_SIMILAR],
     },
     Module {
         name: "quorate_legacy",
@@ -302,7 +310,7 @@ fn compile(
     let mut directory = workspace.target();
     if contents == Contents::MainModule {
         cargo.arg("build").args(cargo::front(profile));
-        cargo.args(["--package=quorate-wasm-crdt", "--lib"]);
+        cargo.args(["--package=quorate-wasm-main", "--lib"]);
     } else if profile == Profile::Development {
         // The first call builds all modules, with the page's features, and so with the page's kernel.
         cargo.arg("build").args(cargo::page(profile));

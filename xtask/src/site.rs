@@ -91,7 +91,7 @@ fn is_plain_address(address: &str) -> bool {
 fn with_repository(page: &str, address: &str) -> String {
     page.replace(
         "--install-links <var>../quorate</var>",
-        &format!("git+{address}"),
+        &format!("--allow-git=root git+{address}"),
     )
     .replace(
         "--path <var>../quorate</var>/core",

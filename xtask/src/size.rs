@@ -56,13 +56,19 @@ enum Part {
     Named(fn(&str) -> bool),
 }
 
-const BUDGETS: [Budget; 11] = [
+const BUDGETS: [Budget; 12] = [
     Budget {
         what: "npm package, documents (wasm and scripts)",
         directory: "npm/dist",
         part: Part::Entry("index.js"),
         // Text takes a sixth of it, and so do sync, undo, presence and the log format together.
         bytes: 290_100,
+    },
+    Budget {
+        what: "npm package, sets, counters and registers (wasm and scripts)",
+        directory: "npm/dist",
+        part: Part::Entry("crdt/index.js"),
+        bytes: 110_000,
     },
     Budget {
         what: "npm package, autoscaling (wasm and scripts)",

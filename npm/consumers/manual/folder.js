@@ -47,6 +47,10 @@ const RUNNERS = {
     await save(folder, "sample.js", text);
     return run(folder, "node sample.js");
   },
+  async ts(folder, { text }) {
+    await save(folder, "sample.ts", text);
+    return run(folder, "npx esbuild sample.ts --log-level=warning --outfile=sample.js && node sample.js");
+  },
   async browser(folder, { text }) {
     await save(folder, "sample.js", text);
     return runInBrowser(folder.path, "sample.js");

@@ -11,8 +11,9 @@ const SETUP = /^(\w+=(\$\(.*\)|\S+) )*(cargo|npm|npx|node|mkdir|cd|eval|kubectl|
 const HEREDOC = /<<'(\w+)'\n.*?^\1$/gms;
 
 /**
- * The steps of a page, in order. Each has a `kind` (`file`, `command`, `js`, `browser`, `jsx` or `rust`), its `text`,
- * the `line` at which it starts, and the output lines that it `expects`. Throws for a block that would go unchecked.
+ * The steps of a page, in order. Each has a `kind` (`file`, `command`, `js`, `ts`, `browser`, `jsx` or `rust`), its
+ * `text`, the `line` at which it starts, and the output lines that it `expects`. Throws for a block that would go
+ * unchecked.
  */
 export function stepsOf(markdown) {
   const steps = [];
@@ -67,7 +68,7 @@ function add(steps, { language, flags, text, line }) {
     const source = steps.findLast(({ kind }) => kind !== "file");
     if (!source) throw new Error("this output follows no sample");
     source.expects.push(...text.split("\n"));
-  } else if (["js", "jsx", "rust"].includes(language)) {
+  } else if (["js", "ts", "jsx", "rust"].includes(language)) {
     const kind = language === "js" && flags.includes("browser") ? "browser" : language;
     const step = flags.includes("continued") ? takeLast(steps, kind) : { kind, text: "", line, expects: [] };
     steps.push({ ...step, text: `${step.text}${text}\n` });

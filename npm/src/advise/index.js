@@ -6,7 +6,13 @@ export * from "../error.js";
 export * from "./advice-types.js";
 export { advise } from "./advise.js";
 
-/** @type {import("../module.js").Init} */
+/**
+ * Loads the WebAssembly module of `quorate/advise`. Await it before you use anything else from this entry point.
+ * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
+ *
+ * @param {import("../module.js").Source} [source] By default, the package's own file.
+ * @returns {Promise<void>}
+ */
 export function init(source) {
   return module.loadOnce(() => source);
 }

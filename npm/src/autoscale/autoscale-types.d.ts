@@ -50,7 +50,9 @@ export interface NodeSample {
   sampled_at_micros?: Micros;
   /** The span over which the processor time is an average. */
   window_micros?: Micros;
+  /** CPU usage in whole thousandths, such as `Math.round(usage * 1000)`. 850 is 85%. */
   cpu?: Metric;
+  /** Memory usage in whole thousandths. 850 is 85%. */
   memory?: Metric;
   /** The requests waiting at this node, in thousandths: 3000 is three requests. */
   queue?: Metric;

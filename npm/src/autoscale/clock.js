@@ -16,7 +16,16 @@ export const systemClock = {
   },
 };
 
-/** A clock for tests, on which time passes only when you call `advance`. */
+/**
+ * A clock for tests of a `Controller`, on which time passes only when you call `advance`.
+ *
+ * @example
+ * import { ManualClock } from "quorate/autoscale";
+ *
+ * const clock = new ManualClock();
+ * clock.setTimer(() => console.log(clock.now()), 2_000_000); // 2000000
+ * await clock.advance(60_000_000);
+ */
 export class ManualClock {
   #now;
   /** @type {Set<{ at: Micros, callback: () => void }>} */

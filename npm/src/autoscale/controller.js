@@ -14,6 +14,22 @@ import { module } from "./policies.js";
 /**
  * A control loop that observes a fleet, evaluates a policy and resizes the fleet. It runs one order at a time, drains
  * nodes before it removes them, and backs off after a failure.
+ *
+ * @example
+ * import { Controller, init, ManualClock } from "quorate/autoscale";
+ *
+ * await init();
+ * let size = 4;
+ * const clock = new ManualClock(); // Leave out `clock` to run on real timers.
+ * const controller = new Controller("threshold", {
+ *   provider: { observe: () => ({ nodes: [{ count: size, cpu: Math.round(3_640 / size) }], ordered: size }) },
+ *   executor: { scaleTo: ({ to }) => (size = to) },
+ *   clock,
+ * });
+ * controller.start();
+ * await clock.advance(60_000_000);
+ * await controller.stop();
+ * console.log(size); // 6
  */
 export class Controller {
   #core;

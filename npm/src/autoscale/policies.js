@@ -8,7 +8,23 @@ import { Module } from "../module.js";
 
 export const module = new Module(load);
 
-/** @inheritdoc */
+/**
+ * Decides how many nodes a fleet needs, and explains why. You collect the metrics and resize the fleet, or let a
+ * `Controller` run that loop.
+ *
+ * Metrics are whole thousandths: 91% CPU is `cpu: 910`, and 25 waiting jobs are `queue: 25_000`.
+ *
+ * @example
+ * import { Autoscaler, init } from "quorate/autoscale";
+ *
+ * await init();
+ * const autoscaler = new Autoscaler("threshold");
+ * const decision = autoscaler.decide({ nodes: [{ count: 4, cpu: 910, memory: 500, queue: 0 }], ordered: 4 });
+ * console.log(autoscaler.explain(decision)[0]); // CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6).
+ *
+ * // Resize the fleet, and then report that. It starts the cooldown.
+ * autoscaler.executed({ from: 4, to: decision.target });
+ */
 export class Autoscaler extends generated.Autoscaler {
   /**
    * Creates an autoscaler, optionally with the state that `save` returned.

@@ -7,7 +7,31 @@ import { Module } from "../module.js";
 
 export const module = new Module(load);
 
-/** @inheritdoc */
+/**
+ * One member of a Raft group, without I/O. You provide networking, storage and timers.
+ *
+ * Pass each message, timer tick and request to `step`, perform the effects that it returns, and report finished work
+ * with further steps. For a complete node with files and sockets, use `RaftNode` from `quorate/raft/node`.
+ *
+ * @example
+ * import { init, Raft, type RaftInput } from "quorate/raft";
+ *
+ * await init();
+ * const raft = new Raft({ id: 1, voters: [1] });
+ *
+ * function step(input: RaftInput) {
+ *   const { persist, committed } = raft.step(input); // With more voters, also deliver the messages in `send`.
+ *   for (const { payload } of committed) {
+ *     if (payload) console.log(new TextDecoder().decode(payload)); // hello
+ *   }
+ *   const last = committed.at(-1);
+ *   if (last) step({ do: "applied", index: last.index });
+ *   if (persist) step({ do: "persisted", io: persist.io }); // First append `persist.record` to a file, and sync it.
+ * }
+ *
+ * step({ do: "campaign" });
+ * step({ do: "propose", payload: new TextEncoder().encode("hello") });
+ */
 export class Raft extends generated.Raft {
   /**
    * Creates a member from its journal. Omit `disk` for a new member. Then call `step({ do: "tick" })`. `now` is in
@@ -18,7 +42,7 @@ export class Raft extends generated.Raft {
    *
    * @param {import("./types.js").RaftConfig} config
    * @param {Uint8Array} [disk]
-   * @param {import("../types.js").Micros} [now] By default the time of `performance.now()`.
+   * @param {import("../types.js").Micros} [now] By default `Math.floor(performance.now() * 1000)`.
    */
   constructor(config, disk, now) {
     module.require("new Raft");
@@ -26,7 +50,24 @@ export class Raft extends generated.Raft {
   }
 }
 
-/** @inheritdoc */
+/**
+ * A table of client sessions, which makes each command execute at most once. It is part of the replicated state.
+ *
+ * A client opens a session, numbers its commands from 1, and resends a command that gets no reply. Every member passes
+ * every committed payload to `apply`. A duplicate receives the stored reply.
+ *
+ * @example
+ * import { init, Sessions } from "quorate/raft";
+ *
+ * await init();
+ * const sessions = new Sessions();
+ * const execute = (command: Uint8Array) => command;
+ * sessions.apply(1, Sessions.openPayload(), execute); // The index of this entry becomes the session ID.
+ *
+ * const call = Sessions.callPayload({ session: 1, sequence: 1, command: Uint8Array.of(7) });
+ * console.log(sessions.apply(2, call, execute).outcome); // executed
+ * console.log(sessions.apply(3, call, execute).outcome); // repeated
+ */
 export class Sessions extends generated.Sessions {
   /** @param {import("./types.js").SessionLimits} [limits] The same on all members. */
   constructor(limits) {

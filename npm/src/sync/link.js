@@ -31,7 +31,7 @@ import { QuorateError } from "../error.js";
  * @property {unknown} [origin] What listeners are told about updates from this link. The link itself by default.
  */
 
-/** The order of `Role` in `npm/wasm/crdt/src/doc/links.rs`. */
+/** The order of `Role` in `npm/wasm/main/src/doc/links.rs`. */
 const ROLES = ["client", "server", "peer", "leader", "broadcast"];
 
 export class Link {

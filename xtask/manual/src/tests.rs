@@ -165,7 +165,7 @@ fn no_heading_takes_an_id_of_the_template() {
 fn the_installation_page_names_the_repository_if_it_is_known() {
     let page = |repository| manual_of(repository)["manual/install.html"].clone();
     let known = page(Some("https://example.org/q.git"));
-    assert!(known.contains("npm install git+https://example.org/q.git"));
+    assert!(known.contains("npm install --allow-git=root git+https://example.org/q.git"));
     assert!(known.contains("href=\"https://example.org/q.git\""));
     assert!(!known.contains("URL</code>") && !known.contains("--git URL"));
     assert!(page(None).contains("<code>URL</code> is the address"));

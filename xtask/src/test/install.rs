@@ -27,6 +27,13 @@ const PACKAGE: &str = r#"private=$(git grep -l '^publish = false' | xargs grep -
 /// Does everything that publishing the npm package does, except for the upload.
 const PUBLISH: &str = "npm publish --dry-run --loglevel=warn ./target/npm/*.tgz";
 
+/// The oldest and the newest npm that the manual names. Each also runs the commands of the npm package.
+const NPM_VERSIONS: [u32; 2] = [10, 12];
+
+/// Installs again from the lock file, with the settings that the manual tells users to keep.
+const INSTALL_AGAIN: &str =
+    "printf 'install-links=true\\nallow-git=root\\n' >.npmrc && npm ci --loglevel=error";
+
 /// For each heading of the manual: how to create a project, and how to use what was installed in it.
 const PRODUCTS: [(&str, &str, &str); 5] = [
     (
@@ -77,7 +84,16 @@ fn run_in(context: &Context, manual: &str, folder: &Path) -> Result<Counts, Erro
     shell(context, PACKAGE, &checkout)?;
     shell(context, PUBLISH, &checkout)?;
     let mut counts = Counts::one(true);
-    for (heading, create, use_it) in PRODUCTS {
+    let mut products: Vec<_> = PRODUCTS
+        .map(|(heading, create, use_it)| (heading, create.to_owned(), use_it.to_owned()))
+        .into();
+    for version in NPM_VERSIONS {
+        let (heading, create, use_it) = PRODUCTS[0];
+        let select = install_npm(context, version, folder)?;
+        let use_twice = format!("{use_it} && {INSTALL_AGAIN} && {use_it}");
+        products.push((heading, format!("{select} && {create}"), use_twice));
+    }
+    for (heading, create, use_it) in products {
         for Method { install, prepare } in methods(manual, heading) {
             let project: PathBuf =
                 folder.join(format!("project-{}", counts.passed + counts.failed));
@@ -105,6 +121,17 @@ fn run_in(context: &Context, manual: &str, folder: &Path) -> Result<Counts, Erro
         }
     }
     Ok(counts)
+}
+
+/// Installs a major version of npm, and returns a shell command that selects it.
+fn install_npm(context: &Context, version: u32, folder: &Path) -> Result<String, Error> {
+    let prefix = folder.join(format!("npm-{version}"));
+    let install = format!("npm install --loglevel=error --prefix . npm@{version}");
+    shell(context, &install, &prefix)?;
+    Ok(format!(
+        "PATH='{}'/node_modules/.bin:$PATH && npm --version | grep '^{version}\\.'",
+        prefix.display()
+    ))
 }
 
 /// The rows of the table under a heading.

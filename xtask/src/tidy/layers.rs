@@ -26,7 +26,7 @@ const LAYERS: [(&str, &str); 14] = [
     ("web/engine/src", "protocol builder run"),
     (
         "npm/src",
-        "tags autoscale manifests advise legacy doc editors disk sync react server raft",
+        "tags crdt autoscale manifests advise legacy doc editors disk sync react server raft",
     ),
     ("scaling/advisor/src", "comparison sweep study report"),
     (

@@ -172,6 +172,26 @@ impl<E: Element> OrSet<E> {
         self.len() == 0
     }
 
+    /// Returns the number of tombstones. Removing an element leaves one, and so does adding it again.
+    /// [`prune`](Replicated::prune) discards them.
+    ///
+    /// ```
+    /// use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
+    /// use quorate::{Micros, NodeId};
+    ///
+    /// let mut set = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
+    /// set.add(Micros(1), "milk")?;
+    /// set.remove(Micros(2), "milk")?;
+    /// assert_eq!(set.tombstone_count(), 1);
+    ///
+    /// set.prune(Micros::from_secs(600), &PruneOptions::default());
+    /// assert_eq!(set.tombstone_count(), 0);
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
+    pub fn tombstone_count(&self) -> usize {
+        self.store.journal_len()
+    }
+
     /// Returns the number of pruned tombstones.
     #[inline]
     fn auto_prune(&mut self) -> usize {

@@ -203,3 +203,11 @@ test("a change without a time, or with one in milliseconds, starts the cooldown"
     assert.deepEqual([target(6, 59), target(6, 60)], [6, 9]);
   }
 });
+
+test("an error says how to pass a measured value, and when to explain a decision", () => {
+  const autoscaler = new Autoscaler("threshold");
+  const measured = { nodes: [{ cpu: 0.9137 * 1000 }] };
+  assert.throws(() => autoscaler.decide(measured), { code: "bad-argument", message: /`Math.round\(usage \* 1000\)`/ });
+  const reactive = new Proxy(autoscaler.decide({ nodes: [{ cpu: 914 }] }), {});
+  assert.throws(() => autoscaler.explain(reactive), { message: /before you store the decision in reactive state/ });
+});

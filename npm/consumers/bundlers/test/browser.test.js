@@ -73,7 +73,9 @@ test("Rollup, with the WebAssembly file beside what it writes", async (t) => {
   const bundle = await rollup({ input: entries, plugins: [nodeResolve()] });
   await bundle.write({ dir });
   await cp("page/index.html", `${dir}/index.html`);
-  await cp("node_modules/quorate/dist/quorate_bg.wasm", `${dir}/quorate_bg.wasm`);
+  for (const file of ["quorate_bg.wasm", "quorate_crdt_bg.wasm"]) {
+    await cp(`node_modules/quorate/dist/${file}`, `${dir}/${file}`);
+  }
   await expectPage(t, await serve(t, dir), BOTH);
 });
 
@@ -82,7 +84,11 @@ test("no bundler", async (t) => {
   await mkdir(folder, { recursive: true });
   await cp("page/list.js", `${folder}/list.js`);
   await cp("node_modules/quorate/dist", `${folder}/quorate`, { recursive: true });
-  const imports = { quorate: "./quorate/index.js", "quorate/tabs": "./quorate/sync/tabs.js" };
+  const imports = {
+    quorate: "./quorate/index.js",
+    "quorate/crdt": "./quorate/crdt/index.js",
+    "quorate/tabs": "./quorate/sync/tabs.js",
+  };
   const page = `<!doctype html><body>
     <script type="importmap">${JSON.stringify({ imports })}</script>
     <script type="module">

@@ -67,3 +67,10 @@ test("esbuild, with `quorate/legacy`, which no other entry point includes", asyn
   const { metafile } = await bundle('export * from "quorate"; export * from "quorate/autoscale";', "built/others.mjs");
   assert.deepEqual(Object.keys(metafile.inputs).filter((file) => file.includes("legacy")), []);
 });
+
+test("a bundle of `quorate/crdt` has no other module", async () => {
+  const stdin = { contents: 'export * from "quorate/crdt";', resolveDir: "." };
+  const { metafile } = await esbuild({ stdin, bundle: true, format: "esm", metafile: true, write: false });
+  const modules = Object.keys(metafile.inputs).flatMap((file) => file.match(/dist\/(quorate\w*)\.js$/)?.[1] ?? []);
+  assert.deepEqual(modules, ["quorate_crdt"]);
+});

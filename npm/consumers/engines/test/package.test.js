@@ -15,12 +15,14 @@ const GROUPS = { anyEditor: [...FIELDS, "codemirror"], fields: FIELDS, codeMirro
 // In this copy, the cases import the packed package.
 cpSync(`${ROOT}/npm/consumers/editors/page`, "dist", { recursive: true });
 cpSync("node_modules/quorate/dist/quorate_bg.wasm", "dist/quorate_bg.wasm");
+cpSync("node_modules/quorate/dist/quorate_crdt_bg.wasm", "dist/quorate_crdt_bg.wasm");
 writeFileSync("dist/index.html", '<!doctype html><meta charset="utf-8"><body>');
 const { RICH_TEXT_CASES } = await import("../dist/rich-text-input.js");
 const pages = ["editors", "cases", "rich-text"].map((name) => `./dist/${name}.js`);
 const modules = [...pages, "quorate", "quorate/indexeddb", "quorate/tabs"];
+const reexports = [...modules.map((name) => `export * from "${name}";`), 'export * as crdt from "quorate/crdt";'];
 await build({
-  stdin: { contents: modules.map((name) => `export * from "${name}";`).join(""), resolveDir: process.cwd() },
+  stdin: { contents: reexports.join(""), resolveDir: process.cwd() },
   bundle: true,
   format: "esm",
   external: ["*.embedded.js"],
@@ -34,6 +36,19 @@ async function reload(page) {
 
 const CASES = {
   ...RICH_TEXT_CASES,
+
+  async "a set of `quorate/crdt` merges with one of the main module"(page) {
+    const merged = await page.run(async () => {
+      const { crdt, OrSet } = window.main;
+      await crdt.init();
+      const [small, main] = [new crdt.OrSet({ node: 1 }), new OrSet({ node: 2 })];
+      small.add("é");
+      main.add("a");
+      small.merge(main);
+      return [...small];
+    });
+    assert.deepEqual(merged, ["a", "é"]);
+  },
 
   async "IndexedDB keeps a document over reloads"(page) {
     for (const expected of ["x", "xx"]) {

@@ -26,6 +26,7 @@ register(asModule(`export const resolve = (name, context, next) => next(${PEERS}
 /** The pages that describe each entry point. The rest are in `sync.md`. */
 const PAGES = {
   ".": ["documents", "sets"],
+  "./crdt": ["sets"],
   "./snapshot": ["documents"],
   "./codemirror": ["editors"],
   "./prosemirror": ["editors"],

@@ -4,7 +4,7 @@ import * as manifests from "quorate/manifests";
 import * as raft from "quorate/raft";
 import * as simulation from "quorate/simulation";
 
-/** Loads the WebAssembly modules other than that of documents. */
+/** Loads the WebAssembly modules that `merge.js` does not load. */
 export async function initOthers() {
   for (const entry of [autoscale, legacy, manifests, raft, simulation]) await entry.init();
 }

@@ -1,10 +1,10 @@
 // The types of every entry, for strict programs with old and new compilers, with and without the DOM.
 
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { promisify } from "node:util";
+
+import { complaints } from "../compile.js";
 
 const { exports } = JSON.parse(await readFile("node_modules/quorate/package.json", "utf8"));
 
@@ -19,33 +19,6 @@ const entries = Object.keys(exports).filter(
 /** Those whose types name Node's own. */
 const forNode = ["./server", "./directory", "./raft/node"];
 
-const strict = {
-  strict: true,
-  exactOptionalPropertyTypes: true,
-  noUncheckedIndexedAccess: true,
-  skipLibCheck: false,
-  noEmit: true,
-  target: "es2022",
-  module: "nodenext",
-  lib: ["es2022"],
-  types: [],
-};
-
-/** Compiles a program, and resolves with what the compiler says. */
-async function complaints(compiler, program, options) {
-  const folder = `built/${compiler}-${options.types}-${options.lib ?? ""}`;
-  await mkdir(folder, { recursive: true });
-  await writeFile(`${folder}/program.mts`, program);
-  const project = { compilerOptions: { ...strict, ...options }, files: ["program.mts"] };
-  await writeFile(`${folder}/tsconfig.json`, JSON.stringify(project));
-  const command = [`node_modules/${compiler}/bin/tsc`, "--project", folder];
-  const run = promisify(execFile)(process.execPath, command);
-  return run.then(
-    () => "",
-    ({ stdout, stderr }) => stdout + stderr,
-  );
-}
-
 const importing = (entries) =>
   entries
     .map((entry, index) => `import * as entry${index} from "quorate${entry.slice(1)}";\nvoid entry${index};\n`)
@@ -53,6 +26,7 @@ const importing = (entries) =>
 
 const program = `
   import { Doc, GCounter, OrSet, init } from "quorate";
+  import * as crdt from "quorate/crdt";
   import * as legacy from "quorate/legacy";
   await init();
   const doc = new Doc<{ todos: { title: string }[] }>();
@@ -65,7 +39,13 @@ const program = `
   const tombstones: number = imported.tombstoneCount + doc.tombstoneCount;
   const batch: string = legacy.writeBatch(legacy.readBatch(bytes));
   const counter: string = legacy.writePnCounter(legacy.readPnCounter("{}"));
-  export const all = [title, bytes, value, tombstones, batch, counter];
+  const small = new crdt.OrSet({ node: 3 });
+  const added: string[] = [...small.merge(imported).added, ...imported.merge(small, 0).added, ...small];
+  crdt.GCounter.decode(bytes).merge(new GCounter({ node: 1 }));
+  // @ts-expect-error: the two kinds of counter do not merge.
+  new GCounter({ node: 1 }).merge(new crdt.PnCounter({ node: 2 }));
+  const theme: string | undefined = new crdt.LwwRegister({ node: 1 }).value;
+  export const all = [added, theme, title, bytes, value, tombstones, batch, counter];
 `;
 
 const forPages = `

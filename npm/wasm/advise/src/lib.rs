@@ -116,7 +116,7 @@ fn inputs(options: &Fields<'_>) -> Result<Inputs, QuorateError> {
     Ok(inputs)
 }
 
-fn text(fields: &Fields<'_>, name: &str) -> Result<Option<String>, QuorateError> {
+fn text(fields: &Fields<'_>, name: &'static str) -> Result<Option<String>, QuorateError> {
     let value = fields.get(name)?;
     (!value.is_undefined())
         .then(|| argument::text(&value, name))
@@ -124,7 +124,7 @@ fn text(fields: &Fields<'_>, name: &str) -> Result<Option<String>, QuorateError>
 }
 
 /// A number, or a Kubernetes quantity such as `250m`.
-fn thousandths(fields: &Fields<'_>, name: &str) -> Result<Option<u64>, QuorateError> {
+fn thousandths(fields: &Fields<'_>, name: &'static str) -> Result<Option<u64>, QuorateError> {
     let written = match fields.get(name)?.as_f64() {
         Some(number) => Some(format!("{number:.3}")),
         None => text(fields, name)?,

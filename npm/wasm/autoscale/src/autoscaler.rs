@@ -80,7 +80,7 @@ impl Autoscaler {
         change: &JsValue,
     ) -> Result<(), QuorateError> {
         let fields = Fields::of(change, "change", &["from", "to", "at_micros"])?;
-        let nodes = |name: &str| {
+        let nodes = |name: &'static str| {
             let path = format!("change.{name}");
             let nodes = argument::whole(&fields.get(name)?, &path)?;
             u32::try_from(nodes).map_err(|_| {
@@ -104,7 +104,7 @@ impl Autoscaler {
     }
 
     /// Explains a decision in lines of text: the result with its deciding rule, each step, and what would
-    /// change the result. Pass the object that `decide` returned, not a copy.
+    /// change the result. Pass the object that `decide` returned, before you copy it or store it in reactive state.
     pub fn explain(
         &self,
         #[wasm_bindgen(unchecked_param_type = "Decision")] decision: &JsValue,
@@ -113,7 +113,8 @@ impl Autoscaler {
         match words.as_ref().and_then(JsCast::dyn_ref::<Array>) {
             Some(words) => Ok(words.iter().filter_map(|line| line.as_string()).collect()),
             None => Err(QuorateError::bad_argument(
-                "decision must be an object returned by this autoscaler's `decide`, and not a copy of it",
+                "decision must be an object returned by this autoscaler's `decide`, and not a copy or a proxy of it. \
+                 Call `explain` before you store the decision in reactive state or send it",
             )),
         }
     }

@@ -72,7 +72,8 @@ fn spell_out_value(value: &mut Value) -> Result<(), FieldError> {
         Value::Null => *value = json!("absent"),
         Value::Number(number) if number.is_f64() => {
             let what = format!(
-                "{number} is not a whole number; values are thousandths, so write 85% as 850"
+                "{number} is not a whole number; values are thousandths, so write 85% as 850. \
+                 Round a measurement, as in `Math.round(usage * 1000)`"
             );
             return Err(FieldError::at("", &what));
         }

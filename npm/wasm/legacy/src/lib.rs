@@ -58,7 +58,7 @@ pub fn read_pn_counter(json: &JsValue) -> Result<JsValue, QuorateError> {
 #[wasm_bindgen(js_name = writePnCounter)]
 pub fn write_pn_counter(counter: &JsValue) -> Result<String, QuorateError> {
     let fields = Fields::of(counter, "counter", &["positive", "negative", "value"])?;
-    let half = |name: &str| {
+    let half = |name: &'static str| {
         let counts = counts(&fields.get(name)?, &format!("counter.{name}"));
         counts.map(|counts| SeedGCounter { counts })
     };

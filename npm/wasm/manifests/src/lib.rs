@@ -239,7 +239,7 @@ fn optional_text(value: &JsValue, name: &str) -> Result<Option<String>, QuorateE
 
 /// How large a node is: one core and one gibibyte if nothing is said.
 fn node_size(fields: &Fields<'_>) -> Result<NodeSize, QuorateError> {
-    let quantity = |name: &str, usual: Quantity| {
+    let quantity = |name: &'static str, usual: Quantity| {
         let value = fields.get(name)?;
         if value.is_undefined() {
             return Ok(usual);

@@ -40,21 +40,23 @@ pub(super) struct Founding {
 /// The settings, with the kernel's defaults for what is left out.
 pub(super) fn read(config: &JsValue) -> Result<(Config, Founding), QuorateError> {
     let fields = Fields::of(config, "config", &FIELDS)?;
-    let number = |key: &str| argument::optional_whole(&fields.get(key)?, &format!("config.{key}"));
-    let flag = |key: &str| -> Result<Option<bool>, QuorateError> {
+    let number =
+        |key: &'static str| argument::optional_whole(&fields.get(key)?, &format!("config.{key}"));
+    let flag = |key: &'static str| -> Result<Option<bool>, QuorateError> {
         let value = fields.get(key)?;
         let is_given = !value.is_undefined();
         let flag = argument::optional_flag(&value, &format!("config.{key}"))?;
         Ok(is_given.then_some(flag))
     };
-    let list = |key: &str| nodes(&fields.get(key)?, &format!("config.{key}"));
-    let size = |key: &str, default: usize| -> Result<usize, QuorateError> {
+    let list = |key: &'static str| nodes(&fields.get(key)?, &format!("config.{key}"));
+    let size = |key: &'static str, default: usize| -> Result<usize, QuorateError> {
         let number = number(key)?;
         Ok(number.map_or(default, |it| usize::try_from(it).unwrap_or(usize::MAX)))
     };
     let id = NodeId(argument::whole(&fields.get("id")?, "config.id")?);
     let defaults = Config::new(id);
-    let time = |key: &str, default: Micros| number(key).map(|it| it.map_or(default, Micros));
+    let time =
+        |key: &'static str, default: Micros| number(key).map(|it| it.map_or(default, Micros));
     let settings = Config {
         election_timeout: time("electionTimeout", defaults.election_timeout)?,
         heartbeat_interval: time("heartbeatInterval", defaults.heartbeat_interval)?,

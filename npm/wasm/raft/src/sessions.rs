@@ -34,7 +34,7 @@ impl Sessions {
         if !limits.is_undefined() {
             let known = ["maxSessions", "maxReplies", "maxReplyBytes"];
             let fields = Fields::of(limits, "limits", &known)?;
-            let limit = |key: &str, default| -> Result<u64, QuorateError> {
+            let limit = |key: &'static str, default| -> Result<u64, QuorateError> {
                 let limit = argument::optional_whole(&fields.get(key)?, &format!("limits.{key}"))?;
                 Ok(limit.unwrap_or(default))
             };

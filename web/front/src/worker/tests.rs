@@ -471,7 +471,7 @@ fn the_tree_grows_by_pages_and_collapses() {
 fn the_code_on_the_page_is_the_code_that_the_manual_runs() {
     let page = include_str!("../../../../index.html");
     let (_, sample) = page
-        .split_once("<pre tabindex=\"0\"><code>")
+        .rsplit_once("<pre tabindex=\"0\"><code>")
         .expect("a sample");
     let (code, rest) = sample.split_once("</code>\n<samp>").expect("its end");
     let (output, _) = rest.split_once("</samp>").expect("its output");

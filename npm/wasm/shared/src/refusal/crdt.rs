@@ -1,9 +1,10 @@
-//! Refusals of the kernel, with their codes.
+//! The error codes of the CRDTs.
 
 use quorate_crdt::doc::DocError;
 use quorate_crdt::sync::SyncError;
 use quorate_crdt::{
     AnswerError, ApplyError, CounterError, EncodingError, LoadError, ReconcileError, StoreError,
+    WriteError,
 };
 
 use crate::error::{Code, QuorateError};
@@ -70,6 +71,15 @@ impl From<CounterError> for QuorateError {
         match error {
             CounterError::Overflow { .. } => QuorateError::new(Code::Overflow, error.to_string()),
             CounterError::Store(error) => error.into(),
+        }
+    }
+}
+
+impl From<WriteError> for QuorateError {
+    fn from(error: WriteError) -> Self {
+        match error {
+            WriteError::Clock(_) => QuorateError::new(Code::Overflow, error.to_string()),
+            WriteError::Store(error) => error.into(),
         }
     }
 }

@@ -6,9 +6,9 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{DocState, number, to_js};
-use crate::replica::Draw;
 use quorate_wasm::argument;
 use quorate_wasm::error::QuorateError;
+use quorate_wasm_standalone::replica::Draw;
 
 #[wasm_bindgen]
 impl DocState {

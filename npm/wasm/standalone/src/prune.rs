@@ -1,16 +1,16 @@
-//! Pruning: its options come in, its report goes out.
+//! The options and the report of pruning.
 
 use quorate_base::Micros;
 use quorate_crdt::{PruneOptions, PruneReport, VersionVector};
 use wasm_bindgen::JsValue;
 
-use quorate_wasm::argument::{Fields, optional_flag, optional_whole, property};
+use quorate_wasm::argument::{Fields, field, optional_flag, optional_whole};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
 
-/// What a pruning did.
-pub(super) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {
+/// The report as a plain object.
+pub(crate) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {
     Ok(record(&[
         ("tagsRemoved", number(report.tags_removed as u64)?),
         ("bytesBefore", number(report.bytes_before as u64)?),
@@ -19,8 +19,8 @@ pub(super) fn show(report: &PruneReport) -> Result<JsValue, QuorateError> {
     ]))
 }
 
-/// When to prune and what may go; the kernel's defaults for what is left out.
-pub(super) fn options(
+/// Reads the options of `prune`, and the time. An omitted option has the kernel's default.
+pub fn options(
     value: &JsValue,
     read_version: fn(&JsValue, &'static str) -> Result<VersionVector, QuorateError>,
 ) -> Result<(Micros, PruneOptions), QuorateError> {
@@ -46,12 +46,12 @@ pub(super) fn options(
 }
 
 /// Reads the option `autoPrune` of a set: a flag, or limits that replace the kernel's defaults.
-pub(super) fn automatic(set_options: &JsValue) -> Result<Option<PruneOptions>, QuorateError> {
+pub(crate) fn automatic(set_options: &JsValue) -> Result<Option<PruneOptions>, QuorateError> {
     const NAME: &str = "options.autoPrune";
     if set_options.is_undefined() {
         return Ok(None);
     }
-    let value = property(set_options, "options", "autoPrune")?;
+    let value = field(set_options, "options", "autoPrune")?;
     let mut options = PruneOptions::default();
     if !value.is_object() {
         return Ok(optional_flag(&value, NAME)?.then_some(options));

@@ -1,4 +1,4 @@
-//! Which replica one is.
+//! Replica IDs: those that a program chooses, and random ones.
 
 use js_sys::Uint8Array;
 use quorate_base::{Micros, NodeId};
@@ -9,11 +9,14 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::error::QuorateError;
 
-/// Something random, of which a document makes what is its own.
-pub(super) struct Draw(u64);
+/// A random number, from which a session derives its ID and its clock offset.
+#[derive(Debug)]
+pub struct Draw(u64);
 
 impl Draw {
-    pub(super) fn new() -> Self {
+    /// Draws from `crypto.getRandomValues`.
+    #[expect(clippy::new_without_default, reason = "a random value is no default")]
+    pub fn new() -> Self {
         let bytes = Uint8Array::new_with_length(8);
         fill_with_random(&bytes);
         let mut random = [0; 8];
@@ -21,33 +24,34 @@ impl Draw {
         Self(u64::from_le_bytes(random))
     }
 
-    pub(super) fn seed(&self) -> u64 {
+    /// Returns the whole number.
+    pub fn seed(&self) -> u64 {
         self.0
     }
 
-    /// A node for who does not have one: of 2^20, which take three bytes.
-    pub(super) fn node(&self) -> u64 {
+    /// Returns a node number for a program that chose none. It is below 2^20, so it is encoded in three bytes.
+    pub fn node(&self) -> u64 {
         self.0 >> 44
     }
 
-    /// An id for a node, or so many after it, if that one was used.
-    pub(super) fn replica(&self, node: NodeId, more: u64) -> ReplicaId {
+    /// Returns a replica ID of `node`. If that ID is in use, raise `more` to get another.
+    pub fn replica(&self, node: NodeId, more: u64) -> ReplicaId {
         ReplicaId::fresh(node, self.0.wrapping_add(more).to_le_bytes())
     }
 
-    /// Less than a millisecond.
-    pub(super) fn offset(&self) -> Micros {
+    /// Returns a clock offset of less than a millisecond.
+    pub fn offset(&self) -> Micros {
         Micros((self.0 >> 32) % 1_000)
     }
 }
 
 /// The options that identify a new replica.
-pub(super) const IDENTITY: [&str; 2] = ["node", "incarnation"];
+pub const IDENTITY: [&str; 2] = ["node", "incarnation"];
 
 /// The node and the incarnation that a program chose in its options, which may have the fields `known`.
-pub(super) fn chosen(
+pub fn chosen(
     options: &JsValue,
-    known: &[&str],
+    known: &[&'static str],
 ) -> Result<(NodeId, Option<u64>), QuorateError> {
     let options = Fields::of(options, "options", known)?;
     let node = argument::whole(&options.get("node")?, "options.node")?;

@@ -7,8 +7,6 @@
 mod address;
 mod containers;
 mod direct;
-#[cfg(target_arch = "wasm32")]
-mod headroom;
 mod history;
 mod json;
 mod links;
@@ -28,11 +26,12 @@ use quorate_crdt::{Greeting, ReplicaId, Replicated};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::replica::{Draw, IDENTITY, chosen};
 use quorate_wasm::argument;
 use quorate_wasm::clock::clock;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::version;
+use quorate_wasm_standalone::prune;
+use quorate_wasm_standalone::replica::{Draw, IDENTITY, chosen};
 
 /// A document with its links, stores and histories.
 #[wasm_bindgen]
@@ -137,8 +136,6 @@ impl DocState {
     #[wasm_bindgen(js_name = nextEvent)]
     pub fn next_event(&mut self) -> isize {
         let Some(event) = self.synced.next_event() else {
-            #[cfg(target_arch = "wasm32")]
-            headroom::keep();
             return direct::NOTHING;
         };
         let (kind, id, data) = match event {
@@ -257,7 +254,7 @@ impl DocState {
         if options.is_undefined() {
             return Ok(self.synced.prune_all());
         }
-        let (now, options) = super::prune::options(options, |frontier, name| {
+        let (now, options) = prune::options(options, |frontier, name| {
             Ok(Greeting::decode(&argument::bytes(frontier, name)?)?.context)
         })?;
         Ok(self.synced.prune_with(now, &options))

@@ -1,31 +1,29 @@
 //! The add-wins set of strings, for JavaScript.
 
+use std::fmt::Write;
+
 use quorate_base::Micros;
-use quorate_crdt::{self as crdt, Dot, MergeReport, Path, PruneOptions, Replicated};
+use quorate_crdt::{self as crdt, Dot, MergeReport, Path, PruneOptions};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::document::{Document, sync_methods};
-use super::prune;
+use crate::strings::Strings;
+use crate::{Standalone, prune, shared_methods};
 use quorate_wasm::argument;
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::QuorateError;
-use quorate_wasm::record::{number, record, texts};
+use quorate_wasm::record::{number, record};
 
-/// An observed-remove set of strings: an addition wins over a concurrent removal. This is a low-level type;
-/// most programs should use `Doc`.
-///
-/// Updates may arrive late, twice or in any order. Replicas that have seen the same events have the same
-/// elements. A removal leaves a tombstone that keeps updates small, and `prune` may discard it at any time.
+/// An observed-remove set of strings: an addition wins over a concurrent removal.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct OrSet {
-    document: Document<crdt::OrSet<String>>,
+    inner: Standalone<crdt::OrSet<String>>,
     /// The limits of automatic pruning, if it is on.
     auto_prune: Option<PruneOptions>,
 }
 
-sync_methods!(OrSet);
+shared_methods!(OrSet);
 
 #[wasm_bindgen]
 impl OrSet {
@@ -36,7 +34,7 @@ impl OrSet {
     ) -> Result<OrSet, QuorateError> {
         let known = ["node", "incarnation", "autoPrune"];
         Ok(Self {
-            document: Document::new(options, &known, crdt::OrSet::new)?,
+            inner: Standalone::new("OrSet", options, &known, crdt::OrSet::new)?,
             auto_prune: prune::automatic(options)?,
         })
     }
@@ -52,7 +50,7 @@ impl OrSet {
     ) -> Result<String, QuorateError> {
         let element = argument::text(element, "element")?;
         let add = |set: &mut crdt::OrSet<String>, now| set.add(now, &element).map(Some);
-        let dot = self.document.write(now, add)?;
+        let dot = self.inner.write(now, add)?;
         self.prune_after_edit(now)?;
         Ok(dot.expect("an add is an event"))
     }
@@ -66,7 +64,7 @@ impl OrSet {
     ) -> Result<Option<String>, QuorateError> {
         let element = argument::text(element, "element")?;
         let dot = self
-            .document
+            .inner
             .write(now, |set, now| set.remove(now, &element))?;
         self.prune_after_edit(now)?;
         Ok(dot)
@@ -78,15 +76,14 @@ impl OrSet {
         &mut self,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] now: &JsValue,
     ) -> Result<Option<String>, QuorateError> {
-        let dot = self.document.write(now, crdt::OrSet::clear)?;
+        let dot = self.inner.write(now, crdt::OrSet::clear)?;
         self.prune_after_edit(now)?;
         Ok(dot)
     }
 
     fn prune_after_edit(&mut self, now: &JsValue) -> Result<(), QuorateError> {
         if let Some(options) = &self.auto_prune {
-            self.document
-                .auto_prune(moment(now, Micros::ZERO)?, options);
+            self.inner.auto_prune(moment(now, Micros::ZERO)?, options);
         }
         Ok(())
     }
@@ -97,26 +94,27 @@ impl OrSet {
         #[wasm_bindgen(unchecked_param_type = "string")] element: &JsValue,
     ) -> Result<bool, QuorateError> {
         Ok(self
-            .document
+            .inner
             .value()
             .contains(&argument::text(element, "element")?))
     }
 
-    /// The elements, in the order of their UTF-8 bytes.
-    pub fn values(&self) -> Vec<String> {
-        self.document.value().iter().collect()
+    /// Returns the elements as an array, in the order of their UTF-8 bytes.
+    #[wasm_bindgen(unchecked_return_type = "string[]")]
+    pub fn values(&self) -> JsValue {
+        array_of(self.inner.value().iter())
     }
 
     /// The number of elements.
     #[wasm_bindgen(getter)]
     pub fn size(&self) -> usize {
-        self.document.value().len()
+        self.inner.value().len()
     }
 
     /// The number of tombstones. Removing an element leaves one, and so does adding it again.
     #[wasm_bindgen(getter, js_name = tombstoneCount)]
     pub fn tombstone_count(&self) -> usize {
-        self.document.value().store().journal_len()
+        self.inner.value().tombstone_count()
     }
 
     /// Returns the IDs of the events that added the element. There are several after concurrent additions.
@@ -126,14 +124,14 @@ impl OrSet {
     ) -> Result<Vec<String>, QuorateError> {
         let element = argument::text(element, "element")?;
         Ok(self
-            .document
+            .inner
             .value()
             .dots(&element)
             .map(|dot| dot.to_string())
             .collect())
     }
 
-    /// Merges an update from `answer` or `deltaSince`.
+    /// Merges the `bytes` of an update from `answer` or `deltaSince`.
     ///
     /// Throws `gap` if the update depends on events that this replica lacks: send a new `greeting`. Throws
     /// `replica-reused` if two programs used one replica ID: see `reconcile`.
@@ -149,44 +147,17 @@ impl OrSet {
             Some(options) => Some((moment(now, Micros::ZERO)?, options)),
             None => None,
         };
-        let report = self.document.apply(bytes)?;
+        let report = self.inner.apply(bytes)?;
         if let Some((now, options)) = pruning.filter(|_| !report.is_empty()) {
-            self.document.auto_prune(now, options);
+            self.inner.auto_prune(now, options);
         }
         show(&report)
-    }
-
-    /// Recovers from `replica-reused` under a new replica ID. Pass the other replica's full state, from
-    /// `deltaSince()`.
-    ///
-    /// The result has every element of either side, including those that only one side removed. The other
-    /// replica receives them with the next update.
-    pub fn reconcile(
-        &mut self,
-        #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
-    ) -> Result<(), QuorateError> {
-        self.document.reconcile(bytes)
-    }
-
-    /// Prunes tombstones. This never changes the elements of any replica.
-    #[wasm_bindgen(unchecked_return_type = "PruneReport")]
-    pub fn prune(
-        &mut self,
-        #[wasm_bindgen(unchecked_optional_param_type = "PruneOptions")] options: &JsValue,
-    ) -> Result<JsValue, QuorateError> {
-        prune::show(&self.document.prune(options)?)
-    }
-
-    /// Serializes the set and its replica ID for `decode`.
-    #[wasm_bindgen(unchecked_return_type = "Bytes")]
-    pub fn encode(&self) -> Vec<u8> {
-        self.document.encode()
     }
 
     /// Like `encode`, but smaller. Releases without this method cannot read the result.
     #[wasm_bindgen(js_name = encodeCompact, unchecked_return_type = "Bytes")]
     pub fn encode_compact(&self) -> Vec<u8> {
-        self.document.encode_compact()
+        self.inner.encode_compact()
     }
 
     /// Loads a saved set. It continues under a new replica ID, so you can load the same bytes any number of
@@ -199,31 +170,43 @@ impl OrSet {
     ) -> Result<OrSet, QuorateError> {
         let known = ["exclusive", "autoPrune"];
         Ok(Self {
-            document: Document::decode(bytes, options, &known, crdt::OrSet::decode)?,
+            inner: Standalone::decode("OrSet", bytes, options, &known, crdt::OrSet::decode)?,
             auto_prune: prune::automatic(options)?,
         })
     }
 }
 
-/// What a merge did to a set.
+/// The report of a merge as a plain object.
 fn show(report: &MergeReport) -> Result<JsValue, QuorateError> {
     Ok(record(&[
-        ("added", texts(elements(&report.added))),
-        ("removed", texts(elements(&report.removed))),
-        ("inserted", texts(dots(&report.inserted))),
-        ("killed", texts(dots(&report.killed))),
+        ("added", elements(&report.added)),
+        ("removed", elements(&report.removed)),
+        ("inserted", dots(&report.inserted)),
+        ("killed", dots(&report.killed)),
         ("newEvents", number(report.new_events)?),
         ("recordsPruned", number(report.records_pruned as u64)?),
     ]))
 }
 
-/// Dots as text: `n3·17`.
-fn dots<'a>(dots: impl IntoIterator<Item = &'a Dot>) -> Vec<String> {
-    dots.into_iter().map(Dot::to_string).collect()
+/// An array of event IDs, such as `n3·17`.
+fn dots<'a>(dots: impl IntoIterator<Item = &'a Dot>) -> JsValue {
+    let (mut array, mut text) = (Strings::default(), String::new());
+    for dot in dots {
+        text.clear();
+        _ = write!(text, "{dot}");
+        array.push(&text);
+    }
+    array.finish()
 }
 
-/// The elements at these paths, sorted. The door has let in no path that is not one element.
-fn elements(paths: &[Path]) -> Vec<String> {
+/// A sorted array of the elements at these paths. The set has already rejected every path that is not an element.
+fn elements(paths: &[Path]) -> JsValue {
     let element = |path: &Path| String::from_utf8(path.last()?).ok();
-    Path::in_order(paths).filter_map(element).collect()
+    array_of(Path::in_order(paths).filter_map(element))
+}
+
+fn array_of(elements: impl Iterator<Item = String>) -> JsValue {
+    let mut array = Strings::default();
+    elements.for_each(|element| array.push(&element));
+    array.finish()
 }

@@ -1,0 +1,31 @@
+// Loads a WebAssembly module so that a test can watch its memory and count its calls to JavaScript.
+
+/** Awaits `init`, and returns the module's `memory`, and `countCalls`, which runs a function. */
+export async function loadInstrumented(init) {
+  const { instantiate } = WebAssembly;
+  let [calls, memory] = [0];
+  const counting = (original) =>
+    function (...parameters) {
+      calls += 1;
+      return original.apply(this, parameters);
+    };
+  WebAssembly.instantiate = async (module, imports) => {
+    for (const functions of Object.values(imports)) {
+      for (const [name, original] of Object.entries(functions)) functions[name] = counting(original);
+    }
+    const instance = await instantiate(module, imports);
+    ({ memory } = instance.exports);
+    return instance;
+  };
+  try {
+    await init();
+  } finally {
+    WebAssembly.instantiate = instantiate;
+  }
+  const countCalls = (run) => {
+    const before = calls;
+    run();
+    return calls - before;
+  };
+  return { memory, countCalls };
+}

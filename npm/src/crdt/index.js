@@ -1,0 +1,18 @@
+// `quorate/crdt` in browsers, workers and bundlers.
+
+import { module } from "./classes.js";
+
+export * from "../error.js";
+export * from "../types.js";
+export { GCounter, LwwRegister, OrSet, PnCounter } from "./classes.js";
+
+/**
+ * Loads the WebAssembly module of `quorate/crdt`. Await it before you use anything else from this entry point.
+ * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
+ *
+ * @param {import("../module.js").Source} [source] By default, the package's own file.
+ * @returns {Promise<void>}
+ */
+export function init(source) {
+  return module.loadOnce(() => source);
+}

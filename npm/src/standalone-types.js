@@ -1,0 +1,3 @@
+// Only types, which are in `standalone-types.d.ts`. This file lets declarations import them.
+
+export {};

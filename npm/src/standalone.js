@@ -1,0 +1,103 @@
+// Completes the generated classes of standalone CRDTs, for `quorate` and `quorate/crdt`. `standalone-types.d.ts`
+// declares and describes the members that are added here.
+
+import { QuorateError } from "./error.js";
+import { refuseFreed } from "./freed.js";
+
+/** @typedef {import("./module.js").Module} Module */
+/** @typedef {Function & { decode(bytes: Uint8Array, options?: any): object }} Class */
+
+/**
+ * @param {Class} Public A subclass of a generated `OrSet`.
+ * @param {Module} module
+ */
+export function completeSet(Public, module) {
+  complete(Public, "OrSet", module, (set) => set.values());
+  defineMethod(Public.prototype, Symbol.iterator, iterate);
+}
+
+/**
+ * @param {Class} Public A subclass of a generated counter.
+ * @param {"GCounter" | "PnCounter"} name
+ * @param {Module} module
+ */
+export function completeCounter(Public, name, module) {
+  complete(Public, name, module, (counter) => exactNumber(counter.value));
+}
+
+/**
+ * @param {Class} Public A subclass of the generated `LwwRegister`.
+ * @param {Module} module
+ */
+export function completeRegister(Public, module) {
+  complete(Public, "LwwRegister", module, (register) => register.value ?? null);
+}
+
+/**
+ * @param {Class} Public
+ * @param {string} name It is passed in, because a minifier renames classes, and differently in each module.
+ * @param {Module} module
+ * @param {(object: any) => unknown} toJSON
+ */
+function complete(Public, name, module, toJSON) {
+  const Generated = Object.getPrototypeOf(Public);
+  refuseFreed({ name, prototype: Generated.prototype }, toJSON);
+  defineMethod(Public.prototype, "merge", merge);
+
+  /** @type {Class["decode"]} */
+  const decode = (bytes, options) => {
+    module.require(`${name}.decode`);
+    return Object.setPrototypeOf(Generated.decode(bytes, options), Public.prototype);
+  };
+  defineMethod(Public, "decode", decode);
+}
+
+/**
+ * The two objects can be in different WebAssembly modules, so they sync by messages. That also detects a reused ID.
+ *
+ * @this {any}
+ * @param {any} other
+ * @param {number} [now]
+ */
+function merge(other, now) {
+  const name = this[Symbol.toStringTag];
+  const found = typeof other?.__wbg_ptr === "number" ? other[Symbol.toStringTag] : undefined;
+  if (found !== name) {
+    const advice = ArrayBuffer.isView(other)
+      ? `: pass an update to \`apply\`, or open a saved state with \`${name}.decode\``
+      : "";
+    throw new QuorateError("bad-argument", `other must be another ${name}, not ${found ?? kindOf(other)}${advice}`);
+  }
+  return this.apply(other.answer(this.greeting()).bytes, now);
+}
+
+/** @param {unknown} value */
+function kindOf(value) {
+  if (value === undefined || value === null) return String(value);
+  if (ArrayBuffer.isView(value)) return "bytes";
+  if (Array.isArray(value)) return "an array";
+  return typeof value === "object" ? "an object of another class" : `a ${typeof value}`;
+}
+
+/** @this {{ values(): string[] }} */
+function iterate() {
+  return this.values()[Symbol.iterator]();
+}
+
+/** @param {bigint} value */
+function exactNumber(value) {
+  const number = Number(value);
+  if (Number.isSafeInteger(number)) return number;
+  throw new QuorateError("number-too-large", `${value} is too large for JSON; read \`value\` instead`);
+}
+
+/**
+ * Adds a method that is not enumerable, as a class declaration does.
+ *
+ * @param {object} target
+ * @param {PropertyKey} name
+ * @param {Function} value
+ */
+function defineMethod(target, name, value) {
+  Object.defineProperty(target, name, { value, writable: true, configurable: true });
+}

@@ -1,0 +1,6 @@
+//! The module of the entry point `quorate`: documents, and the standalone set and grow-only counter.
+
+mod doc;
+
+pub use doc::DocState;
+pub use quorate_wasm_standalone::{GCounter, OrSet};

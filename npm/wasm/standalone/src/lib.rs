@@ -1,0 +1,33 @@
+//! The bindings of standalone CRDTs, for the modules of `quorate` and `quorate/crdt`.
+//!
+//! A module that links this library exports [`OrSet`] and [`GCounter`]. It can add a further class with [`Standalone`]
+//! and [`shared_methods`]. `npm/src/standalone.js` completes each class in JavaScript.
+
+mod g_counter;
+mod methods;
+mod or_set;
+mod payload;
+pub mod prune;
+pub mod replica;
+mod standalone;
+mod strings;
+mod update;
+
+use wasm_bindgen::prelude::wasm_bindgen;
+
+pub use g_counter::GCounter;
+pub use or_set::OrSet;
+pub use standalone::Standalone;
+
+/// The types of plain data are written by hand, and so are those of the members that JavaScript adds to a class.
+#[wasm_bindgen(typescript_custom_section)]
+const TYPES: &str = r#"
+import type { CounterMembers, SetMembers } from "./standalone-types.js";
+import type {
+  Bytes, CounterMergeReport, DecodeOptions, MergeReport, PruneOptions, PruneReport, ReplicaOptions, SetDecodeOptions,
+  SetOptions, Update, Version,
+} from "./types.js";
+
+export interface OrSet extends SetMembers<OrSet> {}
+export interface GCounter extends CounterMembers<GCounter, "GCounter"> {}
+"#;

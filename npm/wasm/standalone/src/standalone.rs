@@ -1,0 +1,293 @@
+//! Syncing, saving and pruning, for every standalone CRDT.
+//!
+//! A page that is opened twice loads one saved state twice. If both copies continued under the saved replica ID, two
+//! events would get the same ID. So a loaded value gets a new replica ID, unless the program promises that it is the
+//! only copy. Until the value changes, it is saved as it was loaded, so that opening it does not make it larger.
+//!
+//! Code that does not depend on the type of the value is outside the generic methods, because the module contains
+//! those once for each type.
+
+use quorate_base::Micros;
+use quorate_base::codec::{Frame, Kind};
+use quorate_crdt::{
+    Event, FullState, Greeting, LoadError, MergeReport, PruneOptions, PruneTrigger, ReplicaId,
+    Replicated, Store, VersionVector,
+};
+use wasm_bindgen::JsValue;
+
+use crate::payload::Payload;
+use crate::prune;
+use crate::replica::{Draw, chosen};
+use crate::update::{Outgoing, Update};
+use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::clock::moment;
+use quorate_wasm::error::{Code, QuorateError};
+use quorate_wasm::record::{number, record};
+use quorate_wasm::version;
+
+/// A CRDT value, and the replica that edits it in this program.
+#[derive(Debug)]
+pub struct Standalone<T> {
+    value: T,
+    session: Session,
+    /// The name of the JavaScript class, for error messages.
+    class: &'static str,
+}
+
+/// What has happened since the value was created or loaded.
+#[derive(Debug)]
+struct Session {
+    /// The number of events that the replica ID had when this session took it. Until there are more, the session can
+    /// still change its ID. `None` if the program chose the ID.
+    unused: Option<u64>,
+    /// The bytes from which the value was loaded, until it changes.
+    saved: Option<Vec<u8>>,
+    /// Added to the system clock, so that the events of two sessions differ even within one millisecond.
+    offset: Micros,
+}
+
+impl<T: Replicated> Standalone<T> {
+    /// Creates an empty value. `options` may have the fields `known`.
+    pub fn new(
+        class: &'static str,
+        options: &JsValue,
+        known: &[&'static str],
+        value: fn(ReplicaId) -> T,
+    ) -> Result<Self, QuorateError> {
+        let (replica, session) = Session::new(options, known)?;
+        Ok(Self {
+            value: value(replica),
+            session,
+            class,
+        })
+    }
+
+    /// Loads a saved value. `options` may have the fields `known`.
+    pub fn decode(
+        class: &'static str,
+        bytes: &JsValue,
+        options: &JsValue,
+        known: &[&'static str],
+        read: fn(&[u8]) -> Result<T, LoadError>,
+    ) -> Result<Self, QuorateError> {
+        let (bytes, is_exclusive) = decode_arguments(bytes, options, known)?;
+        let mut value = read(&bytes)
+            .map_err(|error| Payload::SavedState.explain(error.into(), &bytes, class))?;
+        let mut session = Session {
+            unused: None,
+            saved: None,
+            offset: Draw::new().offset(),
+        };
+        // Under a membership table, a new ID could not write before it is admitted.
+        if !is_exclusive && !value.store().table().is_managed() {
+            session.take_new_id(value.store_mut(), &VersionVector::new());
+            // `encode` returns what older versions can read, also after a compact state was loaded.
+            let is_plain = Frame::open(Kind::Image, &bytes).is_ok();
+            session.saved = is_plain.then_some(bytes);
+            value.confirmed();
+        }
+        Ok(Self {
+            value,
+            session,
+            class,
+        })
+    }
+
+    /// Returns the value, for reading.
+    pub fn value(&self) -> &T {
+        &self.value
+    }
+
+    /// Edits the value at the time `now`, which defaults to the system clock. Returns the event ID, unless the edit
+    /// changed nothing.
+    pub fn write<E: Into<QuorateError>>(
+        &mut self,
+        now: &JsValue,
+        change: impl FnOnce(&mut T, Micros) -> Result<Option<Event>, E>,
+    ) -> Result<Option<String>, QuorateError> {
+        let now = moment(now, self.session.offset)?;
+        let event = change(&mut self.value, now).map_err(Into::into)?;
+        Ok(event.map(|event| {
+            self.session.saved = None;
+            event.dot.to_string()
+        }))
+    }
+
+    /// Returns the replica ID as text.
+    pub fn replica(&self) -> String {
+        self.value.store().replica().to_string()
+    }
+
+    /// Returns the version vector as a plain object.
+    pub fn version(&self) -> Result<JsValue, QuorateError> {
+        version::show(self.value.context())
+    }
+
+    /// Returns the update that a replica at the version `since` lacks.
+    pub fn delta_since(&self, since: &JsValue) -> Result<JsValue, QuorateError> {
+        Outgoing::since(self.value.store(), &version::parse_or_empty(since)?).show()
+    }
+
+    /// Returns an encoded sync request.
+    pub fn greeting(&self) -> Vec<u8> {
+        self.value.greeting().encode()
+    }
+
+    /// Returns the update that the sender of a sync request lacks.
+    pub fn answer(&mut self, greeting: &JsValue) -> Result<JsValue, QuorateError> {
+        let greeting = sync_request(greeting, self.class)?;
+        let answer = self.value.answer_bytes(&greeting);
+        Outgoing::answer(self.value.store(), &greeting, answer).show()
+    }
+
+    /// Merges an update, and returns a report that has only counts.
+    pub fn apply_and_count(&mut self, bytes: &JsValue) -> Result<JsValue, QuorateError> {
+        show_counts(&self.apply(bytes)?)
+    }
+
+    pub(crate) fn apply(&mut self, bytes: &JsValue) -> Result<MergeReport, QuorateError> {
+        let update = Update::decode(bytes, self.class)?;
+        self.session
+            .avoid_collision(self.value.store_mut(), update.news().context());
+        let report = match &update {
+            Update::Answer(answer) => self.value.accept(answer)?,
+            Update::News(news) => self.value.join(news)?,
+        };
+        if !report.is_empty() {
+            self.session.saved = None;
+        }
+        Ok(report)
+    }
+
+    /// Recovers from a reused replica ID, given the full state of the other replica.
+    pub fn reconcile(&mut self, bytes: &JsValue) -> Result<(), QuorateError> {
+        let (theirs, replica) = full_state(bytes, self.value.store(), self.class)?;
+        let now = moment(&JsValue::UNDEFINED, self.session.offset)?;
+        self.value.reconcile(now, replica, &theirs)?;
+        self.session.unused = Some(0);
+        self.session.saved = None;
+        Ok(())
+    }
+
+    /// Prunes tombstones, and returns the report.
+    pub fn prune(&mut self, options: &JsValue) -> Result<JsValue, QuorateError> {
+        let (now, options) = prune::options(options, version::parse)?;
+        let report = self.value.prune(now, &options);
+        if report.tags_removed > 0 {
+            self.session.saved = None;
+        }
+        prune::show(&report)
+    }
+
+    /// Prunes after a change that left too many tombstones, as a `Replica` does.
+    pub(crate) fn auto_prune(&mut self, now: Micros, options: &PruneOptions) {
+        if let Some(options) = &options.when_over_limit(self.value.store()) {
+            let store = self.value.store_mut();
+            store.prune(now, options, PruneTrigger::Automatic);
+            self.session.saved = None;
+        }
+    }
+
+    pub(crate) fn encode_compact(&self) -> Vec<u8> {
+        self.value.encode_compact()
+    }
+
+    /// Returns the saved state.
+    pub fn encode(&self) -> Vec<u8> {
+        match &self.session.saved {
+            Some(bytes) => bytes.clone(),
+            None => self.value.encode(),
+        }
+    }
+}
+
+impl Session {
+    /// Returns the replica ID and the session of a new value.
+    fn new(options: &JsValue, known: &[&'static str]) -> Result<(ReplicaId, Self), QuorateError> {
+        let (node, incarnation) = chosen(options, known)?;
+        let draw = Draw::new();
+        let session = Self {
+            unused: incarnation.is_none().then_some(0),
+            saved: None,
+            offset: draw.offset(),
+        };
+        let given = incarnation.map(|incarnation| ReplicaId { node, incarnation });
+        Ok((given.unwrap_or_else(|| draw.replica(node, 0)), session))
+    }
+
+    /// Whether this session drew its ID at random, and has not written under it.
+    fn has_unused_id(&self, store: &Store) -> bool {
+        self.unused == Some(store.context().get(store.replica()))
+    }
+
+    /// Changes an unused ID if an update has events under it, which another program must have made. Otherwise the merge
+    /// would fail with `replica-reused`.
+    fn avoid_collision(&mut self, store: &mut Store, theirs: &VersionVector) {
+        let own = store.replica();
+        if self.has_unused_id(store) && theirs.get(own) > store.context().get(own) {
+            self.take_new_id(store, theirs);
+        }
+    }
+
+    fn take_new_id(&mut self, store: &mut Store, theirs: &VersionVector) {
+        let taken = store.reincarnate(unused_id(store, theirs));
+        assert!(taken.is_ok(), "the id is unused, and there is no table");
+        self.unused = Some(0);
+    }
+}
+
+/// Reads the arguments of `decode`: the bytes, and the option `exclusive`.
+fn decode_arguments(
+    bytes: &JsValue,
+    options: &JsValue,
+    known: &[&'static str],
+) -> Result<(Vec<u8>, bool), QuorateError> {
+    let bytes = argument::bytes(bytes, "bytes")?;
+    if options.is_undefined() {
+        return Ok((bytes, false));
+    }
+    let options = Fields::of(options, "options", known)?;
+    let is_exclusive = argument::optional_flag(&options.get("exclusive")?, "options.exclusive")?;
+    Ok((bytes, is_exclusive))
+}
+
+fn sync_request(bytes: &JsValue, class: &str) -> Result<Greeting, QuorateError> {
+    let bytes = argument::bytes(bytes, "greeting")?;
+    Greeting::decode(&bytes)
+        .map_err(|error| Payload::SyncRequest.explain(error.into(), &bytes, class))
+}
+
+fn show_counts(report: &MergeReport) -> Result<JsValue, QuorateError> {
+    Ok(record(&[
+        ("newEvents", number(report.new_events)?),
+        ("recordsPruned", number(report.records_pruned as u64)?),
+    ]))
+}
+
+/// Reads the full state of another replica. Also returns a replica ID that neither side has seen.
+fn full_state(
+    bytes: &JsValue,
+    store: &Store,
+    class: &str,
+) -> Result<(FullState, ReplicaId), QuorateError> {
+    let Some(theirs) = Update::decode(bytes, class)?.into_news().into_full() else {
+        let what =
+            "expected a full state: call `deltaSince()` on the other replica without a version";
+        return Err(QuorateError::new(Code::Gap, what));
+    };
+    let replica = unused_id(store, &theirs.context);
+    Ok((theirs, replica))
+}
+
+/// Returns a replica ID of the same node that neither side has seen.
+fn unused_id(store: &Store, theirs: &VersionVector) -> ReplicaId {
+    let (draw, node) = (Draw::new(), store.replica().node);
+    let mut more = 0;
+    loop {
+        let replica = draw.replica(node, more);
+        if store.context().get(replica) == 0 && theirs.get(replica) == 0 {
+            return replica;
+        }
+        more += 1;
+    }
+}

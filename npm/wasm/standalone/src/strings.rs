@@ -1,0 +1,52 @@
+//! Passes many strings to JavaScript. Decoding and parsing one JSON text is faster than decoding each string.
+
+use js_sys::{Array, JSON};
+use quorate_crdt::doc::Json;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// A text ends after this many bytes. One text for all strings could exceed the engine's limit on a string's length.
+const BATCH_BYTES: usize = 16 << 10;
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_namespace = ["Array", "prototype", "push"], js_name = apply)]
+    fn push_all(array: &Array, items: &JsValue);
+}
+
+/// Builds an array of strings.
+#[derive(Default)]
+pub(crate) struct Strings {
+    array: Array,
+    /// The strings that are not in the array yet, as a JSON array without its closing bracket.
+    batch: Json,
+}
+
+impl Strings {
+    pub(crate) fn push(&mut self, string: &str) {
+        if self.batch.text.len() + string.len() > BATCH_BYTES {
+            // Escaping a huge string could exceed the limit too, so the string that fills a batch is passed by itself.
+            self.flush();
+            self.array.push(&string.into());
+            return;
+        }
+        let separator = if self.batch.text.is_empty() { '[' } else { ',' };
+        self.batch.text.push(separator);
+        self.batch.push_text(string);
+    }
+
+    pub(crate) fn finish(mut self) -> JsValue {
+        self.flush();
+        self.array.into()
+    }
+
+    fn flush(&mut self) {
+        if self.batch.text.is_empty() {
+            return;
+        }
+        self.batch.text.push(']');
+        let items = JSON::parse(&self.batch.text).ok();
+        push_all(&self.array, &items.expect("the batch is valid JSON"));
+        self.batch.text.clear();
+    }
+}

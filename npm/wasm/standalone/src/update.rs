@@ -1,0 +1,102 @@
+//! The updates that replicas exchange: a delta or a full state, by itself or inside a sync response.
+//!
+//! All standalone CRDTs consist of the same events, so a counter's update is well-formed for a set too. The set rejects
+//! it during the merge. This file only adds the check that JavaScript can represent the update's numbers exactly.
+
+use js_sys::{ArrayBuffer, Uint8Array};
+use quorate_crdt::{Answer, Greeting, News, NewsBytes, Store, VersionVector};
+use wasm_bindgen::JsValue;
+
+use crate::payload::Payload;
+use quorate_wasm::argument;
+use quorate_wasm::error::QuorateError;
+use quorate_wasm::record::{number, record};
+use quorate_wasm::version::check_counters;
+
+/// A received update.
+#[derive(Debug)]
+pub(crate) enum Update {
+    /// A sync response.
+    Answer(Answer),
+    /// The result of `deltaSince`.
+    News(News),
+}
+
+/// An update to send.
+pub(crate) struct Outgoing {
+    events: u64,
+    news: NewsBytes,
+}
+
+impl Outgoing {
+    /// The update that a replica at the version `since` lacks.
+    pub(crate) fn since(store: &Store, since: &VersionVector) -> Self {
+        Self {
+            events: store.context().excess_over(since),
+            news: store.news_since(Some(since)),
+        }
+    }
+
+    /// The update for the sender of a sync request. A response counts at least one event, so that the caller also sends
+    /// one that only reveals a reused replica ID.
+    pub(crate) fn answer(store: &Store, greeting: &Greeting, answer: Option<NewsBytes>) -> Self {
+        match answer {
+            None => Self::since(store, &greeting.context),
+            Some(news) => Self {
+                events: store.context().excess_over(&greeting.context).max(1),
+                news,
+            },
+        }
+    }
+
+    /// The update as a plain object.
+    pub(crate) fn show(&self) -> Result<JsValue, QuorateError> {
+        let kind = if self.news.is_full { "full" } else { "delta" };
+        Ok(record(&[
+            ("kind", kind.into()),
+            ("events", number(self.events)?),
+            ("bytes", Uint8Array::from(&self.news.bytes[..]).into()),
+        ]))
+    }
+}
+
+impl Update {
+    /// Reads an update for an object of the JavaScript class `class`.
+    pub(crate) fn decode(value: &JsValue, class: &str) -> Result<Self, QuorateError> {
+        let bytes = argument::bytes(value, "bytes").map_err(|error| suggest_field(error, value))?;
+        let update = if Answer::is_answer(&bytes) {
+            Answer::decode(&bytes).map(Self::Answer)
+        } else {
+            News::decode(&bytes).map(Self::News)
+        };
+        let update =
+            update.map_err(|error| Payload::Update.explain(error.into(), &bytes, class))?;
+        check_counters(update.news().context())?;
+        Ok(update)
+    }
+
+    /// The delta or the full state.
+    pub(crate) fn news(&self) -> &News {
+        match self {
+            Self::Answer(answer) => &answer.news,
+            Self::News(news) => news,
+        }
+    }
+
+    /// Like [`Self::news`], but takes ownership.
+    pub(crate) fn into_news(self) -> News {
+        match self {
+            Self::Answer(answer) => answer.news,
+            Self::News(news) => news,
+        }
+    }
+}
+
+/// Improves the error of a caller who passed the whole result of `answer` or `deltaSince`.
+fn suggest_field(error: QuorateError, value: &JsValue) -> QuorateError {
+    let bytes = argument::field(value, "update", "bytes");
+    if bytes.is_ok_and(|bytes| ArrayBuffer::is_view(&bytes)) {
+        return QuorateError::bad_argument(format!("{}: pass `update.bytes`", error.message()));
+    }
+    error
+}
