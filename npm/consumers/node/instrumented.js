@@ -1,5 +1,7 @@
 // Loads a WebAssembly module so that a test can watch its memory and count its calls to JavaScript.
 
+const mapValues = (object, map) => Object.fromEntries(Object.entries(object).map(([key, it]) => [key, map(it)]));
+
 /** Awaits `init`, and returns the module's `memory`, and `countCalls`, which runs a function. */
 export async function loadInstrumented(init) {
   const { instantiate } = WebAssembly;
@@ -10,10 +12,8 @@ export async function loadInstrumented(init) {
       return original.apply(this, parameters);
     };
   WebAssembly.instantiate = async (module, imports) => {
-    for (const functions of Object.values(imports)) {
-      for (const [name, original] of Object.entries(functions)) functions[name] = counting(original);
-    }
-    const instance = await instantiate(module, imports);
+    const counted = mapValues(imports, (functions) => mapValues(functions, counting));
+    const instance = await instantiate(module, counted);
     ({ memory } = instance.exports);
     return instance;
   };

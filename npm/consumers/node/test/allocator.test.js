@@ -26,6 +26,7 @@ test("a small memory grows as far as needed, and a large one in few steps, up to
   for (const [from, step] of steps) assert.ok(step <= (from < 24 * MIB ? 4 * PAGE : from / 8), `${from} + ${step}`);
   assert.ok(sizes.filter((size) => size > 32 * MIB).length <= 20, `${sizes.slice(-30)}`);
   assert.ok(limit - sizes.at(-1) <= 2 * PAGE);
+  // An allocator that cannot reuse the temporary copy of each command would store only half of this.
   assert.ok(storedBytes > 0.97 * limit, `${storedBytes}`);
 });
 

@@ -126,7 +126,7 @@ test("every damaged bit is refused and changes nothing", () => {
   for (let length = 0; length < bytes.length; length += 1) {
     assert.equal(refusal(() => b.apply(bytes.subarray(0, length))).code, "bad-bytes");
   }
-  assert.match(refusal(() => OrSet.decode(bytes)).message, /kind/);
+  assert.match(refusal(() => OrSet.decode(bytes)).message, /an update, not a saved state/);
   assert.equal(refusal(() => b.apply(a.encode())).code, "bad-bytes");
   assert.deepEqual(b.encode(), before);
 });
