@@ -341,7 +341,7 @@ export type ThresholdRule =
   | "missing_data"
   | "cooldown";
 
-/** What determined the target: a rule of the strategy, under the strategy's name, or a guard that limited the target. */
+/** What determined the target: a rule of the strategy, under the strategy's name, or a guard that limited it. */
 export type BindingRule =
   | { strategy: { threshold: ThresholdRule } | { [kind in OtherRecord["kind"]]?: unknown } }
   | { guard: string };
