@@ -127,7 +127,7 @@ fn prepare(arguments: &RunArguments) -> Result<(Scenario, Option<Load>), Failure
     Ok((scenario, Some(Load { trace, read_as })))
 }
 
-/// Runs to the end or to the first violation; the most nodes that ever ran at once.
+/// Runs to the end or to the first violation. Returns the most nodes that ever ran at once.
 fn run_to_the_end(world: &mut World) -> usize {
     let progress = progress_bar(world);
     let mut highest_fleet = world.running();
@@ -136,8 +136,9 @@ fn run_to_the_end(world: &mut World) -> usize {
             if !world.step() || world.is_violated() {
                 break 'run;
             }
+            // After every event, because a fleet can grow and shrink again within one slice.
+            highest_fleet = highest_fleet.max(world.running());
         }
-        highest_fleet = highest_fleet.max(world.running());
         progress.set_position(world.now().as_secs());
         progress.set_message(format!(
             "{} events, {} nodes",

@@ -78,7 +78,11 @@ impl Recorder<'_> {
                     usage.replicas.is_empty(),
                 ),
                 ("kube_pod_status_ready", !usage.has_readiness),
-                ("kube_pod_container_resource_requests", resources.is_empty()),
+                // Containers have no series of requests if only their pod has a request.
+                (
+                    "kube_pod_container_resource_requests",
+                    resources.is_empty() && workload.shared.cpu_request.is_none(),
+                ),
             ]);
             if throttled.is_empty() && workload.containers.iter().any(|it| it.cpu_limit.is_some()) {
                 self.notes.push(NO_THROTTLING.to_owned());

@@ -1,5 +1,6 @@
 //! The advice for many autoscalers, with one row for each.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::Path;
 
@@ -8,6 +9,9 @@ use serde::Serialize;
 
 use super::table::Table;
 use super::{command_line, words};
+
+/// A row says so if its step saves less than this share of today's cost.
+const SMALL_SAVING: f64 = 0.03;
 
 /// One autoscaler's findings, or the reason why it has none.
 #[derive(Serialize)]
@@ -81,8 +85,8 @@ impl Judged {
         self.findings.as_ref()?.headline.first()
     }
 
-    /// The row ends with the remarks that are not `shared` by all autoscalers.
-    fn row(&self, shared: &[Remark]) -> [String; 8] {
+    /// The row ends with the numbers of those `footnotes` that are about this autoscaler.
+    fn row(&self, footnotes: &[String]) -> [String; 8] {
         let mut row = [&self.name, "-", "-", "-", "-", "-", "-", ""].map(str::to_owned);
         let [_, cost, saving, possible, overload, busiest, error, change] = &mut row;
         let Some((findings, advice)) = self.findings.as_ref().zip(self.advice()) else {
@@ -114,72 +118,60 @@ impl Judged {
             *overload = format!("{before:.1}");
             if let Some(hours) = self.saving() {
                 *saving = share(hours, today);
+                if advice.possibility.is_some() && hours < SMALL_SAVING * today {
+                    change.push_str(", which saves little without further steps");
+                }
                 *overload = match advice.cheapest.proposal {
                     Some(_) => format!("{before:.1} → untested"),
                     None => format!("{before:.1} → {after:.1}"),
                 };
             }
         }
-        let own = self.remarks().into_iter().filter(|it| !shared.contains(it));
-        let briefs: Vec<_> = own.map(|it| it.brief).collect();
-        if !briefs.is_empty() {
-            *change = format!("{change} [{}]", briefs.join("; "));
+        let own = self.remarks();
+        let numbered = (1..).zip(footnotes).filter(|(_, line)| own.contains(line));
+        let numbers: Vec<_> = numbered
+            .map(|(number, _): (u32, _)| number.to_string())
+            .collect();
+        if !numbers.is_empty() {
+            *change = format!("{change} [{}]", numbers.join(", "));
         }
         row
     }
 
-    /// The remarks that are too important to appear only in brief.
-    fn caveats(&self) -> impl Iterator<Item = String> {
+    /// The risk of the proposed step, which the row only calls untested.
+    fn risks(&self) -> impl Iterator<Item = String> {
         let warnings = self.findings.iter().flat_map(|it| &it.warnings);
-        let texts = warnings
-            .filter(|it| it.kind != WarningKind::Possibility)
-            .map(|it| &it.text);
-        let caveats =
-            texts.filter(|text| self.advice().is_some_and(|it| it.caveats.contains(text)));
-        let missing = self.notes.iter().filter(|it| it.contains(": "));
-        missing.chain(caveats).map(|text| format!("warning {text}"))
+        warnings
+            .filter(|it| it.kind == WarningKind::Untested)
+            .map(|it| format!("warning {}", it.text))
     }
 
-    fn remarks(&self) -> Vec<Remark> {
+    /// The warnings and assumptions that the row does not show, each as a line.
+    fn remarks(&self) -> Vec<String> {
         let Some(findings) = &self.findings else {
             return Vec::new();
         };
-        let notes = self.notes.iter().map(|text| Remark {
-            line: format!("warning {text}"),
-            brief: text
-                .split_once(": ")
-                .map_or(text.trim_end_matches('.'), |it| it.0)
-                .to_owned(),
-        });
         let is_in_row = |kind| matches!(kind, WarningKind::Possibility | WarningKind::Untested);
-        let others = findings.warnings.iter().filter(|it| !is_in_row(it.kind));
-        let warnings = others.map(|it| Remark {
-            line: format!("warning {}", it.text),
-            brief: in_words(it.kind),
-        });
+        let warnings = findings.warnings.iter().filter(|it| !is_in_row(it.kind));
+        let texts = self.notes.iter().chain(warnings.map(|it| &it.text));
         let assumed = findings
             .assumptions
             .iter()
             .filter(|it| it.basis == Basis::Assumed && it.topic != Topic::ServiceLevel);
-        let assumptions = assumed.map(|it| Remark {
-            line: words::assumption(it),
-            brief: in_words(it.topic) + " assumed",
-        });
-        notes.chain(warnings).chain(assumptions).collect()
+        texts
+            .map(|text| format!("warning {text}"))
+            .chain(assumed.map(words::assumption))
+            .collect()
     }
 }
 
-/// A caveat, as a line below the table and in brief for a row.
-#[derive(PartialEq)]
-struct Remark {
-    line: String,
-    brief: String,
-}
-
-/// The name that a kind has in JSON, with spaces.
-fn in_words(kind: impl Serialize) -> String {
-    let name = serde_json::to_value(kind).unwrap_or_default();
-    name.as_str().unwrap_or_default().replace('_', " ")
+/// Keeps the first of equal lines.
+fn distinct(lines: impl IntoIterator<Item = String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    lines
+        .into_iter()
+        .filter(|line| seen.insert(line.clone()))
+        .collect()
 }
 
 fn share(part: f64, whole: f64) -> String {
@@ -246,9 +238,11 @@ impl fmt::Display for Overview<'_> {
         let judged = || self.autoscalers.iter().filter(|it| it.findings.is_some());
         let mut shared = judged().next().map(Judged::remarks).unwrap_or_default();
         shared.retain(|remark| judged().all(|it| it.remarks().contains(remark)));
+        let remarks = judged().flat_map(Judged::remarks);
+        let footnotes = distinct(remarks.filter(|remark| !shared.contains(remark)));
         table
             .0
-            .extend(self.autoscalers.iter().map(|it| it.row(&shared)));
+            .extend(self.autoscalers.iter().map(|it| it.row(&footnotes)));
         let Some((first, advice)) = judged().find_map(|it| Some((it, it.advice()?))) else {
             return writeln!(f, "{table}");
         };
@@ -258,13 +252,12 @@ impl fmt::Display for Overview<'_> {
         let total = ["total", &cost, &saving, "-", "-", "-", "-", ""];
         table.0.push(total.map(str::to_owned));
         writeln!(f, "{table}")?;
-        let mut lines: Vec<_> = judged().filter_map(Judged::undoing).cloned().collect();
-        lines.extend(shared.into_iter().map(|it| it.line));
-        lines.extend(judged().flat_map(Judged::caveats));
-        for (index, line) in lines.iter().enumerate() {
-            if !lines[..index].contains(line) {
-                writeln!(f, "{line}")?;
-            }
+        let undoings = judged().filter_map(Judged::undoing).cloned();
+        let numbered = (1..).zip(&footnotes);
+        let footnotes = numbered.map(|(number, line): (u32, _)| format!("[{number}] {line}"));
+        let risks = judged().flat_map(Judged::risks);
+        for line in distinct(undoings.chain(footnotes).chain(shared).chain(risks)) {
+            writeln!(f, "{line}")?;
         }
         writeln!(
             f,

@@ -35,6 +35,16 @@ fn a_run_is_summed_up_and_repeats_itself() {
 }
 
 #[test]
+fn the_peak_of_the_fleet_counts_however_short_it_is() {
+    let tour = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../web/engine/src/run/dashboard/tour.json"
+    );
+    let summary = json(&["run", tour, "--until", "120s", "--json"]);
+    assert_eq!([&summary["highest_fleet"], &summary["fleet"]], [8, 5]);
+}
+
+#[test]
 fn a_run_is_told_in_words() {
     let ran = quorate(&["run", "leader-cut-off", "--until", "10s"]);
     assert_eq!(ran.code, Some(0));

@@ -52,15 +52,25 @@ impl State {
     ///
     /// A time below a hundredth of the last evaluation's has the wrong unit, such as milliseconds. The change then
     /// counts from that evaluation.
+    ///
+    /// You may repeat the last report, with the same time or with such an early one. That restarts no cooldown, and
+    /// charges no budget again.
     pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
-        // Taken literally, such a change would be so old that its cooldown and its charge had already expired.
-        if let Some(last) = self.last_evaluation
-            && change.at.0 < last.0 / 100
-        {
-            change.at = last;
-        }
-        self.last_action = Some(change);
         self.ordered = Some(Ordered::exactly(change.to));
+        let corrected = self
+            .last_evaluation
+            .filter(|last| change.at.0 < last.0 / 100);
+        // A program that reports its platform's last resize before each decision would otherwise never scale again.
+        let is_repeated = self.last_action.is_some_and(|last| {
+            (last.from, last.to) == (change.from, change.to)
+                && (last.at == change.at || corrected.is_some())
+        });
+        if is_repeated {
+            return;
+        }
+        // Taken literally, an early change would be so old that its cooldown and its charge had already expired.
+        change.at = corrected.unwrap_or(change.at);
+        self.last_action = Some(change);
         policy.strategy.executed(&mut self.strategy, change);
         self.guards.executed(&policy.guards, change);
     }

@@ -105,8 +105,13 @@ impl Queue {
 #[cfg(test)]
 #[cfg(unix)]
 mod tests {
+    use std::collections::BTreeMap;
+
+    use quorate_crdt::keyspace::Operation;
+    use tokio::time;
+
     use crate::NodeId;
-    use crate::tags::{TagConfig, TagNode, TagStore};
+    use crate::tags::{Mutation, TagConfig, TagNode, TagStore};
 
     fn config(folder: &tempfile::TempDir) -> TagConfig {
         TagConfig::new("test", NodeId(1), folder.path(), "a secret for this test")
@@ -122,6 +127,42 @@ mod tests {
             .unwrap()
             .unwrap();
         assert_eq!(receiver.recv().await, Some(7));
+    }
+
+    #[tokio::test]
+    async fn closing_waits_two_seconds_for_a_peer_that_lacks_a_write() {
+        let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let node = TagNode::start(config(&folders[0]).block_runtime())
+            .await
+            .unwrap();
+        let peer = TagConfig::new(
+            "test",
+            NodeId(2),
+            folders[1].path(),
+            "a secret for this test",
+        );
+        let peer = TagNode::start(peer.block_runtime()).await.unwrap();
+        let members: BTreeMap<_, _> = node.members().into_iter().chain(peer.members()).collect();
+        for node in [&node, &peer] {
+            node.set_members(members.clone()).await.unwrap();
+        }
+        let first = node.write(Vec::new()).await.unwrap().token;
+        node.wait_for(first, 2).await.unwrap();
+        peer.close().await;
+        let operation = Operation::Add {
+            element: "x".into(),
+        };
+        node.write(vec![Mutation::Apply {
+            key: "set".into(),
+            operation,
+        }])
+        .await
+        .unwrap();
+
+        time::pause();
+        let start = time::Instant::now();
+        node.close().await;
+        assert_eq!(start.elapsed().as_millis() / 10, 200);
     }
 
     #[tokio::test]

@@ -8,6 +8,7 @@ use std::convert::Infallible;
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use quorate_base::NodeId;
 use quorate_host::Identity;
@@ -176,7 +177,7 @@ impl Peers {
         let Err(error) = tokio::select! {
             result = self.read(peer.id, input, &mut keys.receiving, &has_heard) => result,
             result = self.write(peer, is_dialer, output, &mut keys.sending, queue) => result,
-            result = self.watch_silence(&has_heard) => result,
+            result = watch_silence(self.settings.interval, &has_heard) => result,
             Some(()) = is_unwanted => return,
         };
         if is_dialer && error.kind() == io::ErrorKind::UnexpectedEof {
@@ -243,20 +244,21 @@ impl Peers {
             }
         }
     }
+}
 
-    /// It counts intervals instead of time, so a pause of this process counts once.
-    async fn watch_silence(&self, has_heard: &AtomicBool) -> io::Result<Infallible> {
-        let mut silent = 0;
-        while silent < SILENT_INTERVALS {
-            time::sleep(self.settings.interval).await;
-            silent = if has_heard.swap(false, Ordering::Relaxed) {
-                0
-            } else {
-                silent + 1
-            };
-        }
-        Err(io::Error::new(io::ErrorKind::TimedOut, "it is silent"))
+/// Fails once a peer has been silent for too long. It counts intervals instead of time, so a pause of this process
+/// counts once.
+async fn watch_silence(interval: Duration, has_heard: &AtomicBool) -> io::Result<Infallible> {
+    let mut silent = 0;
+    while silent < SILENT_INTERVALS {
+        time::sleep(interval).await;
+        silent = if has_heard.swap(false, Ordering::Relaxed) {
+            0
+        } else {
+            silent + 1
+        };
     }
+    Err(io::Error::new(io::ErrorKind::TimedOut, "it is silent"))
 }
 
 impl Endpoint for Peers {
@@ -277,4 +279,24 @@ impl Endpoint for Peers {
 /// A message that is larger than its queue takes all of it.
 fn weight(message: &[u8], queue: u32) -> u32 {
     u32::try_from(message.len() + 64).map_or(queue, |bytes| bytes.min(queue))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tags::start::INTERVAL;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_peer_is_dropped_four_seconds_after_the_interval_in_which_it_was_last_heard() {
+        let (has_heard, start) = (AtomicBool::new(false), time::Instant::now());
+        let message = async {
+            time::sleep(Duration::from_millis(3_999)).await;
+            has_heard.store(true, Ordering::Relaxed);
+        };
+        let (Err(error), ()) = tokio::join!(watch_silence(INTERVAL, &has_heard), message);
+        assert_eq!(
+            (error.kind(), start.elapsed()),
+            (io::ErrorKind::TimedOut, Duration::from_secs(8))
+        );
+    }
 }

@@ -7,9 +7,11 @@ mod store;
 
 use std::io::{self, Read, Write};
 use std::sync::{Arc, mpsc};
+use std::time::Duration;
 
 use quorate_node::{Context, Node, NodeId, StateStore};
 use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
+use tokio::sync::oneshot;
 
 use self::metrics::Metrics;
 use self::store::Store;
@@ -281,6 +283,37 @@ async fn progress_within_one_entry_ends_a_stall() {
     let (first, second, applied) = tokio::join!(node.propose(()), node.propose(()), recovery);
     first.and(second).unwrap();
     assert_eq!(applied, before);
+}
+
+#[tokio::test]
+async fn a_long_read_stops_no_writes_on_another_node() {
+    let group = Group::empty();
+    let leader = filled(&group).await;
+    group.switch.plug(1, Some(leader.local_addr()));
+    let follower = Node::join_with(group.config(2), store(&group, 2))
+        .await
+        .unwrap();
+    leader.add_voter(NodeId(2)).await.unwrap();
+
+    let ((started, has_started), (finish, finishes)) = (oneshot::channel(), mpsc::channel());
+    let read = follower.read(move |_| {
+        started.send(()).unwrap();
+        finishes.recv().unwrap();
+    });
+    let write = async {
+        has_started.await.unwrap();
+        put(&leader, "c").await;
+        // Longer than the three seconds after which a waiting command counts as hung.
+        tokio::time::sleep(Duration::from_secs(4)).await;
+        let written = leader.propose(("d".into(), "1".into())).await;
+        let stall = follower.status().disk_stall;
+        finish.send(()).unwrap();
+        (written, stall)
+    };
+    let (read, (written, stall)) = tokio::join!(read, write);
+    read.unwrap();
+    assert_eq!((written.unwrap(), stall.as_secs()), (4, 0));
+    assert_eq!(keys(&follower).await, "abc");
 }
 
 #[tokio::test]

@@ -4,12 +4,16 @@ import { fork } from "node:child_process";
 
 /** A worker is 100% used at one core, and at this much memory. */
 const MEMORY_BYTES = 256 * 2 ** 20;
+/** A worker that cannot start is not restarted in a tight loop. */
+const RESTART_DELAY_MS = 500;
 
 export class Pool {
   /** The workers by their node IDs, which must be numbers. */
   workers = new Map();
   #queue = [];
   #nextId = 1;
+  /** The requested size. It differs from the number of workers while one that has died is replaced. */
+  #size = 0;
 
   /** Resolves with the job's result. If a worker dies, another one repeats its job. */
   run(job) {
@@ -33,7 +37,7 @@ export class Pool {
       const memory = Math.round((1000 * usage.bytes) / MEMORY_BYTES);
       return { node, state, cpu: Math.round(1000 * usage.cores), memory, queue };
     });
-    return { nodes: await Promise.all(samples), ordered: workers.length };
+    return { nodes: await Promise.all(samples), ordered: this.#size };
   }
 
   /** Sets the size instead of adding to it, because the controller may repeat an order. */
@@ -42,7 +46,8 @@ export class Pool {
       this.workers.get(node)?.child.kill();
       this.workers.delete(node);
     }
-    while (this.workers.size < to) this.#start(this.#nextId++);
+    this.#size = to;
+    this.#fill();
   }
 
   async drain({ node }) {
@@ -63,12 +68,19 @@ export class Pool {
     this.scaleTo({ to: 0, remove: [...this.workers.keys()] });
   }
 
+  #fill() {
+    while (this.workers.size < this.#size) this.#start(this.#nextId++);
+  }
+
   async #start(node) {
     const child = fork(new URL("worker.js", import.meta.url));
     const worker = { child, isReady: false, isDraining: false, running: undefined };
     this.workers.set(node, worker);
     child.on("error", () => child.kill());
-    child.on("close", () => this.workers.delete(node));
+    child.on("close", () => {
+      // `scaleTo` has already deleted a worker that it ended on purpose.
+      if (this.workers.delete(node)) setTimeout(() => this.#fill(), RESTART_DELAY_MS);
+    });
     await next(child, "ready");
     worker.isReady = true;
     this.#dispatch();

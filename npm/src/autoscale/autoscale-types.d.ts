@@ -63,7 +63,10 @@ export interface NodeSample {
 /** An observation of a fleet. */
 export interface Seen {
   nodes: NodeSample[];
-  /** Metrics of the whole fleet, in thousandths. For `served` and `backlog`, 1000 is one node's work per interval. */
+  /**
+   * Metrics of the whole fleet, in thousandths. `served` is the average number of busy nodes since the last decision.
+   * `backlog` is the number of nodes that the waiting work would keep busy for one interval.
+   */
   metrics?: Record<string, Metric>;
   /** The requested size, such as `spec.replicas` in Kubernetes. Pass it whenever you know it. */
   ordered?: number | null;

@@ -44,8 +44,8 @@ export { TagError } from "./error.js";
  * @property {number} [contact] Use only nodes that reach this many members, including themselves.
  * @property {boolean} [repeatWrites] Whether to send a write again if its answer was lost. The first attempt can then
  *   still arrive later, and bring back a tag that you have removed since. The default is to throw `unknown_outcome`.
- * @property {number} [forgetReadsMs] Once calls have failed with `behind` for this long, stop waiting for what the
- *   client has only read. The default is 30,000.
+ * @property {number} [forgetReadsMs] Set it to make calls fail with `behind` for this long, instead of returning older
+ *   data than the client has read. With `Infinity`, they never return older data.
  * @property {Fetch | undefined} [fetch]
  */
 
@@ -56,7 +56,12 @@ export { TagError } from "./error.js";
  * @typedef {CallOptions & { id?: string, idLifetime?: number }} WriteOptions
  */
 
-/** Uses one node until it fails, and then the next. A call sees what the client has written or read, or throws. */
+/**
+ * Uses one node until it fails, and then the next. A call sees what the client has written, or throws.
+ *
+ * It also waits for what the client has read, but only for a third of `timeoutMs`. So after a node is lost or cut off,
+ * a read can return older data than an earlier one, without an error. Set `forgetReadsMs` to get an error instead.
+ */
 export class TagClient {
   #nodes;
 
@@ -69,16 +74,17 @@ export class TagClient {
   }
 
   /**
-   * Stands for this client's writes, reads and events. Give it to another client to make that one wait for them. Set
-   * it to `undefined` to stop waiting for a write whose only node is lost.
+   * Stands for this client's writes, reads and events. Give it unchanged to another client, for example in a cookie,
+   * and that one waits for them in the same way. Set it to `undefined` to stop waiting for a write whose only node is
+   * lost.
    * @returns {string | undefined}
    */
   get token() {
-    return this.#nodes.tokens.all.join() || undefined;
+    return this.#nodes.tokens.export() || undefined;
   }
 
   set token(token) {
-    this.#nodes.tokens.all = token ? token.split(",") : [];
+    this.#nodes.tokens.import(token ?? "");
   }
 
   /**

@@ -80,6 +80,10 @@ export class Nodes {
       const outcome = await this.#attempt(`${url}${path}?${query}`, text, either(limit, signal));
       if (!(outcome instanceof TagError)) return outcome;
       signal?.throwIfAborted();
+      // A read can have shown a write that only a lost node has. Unless the program has chosen to wait for that, it
+      // must not fail a call that another node could answer. A third of the time lets a healthy node catch up first.
+      const hasWaited = deadline - performance.now() <= (timeoutMs * 2) / 3;
+      if (outcome.code === "behind" && hasWaited && this.#options.forgetReadsMs === undefined) this.tokens.dropReads();
       const isUnknown = outcome.code === "unknown_outcome";
       const mayRepeat = isUnknown ? !isWrite || this.#options.repeatWrites : isRefusal(outcome);
       if (mayRepeat || isUnknown || outcome.code === "too_few_copies") this.#leave(url);

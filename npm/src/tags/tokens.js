@@ -24,8 +24,23 @@ export class Tokens {
     return union(this.#written, this.#read);
   }
 
-  set all(tokens) {
-    [this.#written, this.#read, this.#behindSince] = [tokens, [], undefined];
+  /**
+   * The tokens as text, for another client. That of a read is listed twice, so that the other client can give it up
+   * too. Every released server and client accepts a repeated token.
+   * @returns {string}
+   */
+  export() {
+    const read = without(this.#read, this.#written);
+    return [...this.#written, ...read, ...read].join();
+  }
+
+  /** @param {string} text The result of `export`, or any list of tokens. */
+  import(text) {
+    const tokens = text ? text.split(",") : [];
+    const isRead = (/** @type {string} */ token) => tokens.indexOf(token) !== tokens.lastIndexOf(token);
+    this.#written = tokens.filter((token) => !isRead(token));
+    this.#read = [...new Set(tokens.filter(isRead))];
+    this.#behindSince = undefined;
   }
 
   /**
@@ -58,8 +73,13 @@ export class Tokens {
    */
   giveUpReads(code, start) {
     const isOverdue = code === "behind" && performance.now() - (this.#behindSince ??= start) >= this.#forgetReadsMs;
-    if (this.#read.length === 0 || !(isOverdue || code === "foreign_token")) return false;
-    this.all = this.#written;
+    return (isOverdue || code === "foreign_token") && this.dropReads();
+  }
+
+  /** Stops waiting for what the client has only read. Returns whether there was anything. */
+  dropReads() {
+    if (this.#read.length === 0) return false;
+    [this.#read, this.#behindSince] = [[], undefined];
     this.losses++;
     return true;
   }

@@ -85,17 +85,20 @@ impl Workload {
         let is_sidecar = |it: &&Node| it.text_at(&["restartPolicy"]) == Some("Always");
         let sidecars = spec.items_at(&["initContainers"]).iter().filter(is_sidecar);
         let containers = spec.items_at(&["containers"]).iter().chain(sidecars);
-        let request =
-            |resource| milli(spec, &["resources", "requests", resource]).filter(|&it| it > 0);
+        let containers: Vec<_> = containers.map(Container::of).collect();
+        let request = |resource, of_container: fn(&Container) -> Option<u64>| {
+            pod_request(spec, resource, containers.iter().map(of_container))
+        };
+        let shared = Container {
+            cpu_request: request("cpu", |it| it.cpu_request),
+            memory_request: request("memory", |it| it.memory_request),
+            ..Container::of(spec)
+        };
         let annotation = |name| workload.text_at(&["metadata", "annotations", name]);
         let number = |name| annotation(name)?.parse::<u64>().ok();
         Self {
-            containers: containers.map(Container::of).collect(),
-            shared: Container {
-                cpu_request: request("cpu"),
-                memory_request: request("memory"),
-                ..Container::of(spec)
-            },
+            containers,
+            shared,
             full_at: annotation(FULL_AT).and_then(|it| it.trim_end_matches('m').parse().ok()),
             start_up_seconds: number(START_UP),
             memory: number(MEMORY[0]).zip(number(MEMORY[1])).map(Into::into),
@@ -151,6 +154,24 @@ impl Workload {
         });
         format!("---\n{}", out.finish())
     }
+}
+
+/// The request of the whole pod, or `None` if the requests of its containers decide.
+fn pod_request(
+    spec: &Node,
+    resource: &str,
+    containers: impl Iterator<Item = Option<u64>> + Clone,
+) -> Option<u64> {
+    let derived = || {
+        // If the pod has limits, Kubernetes sets a missing request to the sum of the requests that its containers have,
+        // or else to the limit. Not every container needs a request then.
+        spec.at(&["resources", "limits"])?;
+        containers.clone().find(Option::is_none)?;
+        let sum = containers.flatten().reduce(u64::saturating_add);
+        sum.or_else(|| milli(spec, &["resources", "limits", resource]))
+    };
+    let request = milli(spec, &["resources", "requests", resource]);
+    request.or_else(derived).filter(|&it| it > 0)
 }
 
 /// Returns the container that all metrics on `resource` measure, if they measure only one.

@@ -18,13 +18,7 @@ pub(super) fn handle(shutdown: Shutdown) -> io::Result<watch::Receiver<()>> {
             _ = terminate.recv() => {}
             _ = interrupt.recv() => {}
         }
-        shutdown.draining.cancel();
-        if !shutdown.drain.is_zero() {
-            tracing::info!("draining for {:?}; Ctrl-C skips this", shutdown.drain);
-            let _ = tokio::time::timeout(shutdown.drain, interrupt.recv()).await;
-        }
-        tracing::info!("stopping");
-        shutdown.stopping.cancel();
+        shutdown.run(interrupt.recv()).await;
     });
 
     let mut hangup = signal(SignalKind::hangup())?;

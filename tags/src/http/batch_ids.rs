@@ -41,7 +41,11 @@ pub(super) fn is_known(store: &TagStore, id: &str) -> bool {
 
 /// Returns the mutations that record an ID. They must be in the batch's write, so that a node has both or neither.
 pub(super) fn record(id: &str, lifetime: Option<Lifetime>) -> Vec<Mutation> {
-    let timer = lifetime.map(|Lifetime(lifetime)| timer_prefix(unix_time() + lifetime) + id);
+    record_at(unix_time(), id, lifetime)
+}
+
+fn record_at(now: Duration, id: &str, lifetime: Option<Lifetime>) -> Vec<Mutation> {
+    let timer = lifetime.map(|Lifetime(lifetime)| timer_prefix(now + lifetime) + id);
     timer
         .into_iter()
         .chain([id.into()])
@@ -109,5 +113,35 @@ fn mutation(operation: Operation) -> Mutation {
     Mutation::Apply {
         key: BATCH_IDS.into(),
         operation,
+    }
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+    use crate::http::tests::start_node;
+
+    #[tokio::test]
+    async fn an_id_is_known_for_its_whole_lifetime_and_not_a_millisecond_longer() {
+        let (node, _folder) = start_node().await;
+        let start = Duration::from_secs(1_800_000_000);
+        for (id, seconds) in [("short", Some(1.5)), ("long", Some(600.0)), ("kept", None)] {
+            let lifetime = seconds.map(|seconds| Lifetime::try_from(seconds).unwrap());
+            node.write(record_at(start, id, lifetime)).await.unwrap();
+        }
+        for (milliseconds, expected) in [
+            (1_500, [true, true, true]),
+            (1_501, [false, true, true]),
+            (600_000, [false, true, true]),
+            (600_001, [false, false, true]),
+        ] {
+            let now = start + Duration::from_millis(milliseconds);
+            node.update(move |store| removals(store, now, TIMER_BYTES))
+                .await
+                .unwrap();
+            let known = node.read(|store| ["short", "long", "kept"].map(|id| is_known(store, id)));
+            assert_eq!(known.await.unwrap(), expected, "after {milliseconds} ms");
+        }
     }
 }

@@ -42,6 +42,18 @@ pub(crate) struct Shutdown {
 }
 
 impl Shutdown {
+    /// Goes through both stages. If `skip` ends first, it cuts the drain short.
+    #[cfg_attr(not(unix), expect(dead_code, reason = "only signals stop a node"))]
+    pub(crate) async fn run(&self, skip: impl Future) {
+        self.draining.cancel();
+        if !self.drain.is_zero() {
+            tracing::info!("draining for {:?}; Ctrl-C skips this", self.drain);
+            let _ = timeout(self.drain, skip).await;
+        }
+        tracing::info!("stopping");
+        self.stopping.cancel();
+    }
+
     /// After a drain, the node closes its port instead. A proxy without health checks passes a refusal on to its
     /// client, but tries another node if it cannot connect.
     pub(super) fn refuses_requests(&self) -> bool {
@@ -73,8 +85,8 @@ pub(crate) async fn serve(
             let connection = converse(socket, tls, routes.clone(), true, shutdown.watcher());
             tokio::spawn(async move { (connection.await, place) });
         } else if let Ok(place) = Arc::clone(&refusals).try_acquire_owned() {
-            let connection = converse(socket, tls, busy.clone(), false, shutdown.watcher());
-            tokio::spawn(async move { (timeout(REFUSAL_TIME, connection).await, place) });
+            let connection = refuse(socket, tls, busy.clone(), shutdown.watcher());
+            tokio::spawn(async move { (connection.await, place) });
         }
     };
     loop {
@@ -123,8 +135,18 @@ async fn only_monitoring(request: Request, next: Next) -> Reply {
     }
 }
 
+/// Answers one request on a connection above the limit, if it comes soon.
+pub(super) async fn refuse(
+    socket: TcpStream,
+    tls: Option<TlsAcceptor>,
+    routes: Router,
+    shutdown: Watcher,
+) {
+    let _ = timeout(REFUSAL_TIME, converse(socket, tls, routes, false, shutdown)).await;
+}
+
 /// Returns `None` if the connection has failed, which only its client needs to know.
-async fn converse(
+pub(super) async fn converse(
     socket: TcpStream,
     tls: Option<TlsAcceptor>,
     routes: Router,

@@ -11,6 +11,9 @@ mod queries;
 mod request;
 mod search;
 mod streams;
+#[cfg(test)]
+#[cfg(unix)]
+mod tests;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;

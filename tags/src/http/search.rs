@@ -48,12 +48,11 @@ mod tests {
     use axum::http::Request;
     use hyper::service::Service;
     use hyper_util::service::TowerToHyperService;
-    use quorate_node::NodeId;
-    use quorate_node::tags::{TagConfig, TagNode};
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::http::{Access, Shutdown};
+    use crate::http::Shutdown;
+    use crate::http::tests::{server, start_node};
 
     async fn post(routes: &Router, path: &str, body: &Value) -> u16 {
         let request = Request::post(format!("{path}?timeout=0")).body(Body::from(body.to_string()));
@@ -63,11 +62,8 @@ mod tests {
 
     #[tokio::test]
     async fn between_writes_only_a_large_search_needs_a_snapshot() {
-        let folder = tempfile::tempdir().unwrap();
-        let config = TagConfig::new("test", NodeId(1), folder.path(), "a secret for this test");
-        let node = TagNode::start(config.block_runtime()).await.unwrap();
-        let access = Access::new(&[], &[], false);
-        let server = Server::new(node, "test".into(), 1, access, Shutdown::default());
+        let (node, _folder) = start_node().await;
+        let server = server(node, Shutdown::default());
         // Without a turn, a request for a snapshot is refused.
         let turns = Arc::clone(&server.queries);
         turns.forget_permits(usize::MAX);

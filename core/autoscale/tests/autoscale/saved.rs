@@ -255,3 +255,45 @@ fn an_early_change_in_milliseconds_counts_once() {
         assert_eq!(converted, right, "{name}");
     }
 }
+
+#[test]
+fn repeating_the_last_change_before_each_decision_changes_nothing() {
+    let start = Micros::from_secs(1_740_990_000);
+    for (name, policy) in policies::all() {
+        // The program reports microseconds, milliseconds, or 0 for an unknown time.
+        for unit in [1, 1_000, u64::MAX] {
+            let [once, repeated] = [false, true].map(|repeats| {
+                let (mut day, mut state) = (fleets::Day::new(11), State::new());
+                let (mut size, mut last, mut resizes) = (4, None, 0);
+                for evaluation in 0..200 {
+                    let now = start + policy.evaluation_interval().times(evaluation);
+                    if let Some(change) = last.filter(|_| repeats) {
+                        state.executed(&policy, change);
+                    }
+                    let target = decide(&policy, &mut state, &day.observe(size, now), now).target;
+                    if target != size {
+                        let at = Micros(now.0 / unit);
+                        let change = Executed {
+                            from: size,
+                            to: target,
+                            at,
+                        };
+                        state.executed(&policy, change);
+                        (size, last, resizes) = (target, Some(change), resizes + 1);
+                    }
+                }
+                (resizes, size, state.last_action())
+            });
+            assert_eq!(repeated, once, "{name}, {unit}");
+        }
+    }
+}
+
+#[test]
+fn an_equal_change_at_a_later_time_starts_a_new_cooldown() {
+    let (policy, mut state) = (Policy::default(), State::new());
+    for at in [100, 200].map(Micros::from_secs) {
+        state.executed(&policy, Executed { from: 4, to: 6, at });
+        assert_eq!(state.last_action().unwrap().at, at);
+    }
+}

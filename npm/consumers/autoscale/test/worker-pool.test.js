@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { cp, rm } from "node:fs/promises";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
@@ -39,6 +40,18 @@ test("a drain waits for the running job, and the job of a killed worker is repea
   pool.cancelDrain({ nodes: [1] });
   pool.scaleTo({ to: 2, remove: [] });
   assert.equal(await waiting, hash);
+});
+
+test("a worker that dies is replaced, and the requested size stays", HANGS, async (t) => {
+  const pool = new Pool();
+  t.after(() => pool.close());
+  pool.scaleTo({ to: 1, remove: [] });
+  const hash = await pool.run(JOB);
+  const { child } = pool.workers.get(1);
+  child.kill("SIGKILL");
+  await once(child, "close");
+  assert.deepEqual(await pool.observe(), { nodes: [], ordered: 1 });
+  assert.equal(await pool.run(JOB), hash);
 });
 
 test("a threshold policy with only a queue names the metrics that keep it from shrinking", async () => {

@@ -78,6 +78,55 @@ test("the client waits for what it has read, until it gives that up with an erro
   assert.equal((await patient.delete("a", { timeoutMs: 60_000 })).changed, 1);
 });
 
+test("by default, a reader and a session with its token go on without a lost node, but a writer does not", async (t) => {
+  const nodes = await cluster(t, 2);
+  await new TagClient(nodes[0].url, { copies: 2, timeoutMs: 60_000 }).update("kept", LABEL);
+  await nodes[1].stop();
+  const create = (token, options) => Object.assign(new TagClient(urls(nodes), options), { token });
+  const [writer, reader] = [create(), create()];
+  await writer.update("lost", LABEL);
+  await create().update("later", LABEL);
+  await Promise.all([reader.get("lost"), writer.get("later")]);
+  const cookie = create(reader.token).token;
+  assert.equal(cookie, reader.token);
+  await nodes[0].stop();
+  await nodes[1].start();
+
+  const read = (client) => client.getMany(["kept", "lost"], { timeoutMs: 4_000 });
+  const survivors = [reader, create(cookie)].map(async (client) => {
+    assert.deepEqual((await read(client)).map((object) => object?.key), ["kept", undefined]);
+  });
+  const strict = [writer, create(writer.token), create(cookie, { forgetReadsMs: Infinity })];
+  await Promise.all([...survivors, ...strict.map((client) => assert.rejects(read(client), { code: "behind" }))]);
+});
+
+test("a reader leaves a node that is cut off, but first waits a third of its time for what it has read", async (t) => {
+  const SHOWN = "c-1-a-1-0";
+  let [now, isCutOff] = [0, false];
+  t.mock.method(performance, "now", () => now);
+  const attempts = [];
+  const fetch = async (address) => {
+    const { port, searchParams } = new URL(address);
+    if (!isCutOff) return Response.json({ objects: [null] }, { headers: { "quorate-token": SHOWN } });
+    attempts.push([now, port, searchParams.get("after")]);
+    now += 1_000;
+    const code = port === "1" ? "cut_off" : searchParams.has("after") && "behind";
+    return code ? Response.json({ code, message: "" }, { status: 504 }) : Response.json({ objects: [null] });
+  };
+  const addresses = [1, 2, 3].map((port) => `http://127.0.0.1:${port}`);
+  const client = new TagClient(addresses, { fetch, contact: 2, timeoutMs: 9_000 });
+  await client.get("a");
+  isCutOff = true;
+  assert.equal(await client.get("a"), null);
+  assert.deepEqual(attempts, [
+    [0, "1", SHOWN],
+    [1_000, "2", SHOWN],
+    [2_000, "3", SHOWN],
+    [3_000, "1", null],
+    [4_000, "2", null],
+  ]);
+});
+
 test("a feed that goes on behind a load balancer does not keep the client waiting for a lost read", async () => {
   let [feed, isLost] = [undefined, false];
   const fetch = async (url) => {
@@ -124,7 +173,7 @@ test("changes go on from another node, after a reset", async (t) => {
     assert.deepEqual((await changes.next()).value, { type: "reset" });
     await writer.update(key, LABEL);
     assert.deepEqual((await changes.next()).value, { type: "change", keys: [key] });
-    assert.equal(reader.token, writer.token);
+    assert.equal(reader.token, `${writer.token},${writer.token}`);
     await nodes[0].stop();
   }
   const last = changes.next();

@@ -1,6 +1,7 @@
 //! How much CPU a replica can use, and which targets it can therefore reach.
 
-use quorate_autoscale::Policy;
+use quorate_autoscale::hpa::HpaSettings;
+use quorate_autoscale::{Policy, Strategy};
 use quorate_manifests::Pod;
 use quorate_manifests::edit::Unit;
 use quorate_traces::arithmetic::scaled;
@@ -133,16 +134,27 @@ impl Levels {
 
 /// The lowest utilization at which a policy with this CPU target scales up.
 pub(super) fn scale_up_percent(target: u64, policy: &Policy) -> u64 {
-    let json = quorate_json::policy_tree(policy);
-    let tolerance = [
-        "/strategy/behavior/scale_up/tolerance_millionths",
-        "/strategy/tolerance_millionths",
-    ]
-    .into_iter()
-    .find_map(|pointer| json.pointer(pointer)?.as_u64())
-    .unwrap_or(100_000);
+    let tolerance = u64::from(scale_up_tolerance(policy.strategy()));
     // Kubernetes rounds the utilization down to a whole percentage.
     scaled(target, 1_000_000 + tolerance, 1_000_000) / 1_000 + 1
+}
+
+/// How far the usage must exceed the target before a strategy scales up, in millionths.
+fn scale_up_tolerance(strategy: &Strategy) -> u32 {
+    let of_controller = HpaSettings::default().tolerance_millionths;
+    let (behavior, general) = match strategy {
+        Strategy::Hpa(hpa) => (
+            &hpa.settings().behavior,
+            hpa.settings().tolerance_millionths,
+        ),
+        Strategy::Keda(keda) => (&keda.settings().behavior, of_controller),
+        // The others have no such setting, but need some margin above their target too.
+        _ => (&None, of_controller),
+    };
+    let own = behavior
+        .as_ref()
+        .and_then(|it| it.scale_up.tolerance_millionths);
+    own.unwrap_or(general)
 }
 
 /// The pod with the user's values in place of the manifest's.

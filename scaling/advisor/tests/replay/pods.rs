@@ -290,3 +290,25 @@ fn recorded_memory_limits_a_saving_or_decides_the_size() {
         assert!(said.contains(expected), "{said}");
     }
 }
+
+#[test]
+fn a_pod_with_a_limit_needs_no_request_in_every_container() {
+    let request = |pod: &str, containers: &str| {
+        let text = format!(
+            "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: web}}\n\
+             spec: {{maxReplicas: 9, scaleTargetRef: {{kind: Deployment, name: web}}}}\n---\n\
+             apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\n\
+             spec: {{template: {{spec: {{resources: {{{pod}}}, containers: [{containers}]}}}}}}"
+        );
+        Pod::of(&text, None).cpu_request_milli
+    };
+    let (limit, bare) = ("limits: {cpu: 800m}", "{name: a}, {name: b}");
+    let partly = "{name: a, resources: {requests: {cpu: 300m}}}, {name: b}";
+    assert_eq!(request(limit, bare), Some(800));
+    assert_eq!(request(limit, partly), Some(300));
+    assert_eq!(
+        request("requests: {cpu: 500m}, limits: {cpu: 800m}", partly),
+        Some(500)
+    );
+    assert_eq!(request("", partly), None);
+}

@@ -14,7 +14,27 @@ pub(super) const MOST_HELD: u64 = 1 << 30;
 trait File: Read + Seek {}
 impl<T: Read + Seek> File for T {}
 
-/// A file as UTF-8, without its mark.
+/// Repeats a read that a signal has interrupted. Neither the `csv` crate nor `fill_buf` does that.
+struct Retrying<F>(F);
+
+impl<F: Read> Read for Retrying<F> {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        loop {
+            match self.0.read(bytes) {
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+                result => return result,
+            }
+        }
+    }
+}
+
+impl<F: Seek> Seek for Retrying<F> {
+    fn seek(&mut self, position: SeekFrom) -> io::Result<u64> {
+        self.0.seek(position)
+    }
+}
+
+/// A file as UTF-8, without its byte order mark.
 pub(super) struct Source<'a> {
     file: Box<dyn File + 'a>,
     begin: u64,
@@ -35,7 +55,7 @@ impl<'a> Source<'a> {
             return Err(TraceError::TooManyBytes { bytes, limit }.into());
         }
         let mut source = Self {
-            file: Box::new(file),
+            file: Box::new(Retrying(file)),
             begin: 0,
             length,
         };

@@ -1,6 +1,7 @@
 //! Files as people have them: the same twelve hours, written in many ways.
 
 use std::fmt::Write as _;
+use std::io::{self, Cursor, Read, Seek, SeekFrom};
 
 use quorate::Micros;
 use quorate_traces::{Choice, Choices, DateOrder, DecimalSign, Meaning, OpenError, Trace};
@@ -412,4 +413,45 @@ fn what_is_no_table_is_refused_with_advice() {
         let error = open(bytes, &Choices::default()).unwrap_err().to_string();
         assert!(error.contains(advice), "{error}");
     }
+}
+
+/// Every other read is interrupted, and the others return a few bytes.
+struct Interrupted<'a> {
+    file: Cursor<&'a [u8]>,
+    is_due: bool,
+}
+
+impl Read for Interrupted<'_> {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        self.is_due = !self.is_due;
+        if self.is_due {
+            return Err(io::ErrorKind::Interrupted.into());
+        }
+        (&mut self.file).take(7).read(bytes)
+    }
+}
+
+impl Seek for Interrupted<'_> {
+    fn seek(&mut self, position: SeekFrom) -> io::Result<u64> {
+        self.file.seek(position)
+    }
+}
+
+#[test]
+fn an_interrupted_read_is_repeated() {
+    let table = hourly("time,requests\n", |hour, requests| {
+        format!("2025-06-16 {hour:02}:00,{requests}")
+    });
+    let damaged = table.replace("1703", "-1703");
+    let log = hourly("", |hour, _| format!("2025-06-16T{hour:02}:00:00Z GET /"));
+    for text in [&table, &damaged, &log] {
+        let source = Interrupted {
+            file: Cursor::new(text.as_bytes()),
+            is_due: false,
+        };
+        let interrupted = Trace::open("load", source, &Choices::default(), &mut |_| {});
+        let expected = open(text.as_bytes(), &Choices::default());
+        assert_eq!(format!("{interrupted:?}"), format!("{expected:?}"));
+    }
+    assert_eq!(counts(table.as_bytes(), &Choices::default()), HOURS);
 }

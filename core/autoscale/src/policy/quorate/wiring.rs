@@ -12,8 +12,10 @@ use crate::fixed::{scaled, signed};
 use crate::policy::Input;
 use crate::{Executed, Fleet, Level, Observation, Rule};
 
-/// The name of the fleet-wide metric for the work served during the interval. A value of 1,000 is
-/// what one node can do in the interval.
+/// The name of the fleet-wide metric for the average number of busy nodes during the interval, in thousandths.
+///
+/// Include the time spent on jobs that are still running. A long job that counted only when it ends would look like a
+/// peak of load.
 pub const SERVED: &str = "served";
 /// The name of the fleet-wide metric for queued work, in thousandths of what one node can do in the interval.
 pub const BACKLOG: &str = "backlog";

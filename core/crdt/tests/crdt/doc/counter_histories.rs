@@ -2,13 +2,30 @@
 //!
 //! The nth addition adds ±4ⁿ, so the digits of the value show how often each addition counts.
 
+use std::ops::ControlFlow;
+
 use quorate::crdt::doc::Undo;
 use quorate_testing::sweep;
 
-use super::counter_ledger::{Call, Calls, Kind, counts};
+use super::counter_ledger::{Call, Calls, Kind, View};
 use super::{test, *};
 
-const STEPS: usize = 48;
+/// The size of a history.
+#[derive(Clone, Copy)]
+struct Size {
+    users: usize,
+    steps: usize,
+}
+
+const LONG: Size = Size {
+    users: 3,
+    steps: 48,
+};
+/// After a few races, the ledger allows both results for most additions. A short history still has one exact total.
+const SHORT: Size = Size {
+    users: 2,
+    steps: 12,
+};
 
 struct User {
     doc: Doc,
@@ -94,7 +111,9 @@ struct History {
     /// Whether users delete, clear, undo and restore.
     habits: [bool; 4],
     board: Board,
-    users: [User; 3],
+    /// The share of calls before which a user merges all others, in thousandths.
+    syncs: u64,
+    users: Vec<User>,
     ledger: Vec<Call>,
     additions: Vec<usize>,
     /// The document after each call.
@@ -105,7 +124,7 @@ struct History {
 }
 
 impl History {
-    fn run(seed: u64, is_list: bool, most_parts: u64) -> Self {
+    fn run(seed: u64, size: Size, is_list: bool, most_parts: u64) -> Self {
         let (mut random, mut start) = (Random::new(seed), doc(9));
         let board = Board::new(&mut start, is_list);
         let mut history = Self {
@@ -113,24 +132,34 @@ impl History {
             most_parts,
             sign: [1, -1][random.index(2)],
             habits: [700, 700, 700, 500].map(|share| random.chance(share)),
+            syncs: [0, 500, 1_000][random.index(3)],
             random,
             board,
-            users: [1, 2, 3].map(|node| User::new(reload(&start, node), 0)),
+            users: (1..)
+                .take(size.users)
+                .map(|node| User::new(reload(&start, node), 0))
+                .collect(),
             ledger: Vec::new(),
             additions: Vec::new(),
             versions: Vec::new(),
             story: Vec::new(),
             verdicts: Vec::new(),
         };
-        for id in 0..STEPS {
-            history.step(id);
+        for id in 0..size.steps {
+            if history.step(id).is_break() {
+                break;
+            }
         }
         history
     }
 
-    fn step(&mut self, id: usize) {
-        let [who, other] = [(); 2].map(|()| self.random.index(3));
-        let (seen, before) = (self.users[who].seen, self.shown(who));
+    /// Ends the history once the total can be any number.
+    fn step(&mut self, id: usize) -> ControlFlow<()> {
+        let [who, other] = [(); 2].map(|()| self.random.index(self.users.len()));
+        if self.random.chance(self.syncs) {
+            self.sync(who);
+        }
+        let (seen, before) = (self.users[who].seen, self.shown(who)?);
         let mut steps = Vec::new();
         let kind = self.act(id, [who, other], &mut steps);
         let user = &mut self.users[who];
@@ -144,20 +173,33 @@ impl History {
         self.versions.push(user.doc.clone());
         self.story
             .push(format!("{id}: user {who} {kind:?} {other}"));
-        let after = self.shown(who);
         self.ledger.push(Call {
             kind,
             user: who,
             seen,
             before,
-            after,
+            after: None,
         });
+        let after = self.shown(who)?;
+        self.ledger[id].after = after;
         if let Kind::Restore(saved) = kind {
             assert_eq!(after, self.ledger[saved].after, "{}", self.story.join("\n"));
         }
         if let Some(shown) = after {
             self.judge(id, self.users[who].seen, shown);
         }
+        ControlFlow::Continue(())
+    }
+
+    fn sync(&mut self, who: usize) {
+        for other in 0..self.users.len() {
+            let (theirs, their_calls) = (self.users[other].doc.clone(), self.users[other].seen);
+            let user = &mut self.users[who];
+            user.doc.merge(&theirs).unwrap();
+            user.seen |= their_calls;
+        }
+        // The merges are no part of the user's next step.
+        self.users[who].doc.changes();
     }
 
     fn judge(&mut self, id: usize, seen: Calls, shown: Calls) {
@@ -165,7 +207,11 @@ impl History {
         counting.retain(|addition| shown >> addition & 1 == 1);
         self.story[id] = format!("{} {counting:?}", self.story[id]);
         for &addition in &self.additions {
-            let verdict = counts(&self.ledger, seen, addition);
+            let verdict = View {
+                ledger: &self.ledger,
+                seen,
+            }
+            .counts(addition);
             let is_right = verdict.is_none_or(|it| it == counting.contains(&addition));
             assert!(
                 is_right,
@@ -227,7 +273,14 @@ impl History {
     }
 
     /// The additions that count for a user. Fails if one counts twice, negatively or in part.
-    fn shown(&self, who: usize) -> Option<Calls> {
+    fn shown(&self, who: usize) -> ControlFlow<(), Option<Calls>> {
+        let view = View {
+            ledger: &self.ledger,
+            seen: self.users[who].seen,
+        };
+        if view.has_no_promise() {
+            return ControlFlow::Break(());
+        }
         let (doc, counter) = (&self.users[who].doc, &self.board.counter);
         let (mut rest, mut shown) = (doc.count(counter) * i128::from(self.sign), 0);
         for (number, addition) in self.additions.iter().enumerate() {
@@ -236,7 +289,7 @@ impl History {
             rest -= amount;
         }
         assert!(rest == 0, "{rest} is left over:\n{}", self.story.join("\n"));
-        doc.exists(counter).then_some(shown)
+        ControlFlow::Continue(doc.exists(counter).then_some(shown))
     }
 
     /// How many verdicts allowed both results, and how many there were.
@@ -252,36 +305,55 @@ fn reload(doc: &Doc, node: u64) -> Doc {
     Doc::load(&doc.encode(), ReplicaId::first(NodeId(node))).unwrap()
 }
 
-fn assert_precise(runs: &[[usize; 2]]) {
+/// Fails if the ledger allows both results in too many of its verdicts to notice faults.
+fn assert_precise(most_percent: usize, runs: &[[usize; 2]]) {
     let [open, all] = [0, 1].map(|column| runs.iter().map(|run| run[column]).sum::<usize>());
     println!("{open} of {all} verdicts allowed both results");
-    assert!(runs.len() < 100 || 7 * open < all);
+    assert!(runs.len() < 100 || 100 * open < most_percent * all);
 }
 
 #[test]
 fn a_counter_follows_its_calls_however_amounts_are_split() {
-    assert_precise(&sweep(300, |seed| {
-        let whole = History::run(seed, false, 1);
-        for most_parts in [2, 4] {
-            let split = History::run(seed, false, most_parts);
-            // If a restore races with an undo, the ledger allows both results, and the split can decide between them.
-            if let [.., true, true] = whole.habits {
-                continue;
+    assert_precise(
+        25,
+        &sweep(300, |seed| {
+            let whole = History::run(seed, LONG, false, 1);
+            for most_parts in [2, 4] {
+                let split = History::run(seed, LONG, false, most_parts);
+                // If a restore races with an undo, the ledger allows both results, and the split can decide between them.
+                if let [.., true, true] = whole.habits {
+                    continue;
+                }
+                for (step, line) in split.story.iter().enumerate() {
+                    assert_eq!(
+                        *line,
+                        whole.story[step],
+                        "\n{}",
+                        whole.story[..step].join("\n")
+                    );
+                }
             }
-            for (step, line) in split.story.iter().enumerate() {
-                assert_eq!(
-                    *line,
-                    whole.story[step],
-                    "\n{}",
-                    whole.story[..step].join("\n")
-                );
-            }
-        }
-        whole.precision()
-    }));
+            whole.precision()
+        }),
+    );
 }
 
 #[test]
 fn a_counter_in_a_list_item_follows_its_calls() {
-    assert_precise(&sweep(300, |seed| History::run(seed, true, 1).precision()));
+    assert_precise(
+        25,
+        &sweep(300, |seed| History::run(seed, LONG, true, 1).precision()),
+    );
+}
+
+#[test]
+fn nearly_every_short_history_has_one_exact_total() {
+    let run = |seed| History::run(seed, SHORT, seed % 2 == 1, 1).precision();
+    // They are so quick that CI runs twenty for each of its seeds.
+    let runs = sweep(300, |seed| {
+        (0..20)
+            .map(|part| run(20 * seed + part))
+            .collect::<Vec<_>>()
+    });
+    assert_precise(4, &runs.concat());
 }

@@ -1,4 +1,6 @@
 //! Decides from the calls of users alone whether an addition to a counter counts.
+//!
+//! It checks what the section on counters in `docs/guides/conflicts.md` promises, and no more. Change both together.
 
 /// A set of calls, with a bit for each.
 pub(super) type Calls = u64;
@@ -26,211 +28,174 @@ pub(super) struct Call {
     pub(super) after: Option<Calls>,
 }
 
-/// One addition, on a replica that has seen some calls.
-struct Case<'a> {
-    ledger: &'a [Call],
-    seen: Calls,
-    addition: usize,
+/// The calls that one replica has seen.
+#[derive(Clone, Copy)]
+pub(super) struct View<'a> {
+    pub(super) ledger: &'a [Call],
+    pub(super) seen: Calls,
 }
 
-/// Whether an addition counts for a replica with these calls, or `None` where the conflict rules allow both.
-pub(super) fn counts(ledger: &[Call], seen: Calls, addition: usize) -> Option<bool> {
-    if seen >> addition & 1 == 0 {
-        return Some(false);
+impl View<'_> {
+    /// Whether the total can be any number: a list item was deleted, and two restores ran concurrently.
+    pub(super) fn has_no_promise(self) -> bool {
+        let kind = |id: usize| self.ledger[id].kind;
+        let restores = || {
+            self.calls()
+                .filter(|&id| matches!(kind(id), Kind::Restore(_)))
+        };
+        self.calls().any(|id| kind(id) == Kind::DeleteItem)
+            && restores().any(|one| restores().any(|other| self.are_concurrent(one, other)))
     }
-    let case = Case {
-        ledger,
-        seen,
-        addition,
-    };
-    let calls: Vec<usize> = case
-        .calls()
-        .filter(|&id| case.is_concerned_by(id))
-        .collect();
-    if case.lacks_cutoff() {
-        None
-    } else if case.is_removed(&calls) {
-        Some(false)
-    } else {
-        case.is_kept(&calls).then_some(true)
-    }
-}
 
-impl Case<'_> {
-    /// Whether a removal stands that has seen every call which could bring the addition back.
-    fn is_removed(&self, calls: &[usize]) -> bool {
-        calls.iter().any(|&id| {
-            let origin = self.origin(id);
-            let removes = if origin == self.addition {
-                self.is_undo(id)
-            } else {
-                id == origin && self.may_remove(id) && self.shows(self.ledger[id].before)
-            };
-            removes
-                && calls
-                    .iter()
-                    .all(|&other| !self.may_override(other, id) || self.follows(id, other))
+    /// Whether an addition counts, or `None` if it may count either once or not at all.
+    pub(super) fn counts(self, addition: usize) -> Option<bool> {
+        if !has(self.seen, addition) {
+            return Some(false);
+        }
+        if self.lacks_cutoff(addition) {
+            return None;
+        }
+        let calls: Vec<usize> = self
+            .calls()
+            .filter(|&id| self.touches(id, addition))
+            .collect();
+        let Some(&last) = calls.last() else {
+            return Some(true);
+        };
+        if self.is_removed(addition, &calls) {
+            return Some(false);
+        }
+        // Otherwise the last call decides, if it has seen all the others.
+        if !calls.iter().all(|&id| id == last || self.follows(last, id)) {
+            return None;
+        }
+        match self.ledger[last].kind {
+            Kind::Revert(step) => self.counts_after_revert(addition, &calls, step),
+            Kind::Restore(saved) if self.ledger[saved].after.is_some() => {
+                Some(shows(self.ledger[saved].after, addition))
+            }
+            // Deleting a missing key does nothing, but deleting the card around it does.
+            Kind::Delete | Kind::Restore(_) if self.ledger[last].before.is_none() => None,
+            _ => Some(false),
+        }
+    }
+
+    /// Whether the addition's author has added during the deletion of the list item, and a restore or a second
+    /// deletion is involved. Without cutoffs, only the undo of that deletion can tell old additions from new ones.
+    fn lacks_cutoff(self, addition: usize) -> bool {
+        let user = |id: usize| self.ledger[id].user;
+        let deletes_item = |&id: &usize| {
+            self.kind(id) == Kind::DeleteItem
+                || self.is_restore(id) && self.ledger[id].after.is_none()
+        };
+        let is_by_author = |id: usize| self.kind(id) == Kind::Add && user(id) == user(addition);
+        let deletions = || self.calls().filter(deletes_item);
+        deletions().any(|deletion| {
+            self.calls()
+                .any(|id| is_by_author(id) && self.are_concurrent(id, deletion))
+                && (self.calls().any(|id| self.is_restore(id))
+                    || deletions().any(|other| user(other) != user(deletion)))
         })
     }
 
-    /// Whether no one has removed the addition, or every removal was taken back.
-    fn is_kept(&self, calls: &[usize]) -> bool {
-        let mut removals = calls.to_vec();
-        removals.retain(|&id| self.may_remove(id));
-        let is_restored = calls.iter().any(|&id| {
-            matches!(self.ledger[id].kind, Kind::Restore(_))
-                && !self.may_remove(id)
-                && calls
-                    .iter()
-                    .all(|&other| other == id || self.follows(id, other))
-        });
-        is_restored || removals.iter().all(|&id| self.is_taken_back(id, calls))
-    }
-
-    /// Whether the next call that concerns the addition reverts a removal, and no other call races with the two.
-    fn is_taken_back(&self, removal: usize, calls: &[usize]) -> bool {
-        let origin = self.origin(removal);
-        let is_revert = |&&id: &&usize| id > removal && self.origin(id) == origin;
-        let Some(&revert) = calls.iter().find(is_revert) else {
-            return false;
-        };
-        let is_apart = |other: usize| {
-            self.origin(other) == origin
-                || self.follows(removal, other)
-                || self.follows(other, revert)
-        };
-        let [removed, reverted] = [removal, revert].map(|id| &self.ledger[id]);
-        match self.ledger[origin].kind {
-            Kind::Add if origin != self.addition => false,
-            // These write nothing but rows, so they do not need the counter to show.
-            Kind::Add | Kind::Clear => {
-                let is_harmless =
-                    |id: usize| self.ledger[self.origin(id)].kind == Kind::Add && !self.deletes(id);
-                calls.iter().all(|&id| {
-                    is_apart(id) || is_harmless(id) || origin == self.addition && self.clears(id)
-                })
-            }
-            _ => {
-                // An undo writes nothing into a container that someone else has deleted since.
-                let is_new = |id: usize| {
-                    self.follows(revert, id) && !self.follows(removal, id) && id != removal
-                };
-                let is_blocked = self.calls().any(|id| is_new(id) && self.deletes(id));
-                self.shows(removed.before)
-                    && (!is_blocked || self.shows(reverted.after))
-                    && calls.iter().all(|&id| is_apart(id))
-            }
-        }
-    }
-
-    /// A deleted list item leaves no cutoffs. If anything but the undo of that deletion brings the item back, the
-    /// deleted additions cannot be told from those that their author made at the same time.
-    fn lacks_cutoff(&self) -> bool {
-        let kind = |id: usize| self.ledger[self.origin(id)].kind;
-        let revives = |id: usize| match kind(id) {
-            Kind::DeleteItem => self.is_undo(id),
-            kind => matches!(kind, Kind::Restore(_)) && self.ledger[id].before.is_none(),
-        };
-        let deletes = |id: usize| match kind(id) {
-            Kind::DeleteItem => !self.is_undo(id),
-            kind => {
-                matches!(kind, Kind::Restore(_))
-                    && self.is_undo(id)
-                    && self.ledger[id].after.is_none()
-            }
-        };
-        let is_authors = |id: usize| {
-            kind(id) == Kind::Add && self.ledger[id].user == self.ledger[self.addition].user
-        };
-        self.calls()
-            .filter(|&id| deletes(id) && !self.follows(self.addition, id))
-            .any(|deletion| {
-                let unseen = || self.calls().filter(|&id| !self.follows(deletion, id));
-                unseen().any(|id| revives(id) && self.origin(id) != self.origin(deletion))
-                    && unseen().any(|id| is_authors(id) && !self.follows(id, deletion))
-                    && self
-                        .calls()
-                        .any(|id| is_authors(id) && self.follows(deletion, id))
-            })
-    }
-
-    fn is_concerned_by(&self, id: usize) -> bool {
+    /// Whether a call can remove the addition or bring it back.
+    fn touches(self, id: usize, addition: usize) -> bool {
         let origin = self.origin(id);
-        self.follows(id, self.addition)
-            && (origin == self.addition
-                || self.deletes(id)
-                || self.clears(id) && self.follows(origin, self.addition))
-    }
-
-    fn may_remove(&self, id: usize) -> bool {
-        let origin = self.origin(id);
-        match self.ledger[origin].kind {
-            Kind::Add if origin == self.addition => self.is_undo(id),
-            Kind::Restore(saved) if id == origin => !self.shows(self.ledger[saved].after),
-            Kind::Restore(_) if self.is_undo(id) => !self.shows(self.ledger[origin].before),
-            Kind::Restore(_) => true,
-            _ => !self.is_undo(id),
-        }
-    }
-
-    /// Whether a call can bring the addition back despite a removal. A restore is a write, and so is an undo.
-    fn may_override(&self, id: usize, removal: usize) -> bool {
-        let origin = self.origin(id);
-        match self.ledger[origin].kind {
-            _ if id == removal => false,
-            _ if origin == self.origin(removal) => true,
-            Kind::Restore(_) if id == origin => !self.may_remove(id),
-            Kind::Add => {
-                id != origin
-                    && !self.is_undo(id)
-                    && self
-                        .calls()
-                        .any(|it| self.follows(it, self.addition) && self.deletes(it))
+        self.follows(id, addition)
+            && match self.kind(id) {
+                Kind::Merge => false,
+                Kind::Add => origin == addition || self.creates(id),
+                Kind::Clear => {
+                    self.follows(origin, addition) && self.ledger[origin].before.is_some()
+                }
+                _ => true,
             }
-            Kind::Clear => false,
-            _ => id != origin,
-        }
     }
 
-    fn deletes(&self, id: usize) -> bool {
-        match self.ledger[self.origin(id)].kind {
-            // Creating a counter deletes the additions that were hidden there.
-            Kind::Add => self.origin(id) == id && self.ledger[id].before.is_none(),
-            kind => matches!(kind, Kind::Delete | Kind::DeleteItem | Kind::Restore(_)),
-        }
+    /// Whether one of the `calls` has removed the addition, and has seen every undo, redo and restore among them.
+    fn is_removed(self, addition: usize, calls: &[usize]) -> bool {
+        let removes = |id: usize| {
+            let keeps = matches!(self.kind(id), Kind::Restore(saved) if shows(self.ledger[saved].after, addition));
+            id == self.origin(id) && shows(self.ledger[id].before, addition) && !keeps
+        };
+        let may_revive = |id: usize| id != self.origin(id) || self.is_restore(id);
+        let stands = |removal: usize| {
+            calls
+                .iter()
+                .all(|&id| id == removal || !may_revive(id) || self.follows(removal, id))
+        };
+        calls.iter().any(|&id| removes(id) && stands(id))
     }
 
-    fn clears(&self, id: usize) -> bool {
-        self.ledger[self.origin(id)].kind == Kind::Clear
+    /// The last of the `calls` is an undo or a redo of `step`. It is exact if other users have only added since then.
+    fn counts_after_revert(self, addition: usize, calls: &[usize], step: usize) -> Option<bool> {
+        let last = *calls.last()?;
+        let interferes = |id: usize| {
+            let is_foreign = self.ledger[id].user != self.ledger[last].user;
+            let only_adds = matches!(self.kind(id), Kind::Add | Kind::Merge);
+            if calls.contains(&id) {
+                is_foreign || self.creates(id)
+            } else {
+                is_foreign && !only_adds
+            }
+        };
+        if self
+            .calls()
+            .any(|id| !self.follows(step, id) && interferes(id))
+        {
+            return None;
+        }
+        let reverted = self
+            .calls()
+            .rfind(|&id| id < last && self.origin(id) == step)?;
+        if reverted == addition {
+            return Some(false);
+        }
+        let before = self.ledger[reverted]
+            .before
+            .filter(|_| calls.contains(&reverted))?;
+        Some(has(before, addition))
+    }
+
+    /// Creating a counter deletes the additions that were hidden there.
+    fn creates(self, id: usize) -> bool {
+        self.ledger[id].kind == Kind::Add && self.ledger[id].before.is_none()
+    }
+
+    fn is_restore(self, id: usize) -> bool {
+        matches!(self.kind(id), Kind::Restore(_))
+    }
+
+    /// An undo or a redo has the kind of its step.
+    fn kind(self, id: usize) -> Kind {
+        self.ledger[self.origin(id)].kind
     }
 
     /// The call that an undo or a redo goes back to, or else the call itself.
-    fn origin(&self, id: usize) -> usize {
+    fn origin(self, id: usize) -> usize {
         match self.ledger[id].kind {
             Kind::Revert(call) => call,
             _ => id,
         }
     }
 
-    fn is_undo(&self, id: usize) -> bool {
-        let revert = Kind::Revert(self.origin(id));
-        self.ledger[..=id]
-            .iter()
-            .filter(|call| call.kind == revert)
-            .count()
-            % 2
-            == 1
+    fn follows(self, later: usize, earlier: usize) -> bool {
+        has(self.ledger[later].seen, earlier)
     }
 
-    fn follows(&self, later: usize, earlier: usize) -> bool {
-        self.ledger[later].seen >> earlier & 1 == 1
+    fn are_concurrent(self, one: usize, other: usize) -> bool {
+        one != other && !self.follows(one, other) && !self.follows(other, one)
     }
 
-    fn shows(&self, additions: Option<Calls>) -> bool {
-        additions.is_some_and(|it| it >> self.addition & 1 == 1)
+    fn calls(self) -> impl DoubleEndedIterator<Item = usize> {
+        (0..self.ledger.len()).filter(move |&id| has(self.seen, id))
     }
+}
 
-    fn calls(&self) -> impl Iterator<Item = usize> {
-        (0..self.ledger.len()).filter(|id| self.seen >> id & 1 == 1)
-    }
+fn has(calls: Calls, id: usize) -> bool {
+    calls >> id & 1 == 1
+}
+
+fn shows(additions: Option<Calls>, addition: usize) -> bool {
+    additions.is_some_and(|additions| has(additions, addition))
 }

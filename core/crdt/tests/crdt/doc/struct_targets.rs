@@ -79,6 +79,56 @@ fn numbers_move_only_if_they_were_clearly_moved() {
 }
 
 #[test]
+fn distinct_numbers_merge_as_ids_if_at_most_one_is_new() {
+    assert_merges(
+        &field(vec![17, 23]),
+        [|it| it.value = vec![23, 40], |it| it.value = vec![17]],
+        &field(vec![40]),
+    );
+    assert_merges(
+        &field(vec![5, 17, 23]),
+        [|it| it.value = vec![5, 23, 40], |it| it.value = vec![5, 17]],
+        &field(vec![5, 40]),
+    );
+
+    let [mut one, mut other] = [1, 2].map(doc);
+    one.edit(Micros(1))
+        .map("board")
+        .store(&field(vec![5, 17, 23]))
+        .unwrap();
+    exchange(&mut one, &mut other);
+    for (user, id) in [(&mut one, 40), (&mut other, 41)] {
+        update(user, 2, |it: &mut Field<Vec<u64>>| {
+            it.value = vec![5, 23, id]
+        });
+    }
+    exchange(&mut one, &mut other);
+    assert_eq!(
+        draft::<Field<BTreeSet<u64>>>(&one).value,
+        [5, 23, 40, 41].into()
+    );
+}
+
+#[test]
+fn numbers_are_cells_if_one_repeats_or_several_are_new() {
+    assert_merges(
+        &field(vec![1, 2, 3]),
+        [|it| it.value[0] = 2, |it| it.value[1] = 7],
+        &field(vec![2, 7, 3]),
+    );
+    assert_merges(
+        &field(vec![1, 2, 3, 4]),
+        [|it| it.value = vec![2, 8, 9, 4], |it| it.value[3] = 7],
+        &field(vec![2, 8, 9, 7]),
+    );
+    assert_merges(
+        &field(vec![1, 2, 3]),
+        [|it| it.value[1] = 5, |it| it.value[2] = 6],
+        &field(vec![1, 5, 6]),
+    );
+}
+
+#[test]
 fn an_alias_is_found_in_and_beside_values_that_are_validated() {
     #[derive(Clone, Serialize, Deserialize)]
     struct Style {

@@ -93,6 +93,7 @@ impl World {
                 after,
             ));
         }
+        self.check_promises(at);
     }
 
     fn invalid_mutations(&mut self, at: usize) -> Vec<Mutation> {
@@ -180,12 +181,31 @@ impl World {
         self.check_version(at);
     }
 
-    pub(super) fn check_commit(&mut self, at: usize) {
+    /// Checks what a reader is promised at any time, also while the node has uncommitted changes or a failing log.
+    pub(super) fn check_promises(&mut self, at: usize) {
         self.check_version(at);
         self.check_read_tokens(at);
-        self.follow_changes(at);
+        self.check_write_token(at);
+        let node = &self.nodes[at];
+        if let Some(owed) = node
+            .reader
+            .owed
+            .as_ref()
+            .filter(|_| node.store.status().is_ready)
+        {
+            assert!(
+                version(&node.store).covers(owed),
+                "a node shows less than the cluster's data"
+            );
+        }
+    }
+
+    pub(super) fn check_commit(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         node.reader.ever_stored.join(&node.on_disk);
+        self.check_promises(at);
+        self.follow_changes(at);
+        let node = &mut self.nodes[at];
         if let Some(owed) = node.reader.owed.take_if(|_| node.store.status().is_ready) {
             assert!(
                 node.on_disk.covers(&owed),
@@ -200,6 +220,10 @@ impl World {
             node.reader.erased = erased;
             self.check_erased(at);
         }
+    }
+
+    /// A node has a write's token exactly if it has that write with its causes, and counts only stored copies of it.
+    fn check_write_token(&mut self, at: usize) {
         let recent = self.clients.tokens.iter().rev().nth(self.random.index(30));
         if let Some((token, dot, needed)) = recent {
             let store = &self.nodes[at].store;
@@ -230,7 +254,7 @@ impl World {
     }
 
     /// A node has only whole writes of this cluster, each with everything that its author had seen.
-    pub(super) fn check_version(&mut self, at: usize) {
+    fn check_version(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         let version = version(&node.store);
         if self.naming == Naming::Named && *version != node.reader.checked {

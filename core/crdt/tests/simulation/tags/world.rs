@@ -247,6 +247,8 @@ impl World {
                 self.ledger.calls[call].must_survive = true;
             }
             self.check_commit(at);
+        } else {
+            self.check_promises(at);
         }
     }
 
@@ -312,7 +314,7 @@ impl World {
                     if self.naming == Naming::Adopting && !node.is_named => {}
                 Err(error) => panic!("{error}"),
             }
-            self.check_version(to);
+            self.check_promises(to);
             if let Some(trap) = self
                 .trap
                 .take_if(|trap| kinds_of(&bytes).contains(&trap.kind))

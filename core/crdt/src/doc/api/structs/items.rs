@@ -33,9 +33,11 @@ impl Matching {
         if self != Self::Cells || old.len() != new.len() {
             return false;
         }
-        // Distinct values in another order, such as IDs, were moved. Concurrent overwrites would lose one of them.
-        let values: BTreeSet<_> = old.iter().collect();
-        if values.len() == old.len() && values == new.iter().collect() {
+        // Distinct values of which at most one is new are taken for IDs, which have moved. As overwrites, they would lose
+        // an ID that someone else has added, or bring back one that someone else has removed.
+        let [before, after] = [old, new].map(BTreeSet::from_iter);
+        let are_distinct = before.len() == old.len() && after.len() == new.len();
+        if are_distinct && after.difference(&before).count() <= 1 {
             return false;
         }
         let (mut writes, mut edits, mut displaced) = (0, 0, 0);

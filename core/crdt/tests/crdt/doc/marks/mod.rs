@@ -2,6 +2,7 @@
 
 mod conflicts;
 mod histories;
+mod interrupted;
 mod lines;
 mod malformed;
 pub(super) mod model;
