@@ -103,6 +103,12 @@ async function compiled(source) {
   if (typeof source === "string" || isA("URL") || isA("Request")) source = await fetch(source);
   if (isA("Response")) {
     if (!source.ok) throw new Error(`${source.url} returned HTTP ${source.status}`);
+    // A development server answers an unknown path with its home page.
+    if (source.headers.get("Content-Type")?.startsWith("text/html")) {
+      return WebAssembly.compile(await source.arrayBuffer()).catch((cause) => {
+        throw new Error(`${source.url} returned an HTML page: check the path`, { cause });
+      });
+    }
     // Browsers keep what they have compiled of such a response.
     if (source.headers.get("Content-Type") === "application/wasm") return WebAssembly.compileStreaming(source);
     source = await source.arrayBuffer();

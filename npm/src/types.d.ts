@@ -30,7 +30,10 @@ export type Version = Record<string, number>;
 
 /** The identity of a new set, counter or register. Replicas that run at the same time need different identities. */
 export interface ReplicaOptions {
-  /** The node: a whole number from 0 to 2^53 − 1. */
+  /**
+   * A whole number from 0 to 2^53 − 1 for this device or server. Tabs may share it. Without a natural ID, draw one:
+   * `crypto.getRandomValues(new Uint32Array(1))[0]`.
+   */
   node: number;
   /**
    * Distinguishes the sessions of one node. It is random by default, so that a session that lost events cannot reuse

@@ -22,7 +22,10 @@ import { module } from "./policies.js";
  * let size = 4;
  * const clock = new ManualClock(); // Leave out `clock` to run on real timers.
  * const controller = new Controller("threshold", {
- *   provider: { observe: () => ({ nodes: [{ count: size, cpu: Math.round(3_640 / size) }], ordered: size }) },
+ *   provider: {
+ *     // Without memory and queue, `threshold` would never remove a node.
+ *     observe: () => ({ nodes: [{ count: size, cpu: Math.round(3_640 / size), memory: 0, queue: 0 }], ordered: size }),
+ *   },
  *   executor: { scaleTo: ({ to }) => (size = to) },
  *   clock,
  * });

@@ -18,31 +18,30 @@ export const module = new Module(load);
  *
  * await init();
  * const raft = new Raft({ id: 1, voters: [1] });
- *
- * function step(input: RaftInput) {
- *   const { persist, committed } = raft.step(input); // With more voters, also deliver the messages in `send`.
- *   for (const { payload } of committed) {
+ * const payload = new TextEncoder().encode("hello");
+ * const queue: RaftInput[] = [{ do: "campaign" }];
+ * for (const input of queue) {
+ *   const { persist, committed, role } = raft.step(input); // With more voters, also deliver the messages in `send`.
+ *   if (persist) queue.push({ do: "persisted", io: persist.io }); // First append `persist.record` to a file, and sync.
+ *   for (const { index, payload } of committed) {
  *     if (payload) console.log(new TextDecoder().decode(payload)); // hello
+ *     queue.push({ do: "applied", index });
  *   }
- *   const last = committed.at(-1);
- *   if (last) step({ do: "applied", index: last.index });
- *   if (persist) step({ do: "persisted", io: persist.io }); // First append `persist.record` to a file, and sync it.
+ *   if (role === "leader") queue.push({ do: "propose", payload });
  * }
- *
- * step({ do: "campaign" });
- * step({ do: "propose", payload: new TextEncoder().encode("hello") });
  */
 export class Raft extends generated.Raft {
   /**
-   * Creates a member from its journal. Omit `disk` for a new member. Then call `step({ do: "tick" })`. `now` is in
-   * microseconds.
+   * Creates a member from its own journal, which does not record whose it is. Omit `disk` for a new member. Then call
+   * `step({ do: "tick" })`.
    *
    * A damaged journal throws `bad-bytes` with the offset in `error.byte`. Do not truncate it and restart: the member
    * could lose votes or entries that it has acknowledged.
    *
    * @param {import("./types.js").RaftConfig} config
    * @param {Uint8Array} [disk]
-   * @param {import("../types.js").Micros} [now] By default `Math.floor(performance.now() * 1000)`.
+   * @param {import("../types.js").Micros} [now] By default `Math.floor(performance.now() * 1000)`. If you pass your
+   *   own time, pass the same monotonic clock to every `step`. Otherwise the timers never fire.
    */
   constructor(config, disk, now) {
     module.require("new Raft");

@@ -82,7 +82,10 @@ export interface RaftMemberChange {
 
 export type RaftRole = "follower" | "pre_candidate" | "candidate" | "leader";
 
-/** The effects that you must perform after a step. */
+/**
+ * The effects that you must perform after a step. Put the inputs that report them into a queue: a nested `step` can
+ * commit later entries before you have applied these.
+ */
 export interface RaftEffects {
   /** The messages to send. If `snapshot` is set, send the state of the snapshot at that index too. */
   send: { to: number; bytes: Bytes; snapshot?: number }[];

@@ -208,6 +208,7 @@ test("an error says how to pass a measured value, and when to explain a decision
   const autoscaler = new Autoscaler("threshold");
   const measured = { nodes: [{ cpu: 0.9137 * 1000 }] };
   assert.throws(() => autoscaler.decide(measured), { code: "bad-argument", message: /`Math.round\(usage \* 1000\)`/ });
+  assert.throws(() => autoscaler.decide({ nodes: [{ cpu: "910" }] }), { message: /expected a number, not a string/ });
   const reactive = new Proxy(autoscaler.decide({ nodes: [{ cpu: 914 }] }), {});
   assert.throws(() => autoscaler.explain(reactive), { message: /before you store the decision in reactive state/ });
 });

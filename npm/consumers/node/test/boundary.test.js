@@ -65,6 +65,13 @@ test("every kind of view is read from its own offset", () => {
   assert.deepEqual(commit({ do: "propose", payload: new Uint8Array() })[0].payload, new Uint8Array());
 });
 
+test("an `applied` that a nested step has overtaken says so", () => {
+  const { member, commit } = soleLeader();
+  const [earlier, later] = [1, 2].map(() => commit({ do: "propose", payload: Uint8Array.of(1) })[0].index);
+  member.step({ do: "applied", index: later }, 0);
+  assert.throws(() => member.step({ do: "applied", index: earlier }, 0), { message: /report `applied` in order/ });
+});
+
 test("a getter of an input may call the module again, or throw", () => {
   const [{ member }, other] = [soleLeader(), soleLeader()];
   const reentrant = {

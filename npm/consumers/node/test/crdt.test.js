@@ -106,8 +106,11 @@ test("the bytes of another class are rejected", () => {
     const source = new crdt[name]({ node: 1 });
     edit(source, 1);
     for (const Other of [OrSet, GCounter, PnCounter, LwwRegister].filter((Other) => Other !== crdt[name])) {
-      assert.throws(() => Other.decode(source.encode()), { code: "bad-bytes" });
-      assert.throws(() => new Other({ node: 2 }).apply(source.deltaSince().bytes), { code: "bad-bytes" });
+      const other = new Other({ node: 2 });
+      const error = { code: "bad-bytes", message: new RegExp(`another class than ${other[Symbol.toStringTag]}: `) };
+      assert.throws(() => Other.decode(source.encode()), error);
+      assert.throws(() => other.apply(source.deltaSince().bytes), error);
+      assert.throws(() => other.apply(source.answer(other.greeting()).bytes), error);
     }
   }
 });
@@ -168,6 +171,8 @@ test("a PN-counter goes below zero, and beyond what a number holds", () => {
   counter.decrement(3);
   assert.deepEqual([counter.value, counter.decrement(0), JSON.stringify(counter)], [-2n, undefined, "-2"]);
   assert.throws(() => counter.increment(-1), { code: "bad-argument" });
+  assert.throws(() => counter.increment(-counter.value), { message: /not 2n: convert it with `Number\(\)`$/ });
+  assert.throws(() => counter.apply(counter.deltaSince().bytes.buffer), { message: /in `new Uint8Array\(\)`$/ });
   counter.decrement(Number.MAX_SAFE_INTEGER);
   assert.equal(counter.value, -(2n ** 53n) - 1n);
   assert.throws(() => JSON.stringify(counter), { code: "number-too-large" });

@@ -40,6 +40,11 @@ test("a module that is none is refused, and a later call tries again", async () 
   assert.throws(() => new OrSet({ node: 1 }), { code: "not-initialized" });
 });
 
+test("an HTML page in place of the module is named as that", async () => {
+  const page = new Response("<!doctype html>", { headers: { "Content-Type": "text/html; charset=utf-8" } });
+  await assert.rejects(init(page), { code: "load-failed", message: /returned an HTML page: check the path$/ });
+});
+
 test("init takes the module from wherever, and runs once", async () => {
   const file = new URL(import.meta.resolve("quorate/quorate.wasm"));
   const compiled = await WebAssembly.compile(await readFile(file));

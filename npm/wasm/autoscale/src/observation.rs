@@ -72,10 +72,13 @@ fn spell_out_value(value: &mut Value) -> Result<(), FieldError> {
         Value::Null => *value = json!("absent"),
         Value::Number(number) if number.is_f64() => {
             let what = format!(
-                "{number} is not a whole number; values are thousandths, so write 85% as 850. \
+                "{number} is not a whole number; values are thousandths, so write 85% as 850 and 2.5 jobs as 2500. \
                  Round a measurement, as in `Math.round(usage * 1000)`"
             );
             return Err(FieldError::at("", &what));
+        }
+        Value::String(text) if text != "absent" => {
+            return Err(FieldError::at("", "expected a number, not a string"));
         }
         Value::Number(_) => *value = json!({ "fresh": value }),
         _ => {}

@@ -1,4 +1,4 @@
-//! An autoscaling policy comes in: an object, or the name of a strategy.
+//! Reads an autoscaling policy from an object, or from the name of a strategy.
 
 use quorate_autoscale::{Guards, Policy, Strategy};
 use quorate_json as json;
@@ -9,7 +9,7 @@ use crate::error::{Code, QuorateError};
 use crate::json::stringify;
 use crate::tree::tree;
 
-/// Reads the policy that `name` of a call is.
+/// Reads a policy. Errors call the argument `name`.
 pub fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError> {
     let refuse = |what: String| QuorateError::new(Code::BadPolicy, what);
     if let Some(kind) = value.as_string() {

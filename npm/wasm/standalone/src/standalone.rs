@@ -10,8 +10,8 @@
 use quorate_base::Micros;
 use quorate_base::codec::{Frame, Kind};
 use quorate_crdt::{
-    Event, FullState, Greeting, LoadError, MergeReport, PruneOptions, PruneTrigger, ReplicaId,
-    Replicated, Store, VersionVector,
+    AnswerError, ApplyError, Event, ForeignEvent, FullState, Greeting, LoadError, MergeReport,
+    PruneOptions, PruneTrigger, ReplicaId, Replicated, Store, VersionVector,
 };
 use wasm_bindgen::JsValue;
 
@@ -71,8 +71,7 @@ impl<T: Replicated> Standalone<T> {
         read: fn(&[u8]) -> Result<T, LoadError>,
     ) -> Result<Self, QuorateError> {
         let (bytes, is_exclusive) = decode_arguments(bytes, options, known)?;
-        let mut value = read(&bytes)
-            .map_err(|error| Payload::SavedState.explain(error.into(), &bytes, class))?;
+        let mut value = read(&bytes).map_err(|error| load_error(error, &bytes, class))?;
         let mut session = Session {
             unused: None,
             saved: None,
@@ -150,9 +149,10 @@ impl<T: Replicated> Standalone<T> {
         self.session
             .avoid_collision(self.value.store_mut(), update.news().context());
         let report = match &update {
-            Update::Answer(answer) => self.value.accept(answer)?,
-            Update::News(news) => self.value.join(news)?,
+            Update::Answer(answer) => self.value.accept(answer),
+            Update::News(news) => self.value.join(news).map_err(AnswerError::from),
         };
+        let report = report.map_err(|error| merge_error(error, self.class))?;
         if !report.is_empty() {
             self.session.saved = None;
         }
@@ -249,6 +249,25 @@ fn decode_arguments(
     let options = Fields::of(options, "options", known)?;
     let is_exclusive = argument::optional_flag(&options.get("exclusive")?, "options.exclusive")?;
     Ok((bytes, is_exclusive))
+}
+
+fn load_error(error: LoadError, bytes: &[u8], class: &str) -> QuorateError {
+    match error {
+        LoadError::Foreign(event) => of_another_class(&event, class),
+        LoadError::Encoding(error) => Payload::SavedState.explain(error.into(), bytes, class),
+    }
+}
+
+fn merge_error(error: AnswerError, class: &str) -> QuorateError {
+    match error {
+        AnswerError::Refused(ApplyError::Foreign(event)) => of_another_class(&event, class),
+        error => error.into(),
+    }
+}
+
+fn of_another_class(event: &ForeignEvent, class: &str) -> QuorateError {
+    let message = format!("these bytes come from another class than {class}: {event}");
+    QuorateError::new(Code::BadBytes, message)
 }
 
 fn sync_request(bytes: &JsValue, class: &str) -> Result<Greeting, QuorateError> {

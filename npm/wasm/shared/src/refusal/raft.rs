@@ -1,4 +1,4 @@
-//! Refusals of the kernel, with their codes.
+//! The error codes of Raft.
 
 use quorate_raft::{ConfigError, StepError};
 
@@ -25,7 +25,17 @@ impl From<ConfigError> for QuorateError {
 
 impl From<StepError> for QuorateError {
     fn from(error: StepError) -> Self {
-        QuorateError::new(code(&error), error.to_string())
+        let remedy = match error {
+            StepError::AppliedOutOfRange {
+                index,
+                applied_index,
+                ..
+            } if index < applied_index => {
+                ": report `applied` in order. Finish all effects of one step before you take the next"
+            }
+            _ => "",
+        };
+        QuorateError::new(code(&error), format!("{error}{remedy}"))
     }
 }
 
@@ -35,14 +45,14 @@ fn code(error: &StepError) -> Code {
         StepError::NoLeader => Code::NoLeader,
         StepError::NotLeader { .. } => Code::NotLeader,
         StepError::TooMuchUncommitted { .. } | StepError::MembershipPending { .. } => Code::Busy,
-        // What the host reports or asks for cannot be.
+        // The host has reported or requested something impossible.
         StepError::BatchSize { .. }
         | StepError::UnknownPeer { .. }
         | StepError::UnknownIo { .. }
         | StepError::AppliedOutOfRange { .. }
         | StepError::SnapshotOutOfRange { .. }
         | StepError::CompactsBeyondSnapshot { .. } => Code::BadArgument,
-        // It may be possible at another time.
+        // The request may succeed at another time.
         StepError::Removed
         | StepError::Membership(_)
         | StepError::NotTransferable { .. }
@@ -50,7 +60,7 @@ fn code(error: &StepError) -> Code {
         | StepError::ChangeUnapplied { .. }
         | StepError::LeaseHeld { .. }
         | StepError::NotIdle => Code::ActionRefused,
-        // No member that keeps the rules says this to this one.
+        // A member that follows the protocol never sends such a message.
         StepError::WrongRecipient { .. }
         | StepError::UnknownSender { .. }
         | StepError::TermOutOfRange { .. }
