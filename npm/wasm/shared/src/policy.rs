@@ -14,7 +14,7 @@ pub fn policy(value: &JsValue, name: &str) -> Result<Policy, QuorateError> {
     let refuse = |what: String| QuorateError::new(Code::BadPolicy, what);
     if let Some(kind) = value.as_string() {
         let strategy = Strategy::of_kind(&kind).ok_or_else(|| {
-            let (found, known) = (shown(value), Strategy::KINDS.join(", "));
+            let (found, known) = (shown(value), Strategy::ALL_KINDS.join(", "));
             refuse(format!(
                 "{name}: unknown strategy {found}; expected one of {known}"
             ))
