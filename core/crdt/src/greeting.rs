@@ -21,7 +21,7 @@ use alloc::vec::Vec;
 
 use super::{ApplyError, Delta, Dot, Epoch, FullState, ReplicaId, StoreError, VersionVector};
 use crate::Micros;
-use crate::numbers::decimal;
+use crate::collections::integers::decimal;
 
 /// A sync request: a replica's version vector and a hash of its content.
 ///

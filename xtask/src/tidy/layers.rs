@@ -13,7 +13,7 @@ const LAYERS: [(&str, &str); 14] = [
     ("core/autoscale/src", "guard policy controller"),
     (
         "core/crdt/src",
-        "text store stability membership encoding types keyspace replica seed doc sync inspect",
+        "collections path event text store stability membership encoding types keyspace replica seed doc sync inspect",
     ),
     (
         "core/crdt/src/doc",

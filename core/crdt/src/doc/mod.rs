@@ -127,9 +127,9 @@ use notes::Note;
 use paths::existing::Existing;
 use paths::layout;
 
-use super::by_path::ByPath;
 use super::text::Writer;
 use super::{EncodingError, LiveEvent, LoadError, Path, ReplicaId, Store};
+use crate::path::map::ByPath;
 
 /// A replicated document of nested maps, lists, texts, sets, counters and flags.
 ///

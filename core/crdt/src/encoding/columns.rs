@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 pub(crate) use crate::codec::{unzigzag, zigzag};
-use crate::numbers::narrow;
+use crate::collections::integers::narrow;
 
 const BLOCK: usize = 64;
 pub(super) const FEW: usize = 8;

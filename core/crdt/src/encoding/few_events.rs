@@ -10,7 +10,7 @@ use super::one_event::{NO_RECORD, put_header};
 use crate::Delta;
 use crate::codec::put_varint;
 use crate::path::END;
-use crate::path_order::{common_prefix, order_of};
+use crate::path::order::{common_prefix, order_of};
 
 /// Paths up to this long cannot use up the allowance for shared prefixes.
 const LONGEST_PATH: usize = 1_024;

@@ -15,9 +15,9 @@ use super::single::{Single, is_single, put_single};
 use super::times::{Clock, TimeColumn, Times};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::live_list::LiveList;
-use crate::numbers::{narrow, sort};
-use crate::path_order::order_of;
+use crate::collections::integers::{narrow, sort};
+use crate::event::live_list::LiveList;
+use crate::path::order::order_of;
 use crate::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
 
 /// Live dots to be written. That takes them in two orders.

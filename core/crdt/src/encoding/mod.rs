@@ -50,13 +50,13 @@ use records::{Known, put_records, read_records};
 use replicas::{NamedReplicas, ReplicaTable, put_counters};
 use times::Clock;
 
-use super::live_list::{LiveBuffer, LiveList};
 use super::text::Texts;
 use super::{
     ApplyError, Delta, Dot, Epoch, FullState, Live, LiveEvent, Record, ReplicaId, Store, Table,
     VersionVector,
 };
 use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
+use crate::event::live_list::{LiveBuffer, LiveList};
 
 /// An error from decoding a store, an update or a sync message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -14,9 +14,9 @@ use super::paths::{PathBytes, PathColumns};
 use super::replicas::{NamedReplicas, ReplicaTable};
 use super::times::{Clock, TimeColumn, Times};
 use crate::codec::{DecodeError, Reader, put_varint};
-use crate::live_list::LiveList;
-use crate::numbers::narrow;
-use crate::path_order::order_of;
+use crate::collections::integers::narrow;
+use crate::event::live_list::LiveList;
+use crate::path::order::order_of;
 use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
 
 /// What goes before: the live dots, whose paths are known already, and what the records lie above.

@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use super::columns::{put_column, read_column};
 use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::numbers::{narrow, sort};
-use crate::rows::add_rows;
+use crate::collections::by_replica::add_rows;
+use crate::collections::integers::{narrow, sort};
 use crate::version_vector::position;
 use crate::{Dot, ReplicaId, VersionVector};
 

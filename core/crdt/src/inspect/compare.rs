@@ -9,7 +9,7 @@ use super::text::Passage;
 use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{ConflictRule, Edit, Page, unused};
 use crate::doc::{Doc, Level, Shape, is_mark, marked_text, register_path};
-use crate::path_order::order_of;
+use crate::path::order::order_of;
 use crate::text::{Spans, is_text_path};
 use crate::{AnswerError, ApplyError, Dot, Live, Path, PathRef, Record, ReplicaId, Replicated};
 

@@ -3,7 +3,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use crate::path_order::common_prefix;
+use crate::path::order::common_prefix;
 
 /// The shortest repetition, and about what a reference to an earlier occurrence takes.
 const WINDOW: usize = 4;

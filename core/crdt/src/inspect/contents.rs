@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use super::edit::{PREVIEW, preview, preview_value, push_key, time, utf8};
 use super::{Inspection, Page};
+use crate::collections::integers::decimal;
 use crate::doc::{Doc, Held, Place, Shape, kind_of};
-use crate::numbers::decimal;
 use crate::{Dot, Micros, Replicated};
 
 /// A visible value or container of a document.

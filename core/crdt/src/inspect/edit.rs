@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::collections::integers::decimal;
 use crate::doc::{Doc, Held, Level, Shape, describe_mark, marked_text, unmarked_text};
-use crate::numbers::decimal;
 use crate::text::{Deletion, Span, Spans};
 use crate::{Dot, Live, Micros, Path, PathRef, Record, ReplicaId, Replicated};
 

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 use super::edit::push_key;
 use super::summary::{rank, ranked};
 use super::{Inspection, Node, Part};
+use crate::collections::integers::sort;
 use crate::doc::Shape;
-use crate::numbers::sort;
-use crate::path_order::order_of;
+use crate::path::order::order_of;
 
 /// A map is a collection, and no record with fields, if it has more keys than this, or if it holds at least so many
 /// maps and nothing else.

@@ -7,10 +7,10 @@ use super::compression::Compression;
 use super::edit::{characters, time};
 use super::visibility::{Walker, each_event, is_bookkeeping};
 use super::{Summary, Writer};
-use crate::by_path::ByPath;
+use crate::collections::integers::narrow;
 use crate::doc::{Doc, Held, Level, Place, Shape, marked_text};
-use crate::numbers::narrow;
-use crate::path_order::{common_prefix, order_of};
+use crate::path::map::ByPath;
+use crate::path::order::{common_prefix, order_of};
 use crate::text::is_text_path;
 use crate::version_vector::position;
 use crate::{

@@ -7,8 +7,8 @@ use super::edit::{Removed, deleted_pointer};
 use super::index::{self, Index};
 use super::visibility::Walker;
 use super::{ConflictRule, Edit, Page};
+use crate::collections::integers::{narrow, sort};
 use crate::doc::{Doc, Level};
-use crate::numbers::{narrow, sort};
 use crate::{Live, Micros, Path, Record, ReplicaId, Replicated, VersionVector};
 
 /// A document with an index of its contents, which answers questions about its size and its history.

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::counters::first_above;
 use crate::Record;
-use crate::stepwise::stepwise;
+use crate::collections::stepwise::stepwise;
 
 /// The records.
 #[derive(Clone, Debug, Default)]

@@ -12,8 +12,8 @@ use core::{iter, mem};
 use super::page::{PAGE, Page, weight};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
-use crate::numbers::narrow;
-use crate::rows::{self, add_rows};
+use crate::collections::by_replica::{self, add_rows};
+use crate::collections::integers::narrow;
 use crate::version_vector::position;
 use crate::{Dot, Live, PathRef, ReplicaId};
 
@@ -415,7 +415,7 @@ impl Clone for Dots {
     }
 }
 
-impl rows::Row for Row {
+impl by_replica::Row for Row {
     fn replica(&mut self) -> &mut ReplicaId {
         &mut self.replica
     }

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 use super::live::{LiveSet, Removal};
 use super::{Live, Standing, Store};
 use crate::delta::validate_entries;
-use crate::live_list::LiveList;
+use crate::event::live_list::LiveList;
 use crate::version_vector::Bounds;
 use crate::{
     ApplyError, Delta, Dot, Epoch, FullState, Kills, LiveEvent, MergeReport, Path, Record,

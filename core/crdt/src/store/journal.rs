@@ -8,8 +8,8 @@ use core::mem;
 use alloc::vec::Vec;
 
 use super::blocks::Blocks;
-use crate::rows::add_rows;
-use crate::stepwise::stepwise;
+use crate::collections::by_replica::add_rows;
+use crate::collections::stepwise::stepwise;
 use crate::version_vector::position;
 use crate::{Dot, Record, ReplicaId, VersionVector};
 

@@ -14,9 +14,9 @@ use super::run::{Key, Keys, Slot};
 use crate::Live;
 use crate::Micros;
 use crate::codec;
-use crate::live_list::LiveList;
-use crate::path_order::order_of;
-use crate::stepwise::stepwise;
+use crate::collections::stepwise::stepwise;
+use crate::event::live_list::LiveList;
+use crate::path::order::order_of;
 use crate::{Dot, Kills, Path, PathRef, ReplicaId};
 
 /// The live dots.

@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 
 use super::compare::compare;
 use super::{Live, Store};
+use crate::collections::stepwise::stepwise;
 use crate::delta::validate_entries;
 use crate::rules::Rules;
-use crate::stepwise::stepwise;
 use crate::version_vector::Bounds;
 use crate::{ApplyError, MergeReport, Path, Record, VersionVector};
 

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use crate::Micros;
-use crate::numbers::{narrow, sort};
+use crate::collections::integers::{narrow, sort};
 use crate::{Dot, ReplicaId, VersionVector};
 
 /// Options that select the tombstones to prune.

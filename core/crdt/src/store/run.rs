@@ -8,7 +8,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use crate::Dot;
-use crate::path_order::{common_prefix, strip_prefix};
+use crate::path::order::{common_prefix, strip_prefix};
 
 /// A place in a table that is kept elsewhere.
 pub(super) type Slot = u32;

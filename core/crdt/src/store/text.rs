@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::live::hashes;
 use super::{Store, StoreError};
 use crate::Micros;
-use crate::live_list::{LiveBuffer, LiveList};
+use crate::event::live_list::{LiveBuffer, LiveList};
 use crate::text::{
     Deletion, Fragments, Gap, LIMIT, Listener, Piece, Run, Span, Spans, Texts, hash_of, order_of,
     spans_of,

@@ -21,8 +21,8 @@ use super::message::Update;
 use crate::NodeId;
 use crate::codec::hash;
 use crate::codec::{DecodeError, Kind};
+use crate::collections::integers::narrow;
 use crate::doc::Doc;
-use crate::numbers::narrow;
 use crate::{Delta, EncodingError, News, ReplicaId, Replicated};
 
 const FORMAT: u8 = 2;

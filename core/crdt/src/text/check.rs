@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{Layers, Parts, Texts, Totals, located};
-use crate::sorted::Spot;
+use crate::collections::sorted::Spot;
 use crate::{Dot, Path};
 
 /// A stored character, visible or not.

@@ -12,7 +12,7 @@ use super::layers::Layers;
 use super::spans::{Span, Spans};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
-use crate::path_order::order_of;
+use crate::path::order::order_of;
 use crate::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Record};
 
 /// The last segment of a text's path. No UTF-8 starts with its first byte.

@@ -21,7 +21,7 @@ use super::run::{Piece, Run, is_boundary};
 use super::sequence::Sequence;
 use crate::NodeId;
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
-use crate::sorted::Sorted;
+use crate::collections::sorted::Sorted;
 use crate::{Dot, ReplicaId};
 
 /// The writers that a payload has named so far.

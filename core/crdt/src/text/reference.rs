@@ -14,7 +14,7 @@ use super::Texts;
 use super::position::Position;
 use super::spans::{Span, Spans};
 use crate::codec::{DecodeError, Reader, hash, put_bytes, put_varint};
-use crate::path_order::common_prefix;
+use crate::path::order::common_prefix;
 use crate::{Dot, LiveEvent, Path, VersionVector};
 
 /// With fewer shared bytes, a reference is no shorter than the payload.

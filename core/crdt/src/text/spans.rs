@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::rows::add_rows;
+use crate::collections::by_replica::add_rows;
 use crate::version_vector::position;
 use crate::{Dot, ReplicaId, VersionVector};
 

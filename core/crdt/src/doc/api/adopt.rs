@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use crate::doc::paths::layout::row_path;
 use crate::doc::{Doc, Place, Shape};
-use crate::live_list::LiveList;
+use crate::event::live_list::LiveList;
 use crate::types::layout::load;
 use crate::{
     EncodingError, GCounter, Layout, LiveEvent, LoadError, OrSet, Path, PathRef, ReplicaId, Store,

@@ -17,10 +17,10 @@ use alloc::vec::Vec;
 
 use text::text_diff::{TextOp, text_ops};
 
+use crate::collections::integers::decimal;
 use crate::doc::notes::Note;
 use crate::doc::paths::mark::marks_path;
 use crate::doc::{Doc, DocError, Json, Place, Shape};
-use crate::numbers::decimal;
 use crate::path::END;
 use crate::{Live, Micros, Path, PathRef};
 

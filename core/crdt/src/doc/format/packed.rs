@@ -14,7 +14,7 @@ use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::doc::Doc;
 use crate::doc::paths::layout::{Held, ITEM};
 use crate::doc::paths::register::REGISTER;
-use crate::live_list::LiveBuffer;
+use crate::event::live_list::LiveBuffer;
 use crate::text::{Span, Spans};
 use crate::version_vector::position;
 use crate::{EncodingError, Live, Path, PathRef, ReplicaId, Store, VersionVector};

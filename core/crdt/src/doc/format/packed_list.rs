@@ -7,9 +7,9 @@ use crate::Micros;
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{Reader, put_bytes, put_varint, unzigzag, zigzag};
 use crate::doc::paths::register::REGISTER;
-use crate::live_list::{BufferedEvent, LiveBuffer};
+use crate::event::live_list::{BufferedEvent, LiveBuffer};
+use crate::path::order::common_prefix;
 use crate::path::{END, check_segments};
-use crate::path_order::common_prefix;
 use crate::text::{Span, order_of};
 use crate::{Dot, Path, PathRef, ReplicaId};
 

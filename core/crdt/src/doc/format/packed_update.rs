@@ -13,8 +13,8 @@ use super::packed_list::{Allowance, PackedList, PlainItem, put_list};
 use crate::codec::entropy::{Coded, put_coded};
 use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::doc::Doc;
-use crate::live_list::LiveBuffer;
-use crate::path_order::order_of;
+use crate::event::live_list::LiveBuffer;
+use crate::path::order::order_of;
 use crate::text::{Span, Spans, sort_by_dot};
 use crate::{Answer, Delta, EncodingError, FullState, Live, News, Path, PathRef};
 

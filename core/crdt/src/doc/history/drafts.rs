@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::Path;
 use crate::doc::containers::list::sequence::Sequence;
 use crate::doc::{Doc, DocRule, Json, Patch, Shape};
-use crate::path_order::order_of;
+use crate::path::order::order_of;
 
 /// A patch before it is put in order.
 pub(super) struct Draft {

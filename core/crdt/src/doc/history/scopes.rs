@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::PathRef;
 use crate::doc::Place;
 use crate::doc::paths::layout::{ITEM, ROW};
-use crate::path_order::compare;
+use crate::path::order::compare;
 
 /// What a listener receives.
 #[doc(hidden)]

@@ -6,12 +6,12 @@
 
 use alloc::vec::Vec;
 
-use crate::by_path::ByPath;
 use crate::doc::containers::counter::index::MARKERS;
 use crate::doc::containers::counter::label::Label;
 use crate::doc::paths::layout::{Held, entries_around, parent, part_of, register_path, row_path};
 use crate::doc::paths::register::{is_register, is_stand_in, payload, value_at};
 use crate::doc::{Doc, DocError, DocRule, Place, Shape};
+use crate::path::map::ByPath;
 use crate::text::distinct;
 use crate::{Dot, Live, Micros, Path, PathRef, ReplicaId};
 

@@ -12,7 +12,7 @@ use crate::doc::notes::{Note, text_listener};
 use crate::doc::paths::layout;
 use crate::doc::paths::register::check_times;
 use crate::doc::{Doc, DocRule};
-use crate::path_order::common_prefix;
+use crate::path::order::common_prefix;
 use crate::store::Amounts;
 use crate::text::{Listener, Spans, distinct};
 use crate::types::alone::own_store;

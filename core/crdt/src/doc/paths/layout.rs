@@ -26,7 +26,7 @@ use crate::doc::Doc;
 use crate::doc::json::is_json;
 use crate::doc::paths::position::is_position;
 use crate::doc::shape::Shape;
-use crate::path_order::common_prefix;
+use crate::path::order::common_prefix;
 use crate::types::layout::OWN_EVENT;
 use crate::{
     Delta, Dot, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,

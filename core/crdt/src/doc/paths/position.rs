@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use crate::numbers::narrow;
+use crate::collections::integers::narrow;
 
 /// Every release refuses a longer position.
 pub(in crate::doc) const LONGEST: usize = 4096;

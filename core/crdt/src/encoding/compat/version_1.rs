@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use crate::Micros;
 use crate::codec::{DecodeError, Reader};
+use crate::collections::integers::{narrow, sort};
 use crate::encoding::replicas::{read_next_replica, read_replica};
-use crate::numbers::{narrow, sort};
 use crate::{
     Delta, Dot, Epoch, FullState, Kills, LiveEvent, Path, Record, ReplicaId, VersionVector,
 };

@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use crate::numbers::narrow;
+use crate::collections::integers::narrow;
 
 /// The keys in a chunk. The first change after a clone copies a chunk.
 const CHUNK: usize = 128;

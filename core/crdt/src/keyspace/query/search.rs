@@ -12,7 +12,7 @@ use super::steps::{COUNTED_PER_STEP, KEY_COST, LOOKUP_COST, SEEK_COST, Steps};
 use crate::Store;
 use crate::keyspace::paths::tag_path;
 use crate::keyspace::tags::{LIST, TagName, TagValue, version_and_value};
-use crate::path_order::order_of;
+use crate::path::order::order_of;
 
 /// A query, or its negation.
 #[derive(Clone, Copy)]

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::{Format, SAME_PATH, Stream, bad, read_index};
 use crate::codec::{DecodeError, Reader, hash_with_seed, put_bytes, put_varint};
-use crate::path_order::common_prefix;
+use crate::path::order::common_prefix;
 use crate::sync::outbox::CHUNK_BYTES;
 use crate::{Delta, Dot, Kind, Path, Record, Store};
 

@@ -12,11 +12,11 @@
 use alloc::vec::Vec;
 
 use crate::codec::put_varint;
+use crate::collections::integers::narrow;
 use crate::doc::notes::ALL;
 use crate::doc::paths::layout::register_path;
 use crate::doc::paths::register::{LATEST, Written, winning};
 use crate::doc::{Doc, DocError, Held, Place};
-use crate::numbers::narrow;
 use crate::{Micros, Path, PathRef, Stamp};
 
 /// Far above the counters of version 0.1.0 and of stand-ins.

@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 
 use super::label::Label;
 use super::sums::{UNNAMED, each_row, is_in_counter, rows, total};
-use crate::by_path::ByPath;
 use crate::doc::Doc;
 use crate::doc::notes::Note;
 use crate::doc::paths::layout::{ROW, parent};
 use crate::encoding::sorted;
+use crate::path::map::ByPath;
 use crate::text::distinct;
 use crate::{Dot, Live, Path, Store};
 

@@ -4,9 +4,9 @@
 //! so it carries a label instead. Releases up to 0.2.0 store and forward labels unchanged, and add up the amounts.
 
 use super::sums::UNNAMED;
+use crate::collections::integers::narrow;
 use crate::doc::Shape;
 use crate::doc::paths::layout::{ROW, ROW_END};
-use crate::numbers::narrow;
 use crate::{Live, Micros, PathRef};
 
 /// The number of different names of sums.

@@ -15,11 +15,11 @@ use self::label::{LAST_NAME, Label, NAMES, WHOLE, session_tag};
 use self::sums::{
     Sum, UNNAMED, Versioned, amount_of, find, is_in_counter, is_overtaken, rows, sums,
 };
-use crate::by_path::ByPath;
+use crate::collections::integers::sort;
 use crate::doc::notes::ALL;
 use crate::doc::paths::layout::{parent, row_path};
 use crate::doc::{Doc, DocError, Place, Shape};
-use crate::numbers::sort;
+use crate::path::map::ByPath;
 use crate::{Live, LiveEvent, Micros, Path, Store};
 
 /// What tells this session's additions from those of another session with the same replica ID. Only a reconciliation

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use super::label::{LAST_NAME, Label, NAMES, WHOLE};
 use super::sums::{Sum, amount_of, find, is_in_counter, rows};
 use crate::codec::hash;
+use crate::collections::integers::{narrow, sort};
 use crate::doc::{Doc, DocError, Place};
-use crate::numbers::{narrow, sort};
 use crate::{Live, Micros, Path};
 
 impl Doc {

@@ -9,8 +9,8 @@
 use alloc::vec::Vec;
 
 use super::label::{CutoffPart, Label};
+use crate::collections::integers::{narrow, sort};
 use crate::doc::paths::layout::{ROW, amount};
-use crate::numbers::{narrow, sort};
 use crate::{Live, Path, Store};
 
 /// The name under which all unnamed sums are added up.

@@ -9,11 +9,11 @@ use super::deletion::is_in_item_under;
 use super::identities;
 use super::label::{Label, WHOLE};
 use super::sums::{Sum, Versioned, amount_of, find, rows, sums};
+use crate::collections::integers::sort;
 use crate::doc::notes::{Note, events};
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::{Doc, DocError, Place, Shape};
 use crate::encoding::sorted;
-use crate::numbers::sort;
 use crate::{Dot, Live, Micros, Path};
 
 impl Doc {

@@ -17,7 +17,7 @@ use super::entries::{check, entries};
 use crate::doc::paths::layout::{item_of, moved_path};
 use crate::doc::paths::position::{LONGEST, is_position};
 use crate::doc::{Doc, DocError, Held, Json, Key, Place, Shape};
-use crate::path_order::order_of;
+use crate::path::order::order_of;
 use crate::{Live, Micros, Path};
 
 /// If a new position would exceed the format's limit, the items around it are spread out. That takes thousands of

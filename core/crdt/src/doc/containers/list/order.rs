@@ -3,11 +3,11 @@
 use alloc::vec::Vec;
 
 use super::sequence::{Item, Sequence};
-use crate::by_path::ByPath;
 use crate::doc::Doc;
 use crate::doc::paths::layout::{self, ITEM, item_of, moved_path};
 use crate::doc::paths::register::{REGISTER, Written, is_stand_in, value_at};
-use crate::path_order::compare;
+use crate::path::map::ByPath;
+use crate::path::order::compare;
 use crate::text::distinct;
 use crate::{Live, Path, PathRef};
 

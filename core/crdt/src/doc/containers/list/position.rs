@@ -27,8 +27,8 @@ use alloc::vec::Vec;
 
 use super::fraction;
 use crate::Random;
+use crate::collections::integers::narrow;
 use crate::doc::paths::position::{END, Rank, Step, TAG, ZERO, put_number, steps, with_index};
-use crate::numbers::narrow;
 
 /// Beyond this length, each item has a rank of its own.
 const LONG: usize = 128;

@@ -9,8 +9,8 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use crate::path_order::{compare, order_of};
-use crate::sorted::{Sorted, Spot};
+use crate::collections::sorted::{Sorted, Spot};
+use crate::path::order::{compare, order_of};
 
 /// The most items in a run.
 const RUN: usize = 256;

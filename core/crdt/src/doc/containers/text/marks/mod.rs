@@ -27,9 +27,9 @@ use mark::Mark;
 use view::View;
 use write::Formatter;
 
-use crate::by_path::ByPath;
 use crate::doc::paths::mark::{MarkId, is_mark, mark_entry, marked_text, may_be_mark};
 use crate::doc::{Cursor, Doc, DocError, Stick};
+use crate::path::map::ByPath;
 use crate::text::Piece;
 use crate::{Dot, Live, Micros, Path};
 

@@ -1,5 +1,8 @@
 //! Paths: the locations of events in a store.
 
+pub(crate) mod map;
+pub(crate) mod order;
+
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -7,8 +10,8 @@ use core::cmp::Ordering;
 use core::fmt;
 use core::hash::{Hash, Hasher};
 
-use super::path_order::{compare, is_equal, order_of, strip_prefix};
-use crate::numbers::narrow;
+use crate::collections::integers::narrow;
+use crate::path::order::{compare, is_equal, order_of, strip_prefix};
 
 /// The location of a value in a store, as a list of byte-string segments such as `cart`, `milk`.
 ///
@@ -49,7 +52,7 @@ pub struct PathError {
 }
 
 /// Ends a segment. The first byte never occurs unescaped within one.
-pub(super) const END: [u8; 2] = [0, 1];
+pub(crate) const END: [u8; 2] = [0, 1];
 /// Stands for a zero byte within a segment; sorts after [`END`].
 const ZERO: [u8; 2] = [0, 0xff];
 /// The longest path that lies in place: what is left of three words.
@@ -79,7 +82,7 @@ impl Path {
     }
 
     /// Bytes that came from outside, of a path that lacks the end of its last segment.
-    pub(super) fn from_open(bytes: &[u8]) -> Result<Self, PathError> {
+    pub(crate) fn from_open(bytes: &[u8]) -> Result<Self, PathError> {
         let path = Self::closed(&[], bytes);
         if first_zero(bytes).is_some() {
             check_segments(path.as_bytes())?;
@@ -166,7 +169,7 @@ impl Path {
 
 impl<'a> PathRef<'a> {
     /// Takes bytes that were a path before.
-    pub(super) fn trusted(bytes: &'a [u8]) -> Self {
+    pub(crate) fn trusted(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
 
@@ -186,7 +189,7 @@ impl<'a> PathRef<'a> {
     }
 
     /// What follows a prefix that this path is known to have.
-    pub(super) fn after(self, prefix: PathRef<'_>) -> Self {
+    pub(crate) fn after(self, prefix: PathRef<'_>) -> Self {
         debug_assert!(self.is_under(prefix));
         Self(&self.0[prefix.0.len()..])
     }
@@ -201,7 +204,7 @@ impl<'a> PathRef<'a> {
     }
 
     /// The path without its last segments; the root if it has no more.
-    pub(super) fn above(self, segments: usize) -> Self {
+    pub(crate) fn above(self, segments: usize) -> Self {
         let (mut len, mut left) = (self.0.len(), segments);
         while left > 0 && len > 0 {
             len -= 1;
@@ -214,13 +217,13 @@ impl<'a> PathRef<'a> {
     }
 
     /// The first segment as it lies in the path, with its zero bytes escaped, and what follows it.
-    pub(super) fn split_escaped(self) -> Option<(&'a [u8], Self)> {
+    pub(crate) fn split_escaped(self) -> Option<(&'a [u8], Self)> {
         let (segment, rest) = self.0.split_at(segment_len(self.0)?);
         Some((&segment[..segment.len() - END.len()], Self(rest)))
     }
 
     /// The first segment as a path, and what follows it.
-    pub(super) fn split_first(self) -> Option<(Self, Self)> {
+    pub(crate) fn split_first(self) -> Option<(Self, Self)> {
         let (first, rest) = self.0.split_at(split_segment(self.0)?.1);
         Some((Self(first), Self(rest)))
     }
@@ -232,7 +235,7 @@ impl<'a> PathRef<'a> {
     }
 
     /// Removes the first segment, and returns it unescaped.
-    pub(super) fn take_segment(&mut self) -> Option<Cow<'a, [u8]>> {
+    pub(crate) fn take_segment(&mut self) -> Option<Cow<'a, [u8]>> {
         let (segment, after) = split_segment(self.0)?;
         self.0 = &self.0[after..];
         Some(segment)
@@ -260,7 +263,7 @@ impl<'a> PathRef<'a> {
     }
 
     /// This path and one more segment.
-    pub(super) fn child(self, segment: &[u8]) -> Path {
+    pub(crate) fn child(self, segment: &[u8]) -> Path {
         if first_zero(segment).is_none() {
             return Path::closed(self.0, segment);
         }
@@ -271,7 +274,7 @@ impl<'a> PathRef<'a> {
 
     /// The path's bucket in a cache that has `buckets` of them. Collisions are easy to provoke, so they must cost no
     /// more than a miss.
-    pub(super) fn bucket(self, buckets: usize) -> usize {
+    pub(crate) fn bucket(self, buckets: usize) -> usize {
         let mix = |hash: u64, word: u64| {
             (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
         };
@@ -292,7 +295,7 @@ impl<'a> PathRef<'a> {
 }
 
 /// Where the first zero byte is. Eight bytes at a time: nothing is read as often as a path.
-pub(super) fn first_zero(bytes: &[u8]) -> Option<usize> {
+pub(crate) fn first_zero(bytes: &[u8]) -> Option<usize> {
     const ONES: u64 = u64::from_ne_bytes([1; 8]);
     let Some(last) = bytes.last_chunk() else {
         return bytes.iter().position(|&byte| byte == 0);
@@ -309,7 +312,7 @@ pub(super) fn first_zero(bytes: &[u8]) -> Option<usize> {
     found.or_else(|| among(bytes.len() - 8, last))
 }
 
-pub(super) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
+pub(crate) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
     let mut rest = segment;
     while let Some(zero) = first_zero(rest) {
         bytes.extend_from_slice(&rest[..zero]);
@@ -321,7 +324,7 @@ pub(super) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
 }
 
 /// Checks that every segment ends and every zero in it is escaped. O(bytes), without a copy.
-pub(super) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
+pub(crate) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
     let (mut offset, mut at) = (0, 0);
     while let Some(zero) = first_zero(&bytes[at..]) {
         at += zero + 2;

@@ -12,14 +12,14 @@ const PAGE: usize = 256;
 
 /// Elements in an order that the caller defines.
 #[derive(Clone, Debug)]
-pub(super) struct Sorted<T> {
+pub(crate) struct Sorted<T> {
     slots: Vec<Option<T>>,
     index: Index,
 }
 
 /// The place of an element, or the place where one belongs. Valid until the list changes.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Spot {
+pub(crate) struct Spot {
     page: usize,
     offset: usize,
 }
@@ -32,59 +32,59 @@ struct Index {
 }
 
 impl<T> Sorted<T> {
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.index.pages.is_empty()
     }
 
     /// Works like `binary_search_by` on a slice.
-    pub(super) fn search(&self, compare: impl Fn(&T) -> Ordering) -> Result<Spot, Spot> {
+    pub(crate) fn search(&self, compare: impl Fn(&T) -> Ordering) -> Result<Spot, Spot> {
         self.index
             .search(&|slot| self.slots[slot].as_ref().map_or(Ordering::Less, &compare))
     }
 
     /// The first element at or after a spot.
-    pub(super) fn get(&self, spot: Spot) -> Option<&T> {
+    pub(crate) fn get(&self, spot: Spot) -> Option<&T> {
         self.slots[self.index.slot(spot)?].as_ref()
     }
 
     /// The same for a change that keeps the order.
-    pub(super) fn get_mut(&mut self, spot: Spot) -> Option<&mut T> {
+    pub(crate) fn get_mut(&mut self, spot: Spot) -> Option<&mut T> {
         self.slots[self.index.slot(spot)?].as_mut()
     }
 
     /// Returns the slot of the first element at or after a spot, and moves the spot past it. An element keeps its slot
     /// until it is removed.
-    pub(super) fn advance(&self, spot: &mut Spot) -> Option<usize> {
+    pub(crate) fn advance(&self, spot: &mut Spot) -> Option<usize> {
         self.index.advance(spot)
     }
 
     /// The slot that the next element will get: the one that was freed last, if there is any.
-    pub(super) fn next_slot(&self) -> usize {
+    pub(crate) fn next_slot(&self) -> usize {
         self.index.free.last().copied().unwrap_or(self.slots.len())
     }
 
-    pub(super) fn slots(&self) -> &[Option<T>] {
+    pub(crate) fn slots(&self) -> &[Option<T>] {
         &self.slots
     }
 
     /// The element before the spot of a search that found nothing.
-    pub(super) fn before(&self, Spot { page, offset }: Spot) -> Option<&T> {
+    pub(crate) fn before(&self, Spot { page, offset }: Spot) -> Option<&T> {
         let offset = offset.checked_sub(1)?;
         self.get(Spot { page, offset })
     }
 
     /// The same for a change that keeps the order.
-    pub(super) fn before_mut(&mut self, Spot { page, offset }: Spot) -> Option<&mut T> {
+    pub(crate) fn before_mut(&mut self, Spot { page, offset }: Spot) -> Option<&mut T> {
         let offset = offset.checked_sub(1)?;
         self.get_mut(Spot { page, offset })
     }
 
     /// The elements from a spot on. The default spot is the start.
-    pub(super) fn from(&self, mut spot: Spot) -> impl Iterator<Item = &T> + Clone {
+    pub(crate) fn from(&self, mut spot: Spot) -> impl Iterator<Item = &T> + Clone {
         core::iter::from_fn(move || self.slots[self.index.advance(&mut spot)?].as_ref())
     }
 
-    pub(super) fn insert(&mut self, spot: Spot, element: T) -> &mut T {
+    pub(crate) fn insert(&mut self, spot: Spot, element: T) -> &mut T {
         let number = self.index.insert(spot, self.slots.len());
         if number == self.slots.len() {
             self.slots.push(None);
@@ -93,7 +93,7 @@ impl<T> Sorted<T> {
     }
 
     /// Adds an element that belongs after all others.
-    pub(super) fn push(&mut self, element: T) {
+    pub(crate) fn push(&mut self, element: T) {
         let pages = &self.index.pages;
         let end = Spot {
             page: pages.len().saturating_sub(1),
@@ -103,7 +103,7 @@ impl<T> Sorted<T> {
     }
 
     /// Removes the element that a search found.
-    pub(super) fn remove(&mut self, spot: Spot) -> Option<T> {
+    pub(crate) fn remove(&mut self, spot: Spot) -> Option<T> {
         self.slots[self.index.remove(spot)].take()
     }
 }

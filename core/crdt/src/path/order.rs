@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::cell::Cell;
 use core::cmp::Ordering;
 
-use crate::numbers::{narrow, sort};
+use crate::collections::integers::{narrow, sort};
 
 /// The places of byte strings, such as paths, in their order. Equal ones stay in the order in which they came.
 ///

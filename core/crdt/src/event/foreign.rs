@@ -1,6 +1,6 @@
 //! The error for an event that does not match a CRDT type.
 
-use super::{Dot, Path};
+use crate::{Dot, Path};
 
 /// The error for an event that does not match the CRDT type, or is at a path that only another replica may write.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

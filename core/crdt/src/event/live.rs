@@ -1,7 +1,7 @@
 //! A borrowed view of a live event.
 
-use super::{Dot, PathRef};
 use crate::Micros;
+use crate::{Dot, PathRef};
 
 /// A borrowed view of a live event in a store: an event whose value has not been removed or superseded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,18 +2,18 @@
 
 use alloc::vec::Vec;
 
-use super::ReplicaId;
-use super::version_vector::rank;
 use crate::NodeId;
-use crate::numbers::sort;
+use crate::ReplicaId;
+use crate::collections::integers::sort;
+use crate::version_vector::rank;
 
 /// An element of such a list. Its default is an empty row.
-pub(super) trait Row: Default {
+pub(crate) trait Row: Default {
     fn replica(&mut self) -> &mut ReplicaId;
 }
 
 /// A list of rows. It hides their type, so that the WebAssembly modules have one copy of [`add_rows`].
-pub(super) trait Rows {
+pub(crate) trait Rows {
     /// The replica of the row at an index; `None` beyond the end.
     fn replica(&mut self, index: usize) -> Option<&mut ReplicaId>;
     fn count(&self) -> usize;
@@ -22,7 +22,7 @@ pub(super) trait Rows {
 }
 
 /// Gives each of these replicas an empty row, unless it has one. They may come in any order, and repeatedly.
-pub(super) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = ReplicaId>) {
     let (mut new, mut last) = (Vec::new(), None);
     for replica in replicas {
         // Replicas often come in runs, which need one search.

@@ -6,27 +6,27 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::ptr;
 
-use super::path_order::order_of;
-use super::{Dot, Live, LiveEvent, Path, PathRef};
 use crate::Micros;
+use crate::path::order::order_of;
+use crate::{Dot, Live, LiveEvent, Path, PathRef};
 
 /// Events whose paths and payloads share one allocation.
 #[derive(Default)]
-pub(super) struct LiveBuffer {
+pub(crate) struct LiveBuffer {
     /// The path and the payload of each event in turn.
-    pub(super) bytes: Vec<u8>,
-    pub(super) events: Vec<BufferedEvent>,
+    pub(crate) bytes: Vec<u8>,
+    pub(crate) events: Vec<BufferedEvent>,
 }
 
-pub(super) struct BufferedEvent {
-    pub(super) dot: Dot,
-    pub(super) at: Micros,
-    pub(super) path_len: usize,
-    pub(super) payload_len: usize,
+pub(crate) struct BufferedEvent {
+    pub(crate) dot: Dot,
+    pub(crate) at: Micros,
+    pub(crate) path_len: usize,
+    pub(crate) payload_len: usize,
 }
 
 impl LiveBuffer {
-    pub(super) fn append_to<'a>(&'a self, list: &mut Vec<Live<'a>>) {
+    pub(crate) fn append_to<'a>(&'a self, list: &mut Vec<Live<'a>>) {
         let mut rest = &self.bytes[..];
         list.extend(self.events.iter().map(|event| {
             let (path, payload);
@@ -44,21 +44,21 @@ impl LiveBuffer {
 
 /// Live dots in both of their orders.
 #[derive(Clone, Debug)]
-pub(super) struct LiveList<'a> {
+pub(crate) struct LiveList<'a> {
     /// By path and dot.
-    pub(super) by_path: Vec<Live<'a>>,
+    pub(crate) by_path: Vec<Live<'a>>,
     /// Their places there, by dot.
-    pub(super) by_dot: Vec<u32>,
+    pub(crate) by_dot: Vec<u32>,
 }
 
 impl<'a> LiveList<'a> {
     /// Of events that are sorted by dot.
-    pub(super) fn of(events: &[&'a LiveEvent]) -> Self {
+    pub(crate) fn of(events: &[&'a LiveEvent]) -> Self {
         Self::of_borrowed(&events.iter().map(|&event| event.into()).collect::<Vec<_>>())
     }
 
     /// Of events that are sorted by dot.
-    pub(super) fn of_borrowed(events: &[Live<'a>]) -> Self {
+    pub(crate) fn of_borrowed(events: &[Live<'a>]) -> Self {
         let paths: Vec<&[u8]> = events.iter().map(|event| event.path.as_bytes()).collect();
         let mut by_dot = vec![0; events.len()];
         let mut by_path = Vec::with_capacity(events.len());
@@ -70,7 +70,7 @@ impl<'a> LiveList<'a> {
     }
 
     /// Removes the text events without sorting again.
-    pub(super) fn drop_text(&mut self) {
+    pub(crate) fn drop_text(&mut self) {
         let mut places = vec![u32::MAX; self.by_path.len()];
         let mut kept = 0;
         for (old, new) in places.iter_mut().enumerate() {
@@ -89,18 +89,18 @@ impl<'a> LiveList<'a> {
     }
 
     /// Their names, in order.
-    pub(super) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
+    pub(crate) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         self.by_dot.iter().map(|&at| self.by_path[at as usize].dot)
     }
 
     /// Whether the one at a place of `by_path` is the first at its path.
-    pub(super) fn is_first(&self, at: u32) -> bool {
+    pub(crate) fn is_first(&self, at: u32) -> bool {
         let at = at as usize;
         at == 0 || self.by_path[at - 1].path != self.by_path[at].path
     }
 
     /// Their paths, sorted, each once.
-    pub(super) fn paths(&self) -> Vec<&'a [u8]> {
+    pub(crate) fn paths(&self) -> Vec<&'a [u8]> {
         let mut paths: Vec<&[u8]> = Vec::with_capacity(self.by_path.len());
         for live in &self.by_path {
             let path = live.path.as_bytes();
@@ -116,7 +116,7 @@ impl<'a> LiveList<'a> {
     }
 
     /// Copies, by dot. Decoded events at one path share it: a message can repeat a long path at almost no cost.
-    pub(super) fn to_events(&self) -> Vec<LiveEvent> {
+    pub(crate) fn to_events(&self) -> Vec<LiveEvent> {
         let mut paths = Vec::<Path>::with_capacity(self.by_path.len());
         let mut previous = &[][..];
         for live in &self.by_path {

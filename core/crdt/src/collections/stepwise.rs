@@ -5,11 +5,11 @@
 /// `Chain` and `FlatMap` compile their own loops again for each `find`, `any` and `filter` behind them. That is
 /// faster, so other targets keep them. This saves 6 kB of the gzipped documents module.
 #[cfg(target_family = "wasm")]
-pub(super) fn stepwise<I: Iterator + Clone>(
+pub(crate) fn stepwise<I: Iterator + Clone>(
     mut iterator: I,
 ) -> impl Iterator<Item = I::Item> + Clone {
     core::iter::from_fn(move || iterator.next())
 }
 
 #[cfg(not(target_family = "wasm"))]
-pub(super) use core::convert::identity as stepwise;
+pub(crate) use core::convert::identity as stepwise;

@@ -3,14 +3,14 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::hint::Hint;
-use super::path_order::Probe;
-use super::sorted::{Sorted, Spot};
+use crate::collections::hint::Hint;
+use crate::collections::sorted::{Sorted, Spot};
+use crate::path::order::Probe;
 use crate::{Path, PathRef};
 
 /// Values by path.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ByPath<V> {
+pub(crate) struct ByPath<V> {
     paths: Paths,
     /// By the slot of their path. A free slot has the default value.
     values: Vec<V>,
@@ -28,20 +28,20 @@ struct Paths {
 }
 
 impl<V: Default> ByPath<V> {
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.paths.sorted.is_empty()
     }
 
-    pub(super) fn get(&self, path: &Path) -> Option<&V> {
+    pub(crate) fn get(&self, path: &Path) -> Option<&V> {
         self.at(path.as_ref())
     }
 
-    pub(super) fn at(&self, path: PathRef<'_>) -> Option<&V> {
+    pub(crate) fn at(&self, path: PathRef<'_>) -> Option<&V> {
         self.values.get(self.paths.slot(path).ok()?)
     }
 
     /// The entries at and under a path.
-    pub(super) fn under<'a>(
+    pub(crate) fn under<'a>(
         &'a self,
         path: &Path,
     ) -> impl Iterator<Item = (&'a Path, &'a V)> + Clone + use<'a, V> {
@@ -54,13 +54,13 @@ impl<V: Default> ByPath<V> {
     }
 
     /// The value at a path, which is made if there is none.
-    pub(super) fn make(&mut self, path: PathRef<'_>) -> &mut V {
+    pub(crate) fn make(&mut self, path: PathRef<'_>) -> &mut V {
         let slot = self.paths.make(path, None);
         self.fill(slot)
     }
 
     /// The same without a copy of the path's bytes.
-    pub(super) fn make_shared(&mut self, path: &Path) -> &mut V {
+    pub(crate) fn make_shared(&mut self, path: &Path) -> &mut V {
         let slot = self.paths.make(path.as_ref(), Some(path));
         self.fill(slot)
     }
@@ -72,7 +72,7 @@ impl<V: Default> ByPath<V> {
         &mut self.values[slot]
     }
 
-    pub(super) fn remove(&mut self, path: PathRef<'_>) {
+    pub(crate) fn remove(&mut self, path: PathRef<'_>) {
         if let Some(slot) = self.paths.remove(path) {
             self.values[slot] = V::default();
         }

@@ -1,9 +1,9 @@
 //! The rules that a store keeps.
 
-use super::Store;
-use super::rules::Rule;
+use crate::Store;
+use crate::rules::Rule;
 #[cfg(feature = "mutants")]
-use super::rules::Rules;
+use crate::rules::Rules;
 
 impl Store {
     /// Returns the store with `rule` disabled, to inject a bug in a test.
@@ -17,7 +17,7 @@ impl Store {
     }
 
     /// Whether it keeps a rule.
-    pub(super) fn keeps(&self, rule: Rule) -> bool {
+    pub(crate) fn keeps(&self, rule: Rule) -> bool {
         self.rules.keep(rule)
     }
 }

@@ -1,14 +1,21 @@
 //! Events and their tombstones.
 
+mod foreign;
+mod live;
+pub(crate) mod live_list;
+
+pub use foreign::ForeignEvent;
+pub use live::Live;
+
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 use core::ops::Deref;
 
-use super::encoding::sorted;
-use super::{Dot, Path};
 use crate::Micros;
+use crate::encoding::sorted;
+use crate::{Dot, Path};
 
 /// The encoded value of an event, opaque to the store: empty for a set element, a sum for a counter.
 pub type Payload = Box<[u8]>;

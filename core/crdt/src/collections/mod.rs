@@ -1,0 +1,7 @@
+//! Collections and helpers that are faster, or make a smaller download, than those of the standard library.
+
+pub(crate) mod by_replica;
+pub(crate) mod hint;
+pub(crate) mod integers;
+pub(crate) mod sorted;
+pub(crate) mod stepwise;
