@@ -1,11 +1,9 @@
-//! Adds many rows at once to a list that is sorted by replica. One by one, that would take quadratic time.
+//! Lists that are sorted by replica ID.
 
 use alloc::vec::Vec;
 
-use crate::NodeId;
-use crate::ReplicaId;
-use crate::collections::integers::sort;
-use crate::version_vector::rank;
+use super::integers::{narrow, sort};
+use crate::{Dot, NodeId, ReplicaId};
 
 /// An element of such a list. Its default is an empty row.
 pub(crate) trait Row: Default {
@@ -22,6 +20,8 @@ pub(crate) trait Rows {
 }
 
 /// Gives each of these replicas an empty row, unless it has one. They may come in any order, and repeatedly.
+///
+/// Inserting the rows one by one would take quadratic time.
 pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = ReplicaId>) {
     let (mut new, mut last) = (Vec::new(), None);
     for replica in replicas {
@@ -57,6 +57,35 @@ pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = R
         }
         name(rows, unmoved + new.len(), highest);
     }
+}
+
+/// Both parts of an ID as one number, which takes half as long to compare.
+#[inline]
+pub(crate) fn rank(id: ReplicaId) -> u128 {
+    u128::from(id.node.0) << 64 | u128::from(id.incarnation)
+}
+
+/// Sorts dots. It sorts each as one integer, because a sort for another type would add 4 kB to a WebAssembly module.
+pub(crate) fn sorted_dots(dots: Vec<Dot>) -> Vec<Dot> {
+    if dots.is_sorted() {
+        return dots;
+    }
+    let mut replicas = Vec::<ReplicaId>::new();
+    add_rows(&mut replicas, &mut dots.iter().map(|dot| dot.replica));
+    let key = |dot: &Dot| {
+        let index = replicas.partition_point(|&other| rank(other) < rank(dot.replica));
+        (index as u128) << 64 | u128::from(dot.counter)
+    };
+    let mut keys: Vec<u128> = dots.iter().map(key).collect();
+    sort(&mut keys);
+    let low_half = |key: u128| narrow::<_, u64>(key & u128::from(u64::MAX));
+    let dot = |key: u128| {
+        Dot::new(
+            replicas[narrow::<_, usize>(low_half(key >> 64))],
+            low_half(key),
+        )
+    };
+    keys.into_iter().map(dot).collect()
 }
 
 /// The index of the first row whose replica is not below this one.

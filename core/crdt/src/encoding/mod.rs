@@ -38,7 +38,6 @@ pub(super) use greeting::count_named_replicas;
 pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 
 pub(super) use columns::{unzigzag, zigzag};
-pub(super) use replicas::sorted;
 pub(super) use sync::read_hash;
 
 use compat::version_1;

@@ -10,9 +10,8 @@ use super::columns::{put_column, read_column};
 use crate::NodeId;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 use crate::collections::by_replica::add_rows;
-use crate::collections::integers::{narrow, sort};
 use crate::version_vector::position;
-use crate::{Dot, ReplicaId, VersionVector};
+use crate::{ReplicaId, VersionVector};
 
 /// The replicas that an encoding names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -199,24 +198,6 @@ impl NamedReplicas {
             Err(Reader::bad_value(self.offset, expected))
         }
     }
-}
-
-/// Dots in their order. Each is sorted as one number, as everything is: another sort for dots would be
-/// four kilobytes more in a module that people download.
-pub(crate) fn sorted(dots: Vec<Dot>) -> Vec<Dot> {
-    if dots.is_sorted() {
-        return dots;
-    }
-    let table = ReplicaTable::of(dots.iter().map(|dot| dot.replica));
-    let rank = |dot: &Dot| u128::from(table.index(dot.replica)) << 64 | u128::from(dot.counter);
-    let mut ranks: Vec<u128> = dots.iter().map(rank).collect();
-    sort(&mut ranks);
-    let half = |rank: u128| narrow::<_, u64>(rank & u128::from(u64::MAX));
-    let sorted = ranks.into_iter().map(|rank| {
-        let index = narrow::<_, usize>(half(rank >> 64));
-        Dot::new(table.replicas[index], half(rank))
-    });
-    sorted.collect()
 }
 
 /// The place of a replica in a sorted list.

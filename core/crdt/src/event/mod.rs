@@ -14,7 +14,7 @@ use core::fmt;
 use core::ops::Deref;
 
 use crate::Micros;
-use crate::encoding::sorted;
+use crate::collections::by_replica::sorted_dots;
 use crate::{Dot, Path};
 
 /// The encoded value of an event, opaque to the store: empty for a set element, a sum for a counter.
@@ -131,7 +131,7 @@ impl FromIterator<Dot> for Kills {
             (Some(first), Some(second)) => {
                 let mut many = Vec::from([first, second]);
                 many.extend(dots);
-                Self::from(sorted(many))
+                Self::from(sorted_dots(many))
             }
         }
     }

@@ -36,7 +36,8 @@ pub enum StudyError {
     /// The recording is in cores, and the CPU request of a replica is unknown.
     #[error(
         "the recording is CPU usage, but the CPU request of a replica is unknown; add the Deployment or StatefulSet \
-         to the manifest, with a request for the pod or for every container (an HPA needs that too), or give the CPU request"
+         to the manifest, with a request for the pod or for every container (an HPA needs that too), or give the \
+         CPU request"
     )]
     NoCpuRequest,
     /// The recording could be requests or CPU usage.

@@ -320,7 +320,7 @@ fn a_counter_follows_its_calls_however_amounts_are_split() {
             let whole = History::run(seed, LONG, false, 1);
             for most_parts in [2, 4] {
                 let split = History::run(seed, LONG, false, most_parts);
-                // If a restore races with an undo, the ledger allows both results, and the split can decide between them.
+                // If a restore races with an undo, the ledger allows both results, and the split can decide.
                 if let [.., true, true] = whole.habits {
                     continue;
                 }

@@ -33,8 +33,8 @@ impl Matching {
         if self != Self::Cells || old.len() != new.len() {
             return false;
         }
-        // Distinct values of which at most one is new are taken for IDs, which have moved. As overwrites, they would lose
-        // an ID that someone else has added, or bring back one that someone else has removed.
+        // Distinct values of which at most one is new are taken for IDs, which have moved. As overwrites, they would
+        // lose an ID that someone else has added, or bring back one that someone else has removed.
         let [before, after] = [old, new].map(BTreeSet::from_iter);
         let are_distinct = before.len() == old.len() && after.len() == new.len();
         if are_distinct && after.difference(&before).count() <= 1 {

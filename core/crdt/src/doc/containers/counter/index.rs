@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 
 use super::label::Label;
 use super::sums::{UNNAMED, each_row, is_in_counter, rows, total};
+use crate::collections::by_replica::sorted_dots;
 use crate::doc::Doc;
 use crate::doc::notes::Note;
 use crate::doc::paths::layout::{ROW, parent};
-use crate::encoding::sorted;
 use crate::path::map::ByPath;
 use crate::text::distinct;
 use crate::{Dot, Live, Path, Store};
@@ -119,7 +119,7 @@ impl CounterIndex {
         let group = self.tallies.make(key.as_ref());
         let old = core::mem::take(group);
         let mut events = Vec::new();
-        for dot in sorted(old.dots) {
+        for dot in sorted_dots(old.dots) {
             if let Some(event) = store.get(dot).filter(|_| group.dots.last() != Some(&dot)) {
                 group.dots.push(dot);
                 events.push(event);
@@ -177,7 +177,7 @@ impl Doc {
         } else {
             after = rows(&self.store, counter);
         }
-        let added = sorted(added);
+        let added = sorted_dots(added);
         for event in after {
             if added.binary_search(&event.dot).is_err() {
                 before.push(event);

@@ -9,11 +9,11 @@ use super::deletion::is_in_item_under;
 use super::identities;
 use super::label::{Label, WHOLE};
 use super::sums::{Sum, Versioned, amount_of, find, rows, sums};
+use crate::collections::by_replica::sorted_dots;
 use crate::collections::integers::sort;
 use crate::doc::notes::{Note, events};
 use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::{Doc, DocError, Place, Shape};
-use crate::encoding::sorted;
 use crate::{Dot, Live, Micros, Path};
 
 impl Doc {
@@ -103,7 +103,7 @@ impl Doc {
                 begun.push(u128::from(name));
             }
         }
-        let own = sorted(own);
+        let own = sorted_dots(own);
         sort(&mut begun);
         let mut names = Vec::new();
         for added in events(notes, true) {
@@ -186,7 +186,7 @@ impl Doc {
         if dots.is_empty() {
             return Ok(());
         }
-        let dots = sorted(dots);
+        let dots = sorted_dots(dots);
         self.record(now, counter, None, &|live| {
             dots.binary_search(&live.dot).is_ok()
         })

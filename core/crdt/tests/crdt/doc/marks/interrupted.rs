@@ -1,5 +1,5 @@
-//! Another user's edit arrives between two keystrokes. The second reuses the mark or the position of the first, but must
-//! change nothing except for its own character.
+//! Another user's edit arrives between two keystrokes. The second reuses the mark or the position of the first, but
+//! must change nothing except for its own character.
 
 use quorate::crdt::doc::{FormattedOp, TextOp};
 use quorate_testing::sweep;
