@@ -5,43 +5,41 @@
 //! store. The same calls produce the same bytes on every platform, so a simulator can replay a whole cluster
 //! exactly.
 //!
-//! # Choosing a type
+//! # The kernel
 //!
 //! | To | Use |
 //! |---|---|
-//! | Share application data, with sync, undo and storage | [`SyncedDoc`](crdt::SyncedDoc) (recommended) |
-//! | Keep the same data, and exchange updates yourself | [`Doc`](crdt::Doc) |
-//! | Replicate a single set, counter, register or map | [`OrSet`](crdt::OrSet) or another low-level type in [`crdt`] |
+//! | Replicate a set, and prune its tombstones at any time | [`OrSet`](crdt::OrSet) |
+//! | Replicate a counter, a register or a map | Another type in [`crdt`] |
 //! | Agree on one order of commands | [`Raft`](raft::Raft) |
 //! | Decide how many nodes to run | [`autoscale::decide`] |
-//! | Encode your own data in Quorate's binary format | [`codec`] |
 //!
-//! [`crdt`], [`raft`] and [`autoscale`] are independent of each other. [`crdt::seed`] is the legacy format; do not
-//! use it for new data.
+//! [`crdt`], [`raft`] and [`autoscale`] are independent of each other. They share the binary format in [`codec`].
 //!
-//! # Documents
+//! ## Merges and tombstones
 //!
-//! Two replicas edit a document independently, then merge. This example needs the feature `serde`.
-//! The crate `quorate-client` adds storage and a connection to the document server.
+//! An OR-Set prunes a tombstone that an offline replica lacks:
 //!
 //! ```
-//! # #[cfg(feature = "serde")] {
-//! use quorate::crdt::{Doc, ReplicaId, Replicated};
+//! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
 //! use quorate::{Micros, NodeId};
 //!
-//! let mut phone = Doc::new(ReplicaId::first(NodeId(1)));
-//! let mut laptop = Doc::new(ReplicaId::first(NodeId(2)));
-//! phone.edit(Micros(1)).list("shopping").push("milk")?;
-//! laptop.edit(Micros(1)).map("settings").set("volume", &7)?;
+//! let mut phone = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
+//! let mut laptop = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
+//! phone.add(Micros(1), "milk")?;
+//! laptop.merge(&phone)?;
+//! laptop.remove(Micros(2), "milk")?;
 //!
+//! // Prune the tombstone. The phone still has the element, but cannot bring it back.
+//! laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
+//! assert_eq!(laptop.tombstone_count(), 0);
+//! laptop.merge(&phone)?;
 //! phone.merge(&laptop)?;
-//! assert_eq!(phone.list("shopping").len(), 1);
-//! assert_eq!(phone.map("settings").get::<u8>("volume")?, Some(7));
-//! # }
+//! assert!(laptop.is_empty() && phone.is_empty());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Raft
+//! ## Raft
 //!
 //! Pass each input to [`Raft::step`](raft::Raft::step) and carry out the effects that it returns.
 //! The crate `quorate-node` does that for you, with timers, a network, disks and your state machine.
@@ -67,7 +65,7 @@
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! # Autoscaling
+//! ## Autoscaling
 //!
 //! [`autoscale::decide`] turns metrics into a target size and explains its decision. `examples/autoscaler.rs`
 //! follows a rising and falling load.
@@ -84,6 +82,34 @@
 //! let decision = decide(&Policy::default(), &mut State::default(), &seen, Micros::ZERO);
 //! assert!(decision.target > 2, "{decision}");
 //! # Ok::<(), Box<dyn core::error::Error>>(())
+//! ```
+//!
+//! # Built on the kernel
+//!
+//! | To | Use |
+//! |---|---|
+//! | Share nested data or text, with sync, undo and storage | [`SyncedDoc`](crdt::SyncedDoc) |
+//! | Keep the same data, and exchange updates yourself | [`Doc`](crdt::Doc) |
+//! | Replicate tags between servers, and query them | [`TagStore`](crdt::TagStore) |
+//!
+//! Two replicas edit a document independently, then merge. This example needs the feature `serde`.
+//! The crate `quorate-client` adds storage and a connection to the document server.
+//!
+//! ```
+//! # #[cfg(feature = "serde")] {
+//! use quorate::crdt::{Doc, ReplicaId, Replicated};
+//! use quorate::{Micros, NodeId};
+//!
+//! let mut phone = Doc::new(ReplicaId::first(NodeId(1)));
+//! let mut laptop = Doc::new(ReplicaId::first(NodeId(2)));
+//! phone.edit(Micros(1)).list("shopping").push("milk")?;
+//! laptop.edit(Micros(1)).map("settings").set("volume", &7)?;
+//!
+//! phone.merge(&laptop)?;
+//! assert_eq!(phone.list("shopping").len(), 1);
+//! assert_eq!(phone.map("settings").get::<u8>("volume")?, Some(7));
+//! # }
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
 //! # Features

@@ -35,7 +35,7 @@ pub struct Change<'a> {
     pub node: NodeId,
     /// The replica after the step.
     pub replica: &'a Replica,
-    /// What the kernel reported.
+    /// The effects that the step returned.
     pub effects: &'a Effects,
     /// The bytes of its tombstones before the step.
     pub journal_before: usize,

@@ -1,75 +1,7 @@
-//! Conflict-free replicated data types (CRDTs): documents, sets, counters, registers and maps.
+//! Conflict-free replicated data types (CRDTs) whose tombstones you can prune at any time.
 //!
 //! Each copy of a value is a *replica*. You can edit any replica without coordination. Replicas that have received
 //! the same edits hold the same value, whatever the order of delivery.
-//!
-//! Most programs need only a few types:
-//!
-//! | Type | Purpose |
-//! |---|---|
-//! | [`SyncedDoc`] | A document with sync, presence, undo, pruning and storage. Start here; [`sync`] has an example |
-//! | [`TagStore`] | Tags and sets that replicate between servers, with storage, queries and pruning |
-//! | [`Doc`] | The document itself: nested maps, lists, texts, sets, counters and flags that hold JSON values |
-//! | [`ReplicaId`] | Identifies the author of an edit. Every replica needs its own |
-//! | [`Replicated`] | The trait that merges, encodes and prunes a `Doc` |
-//!
-//! This example merges two documents without the sync protocol. It needs the feature `serde`.
-//!
-//! ```
-//! # #[cfg(feature = "serde")] {
-//! use quorate::crdt::{Doc, ReplicaId, Replicated};
-//! use quorate::{Micros, NodeId};
-//!
-//! let mut phone = Doc::new(ReplicaId::first(NodeId(1)));
-//! let mut laptop = Doc::new(ReplicaId::first(NodeId(2)));
-//! phone.edit(Micros(1)).list("shopping").push("milk")?;
-//! laptop.edit(Micros(1)).list("shopping").push("bread")?;
-//!
-//! phone.merge(&laptop)?;
-//! laptop.merge(&phone)?;
-//! assert_eq!(phone.list("shopping").len(), 2);
-//! assert_eq!(phone.to_json().text, laptop.to_json().text);
-//! # }
-//! # Ok::<(), Box<dyn std::error::Error>>(())
-//! ```
-//!
-//! # Other types
-//!
-//! Use a document unless you have a reason not to. The rest of this page is about the layers below it.
-//!
-//! | Type | Level | Purpose |
-//! |---|---|---|
-//! | [`OrSet`] | Low-level | One add-wins set |
-//! | [`GCounter`], [`PnCounter`] | Low-level | One counter |
-//! | [`LwwRegister`], [`MvRegister`], [`EwFlag`] | Low-level | One value or flag |
-//! | [`OrMap`] | Low-level | Nested maps with typed keys, without lists |
-//! | [`Keyspace`](keyspace::Keyspace) | Low-level | Many named values, with tags and queries |
-//! | [`Replica`] | Low-level | Replicates a keyspace in a cluster whose membership can change |
-//! | [`seed`] | Legacy | The classic OR-Set and its JSON format, for importing old data |
-//!
-//! The set, the counters, the registers, the flag and `OrMap` also implement [`Replicated`].
-//!
-//! # Events and version vectors
-//!
-//! Every edit that changes something is an [`Event`]. Its ID is a [`Dot`]: the [`ReplicaId`] of its author and a
-//! counter without gaps. An event lists the dots that it supersedes (its [`Kills`]), which are those that were live
-//! under its [`Path`] when it was made. The state is therefore a function of the set `C` of events that a replica
-//! has seen:
-//!
-//! ```text
-//! live(C) = { x in C : x has a payload, and no event in C supersedes x }        (F)
-//! ```
-//!
-//! A replica always has a prefix of each author's events, so a [`VersionVector`] describes `C` exactly. Equal
-//! version vectors mean equal states, and a merge is a union of events. Every type above, except the legacy set,
-//! keeps its events in a [`Store`].
-//!
-//! # Tombstones
-//!
-//! The classic OR-Set keeps tombstones forever, or prunes them by age and lets a replica that was offline for longer
-//! bring removed elements back. Here tombstones only keep deltas small. Correctness depends on the version vector,
-//! which is never pruned. A replica that needs a pruned tombstone receives the full state instead of a delta. See
-//! [`Store::prune`].
 //!
 //! ```
 //! use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
@@ -83,11 +15,57 @@
 //!
 //! // Prune the tombstone. The phone still has the element, but cannot bring it back.
 //! laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
+//! assert_eq!(laptop.tombstone_count(), 0);
 //! laptop.merge(&phone)?;
 //! phone.merge(&laptop)?;
 //! assert!(laptop.is_empty() && phone.is_empty());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! # The types
+//!
+//! | Type | Purpose |
+//! |---|---|
+//! | [`OrSet`] | A set in which an add wins over a concurrent removal |
+//! | [`GCounter`], [`PnCounter`] | A counter that only grows, and one that can also shrink |
+//! | [`LwwRegister`], [`MvRegister`], [`EwFlag`] | One value or flag |
+//! | [`OrMap`] | Nested maps with typed keys |
+//! | [`Replicated`] | The trait that merges, encodes and prunes each of these |
+//! | [`ReplicaId`] | Identifies the author of an edit. Every replica needs its own |
+//!
+//! [`seed`] has the classic OR-Set and its JSON format, for importing old data.
+//!
+//! # Events and version vectors
+//!
+//! Every edit that changes something is an [`Event`]. Its ID is a [`Dot`]: the [`ReplicaId`] of its author and a
+//! counter without gaps. An event lists the dots that it supersedes (its [`Kills`]), which are those that were live
+//! under its [`Path`] when it was made. The state is therefore a function of the set `C` of events that a replica
+//! has seen:
+//!
+//! ```text
+//! live(C) = { x in C : x has a payload, and no event in C supersedes x }        (F)
+//! ```
+//!
+//! A replica always has a prefix of each author's events, so a [`VersionVector`] describes `C` exactly. Equal
+//! version vectors mean equal states, and a merge is a union of events. Every type except the classic set keeps
+//! its events in a [`Store`].
+//!
+//! # Tombstones
+//!
+//! The classic OR-Set keeps tombstones forever, or prunes them by age and lets a replica that was offline for longer
+//! bring removed elements back. Here tombstones only keep deltas small. Correctness depends on the version vector,
+//! which is never pruned. A replica that needs a pruned tombstone receives the full state instead of a delta. See
+//! [`Store::prune`].
+//!
+//! # Built on these types
+//!
+//! | Type | Purpose |
+//! |---|---|
+//! | [`Doc`] | A document: nested maps, lists, texts, sets, counters and flags that hold JSON values |
+//! | [`SyncedDoc`] | A document with sync, presence, undo, pruning and storage. [`sync`] has an example |
+//! | [`Keyspace`](keyspace::Keyspace) | Many named values, with tags and queries |
+//! | [`Replica`] | Replicates a keyspace in a cluster whose membership can change |
+//! | [`TagStore`] | A `Replica` with its storage, sync and pruning |
 //!
 //! # Supporting types
 //!
@@ -114,7 +92,6 @@ extern crate alloc;
 pub mod doc;
 pub mod inspect;
 pub mod keyspace;
-pub mod seed;
 pub mod sync;
 
 mod collections;
@@ -134,6 +111,9 @@ mod store;
 mod text;
 mod types;
 mod version_vector;
+
+// Rustdoc lists methods in the order of their modules. This puts `OrSet`'s legacy conversions after its own methods.
+pub mod seed;
 
 use quorate_base::{Micros, NodeId, Random, codec};
 

@@ -29,8 +29,8 @@
 //!
 //! # The model
 //!
-//! The load of each tick is a count of requests. The largest count of the whole recording takes
-//! [`Model::peak_nodes`] nodes at full use, and that fixes what one node can do. In each tick
+//! The load of each tick is a count of requests. The capacity of one node is the largest count in the recording,
+//! divided by [`Model::peak_nodes`]. In each tick,
 //!
 //! 1. nodes that were ordered [`Model::start_up`] ago become ready,
 //! 2. the fleet is compared with the demand: the fewest nodes that hold this tick's arrivals

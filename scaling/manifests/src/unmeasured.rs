@@ -58,7 +58,7 @@ pub fn reads_metric(policy: &Policy, name: &str) -> bool {
         .any(|signal| matches!(signal, Signal::Fleet(own) if own.as_str() == name))
 }
 
-/// What a strategy looks at, where its settings say so.
+/// Returns the signals that a strategy's settings name.
 pub fn signals(strategy: &Strategy) -> Vec<Signal> {
     match strategy {
         Strategy::Hpa(hpa) => hpa.settings().metrics.iter().map(of_metric).collect(),

@@ -1,8 +1,8 @@
 //! Exports a policy as an Azure autoscale setting for a virtual machine scale set.
 //!
-//! Azure adds instances when any rule says so and removes them when all rules that remove agree,
-//! the same way round as most policies. If several rules add, the largest result counts, so a
-//! ladder of steps is a list of rules without upper ends.
+//! Like most policies, Azure scales out if any rule fires, and scales in only if all scale-in rules fire. If several
+//! scale-out rules fire, the largest result wins. Each step of a step policy therefore becomes one rule with only a
+//! lower threshold.
 //!
 //! Sources: the template reference of `Microsoft.Insights/autoscalesettings`, 2022-10-01, and the
 //! supported metrics of `Microsoft.Compute/virtualMachineScaleSets`.

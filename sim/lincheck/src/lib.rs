@@ -4,12 +4,12 @@
 //! invocation and its response, such that all responses match those of a sequential machine. Trying every order is
 //! infeasible: ten concurrent operations have 3.6 million orders. Three observations reduce the search:
 //!
-//! - keys are independent, so each is judged alone (Horn and Kroening 2015, P-compositionality);
-//! - only operations that overlap can be swapped, and what was done in another order and led to the
-//!   same state need not be tried again (Wing and Gong 1993, Lowe 2017);
-//! - an operation with an unknown outcome only ever adds choices: orders with fewer of them are
-//!   tried first, and those with more are worth trying only in states that fewer do not reach. A write
-//!   that is overwritten before anything needs it is not used at all.
+//! - Keys are independent, so each is checked separately (Horn and Kroening 2015, P-compositionality).
+//! - Only operations that overlap can be swapped. If two orders of the same operations reach the same state, the
+//!   search continues from only one of them (Wing and Gong 1993, Lowe 2017).
+//! - An operation with an unknown outcome may be left out. The search first tries the orders that use fewer such
+//!   operations, and uses more only to reach a new state. It never uses such a write if another write would
+//!   replace the value before any operation depends on it.
 //!
 //! The checker is independent of Quorate's kernel, logs and leaders. You give it a [`History`], a sequential
 //! [`Specification`] and a search budget.

@@ -87,7 +87,7 @@ pub struct Coverage {
 pub struct Violation {
     /// The simulated time at which it was detected.
     pub at: Micros,
-    /// What happened.
+    /// A description of the violation.
     pub description: String,
 }
 

@@ -1,14 +1,14 @@
 //! The legacy format: the classic OR-Set and its JSON encoding.
 //!
-//! Use this module only to import or export data of Quorate's predecessor, called `seed` in these names, or to
-//! compare with the classic algorithm. For new data, use a [`Doc`](super::doc::Doc) or an [`OrSet`](super::OrSet).
-//! The module receives no new features.
+//! Use this module only to import or export data of the C# SDK whose design Quorate follows, or to compare with the
+//! classic algorithm. In these names, `seed` means that SDK. For new data, use an [`OrSet`](super::OrSet). The module
+//! receives no new features.
 //!
 //! In the classic OR-Set, each add creates a unique tag, and a removal copies the tags that it has seen into a set
 //! of tombstones. An element is present while it has a tag without a tombstone. A merge is the union of both sets,
 //! so the state grows with every operation. Pruning tombstones by age is unsafe: a replica that was offline for
-//! longer brings removed elements back. The tests named `flaw_…` show this and ten other failures, next to the
-//! behaviour of `OrSet`.
+//! longer brings removed elements back. The tests in `core/crdt/tests/crdt/seed/flaws/` show this and other failures,
+//! next to the behaviour of `OrSet`.
 //!
 //! - [`TombstoneOrSet`] is the classic set. [Pruning](TombstoneOrSet::prune) returns a [`TombstonePruneReport`],
 //!   which uses [`RemovalAcks`] to say how much of the pruning was unsafe.

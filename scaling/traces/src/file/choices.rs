@@ -18,7 +18,7 @@ pub struct Choices {
     pub column: Option<String>,
     /// Whether the values are counts, rates, running totals or single requests.
     pub numbers: Option<Meaning>,
-    /// Which of several series are read, and whether they are added.
+    /// The series to read if the file has several, and whether to add them up.
     pub series: SeriesChoice,
     /// The order of day, month and year in dates such as `05/06/2025`.
     pub dates: Option<DateOrder>,

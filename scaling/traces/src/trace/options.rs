@@ -28,7 +28,7 @@ pub struct ReadOptions {
     pub bad_rows: BadRows,
     /// Whether the values are counts or rates. `None` means counts in CSV, and rates in Prometheus JSON.
     pub numbers: Option<Numbers>,
-    /// Which of several series are read. CSV has one.
+    /// The series to read, if the file has several. A CSV file has only one.
     pub series: SeriesChoice,
 }
 
