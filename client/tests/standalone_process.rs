@@ -109,7 +109,7 @@ impl<T: Replicated> Type<T> {
             ["fullState"] => return Ok(base64(replica.full_state().encode())),
             ["apply", update] => match STANDARD.decode(update)? {
                 bytes if Answer::is_answer(&bytes) => {
-                    drop(replica.accept(&Answer::decode(&bytes)?)?)
+                    drop(replica.accept(&Answer::decode(&bytes)?)?);
                 }
                 bytes => drop(replica.join(&News::decode(&bytes)?)?),
             },

@@ -4,3 +4,6 @@ mod doc;
 
 pub use doc::DocState;
 pub use quorate_wasm_standalone::{GCounter, OrSet};
+
+#[wasm_bindgen(typescript_custom_section)]
+const STANDALONE_TYPES: &str = quorate_wasm_standalone::TYPES;

@@ -13,15 +13,14 @@ mod standalone;
 mod strings;
 mod update;
 
-use wasm_bindgen::prelude::wasm_bindgen;
-
 pub use g_counter::GCounter;
 pub use or_set::OrSet;
 pub use standalone::Standalone;
 
 /// The types of plain data are written by hand, and so are those of the members that JavaScript adds to a class.
-#[wasm_bindgen(typescript_custom_section)]
-const TYPES: &str = r#"
+///
+/// Each module declares this section itself. Without link-time optimization, the linker would drop it from a library.
+pub const TYPES: &str = r#"
 import type { CounterMembers, SetMembers } from "./standalone-types.js";
 import type {
   Bytes, CounterMergeReport, DecodeOptions, MergeReport, PruneOptions, PruneReport, ReplicaOptions, SetDecodeOptions,
