@@ -19,6 +19,7 @@ export { TagError } from "./error.js";
  * @typedef {{ keys: string[], cursor: string | null, count?: number, objects?: TaggedObject[] }} Page
  * @typedef {{ tag?: string, where?: Condition, cursor?: Scalar | null, limit?: number }} FacetQuery
  * @typedef {{ values: { value: Scalar, count: number }[], cursor: Scalar | null }} Facets
+ * @typedef {{ where?: Condition, prefix?: string, cursor?: string | null }} FeedQuery
  * @typedef {{ names: { name: string, count: number }[], cursor: string | null }} Names
  */
 
@@ -28,6 +29,15 @@ export { TagError } from "./error.js";
  * @property {Record<string, ValueInput | null>} [tags] The tags to set. `null` removes one.
  * @property {readonly string[]} [addLabels]
  * @property {readonly string[]} [removeLabels]
+ */
+
+/**
+ * @typedef {object} FeedPage
+ * @property {boolean} reset Clear your copy before you apply this page.
+ * @property {TaggedObject[]} objects Each replaces the object with its key.
+ * @property {string[]} removed Delete these keys, if you have them.
+ * @property {boolean} more If `false`, your copy now equals the matching objects of one node.
+ * @property {string} cursor Store it together with this page, and pass it to `follow` after a restart.
  */
 
 /**
@@ -186,8 +196,20 @@ export class TagClient {
   }
 
   /**
+   * Yields all matching objects and then their changes, in pages, and moves between nodes until you abort. With the
+   * `cursor` of a page, it continues after that page. A page is empty if nothing has changed for ten seconds.
+   * @param {FeedQuery} [query]
+   * @param {{ signal?: Signal }} [options]
+   * @returns {AsyncGenerator<FeedPage>}
+   */
+  follow(query = {}, options = {}) {
+    return this.#nodes.poll(query, options);
+  }
+
+  /**
    * Yields the keys that change, and reconnects until you abort. After a `reset`, which also comes first, read
    * everything again. Read with this client, which waits on any node for what the events have reported.
+   * It cannot resume, so prefer `follow` unless the nodes are older than version 0.7.0.
    * @param {{ signal?: Signal }} [options]
    * @returns {AsyncGenerator<{ type: "reset" } | { type: "change", keys: string[] }>}
    */

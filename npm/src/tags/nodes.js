@@ -4,7 +4,7 @@ import { TagError } from "./error.js";
 import { decode, encode } from "./json.js";
 import { Tokens } from "./tokens.js";
 
-/** @import { CallOptions, ClientOptions } from "./index.js" */
+/** @import { CallOptions, ClientOptions, FeedPage, FeedQuery } from "./index.js" */
 
 /** The node has done nothing, and another may do better. */
 const REFUSALS = ["not_ready", "read_only", "busy", "behind", "cut_off"];
@@ -17,6 +17,14 @@ const PAUSE_MS = 200;
 const BALANCED_WAIT_MS = 1_000;
 /** The server sends a comment every five seconds. */
 const SILENCE_MS = 15_000;
+/** How long a node may hold a request for the next page. Proxies allow that by default. */
+const POLL_SECONDS = 10;
+/** A node before 0.7.0 has no `POST /changes`. It also takes that request for a write, which a read token forbids. */
+const UNSUPPORTED = ["no_route", "forbidden"];
+/** The events that are read while the program is busy. The node resets a stream whose reader leaves them unread. */
+const READ_AHEAD_BYTES = 64 << 20;
+const DEFAULT_TIMEOUT_MS = 10_000;
+const DEFAULT_FORGET_READS_MS = 30_000;
 
 export class Nodes {
   tokens;
@@ -35,7 +43,7 @@ export class Nodes {
     checkNames(options, ["accessToken", "timeoutMs", "copies", "contact", "repeatWrites", "forgetReadsMs", "fetch"]);
     this.#urls = urls.map((url) => url.replace(/\/+$/, ""));
     this.#options = options;
-    this.tokens = new Tokens(options.forgetReadsMs ?? 30_000);
+    this.tokens = new Tokens(options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS);
   }
 
   /**
@@ -65,7 +73,7 @@ export class Nodes {
    */
   async #postToAny(path, body, options) {
     checkNames(options, ["timeoutMs", "copies", "signal"]);
-    const { timeoutMs = this.#options.timeoutMs ?? 10_000, copies = this.#options.copies, signal } = options ?? {};
+    const { timeoutMs = this.#timeoutMs, copies = this.#options.copies, signal } = options ?? {};
     const [text, isWrite, deadline] = [encode(body), path === "/batch", performance.now() + timeoutMs];
     /** @type {Map<string, TagError>} */
     const failures = new Map();
@@ -115,7 +123,8 @@ export class Nodes {
         const response = await inTime(this.#fetch(`${url}${path}?timeout=2`, init));
         if (!response.ok || !response.body) throw errorOf(await inTime(response.json()));
         this.tokens.noteAnswer();
-        const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+        const ahead = new TransformStream({}, new ByteLengthQueuingStrategy({ highWaterMark: READ_AHEAD_BYTES }));
+        const reader = response.body.pipeThrough(ahead).pipeThrough(new TextDecoderStream()).getReader();
         // Without the events' tokens, a read may lack a reported change, so start again with a reset. Version 0.5.0
         // sends none, and there the reads must go to the same node.
         for (let rest = ""; url === this.#url && losses === this.tokens.losses; ) {
@@ -142,6 +151,57 @@ export class Nodes {
   }
 
   /**
+   * Yields the pages of `POST /changes` from any node, until the signal is aborted.
+   * @param {FeedQuery} query
+   * @param {{ signal?: AbortSignal }} options
+   * @returns {AsyncGenerator<FeedPage>}
+   */
+  async *poll(query, options) {
+    checkNames(query, ["where", "prefix", "cursor"]);
+    checkNames(options, ["signal"]);
+    for (let { cursor } = query; ; ) {
+      const page = await this.#nextPage({ ...query, cursor }, options.signal);
+      if (!page) return;
+      cursor = page.cursor;
+      yield page;
+    }
+  }
+
+  /**
+   * Asks one node after the other, without a time limit.
+   * @param {FeedQuery} query
+   * @param {AbortSignal | undefined} signal
+   * @returns {Promise<FeedPage | undefined>} `undefined` if the signal is aborted.
+   */
+  async #nextPage(query, signal) {
+    const forgetMs = this.#options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS;
+    let [body, supportedAt, behindSince] = [encode(query), performance.now(), Infinity];
+    for (let attempt = 1; !signal?.aborted; attempt++) {
+      const [url, start] = [this.#url, performance.now()];
+      const limit = either(AbortSignal.timeout(SILENCE_MS), signal);
+      const outcome = await this.#attempt(`${url}/changes?timeout=${POLL_SECONDS}`, body, limit);
+      if (signal?.aborted) break;
+      if (!(outcome instanceof TagError)) return /** @type {FeedPage} */ (outcome);
+      if (!UNSUPPORTED.includes(outcome.code)) {
+        supportedAt = performance.now();
+        const mayPass = this.tokens.giveUpReads(outcome.code, start) || outcome.code === "unknown_outcome";
+        if (!mayPass && !isRefusal(outcome)) throw outcome;
+      } else if (attempt >= this.#urls.length && performance.now() - supportedAt >= this.#timeoutMs) {
+        // Behind a load balancer, only time can show that no node has the route.
+        throw new TagError(outcome.code, `no node serves POST /changes, which needs version 0.7.0: ${outcome.message}`);
+      }
+      if (outcome.code === "behind") {
+        behindSince = Math.min(behindSince, start);
+        // The cursor may have seen a write whose only node is lost. Without a cursor, the next page has `reset`.
+        if (performance.now() - behindSince >= forgetMs) body = encode({ ...query, cursor: null });
+      }
+      this.#leave(url);
+      if (attempt % this.#urls.length === 0) await pause();
+    }
+    return undefined;
+  }
+
+  /**
    * A single address may be a load balancer's, which gives the next attempt to another node.
    * @param {number} timeoutMs
    * @param {boolean} awaitsCopies The same limit then applies to the copies, and missing those is final.
@@ -149,6 +209,10 @@ export class Nodes {
   #longestWaitMs(timeoutMs, awaitsCopies) {
     if (this.#urls.length > 1 || (awaitsCopies && !this.#options.contact)) return Infinity;
     return Math.min(Math.ceil(timeoutMs / 3), awaitsCopies ? Infinity : BALANCED_WAIT_MS);
+  }
+
+  get #timeoutMs() {
+    return this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
   }
 
   get #url() {

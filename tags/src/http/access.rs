@@ -13,7 +13,7 @@ use sha2::{Digest, Sha256};
 use super::{Error, State, headers};
 
 /// The reads that take a body.
-const POSTED_READS: [&str; 4] = ["/read", "/query", "/facets", "/names"];
+const POSTED_READS: [&str; 5] = ["/read", "/query", "/facets", "/names", "/changes"];
 
 /// Tokens are kept as hashes, so the time of a comparison reveals nothing about them.
 pub(crate) struct Access {
@@ -81,7 +81,7 @@ impl Access {
 pub(super) async fn guard(server: State, request: Request, next: Next) -> Response {
     let method = request.method().clone();
     let path = request.uri().path();
-    let shows_tags = POSTED_READS.contains(&path)
+    let shows_tags = method == Method::POST && POSTED_READS.contains(&path)
         || method.is_safe() && (path.starts_with("/objects/") || path == "/export");
     let mut response = match server.access.check(&request) {
         Ok(()) if server.shutdown.refuses_requests() => Error::stopping().into_response(),

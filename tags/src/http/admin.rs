@@ -145,6 +145,7 @@ pub(super) async fn metrics(server: State) -> Reply {
     ] {
         family(&mut text, name, help, [(String::new(), value)]);
     }
+    client_metrics(&mut text, &server);
     let expiry = server
         .node
         .certificate_expiry()
@@ -173,14 +174,36 @@ pub(super) async fn metrics(server: State) -> Reply {
         "The time since a peer last answered",
         silences,
     );
+    Ok(typed("text/plain; version=0.0.4", text))
+}
+
+fn client_metrics(text: &mut String, server: &Server) {
+    for (name, help, value) in [
+        (
+            "connections",
+            "Open connections of clients",
+            server.connections.open.load(Ordering::Relaxed),
+        ),
+        (
+            "connections_refused_total",
+            "Clients that were refused because all connections were in use",
+            server.connections.refused.count(),
+        ),
+        (
+            "feed_resets_total",
+            "Readers of POST /changes that had to start again because of pruning",
+            server.pruned_readers.count(),
+        ),
+    ] {
+        family(text, name, help, [(String::new(), value)]);
+    }
     let responses = [2, 4, 5].map(|class| {
         (
             format!("{{status=\"{class}xx\"}}"),
             server.responses[class].load(Ordering::Relaxed),
         )
     });
-    family(&mut text, "responses_total", "HTTP responses", responses);
-    Ok(typed("text/plain; version=0.0.4", text))
+    family(text, "responses_total", "HTTP responses", responses);
 }
 
 fn family(

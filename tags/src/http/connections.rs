@@ -2,11 +2,12 @@
 
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use axum::Router;
-use axum::extract::Request;
-use axum::middleware::{Next, from_fn};
+use axum::extract::{Request, State};
+use axum::middleware::{Next, from_fn_with_state};
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::graceful::{GracefulShutdown, Watcher};
@@ -19,6 +20,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::either::Either;
 use tokio_util::sync::CancellationToken;
 
+use super::occurrences::Occurrences;
 use super::{Error, Reply, Server};
 use crate::limits::STALL;
 
@@ -29,6 +31,25 @@ const REFUSAL_TIME: Duration = Duration::from_secs(2);
 const NOTICE: Duration = Duration::from_secs(1);
 /// How long the requests in flight may take after that.
 const GRACE: Duration = Duration::from_secs(5);
+
+/// The metrics of clients' connections.
+#[derive(Default)]
+pub(super) struct Connections {
+    /// The open connections within the limit.
+    pub(super) open: AtomicU64,
+    /// The requests and connections that were refused because of the limit.
+    pub(super) refused: Occurrences,
+}
+
+impl Connections {
+    fn note_refusal(&self) {
+        if self.refused.add() {
+            tracing::warn!(
+                "refusing clients, because all connections are in use; raise --max-connections"
+            );
+        }
+    }
+}
 
 /// The two stages of stopping.
 #[derive(Clone, Default)]
@@ -75,18 +96,30 @@ pub(crate) async fn serve(
             sleep(NOTICE).await;
         }
     });
+    let connections = Arc::clone(&server.connections);
     let routes = server.routes();
-    let busy = routes.clone().layer(from_fn(only_monitoring));
+    let busy = routes.clone().layer(from_fn_with_state(
+        Arc::clone(&connections),
+        only_monitoring,
+    ));
     let [places, refusals] = [most, REFUSALS].map(|count| Arc::new(Semaphore::new(count)));
     let shutdown = GracefulShutdown::new();
     let admit = |socket| {
         let tls = tls.borrow().clone();
         if let Ok(place) = Arc::clone(&places).try_acquire_owned() {
             let connection = converse(socket, tls, routes.clone(), true, shutdown.watcher());
-            tokio::spawn(async move { (connection.await, place) });
+            let connections = Arc::clone(&connections);
+            tokio::spawn(async move {
+                connections.open.fetch_add(1, Ordering::Relaxed);
+                connection.await;
+                connections.open.fetch_sub(1, Ordering::Relaxed);
+                drop(place);
+            });
         } else if let Ok(place) = Arc::clone(&refusals).try_acquire_owned() {
             let connection = refuse(socket, tls, busy.clone(), shutdown.watcher());
             tokio::spawn(async move { (connection.await, place) });
+        } else {
+            connections.note_refusal();
         }
     };
     loop {
@@ -128,10 +161,17 @@ fn close(listener: TcpListener, most: usize) -> Vec<TcpStream> {
         .collect()
 }
 
-async fn only_monitoring(request: Request, next: Next) -> Reply {
+async fn only_monitoring(
+    connections: State<Arc<Connections>>,
+    request: Request,
+    next: Next,
+) -> Reply {
     match request.uri().path() {
         "/status" | "/metrics" => Ok(next.run(request).await),
-        _ => Err(Error::busy("connections")),
+        _ => {
+            connections.note_refusal();
+            Err(Error::busy("connections"))
+        }
     }
 }
 

@@ -5,8 +5,10 @@ mod admin;
 mod batch_ids;
 mod connections;
 mod error;
+mod feed;
 pub(crate) mod headers;
 mod objects;
+mod occurrences;
 mod queries;
 mod request;
 mod search;
@@ -27,8 +29,10 @@ use tokio::sync::Semaphore;
 
 pub(crate) use access::{Access, is_loopback};
 pub(crate) use batch_ids::{BATCH_IDS, expire_batch_ids};
+use connections::Connections;
 pub(crate) use connections::{Shutdown, serve};
 use error::Error;
+use occurrences::Occurrences;
 
 use crate::limits;
 
@@ -46,6 +50,9 @@ pub(crate) struct Server {
     exports: Arc<Semaphore>,
     /// The number of responses, by the first digit of their status.
     responses: [AtomicU64; 6],
+    /// The readers of `POST /changes` that had to start again because of pruning.
+    pruned_readers: Occurrences,
+    connections: Arc<Connections>,
     shutdown: Shutdown,
 }
 
@@ -66,6 +73,8 @@ impl Server {
             queries: Arc::new(Semaphore::new(cores.max(2))),
             exports: Arc::new(Semaphore::new(limits::EXPORTS)),
             responses: Default::default(),
+            pruned_readers: Occurrences::default(),
+            connections: Arc::default(),
             shutdown,
         }
     }
@@ -103,7 +112,7 @@ impl Server {
             .route("/query", post(queries::query))
             .route("/facets", post(queries::facets))
             .route("/names", post(queries::names))
-            .route("/changes", get(streams::changes))
+            .route("/changes", get(streams::changes).post(feed::changes))
             .route("/export", get(streams::export))
             .route("/backup", get(streams::backup))
             .route("/ready", get(admin::ready))

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use quorate_node::tags::{TagSearch, TagStore};
 use tokio::task::spawn_blocking;
-use tokio::time::timeout_at;
+use tokio::time::{Instant, timeout_at};
 
 use super::request::Wait;
 use super::{Error, Server};
@@ -23,12 +23,21 @@ impl Server {
         work: impl Fn(&TagSearch<'_>) -> Option<T> + Send + 'static,
     ) -> Result<T, Error> {
         wait.before_read(self).await?;
+        self.search_now(wait.deadline, work).await
+    }
+
+    /// Searches without waiting for tokens or peers. `deadline` limits the wait for a turn among the large queries.
+    pub(super) async fn search_now<T: Send + 'static>(
+        &self,
+        deadline: Instant,
+        work: impl Fn(&TagSearch<'_>) -> Option<T> + Send + 'static,
+    ) -> Result<T, Error> {
         let attempt = |store: &TagStore| work(&store.search(SEARCH_STEPS)).ok_or(work);
         let work = match self.node.read(attempt).await? {
             Ok(result) => return Ok(result),
             Err(work) => work,
         };
-        let turn = timeout_at(wait.deadline, Arc::clone(&self.queries).acquire_owned())
+        let turn = timeout_at(deadline, Arc::clone(&self.queries).acquire_owned())
             .await
             .map_err(|_| Error::busy("queries"))?;
         let snapshot = self.node.snapshot().await?;
@@ -80,6 +89,8 @@ mod tests {
             ("/facets", json!({ "where": few })),
             ("/read", json!({ "keys": ["1", "2", "3"] })),
             ("/names", json!({})),
+            ("/changes", json!({})),
+            ("/changes", json!({ "where": few })),
         ];
         for first in (0..10_000).step_by(2_000) {
             let change = |it: u32| json!({ "key": it.to_string(), "tags": { "t:number": it }, "addLabels": ["common"] });

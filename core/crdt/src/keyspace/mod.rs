@@ -49,5 +49,5 @@ pub use tags::{
 pub use value::Value;
 
 pub(crate) use place::object_at;
-pub(crate) use query::{Search, Steps};
+pub(crate) use query::{Search, Steps, matches};
 pub(crate) use rehearsal::{Rehearsal, Written};

@@ -58,7 +58,11 @@ impl Replica {
     pub(super) fn prune(&mut self, now: Micros, options: &PruneOptions, trigger: PruneTrigger) {
         // A removal whose tombstone is pruned before it is pushed would cost every peer a state.
         self.push();
-        let mut frontier = self.frontier();
+        let mut frontier = if self.keeps_confirmed {
+            VersionVector::new()
+        } else {
+            self.frontier()
+        };
         if trigger == PruneTrigger::Automatic {
             // Tombstones from a wrong clock would always count as the newest, and crowd out all others.
             let limit = self.protocol.latest_tombstone(self, now);

@@ -52,6 +52,11 @@ impl Replica {
         self.has_work = has_work;
     }
 
+    /// From now on, tombstones are pruned only by their age and their number.
+    pub(super) fn keep_confirmed_tombstones(&mut self) {
+        self.keeps_confirmed = true;
+    }
+
     /// From now on, every push and every round reaches all of these nodes.
     pub(super) fn broadcast_to(&mut self, members: &[NodeId]) {
         self.config.contacts = members.iter().copied().map(ReplicaId::first).collect();

@@ -65,6 +65,8 @@ pub use tag_store::{
     ChangedKeys, ClusterConfig, LogFiles, LogWrite, PeerStatus, TagSearch, TagSnapshot, TagStatus,
     TagStore, TagStoreError, WriteReceipt, WriteToken,
 };
+#[doc(hidden)]
+pub use tag_store::{Feed, FeedCursor, FeedError, FeedPage, FeedReset};
 
 use super::keyspace::{self, Keyspace, KeyspaceError, MergeMode, Operation, TagScope};
 use super::{
@@ -208,6 +210,8 @@ pub struct Replica {
     next_round: Micros,
     /// Whether its [`TagStore`] has background work for the next commit.
     has_work: bool,
+    /// Whether to keep the tombstones that every replica has, for the readers of a [`TagStore`]'s feed.
+    keeps_confirmed: bool,
     /// Whether the host was told to write down that the id is used up.
     is_standing_persisted: bool,
     /// The floor before the first pruning of this step.
@@ -282,6 +286,7 @@ impl Replica {
             outbox: Vec::new(),
             next_round,
             has_work: false,
+            keeps_confirmed: false,
             pruned_from: None,
             alarm: None,
             effects: Effects {

@@ -5,6 +5,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::ops::{Bound, Not, RangeBounds};
 
+use crate::codec::{put_bytes, put_varint};
 use crate::keyspace::tags::{TagName, TagValue};
 
 /// A search condition that selects keys of a replicated key-value store by their tags, the named metadata values
@@ -88,6 +89,50 @@ impl Query {
             _ => Self::Any(vec![self, other]),
         }
     }
+
+    /// Returns the most tags that testing one object can look up.
+    pub(crate) fn lookups(&self) -> usize {
+        match self {
+            Self::Exists(_) | Self::Within(..) => 1,
+            Self::All(parts) | Self::Any(parts) => parts.iter().map(Self::lookups).sum(),
+            Self::Not(part) => part.lookups(),
+        }
+    }
+
+    /// Appends bytes that differ for any two different queries. Nothing decodes them.
+    pub(crate) fn put(&self, out: &mut Vec<u8>) {
+        match self {
+            Self::Exists(name) => {
+                out.push(0);
+                put_bytes(out, name.as_str().as_bytes());
+            }
+            Self::Within(name, range) => {
+                out.push(1);
+                put_bytes(out, name.as_str().as_bytes());
+                put_bound(out, &range.low);
+                put_bound(out, &range.high);
+            }
+            Self::All(parts) | Self::Any(parts) => {
+                out.push(if matches!(self, Self::All(_)) { 2 } else { 3 });
+                put_varint(out, parts.len() as u64);
+                parts.iter().for_each(|part| part.put(out));
+            }
+            Self::Not(part) => {
+                out.push(4);
+                part.put(out);
+            }
+        }
+    }
+}
+
+fn put_bound(out: &mut Vec<u8>, bound: &Bound<TagValue>) {
+    let (kind, value) = match bound {
+        Bound::Unbounded => (0, Vec::new()),
+        Bound::Included(value) => (1, value.to_bytes()),
+        Bound::Excluded(value) => (2, value.to_bytes()),
+    };
+    out.push(kind);
+    put_bytes(out, &value);
 }
 
 impl Not for Query {

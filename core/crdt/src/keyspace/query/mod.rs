@@ -23,6 +23,6 @@ mod steps;
 pub use expression::{Query, ValueRange};
 pub use index::TagIndex;
 
-pub(super) use scan::matches;
+pub(crate) use scan::matches;
 pub(crate) use search::Search;
 pub(crate) use steps::Steps;

@@ -7,7 +7,7 @@ use crate::Store;
 use crate::keyspace::objects::tag_of;
 
 /// Whether the object under the key is among those that the query finds.
-pub(in crate::keyspace) fn matches(store: &Store, key: &[u8], query: &Query) -> bool {
+pub(crate) fn matches(store: &Store, key: &[u8], query: &Query) -> bool {
     match query {
         Query::Exists(name) => tag_of(store, key, name).is_some(),
         Query::Within(name, range) => tag_of(store, key, name)

@@ -9,8 +9,6 @@ use super::peer::Peer;
 use super::{Cancellation, LogFiles, LogWrite, TagStore, TagStoreError};
 use crate::{Alarm, Micros, NodeId, PruneOptions, PruneTrigger, Replica};
 
-/// The number of sync intervals between two prunings of confirmed and old tombstones.
-const PRUNE_INTERVALS: u64 = 25;
 /// Acknowledgements repeat a changed counter for at least this many rounds, in case some are lost.
 const SETTLING_ROUNDS: u64 = 4;
 
@@ -123,19 +121,7 @@ impl TagStore {
             }
             self.begin_round();
         }
-        let interval = self
-            .config
-            .replica
-            .sync_interval
-            .0
-            .saturating_mul(PRUNE_INTERVALS);
-        if now.0.abs_diff(self.pruned_at.0) >= interval {
-            self.pruned_at = now;
-            let options = self.config.replica.prune.clone();
-            self.act(now, |replica| {
-                replica.prune(now, &options, PruneTrigger::Explicit);
-            });
-        }
+        self.prune_when_due(now);
     }
 
     fn write_log<F: LogFiles>(

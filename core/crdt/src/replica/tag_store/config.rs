@@ -30,6 +30,10 @@ pub struct ClusterConfig {
     /// A write may have half of this size, counting 32 bytes more for each mutation and each item of a list.
     /// A commit handles an eighth of it for each transfer or rewrite of the log.
     pub max_message_bytes: usize,
+    /// The least number of tombstones to keep for readers that resume, even if every member has them. The default is 0.
+    ///
+    /// The newest are kept, until they are as old as [`retention`](crate::PruneOptions::retention).
+    pub history: usize,
     /// The types of the keys, and the settings for syncing and pruning. `members` replaces its `contacts` and `fanout`.
     pub replica: ReplicaConfig,
 }
@@ -44,6 +48,7 @@ impl ClusterConfig {
             peer_timeout: Micros::from_secs(15),
             max_value_bytes: 64 << 10,
             max_message_bytes: 1 << 20,
+            history: 0,
             replica: ReplicaConfig::default(),
         }
     }

@@ -110,7 +110,7 @@ pub enum TagStoreError {
         limit: usize,
     },
     /// A text is not a [`WriteToken`](crate::WriteToken).
-    #[error("the token is malformed; pass it exactly as a write returned it")]
+    #[error("the token is malformed; pass it exactly as the server returned it")]
     MalformedToken,
     /// A token comes from a cluster with another name.
     #[error("the token is from another cluster, or from before a rollback; discard it")]

@@ -1,7 +1,8 @@
 //! A replica together with its log, its index and its housekeeping, so that a host only moves bytes.
 //!
-//! - `write`, `token`, `read`, `search`, `changes` and `status` are what clients see.
+//! - `write`, `token`, `read`, `search`, `changes`, `feed` and `status` are what clients see.
 //! - `commit` runs the timers and the background work, and `log` makes changes durable.
+//! - `history` keeps tombstones for the readers of the feed.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
 //! - `fill` merges a peer's snapshot, which arrives as a `stream`, into a `staging` copy.
 //!
@@ -14,7 +15,9 @@ mod config;
 mod connection;
 mod envelope;
 mod error;
+mod feed;
 mod fill;
+mod history;
 mod log;
 mod network;
 mod peer;
@@ -32,6 +35,7 @@ use alloc::vec::Vec;
 pub use changes::ChangedKeys;
 pub use config::ClusterConfig;
 pub use error::TagStoreError;
+pub use feed::{Feed, FeedCursor, FeedError, FeedPage, FeedReset};
 pub use log::{LogFiles, LogWrite};
 pub use read::TagSnapshot;
 pub use search::TagSearch;
@@ -227,7 +231,7 @@ impl TagStore {
         Ok(Self {
             index: TagIndex::build(&store),
             settled: [store.context().clone(), store.context().clone()],
-            replica: Replica::restart(config.replica.clone(), store, now, random),
+            replica: history::start_replica(&config, store, now, random),
             config,
             repacker: Repacker::default(),
             log,

@@ -3,7 +3,9 @@
 use alloc::vec::Vec;
 
 use crate::Store;
-use crate::keyspace::{Keyspace, Query, Registry, Search, Steps, TagIndex, TagName, TagValue};
+use crate::keyspace::{
+    Keyspace, Query, Registry, Search, Steps, TagIndex, TagName, TagValue, matches,
+};
 
 /// Queries that share a limit on their work. Once they have exceeded it, each returns `None`.
 ///
@@ -32,6 +34,7 @@ pub struct TagSearch<'a> {
     search: Search<'a>,
     index: &'a TagIndex,
     keyspace: Keyspace<'a>,
+    store: &'a Store,
 }
 
 impl<'a> TagSearch<'a> {
@@ -88,7 +91,17 @@ impl<'a> TagSearch<'a> {
             search,
             index,
             keyspace: Keyspace::new(store, registry),
+            store,
         }
+    }
+
+    pub(super) fn store(&self) -> &'a Store {
+        self.store
+    }
+
+    /// Returns whether `key` has an object that matches a query. It does not use the index.
+    pub(super) fn matches(&self, key: &[u8], query: &Query) -> bool {
+        self.keyspace.contains(key) && matches(self.store, key, query)
     }
 
     /// A search that has run out of steps has skipped a part of the index.

@@ -11,6 +11,7 @@ use quorate_testing::{note, op};
 
 use super::clients::{Clients, Reader};
 use super::disk::Disk;
+use super::feeds::Follower;
 use super::ledger::{Ledger, registry};
 use super::network::Network;
 use super::operator::Intruder;
@@ -27,9 +28,11 @@ pub(super) fn run(seed: u64) {
     (0..240).for_each(|_| world.step());
     world.converge_around_cuts();
     world.finish();
+    world.catch_up_followers();
     if world.naming == Naming::Named {
         world.check_alarms();
         world.roll_back();
+        world.catch_up_followers();
     }
 }
 
@@ -74,6 +77,7 @@ pub(super) struct World {
     pub(super) backups: Vec<Vec<u8>>,
     pub(super) ledger: Ledger,
     pub(super) clients: Clients,
+    followers: Vec<Follower>,
     pub(super) intruder: Option<Intruder>,
     /// The nodes whose ID a second process has used.
     pub(super) cloned: BTreeSet<usize>,
@@ -105,6 +109,11 @@ impl World {
             ..ReplicaConfig::default()
         };
         config.replica.prune.max_tombstones = [0, 16, 10_000][random.index(3)];
+        config.history = [0, 0, 20, 10_000][random.index(4)];
+        if config.history > 0 {
+            // At the end, the nodes must have pruned everything.
+            config.replica.prune.retention = Micros::from_secs(10);
+        }
         let mut network = Network::new(seed);
         network.jitter = Micros::from_millis([0, 50, 1_000][random.index(3)]);
         network.loss_permille = [0, 20, 200][random.index(3)];
@@ -129,6 +138,7 @@ impl World {
             backups: vec![Vec::new()],
             ledger: Ledger::default(),
             clients: Clients::default(),
+            followers: (0..3).map(|_| Follower::draw(&mut random)).collect(),
             intruder: None,
             cloned: BTreeSet::new(),
             network,
@@ -166,6 +176,24 @@ impl World {
                 self.advance();
             }),
             _ => self.advance(),
+        }
+        self.follow();
+    }
+
+    /// A reader of the feed takes one page from any node.
+    fn follow(&mut self) {
+        let store = &self.nodes[self.random.index(self.nodes.len())].store;
+        let follower = &mut self.followers[self.random.index(3)];
+        let budget = [1, 500, 5_000, 100_000][self.random.index(4)];
+        // If the node is behind, the reader usually tries another in a later step.
+        if follower.read(&self.config.name, store, budget).is_err() && self.random.chance(50) {
+            follower.catch_up(&self.config.name, store);
+        }
+    }
+
+    fn catch_up_followers(&mut self) {
+        for (at, follower) in self.followers.iter_mut().enumerate() {
+            follower.catch_up(&self.config.name, &self.nodes[at % self.nodes.len()].store);
         }
     }
 
@@ -238,9 +266,12 @@ impl World {
                 _ => panic!("{alarm}"),
             }
         }
-        assert!(
-            node.store.replica().store().journal_len() <= self.config.replica.prune.max_tombstones
+        let (limit, history) = (
+            self.config.replica.prune.max_tombstones,
+            self.config.history,
         );
+        let limit = limit.max((history * 8).div_ceil(7));
+        assert!(node.store.replica().store().journal_len() <= limit);
         if is_stored {
             node.on_disk.clone_from(version(&node.store));
             for call in node.uncommitted.drain(..) {

@@ -1,0 +1,299 @@
+//! A feed of the objects that match a filter, in pages that any node of the cluster can continue.
+//!
+//! A reader keeps a copy of the objects, and a cursor. The nodes keep nothing for it. The objects that may have changed
+//! since a version are those of the live events and the tombstones after that version. An event that is neither was
+//! superseded, and the event that superseded it has a tombstone under the same key.
+//!
+//! A reader without a cursor first makes a *pass* over all matching keys. Each page reports the changes to the keys
+//! that the pass has covered, and only then continues the pass. So a long pass does not fall behind the pruning.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::TagSearch;
+use crate::codec::{self, Reader, put_bytes};
+use crate::encoding::{put_vector, read_vector};
+use crate::keyspace::{Query, object_at};
+use crate::{PathRef, VersionVector};
+
+/// The steps for visiting an event.
+const EVENT_STEPS: usize = 8;
+/// The steps for finding an object in the store, apart from reading it.
+const OBJECT_STEPS: usize = 96;
+
+/// A reader's filter, which is the same for all of its pages.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Feed {
+    prefix: Vec<u8>,
+    query: Query,
+    /// The hash of the cluster's name and the filter. It seeds the checksum of a cursor.
+    scope: u64,
+}
+
+/// A reader's position in a [`Feed`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FeedCursor {
+    /// The version of the node that made the last page.
+    seen: VersionVector,
+    /// The events whose objects have been reported. `seen` covers it.
+    reported: VersionVector,
+    /// The last key of the pass, until the pass has ended.
+    loaded: Option<Vec<u8>>,
+}
+
+/// The result of [`Feed::page`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct FeedPage<T> {
+    /// If this is set, the reader must clear its copy before it applies the page.
+    pub reset: Option<FeedReset>,
+    /// The matching objects that are new or may have changed.
+    pub objects: Vec<T>,
+    /// The keys to delete from the copy. Some may never have been in it.
+    pub removed: Vec<Vec<u8>>,
+    /// The position for the next page.
+    pub cursor: FeedCursor,
+    /// The work for this page, apart from its search of the index.
+    pub steps: usize,
+}
+
+/// The reason why a reader must start again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FeedReset {
+    /// The reader has no valid cursor.
+    NoCursor,
+    /// This node has pruned a tombstone that the reader has not seen.
+    Pruned,
+    /// A merge mode has changed, which can change what any object shows.
+    MergeMode,
+}
+
+/// The reason why a node cannot return a page now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FeedError {
+    /// The node lacks an event that an earlier page has shown. Wait for it, or ask another node.
+    Behind,
+    /// The search of the index has exceeded its limit. Repeat it on a snapshot. Only the pass uses the index.
+    OutOfSteps,
+}
+
+impl Feed {
+    /// Creates the feed of the objects in `cluster` whose keys start with `prefix`, and that match `query`.
+    pub fn new(cluster: &str, prefix: Vec<u8>, query: Query) -> Self {
+        let mut scope = Vec::new();
+        put_bytes(&mut scope, cluster.as_bytes());
+        put_bytes(&mut scope, &prefix);
+        query.put(&mut scope);
+        Self {
+            prefix,
+            query,
+            scope: codec::hash(&scope),
+        }
+    }
+
+    /// Returns the page after `cursor`. It ends with the first object or event that reaches `budget` steps.
+    ///
+    /// `read` returns a matching object with the steps that it took, or `None` to treat the object as absent.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node is behind the cursor, or if `search` runs out of steps.
+    pub fn page<T>(
+        &self,
+        search: &TagSearch<'_>,
+        cursor: Option<&FeedCursor>,
+        budget: usize,
+        read: impl FnMut(&[u8]) -> Option<(T, usize)>,
+    ) -> Result<FeedPage<T>, FeedError> {
+        let version = search.store().context();
+        // This node would show older values than the reader has. It would also never report the events that it lacks,
+        // although the reader's copy may contain them.
+        if cursor.is_some_and(|cursor| !version.covers(&cursor.seen)) {
+            return Err(FeedError::Behind);
+        }
+        let mut pager = Pager {
+            feed: self,
+            search,
+            read,
+            // With a budget of 0, no page would make progress.
+            budget: budget.max(1),
+            page: FeedPage::at(FeedCursor {
+                seen: version.clone(),
+                reported: version.clone(),
+                loaded: cursor.and_then(|cursor| cursor.loaded.clone()),
+            }),
+        };
+        let changes = cursor.map_or(Err(FeedReset::NoCursor), |cursor| {
+            pager.add_changes(&cursor.reported)
+        });
+        if let Err(reason) = changes {
+            pager.restart(reason);
+        }
+        pager.continue_pass()?;
+        Ok(pager.page)
+    }
+
+    /// Encodes a cursor. This is not a stable format: any release may treat an older one as invalid.
+    pub fn encode(&self, cursor: &FeedCursor) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        put_vector(&mut bytes, &cursor.seen);
+        // The two versions are usually equal, so their difference is much shorter than the second.
+        put_vector(&mut bytes, &difference(&cursor.seen, &cursor.reported));
+        if let Some(key) = &cursor.loaded {
+            put_bytes(&mut bytes, key);
+        }
+        let checksum = codec::hash_with_seed(&bytes, self.scope);
+        bytes.extend(checksum.to_le_bytes());
+        bytes
+    }
+
+    /// Decodes a cursor. Returns `None` if it is damaged, or belongs to another cluster or filter.
+    pub fn decode(&self, bytes: &[u8]) -> Option<FeedCursor> {
+        let (body, checksum) = bytes.split_last_chunk()?;
+        if codec::hash_with_seed(body, self.scope) != u64::from_le_bytes(*checksum) {
+            return None;
+        }
+        let mut reader = Reader::new(body);
+        let seen = read_vector(&mut reader).ok()?;
+        let reported = difference(&seen, &read_vector(&mut reader).ok()?);
+        let loaded = match reader.rest() {
+            0 => None,
+            _ => Some(reader.bytes().ok()?.to_vec()),
+        };
+        reader.finish().ok()?;
+        Some(FeedCursor {
+            seen,
+            reported,
+            loaded,
+        })
+    }
+}
+
+impl FeedCursor {
+    /// Returns `false` if the reader's copy equals the matching objects of the node that made this cursor.
+    pub fn has_more(&self) -> bool {
+        self.loaded.is_some() || self.reported != self.seen
+    }
+}
+
+impl<T> FeedPage<T> {
+    fn at(cursor: FeedCursor) -> Self {
+        Self {
+            reset: None,
+            objects: Vec::new(),
+            removed: Vec::new(),
+            cursor,
+            steps: 0,
+        }
+    }
+}
+
+/// A page that is being filled.
+struct Pager<'a, T, R> {
+    feed: &'a Feed,
+    search: &'a TagSearch<'a>,
+    read: R,
+    budget: usize,
+    page: FeedPage<T>,
+}
+
+impl<T, R: FnMut(&[u8]) -> Option<(T, usize)>> Pager<'_, T, R> {
+    /// Adds the objects of the events after `since`, until the page is full.
+    fn add_changes(&mut self, since: &VersionVector) -> Result<(), FeedReset> {
+        // Without all tombstones after `since`, the reader would keep an object that was deleted.
+        let events = self.search.store().paths_since(since);
+        let (mut reported, mut added) = (since.clone(), BTreeSet::new());
+        for (dot, path) in events.ok_or(FeedReset::Pruned)? {
+            if self.is_full() {
+                self.page.cursor.reported = reported;
+                break;
+            }
+            let key = object_at(path).and_then(PathRef::only);
+            let key = key.ok_or(FeedReset::MergeMode)?;
+            // The pass will read the later keys as they are then.
+            let loaded = self.page.cursor.loaded.as_deref();
+            let is_loaded = loaded.is_none_or(|last| *key <= *last);
+            if is_loaded
+                && key.starts_with(&self.feed.prefix)
+                && added.insert(key.clone())
+                && !self.add_if_matching(&key)
+            {
+                self.page.removed.push(key.into_owned());
+            }
+            self.page.steps += EVENT_STEPS;
+            reported.raise(dot.replica, dot.counter);
+        }
+        Ok(())
+    }
+
+    /// Drops the contents of the page, and begins a pass.
+    fn restart(&mut self, reason: FeedReset) {
+        let (version, prefix) = (&self.page.cursor.seen, &self.feed.prefix);
+        self.page = FeedPage::at(FeedCursor {
+            seen: version.clone(),
+            reported: version.clone(),
+            loaded: Some(prefix.clone()),
+        });
+        self.page.reset = Some(reason);
+        // The pass continues after its last key, so it would miss a key that equals the prefix.
+        self.add_if_matching(prefix);
+    }
+
+    /// Adds the next matching objects in the order of their keys, until the page is full.
+    fn continue_pass(&mut self) -> Result<(), FeedError> {
+        let last = self.page.cursor.loaded.as_deref();
+        if last.is_none() || self.is_full() {
+            return Ok(());
+        }
+        let limit = (self.budget - self.page.steps).div_ceil(OBJECT_STEPS);
+        let keys = self.search.find_page(&self.feed.query, last, limit);
+        let mut keys = keys.ok_or(FeedError::OutOfSteps)?;
+        keys.retain(|key| key.starts_with(&self.feed.prefix));
+        for &key in &keys {
+            if self.is_full() {
+                return Ok(());
+            }
+            self.add(key);
+            self.page.cursor.loaded = Some(key.to_vec());
+        }
+        if keys.len() < limit {
+            self.page.cursor.loaded = None;
+        }
+        Ok(())
+    }
+
+    /// Returns whether it has added the object.
+    fn add_if_matching(&mut self, key: &[u8]) -> bool {
+        // The key counts too, because a page can consist of removed keys alone.
+        self.page.steps += OBJECT_STEPS * (1 + self.feed.query.lookups()) + key.len() / 4;
+        self.search.matches(key, &self.feed.query) && self.add(key)
+    }
+
+    /// Returns whether the host has an object for the key.
+    fn add(&mut self, key: &[u8]) -> bool {
+        self.page.steps += OBJECT_STEPS;
+        let Some((object, steps)) = (self.read)(key) else {
+            return false;
+        };
+        self.page.objects.push(object);
+        self.page.steps += steps;
+        true
+    }
+
+    fn is_full(&self) -> bool {
+        self.page.steps >= self.budget
+    }
+}
+
+/// Subtracts the counters of `part` from those of `whole`.
+fn difference(whole: &VersionVector, part: &VersionVector) -> VersionVector {
+    whole
+        .iter()
+        .map(|(author, counter)| (author, counter.saturating_sub(part.get(author))))
+        .filter(|&(_, counter)| counter > 0)
+        .collect()
+}

@@ -1,0 +1,61 @@
+//! Periodic pruning, and the tombstones that it keeps so that readers of the feed can resume.
+
+use super::{ClusterConfig, TagStore};
+use crate::{Micros, PruneOptions, PruneTrigger, Replica, Store};
+
+/// The number of sync intervals between two prunings of confirmed and old tombstones.
+const PRUNE_INTERVALS: u64 = 25;
+
+/// Starts a replica whose limits leave room for the history.
+pub(super) fn start_replica(
+    config: &ClusterConfig,
+    store: Store,
+    now: Micros,
+    random: [u8; 8],
+) -> Replica {
+    let mut settings = config.replica.clone();
+    // Automatic pruning keeps seven eighths of the limit, and those must hold the whole history.
+    let limit = config.history.saturating_add(config.history.div_ceil(7));
+    settings.prune.max_tombstones = settings.prune.max_tombstones.max(limit);
+    let mut replica = Replica::restart(settings, store, now, random);
+    if config.history > 0 {
+        replica.keep_confirmed_tombstones();
+    }
+    replica
+}
+
+impl TagStore {
+    pub(super) fn prune_when_due(&mut self, now: Micros) {
+        let settings = &self.config.replica;
+        let interval = settings.sync_interval.0.saturating_mul(PRUNE_INTERVALS);
+        if now.0.abs_diff(self.pruned_at.0) < interval {
+            return;
+        }
+        self.pruned_at = now;
+        let (options, trigger) = if self.config.history == 0 {
+            (settings.prune.clone(), PruneTrigger::Explicit)
+        } else if self.has_expired_tombstone(now) {
+            // Pruning visits every tombstone. Taking the oldest hour of a day at once makes that rare.
+            let retention = settings.prune.retention.0;
+            let options = PruneOptions {
+                retention: Micros(retention - retention / 24),
+                max_tombstones: usize::MAX,
+                ..settings.prune.clone()
+            };
+            (options, PruneTrigger::Automatic)
+        } else {
+            return;
+        };
+        self.act(now, |replica| replica.prune(now, &options, trigger));
+    }
+
+    /// Checks only the first tombstone of each author, so the time does not depend on the length of the history.
+    fn has_expired_tombstone(&self, now: Micros) -> bool {
+        let settings = &self.config.replica;
+        // A tombstone from a clock that was far ahead would not expire, and would keep all later ones of its author.
+        let latest = now + settings.max_clock_skew;
+        self.store()
+            .first_tombstones()
+            .any(|first| now.since(first.at) >= settings.prune.retention || first.at > latest)
+    }
+}

@@ -1,0 +1,38 @@
+//! The paths that have changed since a version, and how far back the tombstones reach.
+
+use super::Store;
+use crate::{Dot, PathRef, Record, VersionVector};
+
+impl Store {
+    /// Returns the live events and the tombstones after `since`, by dot, each dot once. It omits text.
+    ///
+    /// Returns `None` if some of those tombstones were pruned. Each item takes constant time, after O(log n) for each
+    /// replica.
+    pub(crate) fn paths_since<'a>(
+        &'a self,
+        since: &'a VersionVector,
+    ) -> Option<impl Iterator<Item = (Dot, PathRef<'a>)>> {
+        let of_replica = |(replica, counter)| {
+            let live = self.live.above(replica, counter);
+            let mut live = live.map(|event| (event.dot, event.path)).peekable();
+            let tombstones = self.journal.above(replica, counter);
+            let mut tombstones = tombstones.map(|it| (it.dot, it.path.as_ref())).peekable();
+            core::iter::from_fn(move || {
+                let next = tombstones.peek().map(|&(dot, _)| dot);
+                // An overwrite is both a live event and a tombstone.
+                live.next_if(|&(dot, _)| Some(dot) == next);
+                live.next_if(|&(dot, _)| next.is_none_or(|next| dot < next))
+                    .or_else(|| tombstones.next())
+            })
+        };
+        self.reaches(since)
+            .then(|| self.context.beyond(since).flat_map(of_replica))
+    }
+
+    /// Returns the first tombstone of each replica that has one.
+    pub(crate) fn first_tombstones(&self) -> impl Iterator<Item = &Record> {
+        self.context
+            .iter()
+            .filter_map(|(replica, _)| self.journal.above(replica, 0).next())
+    }
+}
