@@ -146,7 +146,6 @@ mod applied;
 pub mod audit;
 mod compaction;
 mod config;
-mod door;
 mod effects;
 mod election;
 mod encoding;
@@ -170,6 +169,7 @@ mod rules;
 pub mod sessions;
 mod snapshot;
 mod storage;
+mod validation;
 mod voting;
 
 use quorate_base::{Micros, NodeId, Random, codec};
