@@ -32,10 +32,10 @@ impl Raft {
     /// Returns the membership that this node uses for quorums: to commit entries as a leader, and otherwise to count
     /// votes. It can be newer than [`Raft::membership`].
     pub fn counted_membership(&self) -> &Membership {
-        if let Some(index) = self.counted_changes() {
+        if let Some(index) = self.leader_membership_index() {
             return self.memberships.as_of(index);
         }
-        if self.keeps(Rule::CampaignAfterChange) {
+        if self.enforces(Rule::CampaignAfterChange) {
             self.memberships.newest().1
         } else {
             self.memberships.applied()
@@ -45,20 +45,20 @@ impl Raft {
     /// The state machine has applied everything up to `index`.
     #[inline(always)]
     pub(super) fn applied(&mut self, index: u64) {
-        let changes = self.memberships.changes_by(index);
+        let has_change = self.memberships.has_unapplied_change(index);
         self.applied_index = index;
-        if changes {
+        if has_change {
             self.apply_changes();
         }
         if self.membership().is_joint() {
-            self.leave_joint_by_itself();
+            self.auto_leave_joint();
         }
         self.release_reads();
     }
 
     /// Hands out everything up to `index` to be applied. A witness has nothing to apply it to.
     #[inline(always)]
-    pub(super) fn hand_out(&mut self, index: u64) {
+    pub(super) fn hand_to_host(&mut self, index: u64) {
         self.handed_index = index;
         if self.standing() == Standing::Witness {
             self.apply_as_witness(index);
@@ -74,8 +74,8 @@ impl Raft {
     /// Finds the changes of membership in the restored log, and applies again those that the
     /// state machine had.
     pub(super) fn restore_changes(&mut self, applied_index: u64) -> Result<(), ConfigError> {
-        let above = self.snapshot.position.index + 1..self.log.last_index() + 1;
-        for (index, entry) in self.log.range(above) {
+        let after_snapshot = self.snapshot.position.index + 1..self.log.last_index() + 1;
+        for (index, entry) in self.log.range(after_snapshot) {
             if entry.kind() == EntryKind::Membership {
                 let change = MembershipChange::decode(entry.payload())
                     .map_err(|_| ConfigError::BrokenChange { index })?;
@@ -84,7 +84,7 @@ impl Raft {
         }
         self.memberships.apply(applied_index);
         self.applied_index = applied_index;
-        self.renew_standing();
+        self.update_standing();
         Ok(())
     }
 
@@ -94,40 +94,40 @@ impl Raft {
         let change = MembershipChange::decode(entry.payload())
             .expect("the door lets in only changes that can be read");
         self.memberships.append(index, &change);
-        self.renew_standing();
+        self.update_standing();
     }
 
     /// Entries from `index` on were cut from the log, and changes of membership with them.
-    pub(super) fn changes_cut(&mut self, index: u64) {
+    pub(super) fn truncate_changes(&mut self, index: u64) {
         if self.memberships.newest().0 >= index {
             self.memberships.truncate(index);
-            self.renew_standing();
+            self.update_standing();
         }
     }
 
     /// Notes what this node is by the membership that is applied, and by the newest one.
-    pub(super) fn renew_standing(&mut self) {
+    pub(super) fn update_standing(&mut self) {
         let (own, (_, newest)) = (self.config.id, self.memberships.newest());
         self.newest_standing = newest.standing(own);
-        self.is_blank = newest.incoming().is_empty();
+        self.lacks_membership = newest.incoming().is_empty();
         self.standing = self.memberships.applied().standing(own);
     }
 
     #[inline(never)]
     fn apply_changes(&mut self) {
         self.memberships.apply(self.applied_index);
-        self.renew_standing();
+        self.update_standing();
         self.membership_changed();
     }
 
     /// A leader leaves a joint configuration by itself, once it is applied, if that was the wish.
     #[inline(never)]
-    fn leave_joint_by_itself(&mut self) {
-        let leaves = self.membership().is_joint() && self.membership().auto_leave();
-        if leaves
+    fn auto_leave_joint(&mut self) {
+        let should_leave = self.membership().is_joint() && self.membership().auto_leave();
+        if should_leave
             && self
                 .pending_membership_index()
-                .is_some_and(|at| at <= self.applied_index)
+                .is_some_and(|pending_index| pending_index <= self.applied_index)
         {
             let leave = MembershipChange::leave().encode();
             self.append_as_leader(EntryKind::Membership, leave);

@@ -97,15 +97,15 @@ impl Audit {
         };
         // The sender comes first, so that a quorum which it completes is reported in its name.
         let sender = self.trails.iter().position(|trail| trail.node == node);
-        for at in sender.into_iter().chain(0..self.trails.len()) {
-            let peer = self.trails[at].node;
+        for position in sender.into_iter().chain(0..self.trails.len()) {
+            let peer = self.trails[position].node;
             let Some(other) = self.hash(peer, index).filter(|hash| *hash != own) else {
                 continue;
             };
             let agrees = |voter| self.hash(voter, index).map(|hash| hash == other);
             let is_outvoted = group.is_voter(peer) && group.tally(agrees) == Tally::Won;
-            if !self.trails[at].is_reported || (is_outvoted && !self.is_outvoted) {
-                self.trails[at].is_reported = true;
+            if !self.trails[position].is_reported || (is_outvoted && !self.is_outvoted) {
+                self.trails[position].is_reported = true;
                 self.is_outvoted |= is_outvoted;
                 found.push(Divergence {
                     index,
@@ -127,7 +127,7 @@ impl Audit {
 
     fn insert(&mut self, group: &Membership, node: NodeId, digest: Digest) {
         let known = self.trails.iter().position(|trail| trail.node == node);
-        let at = known.unwrap_or_else(|| {
+        let position = known.unwrap_or_else(|| {
             // Former members make room for new ones.
             let (own, members) = (self.own, group.members());
             self.trails
@@ -139,7 +139,7 @@ impl Audit {
             });
             self.trails.len() - 1
         });
-        let digests = &mut self.trails[at].digests;
+        let digests = &mut self.trails[position].digests;
         while digests
             .back()
             .is_some_and(|last| last.index >= digest.index)
@@ -159,7 +159,7 @@ impl Audit {
 
     fn hash(&self, node: NodeId, index: u64) -> Option<u64> {
         let digests = self.digests(node)?;
-        let at = digests.binary_search_by_key(&index, |digest| digest.index);
-        Some(digests[at.ok()?].hash)
+        let position = digests.binary_search_by_key(&index, |digest| digest.index);
+        Some(digests[position.ok()?].hash)
     }
 }

@@ -33,8 +33,8 @@ impl Raft {
                 ProgressState::Probe => None,
             }
         });
-        let affordable = needed.filter(|index| *index >= oldest);
-        affordable.fold(self.index_before_snapshot(trailing_bytes), u64::min)
+        let within_budget = needed.filter(|index| *index >= oldest);
+        within_budget.fold(self.index_before_snapshot(trailing_bytes), u64::min)
     }
 
     /// The lowest index that at most `bytes` of payload separate from the last snapshot.
@@ -62,7 +62,7 @@ impl Raft {
     }
 
     /// Whether the state machine can have been snapshot at `index`.
-    pub(super) fn admit_snapshot(&self, index: u64) -> Result<(), StepError> {
+    pub(super) fn validate_snapshot_taken(&self, index: u64) -> Result<(), StepError> {
         let oldest = self.snapshot.position.index.max(self.log.boundary().index);
         if (oldest..=self.applied_index).contains(&index) {
             return Ok(());
@@ -75,7 +75,7 @@ impl Raft {
     }
 
     /// Whether the log can be compacted up to `index`.
-    pub(super) fn admit_compaction(&self, index: u64) -> Result<(), StepError> {
+    pub(super) fn validate_compaction(&self, index: u64) -> Result<(), StepError> {
         let snapshot_index = self.snapshot.position.index;
         if index > snapshot_index {
             return Err(StepError::CompactsBeyondSnapshot {
@@ -88,36 +88,36 @@ impl Raft {
 
     /// Drops the entries up to `index`.
     pub(super) fn compact(&mut self, index: u64) {
-        self.recent = None;
+        self.recent_batch = None;
         self.log.compact(index);
     }
 
     /// A leader offers a snapshot because it no longer has what comes before.
     pub(super) fn receive_snapshot(&mut self, from: NodeId, snapshot: Arc<Snapshot>) {
         let position = snapshot.position;
-        let knows_us = snapshot.membership.standing(self.config.id) != Standing::Outsider;
-        let is_welcome = knows_us || self.keeps(Rule::SnapshotFromBeforeJoining);
-        if (position.index > self.commit_index || self.is_blank) && is_welcome {
-            if self.log.term_at(position.index) == Some(position.term) && !self.is_blank {
+        let lists_this_node = snapshot.membership.standing(self.config.id) != Standing::Outsider;
+        let is_acceptable = lists_this_node || self.enforces(Rule::SnapshotFromBeforeJoining);
+        if (position.index > self.commit_index || self.lacks_membership) && is_acceptable {
+            if self.log.term_at(position.index) == Some(position.term) && !self.lacks_membership {
                 self.commit_index = position.index;
             } else {
                 self.install(snapshot);
             }
         }
         let match_index = self.commit_index;
-        self.reply(from, Body::AppendAccepted { match_index });
+        self.send_when_durable(from, Body::AppendAccepted { match_index });
     }
 
     /// Starts over from `snapshot`: everything in the log is void.
     fn install(&mut self, snapshot: Arc<Snapshot>) {
         let position = snapshot.position;
-        self.recent = None;
+        self.recent_batch = None;
         self.log = Log::after(position);
         self.storage.install(Arc::clone(&snapshot));
         self.commit_index = position.index;
         self.handed_index = position.index;
         self.memberships = History::since(position.index, &snapshot.membership);
-        self.renew_standing();
+        self.update_standing();
         self.snapshot = snapshot;
     }
 

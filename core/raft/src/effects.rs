@@ -98,7 +98,7 @@ pub enum Input {
 impl Input {
     /// Whether this ends the sleep of a quiesced node: anything but the passing of time and what
     /// its own host reports.
-    pub(super) fn is_news(&self) -> bool {
+    pub(super) fn wakes_node(&self) -> bool {
         !matches!(
             self,
             Self::Tick

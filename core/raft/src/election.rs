@@ -54,13 +54,13 @@ impl ElectionTimer {
 impl Raft {
     /// Whether this node could lead.
     pub(super) fn is_electable(&self) -> bool {
-        let may_stand = if self.keeps(Rule::CampaignAfterChange) {
+        let may_campaign = if self.enforces(Rule::CampaignAfterChange) {
             self.newest_standing == Standing::Voter || self.is_needed_for_change()
         } else {
-            let is_behind = self.memberships.changes_by(self.commit_index);
+            let is_behind = self.memberships.has_unapplied_change(self.commit_index);
             self.standing == Standing::Voter && !is_behind
         };
-        may_stand && !self.storage.is_installing()
+        may_campaign && !self.storage.is_installing()
     }
 
     /// Whether this node is a full voter, and a change that may still have to be committed makes it another
@@ -72,18 +72,18 @@ impl Raft {
     }
 
     /// Whether this node may call an election now, when it was asked to.
-    pub(super) fn admit_campaign(&self, now: Micros) -> Result<(), StepError> {
+    pub(super) fn validate_campaign(&self, now: Micros) -> Result<(), StepError> {
         if self.role() == Role::Leader {
             return Ok(());
         }
         if !self.is_electable() {
             return Err(StepError::NotElectable);
         }
-        self.admit_lack_of_leader(now)
+        self.validate_lease_expired(now)
     }
 
     /// With leases, whether this node has not promised to wait for its leader.
-    pub(super) fn admit_lack_of_leader(&self, now: Micros) -> Result<(), StepError> {
+    pub(super) fn validate_lease_expired(&self, now: Micros) -> Result<(), StepError> {
         if let ReadPolicy::Lease { .. } = self.config.reads
             && let Some(until) = self.hears_leader_until(now)
         {
@@ -120,7 +120,7 @@ impl Raft {
         if !self.is_electable() || self.role() != Role::Follower {
             return;
         }
-        if self.keeps(Rule::TransferSkipsPreVote) {
+        if self.enforces(Rule::TransferSkipsPreVote) {
             self.become_candidate(Cause::Transfer, RoleChangeReason::LeadershipOffered);
         } else {
             self.campaign(RoleChangeReason::LeadershipOffered);
@@ -142,14 +142,14 @@ impl Raft {
             last_term,
             cause,
         });
-        if !self.keeps(Rule::VoteIsDurable) {
+        if !self.enforces(Rule::VoteIsDurable) {
             self.count_own_vote();
         }
     }
 
     /// A candidate counts its own vote if that has become durable.
     pub(super) fn count_own_vote(&mut self) {
-        let counts = self.is_vote_counted();
+        let counts = self.may_count_own_vote();
         if let RoleState::Candidate(votes) = &mut self.role_state
             && counts
         {
@@ -189,7 +189,7 @@ impl Raft {
             }
             Body::VoteReply { verdict }
         };
-        self.reply(request.from, reply);
+        self.send_when_durable(request.from, reply);
     }
 
     /// A node answers a pre-vote. A refusal may come from a lower term.
@@ -242,7 +242,7 @@ impl Raft {
     /// Becomes a follower without a leader in the current term. The vote stays: a node that forgot it
     /// could vote twice in one term.
     pub(super) fn step_down(&mut self, reason: RoleChangeReason) {
-        if !self.keeps(Rule::VoteOutlivesRole) && self.role() != Role::Follower {
+        if !self.enforces(Rule::VoteOutlivesRole) && self.role() != Role::Follower {
             self.vote = None;
             self.storage.ballot_changed();
             self.term_leader = None;
@@ -258,20 +258,20 @@ impl Raft {
     #[inline(always)]
     pub(super) fn follow(&mut self, leader: NodeId) {
         if self.leader != Some(leader) || self.role() != Role::Follower {
-            self.follow_another(leader);
+            self.follow_new_leader(leader);
         }
         self.election_timer.started = self.now;
     }
 
     #[inline(never)]
-    fn follow_another(&mut self, leader: NodeId) {
+    fn follow_new_leader(&mut self, leader: NodeId) {
         if self.role() != Role::Follower {
             self.step_down(RoleChangeReason::LeaderHeard);
         }
         if self.leader != Some(leader) {
             self.leader = Some(leader);
             self.term_leader = Some(leader);
-            self.forward_kept();
+            self.forward_deferred_proposals();
         }
     }
 
@@ -298,7 +298,7 @@ impl Raft {
     fn ask_voters(&mut self, body: &Body) {
         for voter in self.counted_membership().voters() {
             if voter != self.config.id {
-                self.reply(voter, body.clone());
+                self.send_when_durable(voter, body.clone());
             }
         }
     }

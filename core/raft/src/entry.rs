@@ -37,7 +37,7 @@ impl EntryKind {
     }
 
     /// The kind of a tag, if there is one.
-    pub(super) fn of_tag(tag: u8) -> Option<Self> {
+    pub(super) fn from_tag(tag: u8) -> Option<Self> {
         Self::ALL.get(usize::from(tag)).copied()
     }
 }
@@ -60,7 +60,7 @@ impl Entry {
     /// for the first entry.
     pub fn new(previous_hash: u128, term: u64, kind: EntryKind, payload: Arc<[u8]>) -> Self {
         let stamp = stamp(term, kind);
-        let prefix_hash = chain(halves(previous_hash), stamp, &payload);
+        let prefix_hash = chain(to_words(previous_hash), stamp, &payload);
         Self {
             stamp,
             payload,
@@ -95,13 +95,13 @@ impl Entry {
 
     /// Returns the hash of the log up to and including this entry.
     pub fn prefix_hash(&self) -> u128 {
-        whole(self.prefix_hash)
+        from_words(self.prefix_hash)
     }
 
     /// Returns whether this entry's hash chains from `previous_hash`, that is, whether it directly follows the log with
     /// that hash.
     pub fn follows(&self, previous_hash: u128) -> bool {
-        self.prefix_hash == chain(halves(previous_hash), self.stamp, &self.payload)
+        self.prefix_hash == chain(to_words(previous_hash), self.stamp, &self.payload)
     }
 }
 
@@ -152,9 +152,9 @@ impl Entries {
     /// If the hash chain is broken. The error is the zero-based position of the first entry that breaks it.
     pub fn new(previous_hash: u128, entries: Vec<Entry>) -> Result<Self, usize> {
         let mut hash = previous_hash;
-        for (at, entry) in entries.iter().enumerate() {
+        for (position, entry) in entries.iter().enumerate() {
             if !entry.follows(hash) {
-                return Err(at);
+                return Err(position);
             }
             hash = entry.prefix_hash();
         }
@@ -164,7 +164,7 @@ impl Entries {
     /// Creates an empty batch of log entries that follows a log whose entries hash to `previous_hash`.
     pub fn none(previous_hash: u128) -> Self {
         Self {
-            previous_hash: halves(previous_hash),
+            previous_hash: to_words(previous_hash),
             batch: Batch::None,
         }
     }
@@ -172,7 +172,7 @@ impl Entries {
     /// One entry of a log.
     pub(super) fn one(previous_hash: u128, entry: Entry) -> Self {
         Self {
-            previous_hash: halves(previous_hash),
+            previous_hash: to_words(previous_hash),
             batch: Batch::One(entry),
         }
     }
@@ -189,18 +189,18 @@ impl Entries {
             },
         };
         Self {
-            previous_hash: halves(previous_hash),
+            previous_hash: to_words(previous_hash),
             batch,
         }
     }
 
     /// Returns the hash of the log before the first entry.
     pub fn previous_hash(&self) -> u128 {
-        whole(self.previous_hash)
+        from_words(self.previous_hash)
     }
 
     /// The same entries without the first `skipped` and with at most `length` of the others.
-    pub(super) fn part(&self, skipped: usize, length: usize) -> Self {
+    pub(super) fn slice(&self, skipped: usize, length: usize) -> Self {
         if skipped == 0 && length >= self.len() {
             return self.clone();
         }
@@ -236,7 +236,7 @@ impl Entries {
     }
 
     /// How many of the first have at most so many payload bytes together; at least one.
-    pub(super) fn fitting(&self, max_bytes: u64) -> usize {
+    pub(super) fn count_within_bytes(&self, max_bytes: u64) -> usize {
         let mut bytes = 0;
         let fits = |entry: &&Entry| {
             bytes += entry.payload_bytes();
@@ -295,17 +295,17 @@ fn chain(previous: [u64; 2], stamp: u64, payload: &[u8]) -> [u64; 2] {
 
 /// The product of two words, its halves laid over each other.
 fn fold(one: u64, other: u64) -> u64 {
-    let [low, high] = halves(u128::from(one | 1) * u128::from(other | 1));
+    let [low, high] = to_words(u128::from(one | 1) * u128::from(other | 1));
     low ^ high ^ one.rotate_left(23) ^ other
 }
 
-fn halves(value: u128) -> [u64; 2] {
+fn to_words(value: u128) -> [u64; 2] {
     #[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
     let low = value as u64;
     [low, (value >> 64) as u64]
 }
 
-fn whole([low, high]: [u64; 2]) -> u128 {
+fn from_words([low, high]: [u64; 2]) -> u128 {
     u128::from(high) << 64 | u128::from(low)
 }
 
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_that_do_not_follow_each_other_are_no_batch() {
+    fn a_broken_hash_chain_is_rejected() {
         let entry = |hash| Entry::new(hash, 1, EntryKind::NoOp, Arc::default());
         let first = entry(0);
         let second = entry(first.prefix_hash());
@@ -355,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_a_batch_is_the_same_entries() {
+    fn a_slice_of_a_batch_has_the_same_entries() {
         let mut hash = 0;
         let mut list = Vec::new();
         for term in 1..=5 {
@@ -368,8 +368,8 @@ mod tests {
             for length in 0..7 {
                 let end = (skipped + length).min(list.len());
                 let expected = list.get(skipped..end).unwrap_or_default();
-                assert_eq!(&batch.part(skipped, length)[..], expected);
-                let inner = batch.part(1, 4).part(skipped, length);
+                assert_eq!(&batch.slice(skipped, length)[..], expected);
+                let inner = batch.slice(1, 4).slice(skipped, length);
                 let expected: Vec<_> = list[1..].iter().skip(skipped).take(length).collect();
                 assert_eq!(inner.iter().collect::<Vec<_>>(), expected);
             }

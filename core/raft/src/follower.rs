@@ -13,14 +13,14 @@ use crate::NodeId;
 
 /// How an append relates to the follower's log: what the door finds out, and the follower acts on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fit {
+pub(super) enum LogMatch {
     /// The previous entry is no longer in the log. It is committed, as is all before it.
     Compacted,
     /// The log does not have the previous entry.
-    Detached,
+    Missing,
     /// The log has the previous entry and the first `known` entries of the append. If there is
     /// more, it replaces what the log has there.
-    Attached {
+    Found {
         /// How many entries of the append the log has.
         known: usize,
     },
@@ -30,43 +30,46 @@ impl Raft {
     /// How an append fits the log, or why no leader can have sent it. Usually it goes on where the
     /// log ends.
     #[inline(always)]
-    pub(super) fn fit(
+    pub(super) fn match_append(
         &self,
         previous_index: u64,
         previous_term: u64,
         entries: &Entries,
-    ) -> Result<Fit, StepError> {
+    ) -> Result<LogMatch, StepError> {
         let log = &self.log;
-        let goes_on = (previous_index, previous_term) == (log.last_index(), log.last_term());
-        if goes_on && entries.previous_hash() == log.last_prefix_hash() && !self.is_blank {
-            return Ok(Fit::Attached { known: 0 });
+        let continues_log = (previous_index, previous_term) == (log.last_index(), log.last_term());
+        if continues_log
+            && entries.previous_hash() == log.last_prefix_hash()
+            && !self.lacks_membership
+        {
+            return Ok(LogMatch::Found { known: 0 });
         }
-        self.fit_within(previous_index, previous_term, entries)
+        self.match_append_slow(previous_index, previous_term, entries)
     }
 
     #[inline(never)]
-    fn fit_within(
+    fn match_append_slow(
         &self,
         previous_index: u64,
         previous_term: u64,
         entries: &Entries,
-    ) -> Result<Fit, StepError> {
+    ) -> Result<LogMatch, StepError> {
         if previous_index < self.log.boundary().index {
-            return Ok(Fit::Compacted);
+            return Ok(LogMatch::Compacted);
         }
         // The entries alone do not say who belonged to the group before the first of them: a node that made
         // its membership of their changes would come out as a voter of a smaller group, and could lead that.
-        if self.is_blank {
-            return Ok(Fit::Detached);
+        if self.lacks_membership {
+            return Ok(LogMatch::Missing);
         }
         if self.log.term_at(previous_index) != Some(previous_term) {
             return self
-                .refuse_below_commit(previous_index)
-                .map(|()| Fit::Detached);
+                .reject_conflict_if_committed(previous_index)
+                .map(|()| LogMatch::Missing);
         }
-        let known = self.known(previous_index, entries);
+        let known = self.count_known_entries(previous_index, entries);
         if known < entries.len() {
-            self.refuse_below_commit(previous_index + 1 + known as u64)?;
+            self.reject_conflict_if_committed(previous_index + 1 + known as u64)?;
         }
         // Where index and term agree the logs agree (Log Matching), so the hashes must, too. What
         // follows from them was checked when the batch was made.
@@ -78,11 +81,11 @@ impl Raft {
         if self.log.prefix_hash_at(last_known) != Some(agreed_hash) {
             return Err(StepError::PrefixHashMismatch { index: last_known });
         }
-        Ok(Fit::Attached { known })
+        Ok(LogMatch::Found { known })
     }
 
     /// How many of the entries after `previous_index` the log has already.
-    fn known(&self, previous_index: u64, entries: &Entries) -> usize {
+    fn count_known_entries(&self, previous_index: u64, entries: &Entries) -> usize {
         if previous_index == self.log.last_index() {
             return 0;
         }
@@ -94,7 +97,7 @@ impl Raft {
     }
 
     /// A disagreement at `index` is an error if that is committed.
-    fn refuse_below_commit(&self, index: u64) -> Result<(), StepError> {
+    fn reject_conflict_if_committed(&self, index: u64) -> Result<(), StepError> {
         if index <= self.commit_index {
             return Err(StepError::OverwritesCommitted {
                 index,
@@ -109,37 +112,39 @@ impl Raft {
     pub(super) fn receive_append(
         &mut self,
         from: NodeId,
-        fit: Fit,
+        log_match: LogMatch,
         previous: (u64, u64),
         entries: &mut Entries,
         commit_index: u64,
     ) {
-        let Fit::Attached { known } = fit else {
-            self.decline_append(from, fit, previous);
+        let LogMatch::Found { known } = log_match else {
+            self.reply_to_unmatched_append(from, log_match, previous);
             return;
         };
         let (previous_index, _) = previous;
         let match_index = previous_index + entries.len() as u64;
         self.extend(previous_index, entries, known);
         // What lies beyond the append may differ from the leader's log.
-        if self.keeps(Rule::CommitWithinMatch) {
+        if self.enforces(Rule::CommitWithinMatch) {
             self.commit_to(commit_index.min(match_index));
         } else {
             self.commit_to(commit_index.min(self.log.last_index()));
         }
-        self.reply(from, Body::AppendAccepted { match_index });
+        self.send_when_durable(from, Body::AppendAccepted { match_index });
     }
 
     /// Answers an append that adds nothing, because its start is missing or long committed.
     #[inline(never)]
-    fn decline_append(
+    fn reply_to_unmatched_append(
         &mut self,
         from: NodeId,
-        fit: Fit,
+        log_match: LogMatch,
         (previous_index, previous_term): (u64, u64),
     ) {
-        let body = if fit == Fit::Detached {
-            let hint_index = self.log.last_at_most(previous_index, previous_term);
+        let body = if log_match == LogMatch::Missing {
+            let hint_index = self
+                .log
+                .last_index_with_term_at_most(previous_index, previous_term);
             let hint_term = self.log.term_at(hint_index).unwrap_or_default();
             Body::AppendRejected {
                 rejected_index: previous_index,
@@ -151,7 +156,7 @@ impl Raft {
                 match_index: self.commit_index,
             }
         };
-        self.reply(from, body);
+        self.send_when_durable(from, body);
     }
 
     /// Adds the entries after the first `known`, in place of what contradicts them.
@@ -172,17 +177,17 @@ impl Raft {
         if new.is_empty() {
             return;
         }
-        let changes = |entry: &Entry| entry.kind() == EntryKind::Membership;
-        if new.iter().any(changes) {
-            self.note_changes(first_index, entries);
+        let is_change = |entry: &Entry| entry.kind() == EntryKind::Membership;
+        if new.iter().any(is_change) {
+            self.record_membership_changes(first_index, entries);
         }
         self.log.extend(new);
-        self.recent = Some((first_index, core::mem::take(entries)));
+        self.recent_batch = Some((first_index, core::mem::take(entries)));
     }
 
     /// Notes the changes of membership, of which there are some.
     #[inline(never)]
-    fn note_changes(&mut self, first_index: u64, entries: &Entries) {
+    fn record_membership_changes(&mut self, first_index: u64, entries: &Entries) {
         for (index, entry) in (first_index..).zip(entries.iter()) {
             if entry.kind() == EntryKind::Membership {
                 self.change_appended(index, entry);
@@ -193,23 +198,23 @@ impl Raft {
     /// Adds the entries after the first `known` in place of what the log has there.
     #[inline(never)]
     fn replace(&mut self, previous_index: u64, entries: &Entries, known: usize) {
-        let cuts_anyway = !self.keeps(Rule::CutOnlyConflicts);
-        if known == entries.len() && !cuts_anyway {
+        let always_truncates = !self.enforces(Rule::CutOnlyConflicts);
+        if known == entries.len() && !always_truncates {
             return;
         }
         let first_new = previous_index + 1 + known as u64;
         if first_new <= self.log.last_index() {
             self.truncate(first_new);
         }
-        self.append_as_follower(first_new, &mut entries.part(known, entries.len()));
+        self.append_as_follower(first_new, &mut entries.slice(known, entries.len()));
     }
 
     /// Removes all entries from `index` on, and what was noted about them.
     fn truncate(&mut self, index: u64) {
-        self.recent = None;
+        self.recent_batch = None;
         self.log.truncate(index);
         self.storage.truncate(index);
-        self.changes_cut(index);
+        self.truncate_changes(index);
     }
 
     /// Commits up to `index`, which may be old news.

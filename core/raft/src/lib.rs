@@ -197,9 +197,9 @@ pub use snapshot::{Snapshot, SnapshotContent, SnapshotOutcome};
 pub use voting::VoteDecision;
 
 use self::election::ElectionTimer;
-use self::limits::COUNT_LIMIT;
+use self::limits::TERM_AND_INDEX_LIMIT;
 use self::membership::History;
-use self::reads::FollowerReads;
+use self::reads::LocalReads;
 use self::role::RoleState;
 use self::storage::Storage;
 
@@ -244,12 +244,12 @@ pub struct Raft {
     /// How long to wait for a leader; idle while leading.
     election_timer: ElectionTimer,
     /// With leases, a node that restarts does not vote before this.
-    promised_until: Micros,
+    no_votes_until: Micros,
     /// No timer runs until something happens.
     is_quiesced: bool,
     log: Log,
     /// The entries of the last batch and the index of the first, to be shared.
-    recent: Option<(u64, Entries)>,
+    recent_batch: Option<(u64, Entries)>,
     /// `boundary <= applied_index <= handed_index <= commit_index <= last_index`, except that a
     /// snapshot being installed is not applied yet.
     commit_index: u64,
@@ -265,11 +265,11 @@ pub struct Raft {
     /// What it is to the newest membership in the log.
     newest_standing: Standing,
     /// The log knows of no voter at all: this node waits to be added to a group.
-    is_blank: bool,
-    reads: FollowerReads,
+    lacks_membership: bool,
+    reads: LocalReads,
     /// Proposals kept back while leadership is being transferred, and their bytes.
-    kept: Vec<(EntryKind, Arc<[u8]>)>,
-    kept_bytes: u64,
+    deferred_proposals: Vec<(EntryKind, Arc<[u8]>)>,
+    deferred_bytes: u64,
     storage: Storage,
     effects: Effects,
 }
@@ -292,14 +292,14 @@ impl Raft {
             entries,
             applied_index,
         } = restored;
-        in_range(boundary.index)?;
+        check_in_range(boundary.index)?;
         let log = Log::restore(boundary, entries)?;
-        in_place(&snapshot, &log)?;
+        check_snapshot_in_log(&snapshot, &log)?;
         // Entries become durable before the hard state of their write. If a crash came between,
         // they are of a term that the hard state does not know, in which this node never voted.
         let term = hard_state.term.max(log.last_term());
         let vote = hard_state.vote.filter(|_| term == hard_state.term);
-        in_range(term)?;
+        check_in_range(term)?;
         let applied_index = applied_index.max(snapshot.position.index);
         let commit_index = hard_state.commit_index.max(applied_index);
         if commit_index > log.last_index() {
@@ -309,9 +309,9 @@ impl Raft {
             });
         }
         let mut random = Random::new(config.seed);
-        let has_been_here = hard_state != HardState::default() || log.last_index() > 0;
-        let promised_until = match config.reads {
-            ReadPolicy::Lease { .. } if has_been_here => now + config.election_timeout,
+        let is_restart = hard_state != HardState::default() || log.last_index() > 0;
+        let no_votes_until = match config.reads {
+            ReadPolicy::Lease { .. } if is_restart => now + config.election_timeout,
             _ => now,
         };
         let mut raft = Self {
@@ -324,27 +324,27 @@ impl Raft {
             role_state: RoleState::Follower,
             leader: None,
             term_leader: None,
-            promised_until,
+            no_votes_until,
             is_quiesced: false,
             storage: Storage::restored(&hard_state, log.last_index()),
-            recent: None,
+            recent_batch: None,
             commit_index,
             handed_index: applied_index,
             applied_index: snapshot.position.index,
             standing: Standing::Outsider,
             newest_standing: Standing::Outsider,
-            is_blank: true,
+            lacks_membership: true,
             memberships: History::since(snapshot.position.index, &snapshot.membership),
             snapshot: Arc::new(snapshot),
-            reads: FollowerReads::default(),
-            kept: Vec::new(),
-            kept_bytes: 0,
+            reads: LocalReads::default(),
+            deferred_proposals: Vec::new(),
+            deferred_bytes: 0,
             log,
             effects: Effects::default(),
         };
         #[cfg(feature = "mutants")]
         {
-            raft.storage.trusts_stale_writes = !raft.keeps(rules::Rule::StaleWriteProvesNothing);
+            raft.storage.trusts_stale_writes = !raft.enforces(rules::Rule::StaleWriteProvesNothing);
         }
         raft.restore_changes(applied_index)?;
         Ok(raft)
@@ -366,7 +366,7 @@ impl Raft {
             Input::Persisted { io } => self.step_persisted(now, io),
             Input::Applied { index } => self.step_applied(now, index),
             Input::Propose { payload } => self.step_propose(now, payload),
-            input => self.act(now, input),
+            input => self.step_other(now, input),
         }?;
         Ok(&mut self.effects)
     }
@@ -385,46 +385,46 @@ impl Raft {
 
     /// Begins a step that will not be refused.
     #[inline(always)]
-    fn begin(&mut self, now: Micros) {
+    fn begin_step(&mut self, now: Micros) {
         self.now = self.now.max(now);
         self.effects.clear();
     }
 
     #[inline(never)]
     fn step_persisted(&mut self, now: Micros, io: u64) -> Result<(), StepError> {
-        self.admit_persisted(io)?;
-        self.begin(now);
+        self.validate_persisted(io)?;
+        self.begin_step(now);
         self.persisted(io);
-        self.finish();
+        self.finish_step();
         Ok(())
     }
 
     #[inline(never)]
     fn step_applied(&mut self, now: Micros, index: u64) -> Result<(), StepError> {
-        self.admit_applied(index)?;
-        self.begin(now);
+        self.validate_applied(index)?;
+        self.begin_step(now);
         self.applied(index);
-        self.finish();
+        self.finish_step();
         Ok(())
     }
 
     #[inline(never)]
     fn step_propose(&mut self, now: Micros, payload: Arc<[u8]>) -> Result<(), StepError> {
-        self.admit_commands(payload.len() as u64)?;
-        self.begin(now);
+        self.validate_commands(payload.len() as u64)?;
+        self.begin_step(now);
         self.wake();
         self.propose(EntryKind::Command, payload);
-        self.finish();
+        self.finish_step();
         Ok(())
     }
 
     /// Admits an input that is not among the most frequent ones, and acts on it. Out of line, so
     /// that the others do not pay for what it needs.
     #[inline(never)]
-    fn act(&mut self, now: Micros, input: Input) -> Result<(), StepError> {
-        self.admit(now, &input)?;
-        self.begin(now);
-        if input.is_news() {
+    fn step_other(&mut self, now: Micros, input: Input) -> Result<(), StepError> {
+        self.validate_input(now, &input)?;
+        self.begin_step(now);
+        if input.wakes_node() {
             self.wake();
         }
         match input {
@@ -447,7 +447,7 @@ impl Raft {
             | Input::Applied { .. }
             | Input::Propose { .. } => unreachable!("the step acts on these itself"),
         }
-        self.finish();
+        self.finish_step();
         Ok(())
     }
 
@@ -610,7 +610,7 @@ impl Raft {
 
     /// Ends a step: what is to be written, sent, applied, and when to come back.
     #[inline(always)]
-    fn finish(&mut self) {
+    fn finish_step(&mut self) {
         self.finish_storage();
         let ready = self
             .commit_index
@@ -618,21 +618,21 @@ impl Raft {
             .max(self.handed_index);
         self.effects.committed = self.handed_index + 1..ready + 1;
         if ready > self.handed_index {
-            self.hand_out(ready);
+            self.hand_to_host(ready);
         }
     }
 }
 
 /// Refuses a restored term or index from which counting on could overflow.
-fn in_range(value: u64) -> Result<(), ConfigError> {
-    if value >= COUNT_LIMIT {
+fn check_in_range(value: u64) -> Result<(), ConfigError> {
+    if value >= TERM_AND_INDEX_LIMIT {
         return Err(ConfigError::OutOfRange { value });
     }
     Ok(())
 }
 
 /// Refuses a snapshot that does not lie within the log.
-fn in_place(snapshot: &Snapshot, log: &Log) -> Result<(), ConfigError> {
+fn check_snapshot_in_log(snapshot: &Snapshot, log: &Log) -> Result<(), ConfigError> {
     if log.position(snapshot.position.index) == Some(snapshot.position) {
         return Ok(());
     }

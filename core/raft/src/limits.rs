@@ -10,4 +10,4 @@ pub const MAX_BATCH: usize = 1 << 20;
 
 /// Terms and indices from outside stay below this, so that counting on from them never overflows
 /// and a term leaves room for the kind of an entry.
-pub(super) const COUNT_LIMIT: u64 = 1 << 61;
+pub(super) const TERM_AND_INDEX_LIMIT: u64 = 1 << 61;

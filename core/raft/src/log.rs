@@ -78,7 +78,7 @@ impl Log {
     /// Returns the entry at `index`, or `None` if it is compacted or past the end of the log. Takes O(1) time.
     #[inline]
     pub fn entry(&self, index: u64) -> Option<&Entry> {
-        self.piece(index).first()
+        self.segment_from(index).first()
     }
 
     /// Returns the term at `index`, or `None` if `index` is before the last compacted position or past the end. Takes
@@ -117,13 +117,13 @@ impl Log {
     pub fn range(&self, range: Range<u64>) -> impl Iterator<Item = (u64, &Entry)> {
         let start = range.start.max(self.first_index());
         let mut indices = start..range.end;
-        let mut piece = [].iter();
+        let mut segment = [].iter();
         iter::from_fn(move || {
             let index = indices.next()?;
-            if piece.len() == 0 {
-                piece = self.piece(index).iter();
+            if segment.len() == 0 {
+                segment = self.segment_from(index).iter();
             }
-            Some((index, piece.next()?))
+            Some((index, segment.next()?))
         })
     }
 
@@ -136,25 +136,25 @@ impl Log {
 
     /// The entries from `index` to the end of its segment; none if it is not in the log.
     #[inline(always)]
-    fn piece(&self, index: u64) -> &[Entry] {
+    fn segment_from(&self, index: u64) -> &[Entry] {
         match usize::try_from(self.last.index.wrapping_sub(index)) {
-            Ok(behind)
-                if behind < self.tail.len()
+            Ok(from_end)
+                if from_end < self.tail.len()
                     && (self.first_index()..=self.last.index).contains(&index) =>
             {
-                &self.tail[self.tail.len() - 1 - behind..]
+                &self.tail[self.tail.len() - 1 - from_end..]
             }
-            _ => self.earlier_piece(index),
+            _ => self.earlier_segment_from(index),
         }
     }
 
     #[inline(never)]
-    fn earlier_piece(&self, index: u64) -> &[Entry] {
+    fn earlier_segment_from(&self, index: u64) -> &[Entry] {
         if index <= self.boundary.index || index > self.last.index {
             return &[];
         }
-        let place = index - self.first_index() + self.skipped;
-        &self.segments[segment_of(place)][slot_of(place)..]
+        let offset = index - self.first_index() + self.skipped;
+        &self.segments[segment_of(offset)][slot_of(offset)..]
     }
 
     /// The entries of `range` as a batch.
@@ -299,7 +299,7 @@ impl Log {
     /// The last index at or before `index` whose term is at most `term`, or the boundary if there
     /// is none. Both sides of a conflict use it to skip whole terms (paper, end of section 5.3;
     /// etcd does it on both sides). O(log n), since terms never decrease.
-    pub(super) fn last_at_most(&self, index: u64, term: u64) -> u64 {
+    pub(super) fn last_index_with_term_at_most(&self, index: u64, term: u64) -> u64 {
         let (mut low, mut high) = (self.boundary.index, index.min(self.last.index));
         while low < high {
             let middle = low + (high - low).div_ceil(2);
@@ -314,19 +314,19 @@ impl Log {
 
     /// Whether a log that ends at (`last_term`, `last_index`) is at least as up to date as this
     /// one (paper, section 5.4.1).
-    pub(super) fn is_covered_by(&self, last_index: u64, last_term: u64) -> bool {
+    pub(super) fn is_candidate_up_to_date(&self, last_index: u64, last_term: u64) -> bool {
         (last_term, last_index) >= (self.last.term, self.last.index)
     }
 }
 
 /// The segment of the entry at `place`, counted from the front of the first segment.
-fn segment_of(place: u64) -> usize {
-    usize::try_from(place / SEGMENT).expect("entries in memory can be counted")
+fn segment_of(offset: u64) -> usize {
+    usize::try_from(offset / SEGMENT).expect("entries in memory can be counted")
 }
 
 /// Where in its segment the entry at `place` is.
-fn slot_of(place: u64) -> usize {
-    usize::try_from(place % SEGMENT).expect("a segment is small")
+fn slot_of(offset: u64) -> usize {
+    usize::try_from(offset % SEGMENT).expect("a segment is small")
 }
 
 #[cfg(test)]
@@ -336,7 +336,7 @@ mod tests {
     use alloc::sync::Arc;
     use alloc::vec::Vec;
 
-    fn grown(log: &mut Log, model: &mut Vec<Entry>, term: u64, count: u64) {
+    fn grow(log: &mut Log, model: &mut Vec<Entry>, term: u64, count: u64) {
         for _ in 0..count {
             let hash = log.last_prefix_hash();
             let entry = Entry::new(hash, term, EntryKind::NoOp, Arc::default());
@@ -364,7 +364,7 @@ mod tests {
     /// Cutting at either end at every place around the seams of segments leaves a log that still
     /// grows right.
     #[test]
-    fn a_log_in_segments_is_a_list() {
+    fn a_segmented_log_behaves_like_a_vector() {
         let length = 2 * SEGMENT + 3;
         let cuts = [
             1,
@@ -379,23 +379,23 @@ mod tests {
         for compacted in cuts {
             for cut in cuts.into_iter().filter(|cut| *cut > compacted) {
                 let (mut log, mut model) = (Log::default(), Vec::new());
-                grown(&mut log, &mut model, 1, length);
+                grow(&mut log, &mut model, 1, length);
                 log.compact(compacted);
                 model.drain(..usize::try_from(compacted).unwrap());
                 check(&log, &model, compacted + 1);
                 log.truncate(cut);
                 model.truncate(usize::try_from(cut - compacted - 1).unwrap());
                 check(&log, &model, compacted + 1);
-                grown(&mut log, &mut model, 2, SEGMENT + 1);
+                grow(&mut log, &mut model, 2, SEGMENT + 1);
                 check(&log, &model, compacted + 1);
             }
         }
     }
 
     #[test]
-    fn a_log_compacted_to_its_end_keeps_its_place() {
+    fn a_log_compacted_to_its_end_keeps_its_position() {
         let (mut log, mut model) = (Log::default(), Vec::new());
-        grown(&mut log, &mut model, 3, 5);
+        grow(&mut log, &mut model, 3, 5);
         let end = Boundary {
             index: 5,
             term: 3,
@@ -403,7 +403,7 @@ mod tests {
         };
         log.compact(5);
         assert_eq!(log.boundary(), end);
-        grown(&mut log, &mut Vec::new(), 3, 1);
+        grow(&mut log, &mut Vec::new(), 3, 1);
         assert_eq!(log.last_index(), 6);
     }
 
@@ -411,16 +411,16 @@ mod tests {
     fn whole_terms_are_skipped() {
         let mut log = Log::default();
         for term in [1, 1, 1, 4, 4, 5, 5, 6, 6, 6] {
-            grown(&mut log, &mut Vec::new(), term, 1);
+            grow(&mut log, &mut Vec::new(), term, 1);
         }
-        assert_eq!(log.last_at_most(10, 6), 10);
-        assert_eq!(log.last_at_most(10, 5), 7);
-        assert_eq!(log.last_at_most(9, 3), 3);
-        assert_eq!(log.last_at_most(2, 6), 2);
-        assert_eq!(log.last_at_most(99, 0), 0);
+        assert_eq!(log.last_index_with_term_at_most(10, 6), 10);
+        assert_eq!(log.last_index_with_term_at_most(10, 5), 7);
+        assert_eq!(log.last_index_with_term_at_most(9, 3), 3);
+        assert_eq!(log.last_index_with_term_at_most(2, 6), 2);
+        assert_eq!(log.last_index_with_term_at_most(99, 0), 0);
         log.compact(4);
         assert_eq!(
-            log.last_at_most(10, 1),
+            log.last_index_with_term_at_most(10, 1),
             4,
             "before the boundary is one known place"
         );

@@ -16,7 +16,7 @@ use crate::NodeId;
 impl Raft {
     /// Whether a leader may quiesce: everything is committed, applied and everywhere, and nothing
     /// waits for anything.
-    pub(super) fn admit_quiesce(&self) -> Result<(), StepError> {
+    pub(super) fn validate_quiesce(&self) -> Result<(), StepError> {
         let RoleState::Leader(leadership) = &self.role_state else {
             return self.not_leader();
         };
@@ -34,7 +34,7 @@ impl Raft {
     /// Tells all members to stop their timers, and stops its own.
     pub(super) fn quiesce(&mut self) {
         let commit_index = self.commit_index;
-        self.tell_peers(|_| Body::Quiesce { commit_index });
+        self.broadcast(|_| Body::Quiesce { commit_index });
         self.is_quiesced = true;
     }
 
@@ -59,7 +59,7 @@ impl Raft {
         self.is_quiesced = false;
         self.election_timer.started = self.now;
         if let RoleState::Leader(leadership) = &mut self.role_state {
-            leadership.woken(self.now);
+            leadership.restart_timers(self.now);
         }
     }
 }

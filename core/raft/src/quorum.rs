@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn two_majorities_always_meet_and_one_less_does_not() {
+    fn a_majority_is_the_smallest_size_that_always_overlaps() {
         for voters in 1..=9 {
             assert!(2 * majority(voters) > voters);
             assert!(2 * (majority(voters) - 1) <= voters);
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_majority_reaches_is_what_a_naive_count_says() {
+    fn the_majority_value_matches_a_naive_count() {
         for voters in 1..=7 {
             let bound = if voters <= 5 { 7 } else { 5 };
             every_list(voters, bound, &mut |values| {
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_has_reached_anything_where_nobody_votes() {
+    fn an_empty_configuration_has_no_quorum() {
         assert_eq!(reached_by_both(&mut [], &mut []), 0);
         assert_eq!(tally_halves(Half::default(), Half::default()), Tally::Lost);
     }

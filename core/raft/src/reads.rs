@@ -17,9 +17,9 @@ use crate::NodeId;
 
 /// The reads of this node's own clients.
 #[derive(Clone, Debug, Default)]
-pub(super) struct FollowerReads {
+pub(super) struct LocalReads {
     /// Asked of the leader, and not answered yet.
-    asked: Vec<u64>,
+    forwarded: Vec<u64>,
     /// Confirmed, in the order of their indices, and waiting for the state machine.
     confirmed: VecDeque<Read>,
 }
@@ -30,8 +30,8 @@ impl Raft {
         match (&self.role_state, self.leader) {
             (RoleState::Leader(_), _) => self.confirm_read(self.config.id, id),
             (_, Some(leader)) => {
-                self.reads.asked.push(id);
-                self.reply(leader, Body::Read { id });
+                self.reads.forwarded.push(id);
+                self.send_when_durable(leader, Body::Read { id });
             }
             (_, None) => {}
         }
@@ -39,8 +39,13 @@ impl Raft {
 
     /// The leader has confirmed a read of this node.
     pub(super) fn receive_read_reply(&mut self, id: u64, index: u64) {
-        if let Some(at) = self.reads.asked.iter().position(|asked| *asked == id) {
-            self.reads.asked.remove(at);
+        if let Some(position) = self
+            .reads
+            .forwarded
+            .iter()
+            .position(|forwarded| *forwarded == id)
+        {
+            self.reads.forwarded.remove(position);
             self.read_confirmed(Read { id, index });
         }
     }
@@ -48,8 +53,8 @@ impl Raft {
     /// A read of this node's client is confirmed, and can be served once its index is applied.
     pub(super) fn read_confirmed(&mut self, read: Read) {
         let confirmed = &mut self.reads.confirmed;
-        let place = confirmed.partition_point(|other| other.index <= read.index);
-        confirmed.insert(place, read);
+        let position = confirmed.partition_point(|other| other.index <= read.index);
+        confirmed.insert(position, read);
         self.release_reads();
     }
 
@@ -67,7 +72,9 @@ impl Raft {
     /// Gives up the reads that were asked of a leader who is not followed any more. What is
     /// confirmed stays so.
     pub(super) fn abandon_reads(&mut self) {
-        self.effects.abandoned_reads.append(&mut self.reads.asked);
+        self.effects
+            .abandoned_reads
+            .append(&mut self.reads.forwarded);
     }
 
     /// Gives up a read that this node, as a leader, had not confirmed.

@@ -33,31 +33,31 @@ impl Raft {
                 commit_index,
             } => {
                 let previous = (previous_index, previous_term);
-                self.admit_envelope(from, to, term, 1)?;
-                let fit = self.admit_append(from, term, previous, &entries)?;
+                self.validate_envelope(from, to, term, 1)?;
+                let log_match = self.validate_append(from, term, previous, &entries)?;
                 self.begin_message(now);
-                if self.follow_in(from, term) {
-                    self.receive_append(from, fit, previous, &mut entries, commit_index);
+                if self.follow_unless_stale(from, term) {
+                    self.receive_append(from, log_match, previous, &mut entries, commit_index);
                 } else {
-                    self.tell_term(from);
+                    self.reply_with_term(from);
                 }
             }
             Body::AppendAccepted { match_index } if term == self.term => {
                 mem::forget(message);
-                self.admit_envelope(from, to, term, 1)?;
-                let at = self.admit_answer(from, term, match_index)?;
+                self.validate_envelope(from, to, term, 1)?;
+                let member_index = self.validate_reply(from, term, match_index)?;
                 self.begin_message(now);
-                if let Some(at) = at {
-                    self.receive_accepted(at, match_index);
+                if let Some(member_index) = member_index {
+                    self.receive_accepted(member_index, match_index);
                 }
             }
             Body::Commit { commit_index } => {
                 mem::forget(message);
-                self.admit_envelope(from, to, term, 1)?;
-                self.admit_leader(from, term)?;
-                self.admit_commit(term, commit_index)?;
+                self.validate_envelope(from, to, term, 1)?;
+                self.validate_leader(from, term)?;
+                self.validate_commit(term, commit_index)?;
                 self.begin_message(now);
-                if self.follow_in(from, term) {
+                if self.follow_unless_stale(from, term) {
                     self.commit_to(commit_index);
                 }
             }
@@ -67,36 +67,36 @@ impl Raft {
                 sent_at,
             } => {
                 mem::forget(message);
-                self.admit_envelope(from, to, term, 1)?;
-                self.admit_leader(from, term)?;
-                self.admit_commit(term, commit_index)?;
+                self.validate_envelope(from, to, term, 1)?;
+                self.validate_leader(from, term)?;
+                self.validate_commit(term, commit_index)?;
                 self.begin_message(now);
-                if self.follow_in(from, term) {
+                if self.follow_unless_stale(from, term) {
                     self.commit_to(commit_index);
-                    self.reply(from, Body::HeartbeatReply { round, sent_at });
+                    self.send_when_durable(from, Body::HeartbeatReply { round, sent_at });
                 } else {
-                    self.tell_term(from);
+                    self.reply_with_term(from);
                 }
             }
             Body::HeartbeatReply { round, sent_at } if term == self.term => {
                 mem::forget(message);
-                self.admit_envelope(from, to, term, 1)?;
-                let at = self.admit_round(from, term, round, sent_at)?;
+                self.validate_envelope(from, to, term, 1)?;
+                let member_index = self.validate_heartbeat_reply(from, term, round, sent_at)?;
                 self.begin_message(now);
-                if let Some(at) = at {
-                    self.receive_heartbeat_reply(at, round, sent_at);
+                if let Some(member_index) = member_index {
+                    self.receive_heartbeat_reply(member_index, round, sent_at);
                 }
             }
-            _ => self.receive_any(now, &message)?,
+            _ => self.receive_other(now, &message)?,
         }
-        self.finish();
+        self.finish_step();
         Ok(())
     }
 
     /// Follows the leader of `term`, unless that is over.
     #[inline(always)]
-    fn follow_in(&mut self, leader: NodeId, term: u64) -> bool {
-        if term != self.term && !self.reach(term) {
+    fn follow_unless_stale(&mut self, leader: NodeId, term: u64) -> bool {
+        if term != self.term && !self.enter_term_if_newer(term) {
             return false;
         }
         self.follow(leader);
@@ -105,7 +105,7 @@ impl Raft {
 
     /// Enters `term`, unless that is over.
     #[inline(never)]
-    fn reach(&mut self, term: u64) -> bool {
+    fn enter_term_if_newer(&mut self, term: u64) -> bool {
         let is_new = term > self.term;
         if is_new {
             self.enter_term(term);
@@ -116,32 +116,32 @@ impl Raft {
     /// Begins the step of an admitted message.
     #[inline(always)]
     fn begin_message(&mut self, now: Micros) {
-        self.begin(now);
+        self.begin_step(now);
         self.wake();
     }
 
     /// Admits any message, and acts on it.
     #[inline(never)]
-    fn receive_any(&mut self, now: Micros, message: &Message) -> Result<(), StepError> {
+    fn receive_other(&mut self, now: Micros, message: &Message) -> Result<(), StepError> {
         // Only pre-votes are asked and answered before there was any term.
         let is_pre_vote = matches!(
             message.body,
             Body::PreVote { .. } | Body::PreVoteReply { .. }
         );
-        self.admit_envelope(
+        self.validate_envelope(
             message.from,
             message.to,
             message.term,
             u64::from(!is_pre_vote),
         )?;
-        self.admit_body(message)?;
+        self.validate_body(message)?;
         self.begin_message(now);
-        self.receive_admitted(message);
+        self.receive_validated(message);
         Ok(())
     }
 
     /// Acts on an admitted message.
-    fn receive_admitted(&mut self, message: &Message) {
+    fn receive_validated(&mut self, message: &Message) {
         let Message {
             from,
             term,
@@ -187,14 +187,14 @@ impl Raft {
             Body::ReadReply { id, index } => self.receive_read_reply(id, index),
             Body::TimeoutNow => self.receive_timeout_now(),
             Body::Quiesce { commit_index } => self.receive_quiesce(from, commit_index),
-            _ => self.receive_whenever(from, body),
+            _ => self.receive_in_any_term(from, body),
         }
     }
 
     /// Acts on what means the same in every term: answers about the next one, and
     /// wishes that others pass on. Those are not passed on again: two nodes that each take the
     /// other for the leader would never stop. The client tries again.
-    fn receive_whenever(&mut self, from: NodeId, body: &Body) {
+    fn receive_in_any_term(&mut self, from: NodeId, body: &Body) {
         match *body {
             Body::PreVoteReply {
                 verdict,
@@ -215,8 +215,8 @@ impl Raft {
     /// no node contradicts would go on for ever. Answers of lower terms are void.
     fn receive_stale(&mut self, from: NodeId, body: &Body) {
         match body {
-            Body::Snapshot { .. } => self.tell_term(from),
-            _ => self.receive_whenever(from, body),
+            Body::Snapshot { .. } => self.reply_with_term(from),
+            _ => self.receive_in_any_term(from, body),
         }
     }
 
@@ -226,8 +226,8 @@ impl Raft {
     /// by now, and numbers its heartbeats anew: it would take the round of an old one for one of
     /// its own, and confirm a read with an answer that was given before it began.
     #[inline(never)]
-    fn tell_term(&mut self, from: NodeId) {
+    fn reply_with_term(&mut self, from: NodeId) {
         let (round, sent_at) = (0, Micros::ZERO);
-        self.reply(from, Body::HeartbeatReply { round, sent_at });
+        self.send_when_durable(from, Body::HeartbeatReply { round, sent_at });
     }
 }

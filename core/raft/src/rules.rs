@@ -76,7 +76,7 @@ impl Rule {
 impl Raft {
     /// Whether this node keeps a rule.
     #[cfg(feature = "mutants")]
-    pub(super) fn keeps(&self, rule: Rule) -> bool {
+    pub(super) fn enforces(&self, rule: Rule) -> bool {
         self.config.broken_rule != Some(rule)
     }
 
@@ -86,7 +86,7 @@ impl Raft {
         clippy::unused_self,
         reason = "with the feature `mutants` it depends on the node"
     )]
-    pub(super) const fn keeps(&self, _: Rule) -> bool {
+    pub(super) const fn enforces(&self, _: Rule) -> bool {
         true
     }
 }

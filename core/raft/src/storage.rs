@@ -56,15 +56,15 @@ pub(super) struct Storage {
     snapshot: Option<Arc<Snapshot>>,
     /// Something but the end of the log may have changed that no write has named yet: looked at
     /// by every step, so that the others need not compare all of it.
-    may_owe_write: bool,
+    may_need_write: bool,
     /// Writes asked for and not yet durable, oldest first.
     in_flight: VecDeque<Write>,
     /// Messages that wait, in the order in which they were said, and so of what they wait for.
     held: Vec<Message>,
     /// What they wait for: one item for every step that held some.
-    waits: VecDeque<Wait>,
+    held_groups: VecDeque<HeldGroup>,
     /// The messages held by the present step, whose write has no number yet.
-    fresh: Fresh,
+    held_in_step: HeldInStep,
     /// Breaks [`Rule::StaleWriteProvesNothing`].
     pub(super) trusts_stale_writes: bool,
 }
@@ -74,27 +74,27 @@ pub(super) struct Storage {
 struct Write {
     io: u64,
     /// The log equals the disk up to here once the write is durable.
-    proves_index: u64,
+    covered_index: u64,
 }
 
 /// So many of the held messages, and the write that sets them free.
 #[derive(Clone, Copy, Debug)]
-struct Wait {
+struct HeldGroup {
     io: u64,
     messages: usize,
 }
 
 /// What the present step has held.
 #[derive(Clone, Copy, Debug, Default)]
-struct Fresh {
+struct HeldInStep {
     messages: usize,
     /// Whether any of them rests on the log.
-    on_log: bool,
+    depends_on_log: bool,
 }
 
 /// What a message rests on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Rests {
+enum Dependency {
     /// The sender's term and vote.
     Ballot,
     /// Everything written so far.
@@ -117,11 +117,11 @@ impl Storage {
             truncate_from: None,
             snapshot: None,
             // The log may know a higher term than the hard state.
-            may_owe_write: true,
+            may_need_write: true,
             in_flight: VecDeque::new(),
             held: Vec::new(),
-            waits: VecDeque::new(),
-            fresh: Fresh::default(),
+            held_groups: VecDeque::new(),
+            held_in_step: HeldInStep::default(),
             trusts_stale_writes: false,
         }
     }
@@ -152,9 +152,9 @@ impl Storage {
         if index <= self.issued_index {
             self.issued_index = kept;
             self.truncate_from = Some(self.truncate_from.map_or(index, |from| from.min(index)));
-            self.may_owe_write = true;
+            self.may_need_write = true;
         }
-        self.lower(kept);
+        self.cap_stable_index(kept);
     }
 
     /// The log starts over from `snapshot`.
@@ -162,31 +162,31 @@ impl Storage {
         self.issued_index = snapshot.position.index;
         self.truncate_from = None;
         self.snapshot = Some(snapshot);
-        self.may_owe_write = true;
-        self.lower(0);
+        self.may_need_write = true;
+        self.cap_stable_index(0);
     }
 
     /// Nothing beyond `index` is proven, by whatever write.
-    fn lower(&mut self, index: u64) {
+    fn cap_stable_index(&mut self, index: u64) {
         self.stable_index = self.stable_index.min(index);
         if self.trusts_stale_writes {
             return;
         }
         for write in &mut self.in_flight {
-            write.proves_index = write.proves_index.min(index);
+            write.covered_index = write.covered_index.min(index);
         }
     }
 
     /// The node has another term or vote, perhaps.
     pub(super) fn ballot_changed(&mut self) {
-        self.may_owe_write = true;
+        self.may_need_write = true;
     }
 
     /// The term has risen: messages of the old term are dropped.
     pub(super) fn drop_held(&mut self) {
         self.held.clear();
-        self.waits.clear();
-        self.fresh = Fresh::default();
+        self.held_groups.clear();
+        self.held_in_step = HeldInStep::default();
     }
 
     /// The writes up to `io` are durable: sets free what waited for them.
@@ -203,11 +203,11 @@ impl Storage {
     #[inline(always)]
     fn all_persisted(&mut self, send: &mut Vec<Message>) {
         while let Some(write) = self.in_flight.pop_back() {
-            self.stable_index = self.stable_index.max(write.proves_index);
+            self.stable_index = self.stable_index.max(write.covered_index);
         }
         if !self.held.is_empty() {
             debug_assert!(send.is_empty(), "the step has only begun");
-            self.waits.clear();
+            self.held_groups.clear();
             core::mem::swap(send, &mut self.held);
         }
     }
@@ -217,10 +217,10 @@ impl Storage {
         while let Some(write) = self.in_flight.front()
             && write.io <= io
         {
-            self.stable_index = self.stable_index.max(write.proves_index);
+            self.stable_index = self.stable_index.max(write.covered_index);
             self.in_flight.pop_front();
         }
-        if !self.waits.is_empty() {
+        if !self.held_groups.is_empty() {
             self.release(send);
         }
     }
@@ -228,16 +228,16 @@ impl Storage {
     /// Sets free what waits for nothing any more.
     #[inline(never)]
     fn release(&mut self, send: &mut Vec<Message>) {
-        let mut free = 0;
-        while let Some(wait) = self.waits.front()
-            && wait.io <= self.persisted_io
+        let mut released = 0;
+        while let Some(group) = self.held_groups.front()
+            && group.io <= self.persisted_io
         {
-            free += wait.messages;
-            self.waits.pop_front();
+            released += group.messages;
+            self.held_groups.pop_front();
         }
-        match free {
+        match released {
             0 => {}
-            _ if free < self.held.len() => send.extend(self.held.drain(..free)),
+            _ if released < self.held.len() => send.extend(self.held.drain(..released)),
             _ if send.is_empty() => core::mem::swap(send, &mut self.held),
             _ => send.append(&mut self.held),
         }
@@ -246,18 +246,18 @@ impl Storage {
     /// The messages of this step wait for its write, if one rests on the log, or for the ballot;
     /// and never less than those before them.
     #[inline(never)]
-    fn number_held(&mut self, send: &mut Vec<Message>) {
-        let fresh = core::mem::take(&mut self.fresh);
-        let before = self.waits.back().map_or(0, |wait| wait.io);
-        let needed = if fresh.on_log {
+    fn assign_write_to_held(&mut self, send: &mut Vec<Message>) {
+        let held_in_step = core::mem::take(&mut self.held_in_step);
+        let previous = self.held_groups.back().map_or(0, |group| group.io);
+        let needed = if held_in_step.depends_on_log {
             self.issued_io
         } else {
             self.ballot_io
         };
-        let io = needed.max(before);
-        self.waits.push_back(Wait {
+        let io = needed.max(previous);
+        self.held_groups.push_back(HeldGroup {
             io,
-            messages: fresh.messages,
+            messages: held_in_step.messages,
         });
         if io <= self.persisted_io {
             self.release(send);
@@ -279,8 +279,8 @@ impl Raft {
     }
 
     /// How far this node's own log counts for a commit.
-    pub(super) fn counted_index(&self) -> u64 {
-        if self.keeps(Rule::AckIsDurable) {
+    pub(super) fn own_match_index(&self) -> u64 {
+        if self.enforces(Rule::AckIsDurable) {
             self.storage.stable_index
         } else {
             self.log.last_index()
@@ -288,29 +288,29 @@ impl Raft {
     }
 
     /// Whether this node's own vote counts.
-    pub(super) fn is_vote_counted(&self) -> bool {
-        self.storage.is_ballot_durable() || !self.keeps(Rule::VoteIsDurable)
+    pub(super) fn may_count_own_vote(&self) -> bool {
+        self.storage.is_ballot_durable() || !self.enforces(Rule::VoteIsDurable)
     }
 
     /// Says something to one node, now or when what it rests on is durable.
     #[inline(always)]
-    pub(super) fn reply(&mut self, to: NodeId, body: Body) {
+    pub(super) fn send_when_durable(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
-        let rests = self.rests(&body);
+        let dependency = self.dependency(&body);
         // A ballot that is changing in this step has no write yet.
-        let is_free = match rests {
-            Rests::Nothing => true,
-            Rests::Log => false,
-            Rests::Ballot => {
+        let can_send_now = match dependency {
+            Dependency::Nothing => true,
+            Dependency::Log => false,
+            Dependency::Ballot => {
                 self.storage.is_ballot_durable()
                     && self.storage.issued_ballot == (self.term, self.vote)
             }
         };
-        let list = if is_free {
+        let list = if can_send_now {
             &mut self.effects.send
         } else {
-            self.storage.fresh.messages += 1;
-            self.storage.fresh.on_log |= rests == Rests::Log;
+            self.storage.held_in_step.messages += 1;
+            self.storage.held_in_step.depends_on_log |= dependency == Dependency::Log;
             &mut self.storage.held
         };
         list.push(Message {
@@ -323,7 +323,7 @@ impl Raft {
 
     /// Says something as the leader, whose term and vote are durable: an election rests on them.
     #[inline(always)]
-    pub(super) fn tell(&mut self, to: NodeId, body: Body) {
+    pub(super) fn send_as_leader(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
         self.effects.send.push(Message {
             from,
@@ -334,18 +334,18 @@ impl Raft {
     }
 
     #[inline(always)]
-    fn rests(&self, body: &Body) -> Rests {
-        let (rests, rule) = match body {
-            Body::VoteReply { .. } => (Rests::Log, Some(Rule::VoteIsDurable)),
-            Body::AppendAccepted { .. } => (Rests::Log, Some(Rule::AckIsDurable)),
-            Body::AppendRejected { .. } => (Rests::Log, None),
-            Body::Vote { .. } => (Rests::Ballot, Some(Rule::VoteIsDurable)),
-            _ => (Rests::Ballot, None),
+    fn dependency(&self, body: &Body) -> Dependency {
+        let (dependency, rule) = match body {
+            Body::VoteReply { .. } => (Dependency::Log, Some(Rule::VoteIsDurable)),
+            Body::AppendAccepted { .. } => (Dependency::Log, Some(Rule::AckIsDurable)),
+            Body::AppendRejected { .. } => (Dependency::Log, None),
+            Body::Vote { .. } => (Dependency::Ballot, Some(Rule::VoteIsDurable)),
+            _ => (Dependency::Ballot, None),
         };
-        if rule.is_none_or(|rule| self.keeps(rule)) {
-            rests
+        if rule.is_none_or(|rule| self.enforces(rule)) {
+            dependency
         } else {
-            Rests::Nothing
+            Dependency::Nothing
         }
     }
 
@@ -353,28 +353,28 @@ impl Raft {
     #[inline(always)]
     pub(super) fn finish_storage(&mut self) {
         debug_assert!(
-            self.storage.may_owe_write || !self.owes_write(),
+            self.storage.may_need_write || !self.has_unwritten_changes(),
             "a change is told"
         );
-        if self.log.last_index() > self.storage.issued_index || self.storage.may_owe_write {
-            self.write();
+        if self.log.last_index() > self.storage.issued_index || self.storage.may_need_write {
+            self.write_if_needed();
         }
-        if self.storage.fresh.messages > 0 {
-            self.storage.number_held(&mut self.effects.send);
+        if self.storage.held_in_step.messages > 0 {
+            self.storage.assign_write_to_held(&mut self.effects.send);
         }
     }
 
     /// Asks for a write, if one is owed.
     #[inline(never)]
-    fn write(&mut self) {
-        if self.log.last_index() > self.storage.issued_index || self.owes_write() {
-            self.issue();
+    fn write_if_needed(&mut self) {
+        if self.log.last_index() > self.storage.issued_index || self.has_unwritten_changes() {
+            self.issue_write();
         }
-        self.storage.may_owe_write = false;
+        self.storage.may_need_write = false;
     }
 
     /// Whether something but the end of the log has changed that no write has named.
-    fn owes_write(&self) -> bool {
+    fn has_unwritten_changes(&self) -> bool {
         let storage = &self.storage;
         (self.term, self.vote) != storage.issued_ballot
             || storage.truncate_from.is_some()
@@ -382,7 +382,7 @@ impl Raft {
     }
 
     /// Asks for a write of everything that no write has been asked for.
-    fn issue(&mut self) {
+    fn issue_write(&mut self) {
         let hard_state = HardState {
             term: self.term,
             vote: self.vote,
@@ -392,7 +392,7 @@ impl Raft {
         let last_index = self.log.last_index();
         let entries = self.batch_to_store(first_index, last_index);
         #[cfg(feature = "mutants")]
-        let hard_state_first = !self.keeps(Rule::EntriesBeforeHardState);
+        let hard_state_first = !self.enforces(Rule::EntriesBeforeHardState);
         let storage = &mut self.storage;
         storage.issued_io += 1;
         let io = storage.issued_io;
@@ -408,7 +408,7 @@ impl Raft {
         storage.issued_index = last_index;
         storage.in_flight.push_back(Write {
             io,
-            proves_index: last_index,
+            covered_index: last_index,
         });
         let truncate_from = storage.truncate_from.take();
         self.effects.persist = Some(Persist {
@@ -429,7 +429,7 @@ impl Raft {
         let are_same = |(start, recent): &mut (u64, Entries)| {
             *start == first && *start + recent.len() as u64 == last + 1
         };
-        match self.recent.take_if(are_same) {
+        match self.recent_batch.take_if(are_same) {
             Some((_, recent)) => recent,
             None => self.batch(first, last),
         }
@@ -439,19 +439,19 @@ impl Raft {
     /// since the disk and every follower usually want the same ones.
     pub(super) fn batch(&mut self, first: u64, last: u64) -> Entries {
         if first > last {
-            let before = self.log.prefix_hash_at(last);
-            return Entries::none(before.unwrap_or_default());
+            let previous = self.log.prefix_hash_at(last);
+            return Entries::none(previous.unwrap_or_default());
         }
         let length = last + 1 - first;
-        if let Some((start, recent)) = &self.recent
+        if let Some((start, recent)) = &self.recent_batch
             && let Some(skipped) = first.checked_sub(*start)
             && skipped + length <= recent.len() as u64
             && let (Ok(skipped), Ok(length)) = (usize::try_from(skipped), usize::try_from(length))
         {
-            return recent.part(skipped, length);
+            return recent.slice(skipped, length);
         }
         let entries = self.log.batch(first..last + 1);
-        self.recent = Some((first, entries.clone()));
+        self.recent_batch = Some((first, entries.clone()));
         entries
     }
 }

@@ -13,8 +13,8 @@ use super::config::Forwarding;
 use super::effects::{Input, Role};
 use super::entry::{Entries, Entry, EntryKind};
 use super::error::StepError;
-use super::follower::Fit;
-use super::limits::{COUNT_LIMIT, MAX_BATCH};
+use super::follower::LogMatch;
+use super::limits::{MAX_BATCH, TERM_AND_INDEX_LIMIT};
 use super::membership::MembershipChange;
 use super::message::{Body, Message, Verdict};
 use super::role::RoleState;
@@ -23,32 +23,34 @@ use crate::{Micros, NodeId};
 
 impl Raft {
     /// Admits an input that is not among the most frequent ones, or says why not.
-    pub(super) fn admit(&self, now: Micros, input: &Input) -> Result<(), StepError> {
+    pub(super) fn validate_input(&self, now: Micros, input: &Input) -> Result<(), StepError> {
         match input {
-            Input::Campaign => self.admit_campaign(now),
+            Input::Campaign => self.validate_campaign(now),
             Input::ProposeBatch { payloads } => {
                 if payloads.is_empty() || payloads.len() > MAX_BATCH {
                     return Err(StepError::BatchSize {
                         proposals: payloads.len(),
                     });
                 }
-                self.admit_commands(payloads.iter().map(|payload| payload.len() as u64).sum())
+                self.validate_commands(payloads.iter().map(|payload| payload.len() as u64).sum())
             }
             Input::ProposeMembership { change } => {
-                self.admit_proposal()?;
+                self.validate_proposal()?;
                 if self.role() == Role::Leader {
-                    self.admit_change(change)?;
+                    self.validate_change(change)?;
                 }
                 Ok(())
             }
             Input::Read { .. } => self.leader.map(|_| ()).ok_or(StepError::NoLeader),
-            Input::TransferLeadership { to } => self.admit_transfer(*to),
-            Input::ForgetLeader if self.role() == Role::Follower => self.admit_lack_of_leader(now),
-            Input::Quiesce => self.admit_quiesce(),
-            Input::SnapshotTaken { index } => self.admit_snapshot(*index),
-            Input::Compact { index } => self.admit_compaction(*index),
+            Input::TransferLeadership { to } => self.validate_transfer(*to),
+            Input::ForgetLeader if self.role() == Role::Follower => {
+                self.validate_lease_expired(now)
+            }
+            Input::Quiesce => self.validate_quiesce(),
+            Input::SnapshotTaken { index } => self.validate_snapshot_taken(*index),
+            Input::Compact { index } => self.validate_compaction(*index),
             Input::SnapshotSent { to: peer, .. } | Input::Unreachable { peer } => {
-                self.admit_report(*peer)
+                self.validate_peer_report(*peer)
             }
             // The most frequent ones are admitted where they are acted on.
             Input::Tick
@@ -69,16 +71,16 @@ impl Raft {
     }
 
     /// Whether commands of so many bytes can be taken or forwarded.
-    pub(super) fn admit_commands(&self, bytes: u64) -> Result<(), StepError> {
-        self.admit_proposal()?;
+    pub(super) fn validate_commands(&self, bytes: u64) -> Result<(), StepError> {
+        self.validate_proposal()?;
         if self.role() == Role::Leader {
-            self.admit_bytes(bytes)?;
+            self.validate_uncommitted_bytes(bytes)?;
         }
         Ok(())
     }
 
     /// Whether anything can be proposed here.
-    fn admit_proposal(&self) -> Result<(), StepError> {
+    fn validate_proposal(&self) -> Result<(), StepError> {
         let leader = self.leader.ok_or(StepError::NoLeader)?;
         if leader != self.config.id {
             return match self.config.forwarding {
@@ -93,7 +95,7 @@ impl Raft {
     }
 
     /// Whether so many more bytes may be uncommitted.
-    fn admit_bytes(&self, bytes: u64) -> Result<(), StepError> {
+    fn validate_uncommitted_bytes(&self, bytes: u64) -> Result<(), StepError> {
         let uncommitted_bytes = self.uncommitted_bytes();
         let max_uncommitted_bytes = self.config.max_uncommitted_bytes;
         if uncommitted_bytes > 0 && uncommitted_bytes.saturating_add(bytes) > max_uncommitted_bytes
@@ -106,7 +108,7 @@ impl Raft {
         Ok(())
     }
 
-    fn admit_transfer(&self, to: NodeId) -> Result<(), StepError> {
+    fn validate_transfer(&self, to: NodeId) -> Result<(), StepError> {
         self.leader.ok_or(StepError::NoLeader)?;
         if self.role() == Role::Leader && !self.is_transferable(to) {
             return Err(StepError::NotTransferable { to });
@@ -114,7 +116,7 @@ impl Raft {
         Ok(())
     }
 
-    pub(super) fn admit_persisted(&self, io: u64) -> Result<(), StepError> {
+    pub(super) fn validate_persisted(&self, io: u64) -> Result<(), StepError> {
         let last_io = self.storage.issued_io();
         if io > last_io {
             return Err(StepError::UnknownIo { io, last_io });
@@ -122,7 +124,7 @@ impl Raft {
         Ok(())
     }
 
-    pub(super) fn admit_applied(&self, index: u64) -> Result<(), StepError> {
+    pub(super) fn validate_applied(&self, index: u64) -> Result<(), StepError> {
         if (self.applied_index..=self.handed_index).contains(&index) {
             return Ok(());
         }
@@ -135,7 +137,7 @@ impl Raft {
 
     /// A report about a node that this leader does not know. One that comes after leadership
     /// was lost is merely late.
-    fn admit_report(&self, peer: NodeId) -> Result<(), StepError> {
+    fn validate_peer_report(&self, peer: NodeId) -> Result<(), StepError> {
         let is_known = self.peer_progress(peer).is_some() && peer != self.config.id;
         if self.role() == Role::Leader && !is_known {
             return Err(StepError::UnknownPeer { peer });
@@ -145,30 +147,30 @@ impl Raft {
 
     /// Checks an append, and says how it fits the log; one of a lower term is not compared.
     #[inline(always)]
-    pub(super) fn admit_append(
+    pub(super) fn validate_append(
         &self,
         from: NodeId,
         term: u64,
         (previous_index, previous_term): (u64, u64),
         entries: &Entries,
-    ) -> Result<Fit, StepError> {
-        possible_position(from, previous_index, previous_term, term)?;
-        possible_entries(from, previous_index, previous_term, entries, term)?;
-        self.admit_leader(from, term)?;
+    ) -> Result<LogMatch, StepError> {
+        validate_position(from, previous_index, previous_term, term)?;
+        validate_entries(from, previous_index, previous_term, entries, term)?;
+        self.validate_leader(from, term)?;
         if term < self.term {
-            return Ok(Fit::Detached);
+            return Ok(LogMatch::Missing);
         }
-        self.fit(previous_index, previous_term, entries)
+        self.match_append(previous_index, previous_term, entries)
     }
 
     /// Checks who sent a message, to whom, and in which term: one from `lowest` on.
     #[inline(always)]
-    pub(super) fn admit_envelope(
+    pub(super) fn validate_envelope(
         &self,
         from: NodeId,
         to: NodeId,
         term: u64,
-        lowest: u64,
+        min_term: u64,
     ) -> Result<(), StepError> {
         if to != self.config.id {
             return Err(StepError::WrongRecipient { to });
@@ -176,29 +178,29 @@ impl Raft {
         if from == to {
             return Err(StepError::UnknownSender { from });
         }
-        if !(lowest..COUNT_LIMIT).contains(&term) {
+        if !(min_term..TERM_AND_INDEX_LIMIT).contains(&term) {
             return Err(StepError::TermOutOfRange { from, term });
         }
         Ok(())
     }
 
     /// Checks what a message says. Appends, commits and heartbeats are checked where they are received.
-    pub(super) fn admit_body(&self, message: &Message) -> Result<(), StepError> {
+    pub(super) fn validate_body(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
         match &message.body {
             Body::PreVote {
                 last_index,
                 last_term,
-            } => possible_position(from, *last_index, *last_term, term),
+            } => validate_position(from, *last_index, *last_term, term),
             Body::Vote {
                 last_index,
                 last_term,
                 ..
-            } => possible_position(from, *last_index, *last_term, term - 1),
+            } => validate_position(from, *last_index, *last_term, term - 1),
             Body::PreVoteReply {
                 verdict,
                 proposed_term,
-            } => self.admit_pre_vote_reply(from, term, *verdict, *proposed_term),
+            } => self.validate_pre_vote_reply(from, term, *verdict, *proposed_term),
             Body::VoteReply {
                 verdict: Verdict::Refused,
             }
@@ -208,20 +210,20 @@ impl Raft {
             // Of another term: nothing that it says is looked at.
             | Body::HeartbeatReply { .. } => Ok(()),
             Body::AppendAccepted { match_index } => {
-                self.refuse_future(from, term)?;
-                self.admit_answer(from, term, *match_index).map(|_| ())
+                self.reject_future_term(from, term)?;
+                self.validate_reply(from, term, *match_index).map(|_| ())
             }
             Body::AppendRejected {
                 rejected_index,
                 hint_index,
                 hint_term,
             } => {
-                possible_position(from, *hint_index, *hint_term, term)?;
+                validate_position(from, *hint_index, *hint_term, term)?;
                 let index = (*rejected_index).max(*hint_index);
-                self.admit_answer(from, term, index).map(|_| ())
+                self.validate_reply(from, term, index).map(|_| ())
             }
             Body::Quiesce { commit_index } => {
-                self.admit_leader(from, term)?;
+                self.validate_leader(from, term)?;
                 let last_index = self.log.last_index();
                 if term >= self.term && *commit_index > last_index {
                     return Err(StepError::QuiescedBeyondLog {
@@ -231,20 +233,20 @@ impl Raft {
                 }
                 Ok(())
             }
-            Body::Snapshot { snapshot, .. } => self.admit_offered(from, term, snapshot),
-            Body::ReadReply { .. } | Body::TimeoutNow => self.admit_leader(from, term),
+            Body::Snapshot { snapshot, .. } => self.validate_received_snapshot(from, term, snapshot),
+            Body::ReadReply { .. } | Body::TimeoutNow => self.validate_leader(from, term),
             Body::Propose { kind, payload } => {
-                self.refuse_future(from, term)?;
-                self.admit_forwarded(from, *kind, payload)
+                self.reject_future_term(from, term)?;
+                self.validate_forwarded_proposal(from, *kind, payload)
             }
             Body::Read { .. }
             | Body::VoteReply {
                 verdict: Verdict::Granted,
-            } => self.refuse_future(from, term),
+            } => self.reject_future_term(from, term),
             Body::TransferLeadership { to } => {
-                self.refuse_future(from, term)?;
+                self.reject_future_term(from, term)?;
                 if self.role() == Role::Leader {
-                    self.admit_transfer(*to)?;
+                    self.validate_transfer(*to)?;
                 }
                 Ok(())
             }
@@ -253,7 +255,7 @@ impl Raft {
 
     /// An election in the future of this node was not its own, and who grants one is not ahead of
     /// who asks.
-    fn admit_pre_vote_reply(
+    fn validate_pre_vote_reply(
         &self,
         from: NodeId,
         term: u64,
@@ -272,7 +274,7 @@ impl Raft {
     }
 
     /// A proposal that another node forwards. A node that does not lead any more ignores it.
-    fn admit_forwarded(
+    fn validate_forwarded_proposal(
         &self,
         from: NodeId,
         kind: EntryKind,
@@ -288,14 +290,14 @@ impl Raft {
         if self.role() != Role::Leader {
             return Ok(());
         }
-        self.admit_proposal()?;
-        self.admit_bytes(payload.len() as u64)?;
-        change.map_or(Ok(()), |change| self.admit_change(&change))
+        self.validate_proposal()?;
+        self.validate_uncommitted_bytes(payload.len() as u64)?;
+        change.map_or(Ok(()), |change| self.validate_change(&change))
     }
 
     /// Refuses a second leader of the current term.
     #[inline(always)]
-    pub(super) fn admit_leader(&self, from: NodeId, term: u64) -> Result<(), StepError> {
+    pub(super) fn validate_leader(&self, from: NodeId, term: u64) -> Result<(), StepError> {
         match self.term_leader {
             Some(known) if term == self.term && known != from => Err(StepError::SecondLeader {
                 term,
@@ -308,7 +310,7 @@ impl Raft {
 
     /// Refuses to be told of a commit that this node never acknowledged.
     #[inline(always)]
-    pub(super) fn admit_commit(&self, term: u64, commit_index: u64) -> Result<(), StepError> {
+    pub(super) fn validate_commit(&self, term: u64, commit_index: u64) -> Result<(), StepError> {
         let last_index = self.log.last_index();
         if term >= self.term && commit_index > last_index {
             return Err(StepError::CommitBeyondLog {
@@ -323,7 +325,7 @@ impl Raft {
     /// this term. Otherwise, where that member is among the others; `None` if this is no leader
     /// whom the answer is for.
     #[inline(always)]
-    pub(super) fn admit_answer(
+    pub(super) fn validate_reply(
         &self,
         from: NodeId,
         term: u64,
@@ -335,7 +337,7 @@ impl Raft {
         if term != self.term {
             return Ok(None);
         }
-        let Some(at) = leadership.position(from) else {
+        let Some(member_index) = leadership.position(from) else {
             return Err(StepError::UnknownSender { from });
         };
         let last_index = self.log.last_index();
@@ -346,31 +348,36 @@ impl Raft {
                 last_index,
             });
         }
-        Ok(Some(at))
+        Ok(Some(member_index))
     }
 
     /// Refuses an answer to a heartbeat that was never sent: it could confirm a read. Otherwise as
     /// [`admit_answer`](Self::admit_answer).
     #[inline(always)]
-    pub(super) fn admit_round(
+    pub(super) fn validate_heartbeat_reply(
         &self,
         from: NodeId,
         term: u64,
         round: u64,
         sent_at: Micros,
     ) -> Result<Option<usize>, StepError> {
-        let at = self.admit_answer(from, term, 0)?;
-        if at.is_some() && (round > self.last_round() || sent_at > self.now) {
+        let member_index = self.validate_reply(from, term, 0)?;
+        if member_index.is_some() && (round > self.last_round() || sent_at > self.now) {
             return Err(StepError::UnknownRound { from, round });
         }
-        Ok(at)
+        Ok(member_index)
     }
 
     /// Refuses a snapshot that no leader can have taken, or that contradicts the log.
-    fn admit_offered(&self, from: NodeId, term: u64, snapshot: &Snapshot) -> Result<(), StepError> {
+    fn validate_received_snapshot(
+        &self,
+        from: NodeId,
+        term: u64,
+        snapshot: &Snapshot,
+    ) -> Result<(), StepError> {
         let position = snapshot.position;
-        self.admit_leader(from, term)?;
-        possible_position(from, position.index, position.term, term)?;
+        self.validate_leader(from, term)?;
+        validate_position(from, position.index, position.term, term)?;
         if snapshot.membership.incoming().is_empty() {
             return Err(StepError::ImpossiblePosition {
                 from,
@@ -389,7 +396,7 @@ impl Raft {
     }
 
     /// Refuses what answers or addresses this node in a term that it has never reached.
-    fn refuse_future(&self, from: NodeId, term: u64) -> Result<(), StepError> {
+    fn reject_future_term(&self, from: NodeId, term: u64) -> Result<(), StepError> {
         if term > self.term {
             return Err(StepError::FromTheFuture {
                 from,
@@ -404,8 +411,8 @@ impl Raft {
 /// Refuses a log position that cannot exist: only the start of the log has index or term zero,
 /// and no entry is younger than `newest`.
 #[inline(always)]
-fn possible_position(from: NodeId, index: u64, term: u64, newest: u64) -> Result<(), StepError> {
-    if (index == 0) != (term == 0) || term > newest || index >= COUNT_LIMIT {
+fn validate_position(from: NodeId, index: u64, term: u64, max_term: u64) -> Result<(), StepError> {
+    if (index == 0) != (term == 0) || term > max_term || index >= TERM_AND_INDEX_LIMIT {
         return Err(StepError::ImpossiblePosition { from, index, term });
     }
     Ok(())
@@ -414,12 +421,12 @@ fn possible_position(from: NodeId, index: u64, term: u64, newest: u64) -> Result
 /// Refuses entries whose terms leave `previous_term..=newest` or run backwards, and changes of
 /// membership that cannot be read.
 #[inline(always)]
-fn possible_entries(
+fn validate_entries(
     from: NodeId,
     previous_index: u64,
     previous_term: u64,
     entries: &Entries,
-    newest: u64,
+    max_term: u64,
 ) -> Result<(), StepError> {
     let first_index = previous_index + 1;
     let mut last_term = previous_term.max(1);
@@ -435,8 +442,8 @@ fn possible_entries(
         last_term = term;
     }
     // They do not decrease, so none is newer than the last.
-    if last_term > newest {
-        let known = entries.partition_point(|entry| entry.term() <= newest);
+    if last_term > max_term {
+        let known = entries.partition_point(|entry| entry.term() <= max_term);
         let index = first_index + known as u64;
         let term = entries.get(known).map_or(last_term, Entry::term);
         return Err(StepError::EntryTerm { index, term });

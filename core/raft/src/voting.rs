@@ -95,16 +95,16 @@ impl Raft {
         }
         // A pre-vote asks about the term after the sender's.
         let is_pre_vote = cause.is_none();
-        let obstacle = if !is_pre_vote && request.term == self.term {
-            self.commitment_against(request.from)
+        let refusal = if !is_pre_vote && request.term == self.term {
+            self.conflict_in_current_term(request.from)
         } else if self.config.check_quorum && cause != Some(Cause::Transfer) {
             self.reason_to_ignore(self.now.max(now))
         } else {
             None
         };
-        let is_up_to_date = self.log.is_covered_by(last_index, last_term)
-            || is_pre_vote && !self.keeps(Rule::PreVoteChecksLog);
-        obstacle.or(Some(if is_up_to_date {
+        let is_up_to_date = self.log.is_candidate_up_to_date(last_index, last_term)
+            || is_pre_vote && !self.enforces(Rule::PreVoteChecksLog);
+        refusal.or(Some(if is_up_to_date {
             VoteDecision::Granted
         } else {
             VoteDecision::NewerLog
@@ -112,7 +112,7 @@ impl Raft {
     }
 
     /// Why this node's vote in the current term cannot go to `sender`.
-    fn commitment_against(&self, sender: NodeId) -> Option<VoteDecision> {
+    fn conflict_in_current_term(&self, sender: NodeId) -> Option<VoteDecision> {
         match self.vote {
             Some(candidate) => {
                 (candidate != sender).then_some(VoteDecision::AlreadyVoted { candidate })
@@ -127,7 +127,7 @@ impl Raft {
         let is_heard = self.is_quiesced || self.hears_leader_until(now).is_some();
         match self.leader {
             Some(leader) if is_heard => Some(VoteDecision::HearsLeader { leader }),
-            _ => (now < self.promised_until).then_some(VoteDecision::RecentlyRestarted),
+            _ => (now < self.no_votes_until).then_some(VoteDecision::RecentlyRestarted),
         }
     }
 }

@@ -13,7 +13,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::super::entry::{Entries, Entry, EntryKind};
-use super::fields::{put_all, read_count, read_hash};
+use super::fields::{put_all, read_hash, read_term_or_index};
 use crate::codec::{DecodeError, Reader, Sink, put_bytes, put_varint};
 
 /// Neighbours of one term and kind.
@@ -39,16 +39,19 @@ pub(super) fn write_entries(entries: &Entries, out: &mut impl Sink) {
         put_bytes(out, entry.payload());
     }
     if let Some(last) = entries.last() {
-        out.put(&proof(last));
+        out.put(&hash_check(last));
     }
 }
 
 /// Reads at most `most` entries.
-pub(super) fn read_entries(reader: &mut Reader<'_>, most: usize) -> Result<Entries, DecodeError> {
+pub(super) fn read_entries(
+    reader: &mut Reader<'_>,
+    max_entries: usize,
+) -> Result<Entries, DecodeError> {
     let previous_hash = read_hash(reader)?;
     let offset = reader.offset();
     let count = reader.count(1)?;
-    if count > most {
+    if count > max_entries {
         return Err(Reader::bad_value(offset, "a valid entry count"));
     }
     let runs = read_runs(reader, count)?;
@@ -63,7 +66,7 @@ pub(super) fn read_entries(reader: &mut Reader<'_>, most: usize) -> Result<Entri
     }
     let offset = reader.offset();
     if let Some(last) = entries.last()
-        && reader.take(PROOF_BYTES)? != proof(last)
+        && reader.take(HASH_CHECK_BYTES)? != hash_check(last)
     {
         return Err(Reader::bad_value(offset, "the last entry's hash"));
     }
@@ -79,17 +82,17 @@ pub(super) fn skip_entries(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         reader.bytes()?;
     }
     if count > 0 {
-        reader.take(PROOF_BYTES)?;
+        reader.take(HASH_CHECK_BYTES)?;
     }
     Ok(())
 }
 
-const PROOF_BYTES: usize = 8;
+const HASH_CHECK_BYTES: usize = 8;
 
 /// The lower half of the hash of the log up to `last`.
-fn proof(last: &Entry) -> [u8; PROOF_BYTES] {
-    let [proof @ .., _, _, _, _, _, _, _, _] = last.prefix_hash().to_le_bytes();
-    proof
+fn hash_check(last: &Entry) -> [u8; HASH_CHECK_BYTES] {
+    let [hash_check @ .., _, _, _, _, _, _, _, _] = last.prefix_hash().to_le_bytes();
+    hash_check
 }
 
 /// Runs of `count` entries together, each as long as it can be.
@@ -98,16 +101,16 @@ fn read_runs(reader: &mut Reader<'_>, count: usize) -> Result<Vec<Run>, DecodeEr
     let mut left = count;
     while left > 0 {
         let offset = reader.offset();
-        let term = read_count(reader)?;
+        let term = read_term_or_index(reader)?;
         let kind = read_kind(reader)?;
         let length = reader.varint()?;
         let length = usize::try_from(length)
             .ok()
             .filter(|length| (1..=left).contains(length));
-        let is_whole = runs
+        let differs_from_previous = runs
             .last()
             .is_none_or(|last| (last.term, last.kind) != (term, kind));
-        let Some(length) = length.filter(|_| is_whole) else {
+        let Some(length) = length.filter(|_| differs_from_previous) else {
             return Err(Reader::bad_value(offset, "a valid entry run"));
         };
         runs.push(Run { term, kind, length });
@@ -119,5 +122,5 @@ fn read_runs(reader: &mut Reader<'_>, count: usize) -> Result<Vec<Run>, DecodeEr
 /// What an entry is for.
 pub(super) fn read_kind(reader: &mut Reader<'_>) -> Result<EntryKind, DecodeError> {
     let offset = reader.offset();
-    EntryKind::of_tag(reader.byte()?).ok_or(Reader::bad_value(offset, "an entry type"))
+    EntryKind::from_tag(reader.byte()?).ok_or(Reader::bad_value(offset, "an entry type"))
 }

@@ -1,7 +1,7 @@
 //! What messages and records have in common: numbers, hashes, positions in a log, snapshots.
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
-use crate::limits::COUNT_LIMIT;
+use crate::limits::TERM_AND_INDEX_LIMIT;
 use crate::log::Boundary;
 use crate::membership::Membership;
 use crate::snapshot::Snapshot;
@@ -26,17 +26,17 @@ pub(super) fn write_boundary(boundary: &Boundary, out: &mut impl Sink) {
 
 pub(super) fn read_boundary(reader: &mut Reader<'_>) -> Result<Boundary, DecodeError> {
     Ok(Boundary {
-        index: read_count(reader)?,
-        term: read_count(reader)?,
+        index: read_term_or_index(reader)?,
+        term: read_term_or_index(reader)?,
         prefix_hash: read_hash(reader)?,
     })
 }
 
 /// A term or an index.
-pub(super) fn read_count(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
+pub(super) fn read_term_or_index(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
     let offset = reader.offset();
     let count = reader.varint()?;
-    if count >= COUNT_LIMIT {
+    if count >= TERM_AND_INDEX_LIMIT {
         return Err(Reader::bad_value(offset, "a term or an index below 2^61"));
     }
     Ok(count)

@@ -37,7 +37,9 @@ impl Restored {
             }
             Record::Truncation { from } => {
                 let kept = from.checked_sub(1).ok_or_else(|| self.out_of_place(from))?;
-                let kept = self.place(kept).ok_or_else(|| self.out_of_place(from))?;
+                let kept = self
+                    .entries_through(kept)
+                    .ok_or_else(|| self.out_of_place(from))?;
                 self.entries.truncate(kept);
             }
             Record::Entries {
@@ -56,7 +58,7 @@ impl Restored {
                 if self.position(boundary.index) != Some(boundary) && !is_first {
                     return Err(self.out_of_place(boundary.index));
                 }
-                let dropped = self.place(boundary.index).unwrap_or_default();
+                let dropped = self.entries_through(boundary.index).unwrap_or_default();
                 self.entries.drain(..dropped);
                 self.boundary = boundary;
             }
@@ -69,17 +71,17 @@ impl Restored {
     }
 
     /// How many entries lie at or before `index`, if that is in the log or its boundary.
-    fn place(&self, index: u64) -> Option<usize> {
-        let place = usize::try_from(index.checked_sub(self.boundary.index)?).ok()?;
-        (place <= self.entries.len()).then_some(place)
+    fn entries_through(&self, index: u64) -> Option<usize> {
+        let count = usize::try_from(index.checked_sub(self.boundary.index)?).ok()?;
+        (count <= self.entries.len()).then_some(count)
     }
 
     /// Where `index` stands, if it is in the log or its boundary.
     pub(super) fn position(&self, index: u64) -> Option<Boundary> {
-        let Some(at) = self.place(index)?.checked_sub(1) else {
+        let Some(last) = self.entries_through(index)?.checked_sub(1) else {
             return Some(self.boundary);
         };
-        let entry = &self.entries[at];
+        let entry = &self.entries[last];
         Some(Boundary {
             index,
             term: entry.term(),

@@ -23,7 +23,7 @@ pub use record::Record;
 pub use replay::{JournalError, JournalProblem};
 
 use self::entries::{read_entries, read_kind, write_entries};
-use self::fields::{put_all, read_boundary, read_count, write_snapshot};
+use self::fields::{put_all, read_boundary, read_term_or_index, write_snapshot};
 use super::limits::MAX_BATCH;
 use super::membership::Membership;
 use super::message::{Body, Cause, Message, Verdict};
@@ -54,7 +54,7 @@ impl Message {
         let message = Self {
             from: NodeId(reader.varint()?),
             to: NodeId(reader.varint()?),
-            term: read_count(&mut reader)?,
+            term: read_term_or_index(&mut reader)?,
             body: read_body(&mut reader)?,
         };
         reader.finish()?;
@@ -94,40 +94,40 @@ macro_rules! bodies {
 
 bodies! { out, reader;
     0 PreVote {
-        last_index: put_varint(out, *last_index), read_count(reader);
-        last_term: put_varint(out, *last_term), read_count(reader);
+        last_index: put_varint(out, *last_index), read_term_or_index(reader);
+        last_term: put_varint(out, *last_term), read_term_or_index(reader);
     }
     1 PreVoteReply {
         verdict: put_varint(out, *verdict as u64), read_verdict(reader);
-        proposed_term: put_varint(out, *proposed_term), read_count(reader);
+        proposed_term: put_varint(out, *proposed_term), read_term_or_index(reader);
     }
     2 Vote {
-        last_index: put_varint(out, *last_index), read_count(reader);
-        last_term: put_varint(out, *last_term), read_count(reader);
+        last_index: put_varint(out, *last_index), read_term_or_index(reader);
+        last_term: put_varint(out, *last_term), read_term_or_index(reader);
         cause: put_varint(out, *cause as u64), read_choice(reader, [Cause::Election, Cause::Transfer]);
     }
     3 VoteReply {
         verdict: put_varint(out, *verdict as u64), read_verdict(reader);
     }
     4 Append {
-        previous_index: put_varint(out, *previous_index), read_count(reader);
-        previous_term: put_varint(out, *previous_term), read_count(reader);
+        previous_index: put_varint(out, *previous_index), read_term_or_index(reader);
+        previous_term: put_varint(out, *previous_term), read_term_or_index(reader);
         entries: write_entries(entries, out), read_entries(reader, MAX_BATCH);
-        commit_index: put_varint(out, *commit_index), read_count(reader);
+        commit_index: put_varint(out, *commit_index), read_term_or_index(reader);
     }
     5 AppendAccepted {
-        match_index: put_varint(out, *match_index), read_count(reader);
+        match_index: put_varint(out, *match_index), read_term_or_index(reader);
     }
     6 AppendRejected {
-        rejected_index: put_varint(out, *rejected_index), read_count(reader);
-        hint_index: put_varint(out, *hint_index), read_count(reader);
-        hint_term: put_varint(out, *hint_term), read_count(reader);
+        rejected_index: put_varint(out, *rejected_index), read_term_or_index(reader);
+        hint_index: put_varint(out, *hint_index), read_term_or_index(reader);
+        hint_term: put_varint(out, *hint_term), read_term_or_index(reader);
     }
     7 Commit {
-        commit_index: put_varint(out, *commit_index), read_count(reader);
+        commit_index: put_varint(out, *commit_index), read_term_or_index(reader);
     }
     8 Heartbeat {
-        commit_index: put_varint(out, *commit_index), read_count(reader);
+        commit_index: put_varint(out, *commit_index), read_term_or_index(reader);
         round: put_varint(out, *round), reader.varint();
         sent_at: put_varint(out, sent_at.0), reader.varint().map(Micros);
     }
@@ -136,7 +136,7 @@ bodies! { out, reader;
         sent_at: put_varint(out, sent_at.0), reader.varint().map(Micros);
     }
     10 Snapshot {
-        snapshot: write_snapshot(snapshot, out), read_offered(reader).map(Arc::new);
+        snapshot: write_snapshot(snapshot, out), read_leader_snapshot(reader).map(Arc::new);
         content: put_varint(out, *content as u64), read_content(reader);
     }
     11 Propose {
@@ -148,14 +148,14 @@ bodies! { out, reader;
     }
     13 ReadReply {
         id: put_varint(out, *id), reader.varint();
-        index: put_varint(out, *index), read_count(reader);
+        index: put_varint(out, *index), read_term_or_index(reader);
     }
     14 TransferLeadership {
         to: put_varint(out, to.0), reader.varint().map(NodeId);
     }
     15 TimeoutNow {}
     16 Quiesce {
-        commit_index: put_varint(out, *commit_index), read_count(reader);
+        commit_index: put_varint(out, *commit_index), read_term_or_index(reader);
     }
 }
 
@@ -181,7 +181,7 @@ fn read_choice<T: Copy>(reader: &mut Reader<'_>, choices: [T; 2]) -> Result<T, D
 }
 
 /// A snapshot that a leader offers: of a group that has voters.
-fn read_offered(reader: &mut Reader<'_>) -> Result<Snapshot, DecodeError> {
+fn read_leader_snapshot(reader: &mut Reader<'_>) -> Result<Snapshot, DecodeError> {
     let offset = reader.offset();
     let snapshot = Snapshot {
         position: read_boundary(reader)?,

@@ -13,7 +13,7 @@ use super::super::log::Boundary;
 use super::super::snapshot::Snapshot;
 use super::entries::{read_entries, skip_entries, write_entries};
 use super::fields::{
-    put_all, read_boundary, read_count, read_snapshot, write_boundary, write_snapshot,
+    put_all, read_boundary, read_snapshot, read_term_or_index, write_boundary, write_snapshot,
 };
 use crate::NodeId;
 use crate::codec::{
@@ -149,10 +149,10 @@ impl Record {
         Ok(match reader.byte()? {
             SNAPSHOT => Self::Snapshot(read_snapshot(reader)?),
             TRUNCATION => Self::Truncation {
-                from: read_count(reader)?,
+                from: read_term_or_index(reader)?,
             },
             ENTRIES => Self::Entries {
-                first_index: read_count(reader)?,
+                first_index: read_term_or_index(reader)?,
                 entries: read_entries(reader, u32::MAX as usize)?,
             },
             HARD_STATE => Self::HardState(read_hard_state(reader)?),
@@ -165,9 +165,9 @@ impl Record {
     pub(super) fn skip(tag: u8, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         match tag {
             SNAPSHOT => read_snapshot(reader).map(|_| ()),
-            TRUNCATION => read_count(reader).map(|_| ()),
+            TRUNCATION => read_term_or_index(reader).map(|_| ()),
             ENTRIES => {
-                read_count(reader)?;
+                read_term_or_index(reader)?;
                 skip_entries(reader)
             }
             HARD_STATE => read_hard_state(reader).map(|_| ()),
@@ -178,8 +178,8 @@ impl Record {
 }
 
 fn read_hard_state(reader: &mut Reader<'_>) -> Result<HardState, DecodeError> {
-    let term = read_count(reader)?;
-    let commit_index = read_count(reader)?;
+    let term = read_term_or_index(reader)?;
+    let commit_index = read_term_or_index(reader)?;
     let offset = reader.offset();
     let vote = match reader.byte()? {
         0 => None,

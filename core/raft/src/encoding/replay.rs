@@ -10,7 +10,7 @@
 //! kind, a hard state and nothing more are the rest of one write.
 
 use super::super::effects::Restored;
-use super::fields::{read_count, read_hash};
+use super::fields::{read_hash, read_term_or_index};
 use super::journal::OutOfPlace;
 use super::record::{COMPACTION, ENTRIES, Record, SNAPSHOT, TRUNCATION};
 use crate::codec::{Count, DecodeError, Reader, TRAILER, put_varint};
@@ -56,15 +56,15 @@ pub enum JournalProblem {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Extent {
     /// Behind the end of the journal.
-    Cut,
+    PastEnd,
     /// At this byte.
-    Ends(usize),
+    EndsAt(usize),
     /// It does not say.
     Unknown,
 }
 
 /// The bytes before the length of a record: the head of its frame.
-const HEAD: usize = 4;
+const HEADER_BYTES: usize = 4;
 /// No hard state has a longer body: a tag, a term and an index below 2^61, a vote.
 const LONGEST_HARD_STATE: usize = 30;
 /// No truncation whose index is below 2^14 has a longer body, and no hard state has a shorter one.
@@ -118,12 +118,12 @@ impl Restored {
 
 /// Whether the record at `at`, which cannot be read for this reason, and all after it are what a crash has left
 /// of the last write.
-fn is_torn(journal: &[u8], at: usize, restored: &Restored, error: DecodeError) -> bool {
-    let is_strange = matches!(
+fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeError) -> bool {
+    let is_foreign = matches!(
         error,
         DecodeError::NotAFrame | DecodeError::WrongKind { .. }
     );
-    if at == 0 && is_strange && journal.iter().take(HEAD).any(|byte| *byte != 0) {
+    if offset == 0 && is_foreign && journal.iter().take(HEADER_BYTES).any(|byte| *byte != 0) {
         // It does not begin like a journal: that is another file, and none of it is to be dropped.
         return false;
     }
@@ -134,54 +134,54 @@ fn is_torn(journal: &[u8], at: usize, restored: &Restored, error: DecodeError) -
         // Its checksum fits, so it is whole.
         return false;
     }
-    let from = match extent(journal, at, restored) {
-        Extent::Cut => return true,
-        Extent::Ends(end) => end,
-        Extent::Unknown => at + 1,
+    let from = match extent(journal, offset, restored) {
+        Extent::PastEnd => return true,
+        Extent::EndsAt(end) => end,
+        Extent::Unknown => offset + 1,
     };
-    let mut later = records(journal, from).peekable();
+    let mut later = record_offsets(journal, from).peekable();
     later.peek().is_none()
         || later.any(|next| {
-            comes_before_hard_state(&journal[at..next]) && ends_with_write(journal, next)
+            is_entries_or_truncation(&journal[offset..next]) && is_rest_of_last_write(journal, next)
         })
 }
 
 /// Where the record at `at` ends, by its length or by its form: damage to one leaves the other. What is in its
 /// payload may look like a record, and must not be taken for one that follows.
-fn extent(journal: &[u8], at: usize, restored: &Restored) -> Extent {
-    let bytes = &journal[at..];
-    let (said, formed) = (said_end(bytes), formed_end(bytes));
+fn extent(journal: &[u8], offset: usize, restored: &Restored) -> Extent {
+    let bytes = &journal[offset..];
+    let (declared, parsed) = (declared_end(bytes), parsed_end(bytes));
     // A record that ends there, too, is none of the payload: behind that there is a checksum.
     let is_end = |end: &usize| {
         let is_followed = *end == bytes.len() || bytes.get(*end..).is_some_and(is_record);
-        is_followed && !records(bytes, 1).any(|inner| ends_at(bytes, inner, *end))
+        is_followed && !record_offsets(bytes, 1).any(|inner| ends_at(bytes, inner, *end))
     };
-    if let Some(end) = formed.filter(is_end).or(said.filter(is_end)) {
-        return Extent::Ends(at + end);
+    if let Some(end) = parsed.filter(is_end).or(declared.filter(is_end)) {
+        return Extent::EndsAt(offset + end);
     }
-    match said {
-        Some(end) if end > bytes.len() && continues_log(bytes, restored) => Extent::Cut,
-        Some(end) if end <= bytes.len() && said == formed => Extent::Ends(at + end),
+    match declared {
+        Some(end) if end > bytes.len() && continues_log(bytes, restored) => Extent::PastEnd,
+        Some(end) if end <= bytes.len() && declared == parsed => Extent::EndsAt(offset + end),
         _ => Extent::Unknown,
     }
 }
 
 /// Whether the whole record at `at` ends at `end`.
-fn ends_at(bytes: &[u8], at: usize, end: usize) -> bool {
-    let length = Record::decode_first(&bytes[at..]).map(|(_, length)| length);
-    length.is_ok_and(|length| at + length == end)
+fn ends_at(bytes: &[u8], offset: usize, end: usize) -> bool {
+    let length = Record::decode_first(&bytes[offset..]).map(|(_, length)| length);
+    length.is_ok_and(|length| offset + length == end)
 }
 
 /// Where a record ends by the length that it says.
-fn said_end(bytes: &[u8]) -> Option<usize> {
-    let mut reader = after_head(bytes)?;
+fn declared_end(bytes: &[u8]) -> Option<usize> {
+    let mut reader = after_header(bytes)?;
     let length = usize::try_from(reader.varint().ok()?).ok()?;
     length.checked_add(reader.offset() + TRAILER)
 }
 
 /// Where a record ends by its form, whatever its checksum is.
-fn formed_end(bytes: &[u8]) -> Option<usize> {
-    let mut reader = after_head(bytes)?;
+fn parsed_end(bytes: &[u8]) -> Option<usize> {
+    let mut reader = after_header(bytes)?;
     reader.varint().ok()?;
     let tag = reader.byte().ok()?;
     Record::skip(tag, &mut reader).ok()?;
@@ -190,22 +190,22 @@ fn formed_end(bytes: &[u8]) -> Option<usize> {
 
 /// Whether a record begins like entries that follow each other after something in the log.
 fn continues_log(bytes: &[u8], restored: &Restored) -> bool {
-    let before = || {
-        let mut reader = after_head(bytes)?;
+    let matches_log = || {
+        let mut reader = after_header(bytes)?;
         reader.varint().ok()?;
         reader.byte().ok()?;
-        let first_index = read_count(&mut reader).ok()?;
+        let first_index = read_term_or_index(&mut reader).ok()?;
         let hash = read_hash(&mut reader).ok()?;
         let position = restored.position(first_index.checked_sub(1)?)?;
         Some(position.prefix_hash == hash)
     };
-    before().unwrap_or(false)
+    matches_log().unwrap_or(false)
 }
 
 /// What comes behind the head of the frame.
-fn after_head(bytes: &[u8]) -> Option<Reader<'_>> {
+fn after_header(bytes: &[u8]) -> Option<Reader<'_>> {
     let mut reader = Reader::new(bytes);
-    reader.take(HEAD).ok()?;
+    reader.take(HEADER_BYTES).ok()?;
     Some(reader)
 }
 
@@ -219,55 +219,55 @@ fn is_record(bytes: &[u8]) -> bool {
 }
 
 /// Where whole records begin at or after `from`, those in the payload of others included.
-fn records(journal: &[u8], from: usize) -> impl Iterator<Item = usize> {
-    (from..journal.len()).filter(|at| is_record(&journal[*at..]))
+fn record_offsets(journal: &[u8], from: usize) -> impl Iterator<Item = usize> {
+    (from..journal.len()).filter(|offset| is_record(&journal[*offset..]))
 }
 
 /// Whether these bytes are one damaged record of entries or a truncation, which a hard state of the same write
 /// follows. Either its length is damaged, and the rest is as it was; or its length fits, and it has that form or
 /// says that it has.
-fn comes_before_hard_state(record: &[u8]) -> bool {
+fn is_entries_or_truncation(record: &[u8]) -> bool {
     let Some(body) = body(record) else {
         return false;
     };
-    if said_end(record) != Some(record.len()) {
+    if declared_end(record) != Some(record.len()) {
         let mut reader = Reader::new(body);
         let read = Record::read(&mut reader).and_then(|read| reader.finish().map(|()| read));
         return matches!(read, Ok(Record::Entries { .. } | Record::Truncation { .. }));
     }
-    let has_form = |tag| {
+    let parses_as = |tag| {
         let mut reader = Reader::new(body);
         let rest = reader.byte().and_then(|_| Record::skip(tag, &mut reader));
         rest.and_then(|()| reader.finish()).is_ok()
     };
-    let says = |tag| body.first() == Some(&tag);
+    let has_tag = |tag| body.first() == Some(&tag);
     if body.len() <= LONGEST_HARD_STATE {
-        let is_truncation = says(TRUNCATION) && has_form(TRUNCATION);
+        let is_truncation = has_tag(TRUNCATION) && parses_as(TRUNCATION);
         return body.len() <= SHORT_TRUNCATION || is_truncation;
     }
-    has_form(ENTRIES) || (says(ENTRIES) && !has_form(SNAPSHOT) && !has_form(COMPACTION))
+    parses_as(ENTRIES) || (has_tag(ENTRIES) && !parses_as(SNAPSHOT) && !parses_as(COMPACTION))
 }
 
 /// What is between the length of a record and its checksum, if the record takes exactly these bytes.
 fn body(record: &[u8]) -> Option<&[u8]> {
-    let rest = record.len().checked_sub(HEAD + TRAILER)?;
+    let rest = record.len().checked_sub(HEADER_BYTES + TRAILER)?;
     let width = (1..=rest).find(|width| {
         let mut length = Count::default();
         put_varint(&mut length, (rest - width) as u64);
         length.0 == *width
     })?;
-    record.get(HEAD + width..record.len() - TRAILER)
+    record.get(HEADER_BYTES + width..record.len() - TRAILER)
 }
 
 /// Whether the records from `at` on are the rest of one write: entries, the hard state, and nothing more.
-fn ends_with_write(journal: &[u8], mut at: usize) -> bool {
-    while let Ok((record, length)) = Record::decode_first(&journal[at..]) {
-        at += length;
+fn is_rest_of_last_write(journal: &[u8], mut offset: usize) -> bool {
+    while let Ok((record, length)) = Record::decode_first(&journal[offset..]) {
+        offset += length;
         match record {
             Record::Entries { .. } => {}
             Record::HardState(_) => break,
             _ => return false,
         }
     }
-    records(journal, at).next().is_none()
+    record_offsets(journal, offset).next().is_none()
 }

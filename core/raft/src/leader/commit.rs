@@ -15,19 +15,19 @@ impl Raft {
     /// This node's own log has become durable further.
     #[inline(always)]
     pub(crate) fn count_own_log(&mut self) {
-        let (own, counted) = (self.config.id, self.counted_index());
+        let (own, own_match_index) = (self.config.id, self.own_match_index());
         let RoleState::Leader(leadership) = &mut self.role_state else {
             return;
         };
-        if let Some(at) = leadership.position(own) {
-            let progress = &mut leadership.members[at].progress;
-            if progress.match_index < counted {
-                progress.match_index = counted;
-                progress.next_index = progress.next_index.max(counted + 1);
+        if let Some(member_index) = leadership.position(own) {
+            let progress = &mut leadership.members[member_index].progress;
+            if progress.match_index < own_match_index {
+                progress.match_index = own_match_index;
+                progress.next_index = progress.next_index.max(own_match_index + 1);
                 let has_witnesses = leadership.has_witnesses;
-                self.advance_commit(counted);
+                self.advance_commit(own_match_index);
                 if has_witnesses {
-                    self.fill_witnesses();
+                    self.replicate_to_witnesses();
                 }
             }
         }
@@ -36,30 +36,30 @@ impl Raft {
     /// Commits what a quorum has, if it is of the current term, and says so. `news` is how far a
     /// member is known to match since the last time, and so the most that can be committed now,
     /// unless the members have changed.
-    pub(super) fn advance_commit(&mut self, news: u64) {
-        let reached = self.quorum_index(news);
+    pub(super) fn advance_commit(&mut self, new_match_index: u64) {
+        let reached = self.quorum_index(new_match_index);
         if reached <= self.commit_index {
             return;
         }
-        let is_own = self.log.term_at(reached) == Some(self.term);
-        if is_own || !self.keeps(Rule::CommitsOwnTermOnly) {
+        let is_current_term = self.log.term_at(reached) == Some(self.term);
+        if is_current_term || !self.enforces(Rule::CommitsOwnTermOnly) {
             self.commit_as_leader(reached);
         }
     }
 
     /// What a quorum has; if that is no more than what is committed, something up to there.
-    fn quorum_index(&self, news: u64) -> u64 {
-        if !self.keeps(Rule::CommitNeedsQuorum) {
-            return self.reached_by_anybody();
+    fn quorum_index(&self, new_match_index: u64) -> u64 {
+        if !self.enforces(Rule::CommitNeedsQuorum) {
+            return self.highest_match_index();
         }
         let Some(leadership) = self.leadership() else {
             return 0;
         };
         let next = self.commit_index + 1;
-        if leadership.is_stored(news) {
-            news
-        } else if news > next && leadership.is_stored(next) {
-            self.reached(|member| member.progress.match_index)
+        if leadership.is_on_quorum(new_match_index) {
+            new_match_index
+        } else if new_match_index > next && leadership.is_on_quorum(next) {
+            self.quorum_value(|member| member.progress.match_index)
         } else {
             0
         }
@@ -91,7 +91,7 @@ impl Raft {
     }
 
     /// What any two members have: not a quorum.
-    fn reached_by_anybody(&self) -> u64 {
+    fn highest_match_index(&self) -> u64 {
         let Some(leadership) = self.leadership() else {
             return 0;
         };

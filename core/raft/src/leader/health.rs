@@ -36,7 +36,7 @@ impl Raft {
         if self.leadership().is_none() {
             self.not_leader()?;
         }
-        self.admit_change(change)?;
+        self.validate_change(change)?;
         let changed = self.membership().changed(change);
         let has_answered = |voter| {
             let progress = self.peer_progress(voter)?;

@@ -23,7 +23,7 @@ pub(crate) struct Leadership {
     pub(super) has_witnesses: bool,
     /// The last change of membership that counts lies at or before this: where the log ended when this node
     /// was elected, or what has been applied since.
-    pub(super) counted_index: u64,
+    pub(super) membership_index: u64,
     /// When the next heartbeat is due.
     pub(super) heartbeat_deadline: Micros,
     /// When to look whether a quorum was heard: never later than an election timeout after one
@@ -37,7 +37,7 @@ pub(crate) struct Leadership {
     pub(super) reads: LeaderReads,
     pub(super) transfer: Option<Transfer>,
     /// Another node was asked to campaign in this term: the lease of this leader is worth nothing any more.
-    pub(super) has_offered: bool,
+    pub(super) sent_timeout_now: bool,
 }
 
 /// A member and its progress.
@@ -48,7 +48,9 @@ pub(super) struct Member {
     /// `Ends` in `replication`.
     pub(super) is_witness: bool,
     /// Whether it votes in the incoming half, and in the outgoing one.
-    pub(super) votes: (bool, bool),
+    pub(super) is_incoming_voter: bool,
+    /// Whether the member is one of the old voters in a joint configuration.
+    pub(super) is_outgoing_voter: bool,
     pub(super) progress: Progress,
 }
 
@@ -72,7 +74,7 @@ impl Leadership {
     }
 
     /// The timers run again, as if every member had just been heard.
-    pub(crate) fn woken(&mut self, now: Micros) {
+    pub(crate) fn restart_timers(&mut self, now: Micros) {
         self.heartbeat_deadline = now;
         for member in &mut self.members {
             member.progress.last_heard = now;
@@ -86,13 +88,13 @@ impl Leadership {
 
     /// Whether a quorum has everything up to `index`. Only counts, where [`Raft::reached`] sorts.
     #[inline(always)]
-    pub(super) fn is_stored(&self, index: u64) -> bool {
+    pub(super) fn is_on_quorum(&self, index: u64) -> bool {
         let is_majority = |voters: usize, votes: fn(&Member) -> bool| {
             let has_it = |member: &&Member| member.progress.match_index >= index && votes(member);
             self.members.iter().filter(has_it).nth(voters / 2).is_some()
         };
-        is_majority(self.incoming_voters, |member| member.votes.0)
+        is_majority(self.incoming_voters, |member| member.is_incoming_voter)
             && (self.outgoing_voters == 0
-                || is_majority(self.outgoing_voters, |member| member.votes.1))
+                || is_majority(self.outgoing_voters, |member| member.is_outgoing_voter))
     }
 }

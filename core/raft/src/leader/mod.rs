@@ -33,7 +33,7 @@ impl Raft {
     /// Becomes the leader of the current term.
     pub(super) fn become_leader(&mut self) {
         let last_index = self.log.last_index();
-        let counted_index = if self.keeps(Rule::CampaignAfterChange) {
+        let membership_index = if self.enforces(Rule::CampaignAfterChange) {
             last_index
         } else {
             self.applied_index
@@ -44,21 +44,21 @@ impl Raft {
             incoming_voters: 0,
             outgoing_voters: 0,
             has_witnesses: false,
-            counted_index,
+            membership_index,
             heartbeat_deadline: self.now + self.config.heartbeat_interval,
             quorum_deadline: self.now + self.config.election_timeout,
             pending_membership_index: last_index + 1,
             uncommitted_bytes: 0,
             reads: LeaderReads::default(),
             transfer: None,
-            has_offered: false,
+            sent_timeout_now: false,
         };
         self.change_role(RoleState::Leader(leadership), RoleChangeReason::ElectionWon);
-        self.renew_members(Self::new_member);
+        self.rebuild_members(Self::new_member);
         self.leader = Some(self.config.id);
         self.term_leader = Some(self.config.id);
         self.append_as_leader(EntryKind::NoOp, Arc::default());
-        self.append_kept();
+        self.append_deferred_proposals();
     }
 
     /// Takes a proposal: appends it, keeps it back, or forwards it.
@@ -66,11 +66,11 @@ impl Raft {
     pub(super) fn propose(&mut self, kind: EntryKind, payload: Arc<[u8]>) {
         match (&self.role_state, self.leader) {
             (RoleState::Leader(leadership), _) if leadership.transfer.is_some() => {
-                self.kept_bytes += payload.len() as u64;
-                self.kept.push((kind, payload));
+                self.deferred_bytes += payload.len() as u64;
+                self.deferred_proposals.push((kind, payload));
             }
             (RoleState::Leader(_), _) => self.append_as_leader(kind, payload),
-            (_, Some(leader)) => self.reply(leader, Body::Propose { kind, payload }),
+            (_, Some(leader)) => self.send_when_durable(leader, Body::Propose { kind, payload }),
             (_, None) => {}
         }
     }
@@ -84,20 +84,20 @@ impl Raft {
             return;
         };
         let first_index = self.log.last_index() + 1;
-        let before = self.log.last_prefix_hash();
+        let previous_hash = self.log.last_prefix_hash();
         let mut entries = Vec::with_capacity(payloads.len());
-        let mut hash = before;
+        let mut hash = previous_hash;
         for payload in payloads {
             let entry = Entry::new(hash, self.term, EntryKind::Command, payload);
             hash = entry.prefix_hash();
             entries.push(entry);
         }
         self.log.extend(&entries);
-        let entries = Entries::trusted(before, entries);
+        let entries = Entries::trusted(previous_hash, entries);
         if let Some(leadership) = self.leadership_mut() {
             leadership.uncommitted_bytes += entries.payload_bytes();
         }
-        self.recent = Some((first_index, entries));
+        self.recent_batch = Some((first_index, entries));
         self.replicate();
     }
 
@@ -116,7 +116,7 @@ impl Raft {
         if kind == EntryKind::Membership {
             self.change_appended(index, &entry);
         }
-        self.recent = Some((index, Entries::one(previous_hash, entry)));
+        self.recent_batch = Some((index, Entries::one(previous_hash, entry)));
         let Some(leadership) = self.leadership_mut() else {
             return;
         };
@@ -129,7 +129,7 @@ impl Raft {
     /// The time: gives up a transfer that takes too long, steps down if no quorum was heard for
     /// an election timeout, and speaks if a heartbeat is due.
     pub(super) fn tick_as_leader(&mut self) {
-        self.end_late_transfer();
+        self.abort_overdue_transfer();
         if self.config.check_quorum && !self.has_quorum_contact() {
             self.step_down(RoleChangeReason::QuorumLost);
             return;
@@ -155,8 +155,8 @@ impl Raft {
             return true;
         }
         let own = self.config.id;
-        let heard = if self.keeps(Rule::LeaderChecksQuorum) {
-            self.reached(|member| {
+        let heard = if self.enforces(Rule::LeaderChecksQuorum) {
+            self.quorum_value(|member| {
                 if member.id == own {
                     now.0
                 } else {
@@ -180,11 +180,11 @@ impl Raft {
             return;
         };
         let round = leadership.reads.next_round();
-        if let Some(at) = leadership.position(own) {
-            let progress = &mut leadership.members[at].progress;
+        if let Some(member_index) = leadership.position(own) {
+            let progress = &mut leadership.members[member_index].progress;
             (progress.acked_round, progress.acked_sent_at) = (round, sent_at);
         }
-        self.tell_peers(|progress| Body::Heartbeat {
+        self.broadcast(|progress| Body::Heartbeat {
             // A follower may not have what it has not acknowledged, so it must not commit it.
             commit_index: commit_index.min(progress.match_index),
             round,
@@ -193,15 +193,15 @@ impl Raft {
     }
 
     /// Says something to every member but this node.
-    pub(super) fn tell_peers(&mut self, body: impl Fn(&mut Progress) -> Body) {
-        for at in 0..self.member_count() {
+    pub(super) fn broadcast(&mut self, body: impl Fn(&mut Progress) -> Body) {
+        for member_index in 0..self.member_count() {
             let own = self.config.id;
-            let Some(member) = self.member_mut(at) else {
+            let Some(member) = self.member_mut(member_index) else {
                 return;
             };
             if member.id != own {
                 let (to, body) = (member.id, body(&mut member.progress));
-                self.tell(to, body);
+                self.send_as_leader(to, body);
             }
         }
     }
@@ -209,13 +209,14 @@ impl Raft {
     /// What this node, as a leader, knows about `peer`.
     pub(super) fn peer_progress(&self, peer: NodeId) -> Option<&Progress> {
         let leadership = self.leadership()?;
-        let at = leadership.position(peer)?;
-        Some(&leadership.members[at].progress)
+        let member_index = leadership.position(peer)?;
+        Some(&leadership.members[member_index].progress)
     }
 
     /// Up to where changes of membership count, if this node leads.
-    pub(super) fn counted_changes(&self) -> Option<u64> {
-        self.leadership().map(|leadership| leadership.counted_index)
+    pub(super) fn leader_membership_index(&self) -> Option<u64> {
+        self.leadership()
+            .map(|leadership| leadership.membership_index)
     }
 
     /// What has to be applied before the membership can change again, if this node leads.
@@ -226,16 +227,16 @@ impl Raft {
 
     /// The largest value that the voters agree on having reached.
     #[inline(never)]
-    fn reached(&self, value: impl Fn(&Member) -> u64) -> u64 {
+    fn quorum_value(&self, value: impl Fn(&Member) -> u64) -> u64 {
         let Some(leadership) = self.leadership() else {
             return 0;
         };
         let (mut incoming, mut outgoing) = (VoterValues::default(), VoterValues::default());
         for member in &leadership.members {
-            if member.votes.0 {
+            if member.is_incoming_voter {
                 incoming.push(value(member));
             }
-            if member.votes.1 {
+            if member.is_outgoing_voter {
                 outgoing.push(value(member));
             }
         }
@@ -247,7 +248,7 @@ impl Raft {
         let uncommitted = self
             .leadership()
             .map_or(0, |leadership| leadership.uncommitted_bytes);
-        uncommitted + self.kept_bytes
+        uncommitted + self.deferred_bytes
     }
 
     /// The last round of heartbeats, if this node leads.
@@ -275,27 +276,27 @@ impl Raft {
             .map_or(0, |leadership| leadership.members.len())
     }
 
-    fn member_mut(&mut self, at: usize) -> Option<&mut Member> {
-        self.leadership_mut()?.members.get_mut(at)
+    fn member_mut(&mut self, member_index: usize) -> Option<&mut Member> {
+        self.leadership_mut()?.members.get_mut(member_index)
     }
 
     fn progress_mut(&mut self, id: NodeId) -> Option<&mut Progress> {
         let leadership = self.leadership_mut()?;
-        let at = leadership.position(id)?;
-        Some(&mut leadership.members[at].progress)
+        let member_index = leadership.position(id)?;
+        Some(&mut leadership.members[member_index].progress)
     }
 
     /// The member that has just answered, if this node leads.
-    fn heard(&mut self, from: NodeId) -> Option<(usize, &mut Progress)> {
-        let at = self.leadership()?.position(from)?;
-        Some((at, self.heard_at(at)?))
+    fn find_and_mark_heard(&mut self, from: NodeId) -> Option<(usize, &mut Progress)> {
+        let member_index = self.leadership()?.position(from)?;
+        Some((member_index, self.mark_heard(member_index)?))
     }
 
     /// The member that has just answered, by its place.
-    fn heard_at(&mut self, at: usize) -> Option<&mut Progress> {
+    fn mark_heard(&mut self, member_index: usize) -> Option<&mut Progress> {
         let now = self.now;
-        let progress = &mut self.member_mut(at)?.progress;
-        progress.heard(now);
+        let progress = &mut self.member_mut(member_index)?.progress;
+        progress.record_reply(now);
         Some(progress)
     }
 }

@@ -83,15 +83,20 @@ impl Raft {
     }
 
     /// The member at a place has answered a heartbeat.
-    pub(crate) fn receive_heartbeat_reply(&mut self, at: usize, round: u64, sent_at: Micros) {
-        let Some(progress) = self.heard_at(at) else {
+    pub(crate) fn receive_heartbeat_reply(
+        &mut self,
+        member_index: usize,
+        round: u64,
+        sent_at: Micros,
+    ) {
+        let Some(progress) = self.mark_heard(member_index) else {
             return;
         };
         if round > progress.acked_round {
             progress.acked_round = round;
             progress.acked_sent_at = sent_at;
         }
-        self.resume(at);
+        self.resume_replication(member_index);
         let has_waiting = self
             .leadership()
             .is_some_and(|leadership| !leadership.reads.waiting.is_empty());
@@ -127,7 +132,7 @@ impl Raft {
 
     /// Answers the reads whose round a quorum has answered.
     pub(super) fn answer_confirmed_reads(&mut self) {
-        let confirmed = self.reached(|member| member.progress.acked_round);
+        let confirmed = self.quorum_value(|member| member.progress.acked_round);
         while let Some(leadership) = self.leadership_mut()
             && let Some(read) = leadership.reads.waiting.front().copied()
             && read.round <= confirmed
@@ -141,7 +146,7 @@ impl Raft {
         if from == self.config.id {
             self.read_confirmed(Read { id, index });
         } else {
-            self.tell(from, Body::ReadReply { id, index });
+            self.send_as_leader(from, Body::ReadReply { id, index });
         }
     }
 
@@ -150,17 +155,17 @@ impl Raft {
         let (Some(mut lease), Some(leadership)) = (self.config.lease(), self.leadership()) else {
             return false;
         };
-        if leadership.has_offered {
+        if leadership.sent_timeout_now {
             return false;
         }
         let own = self.config.id;
-        let keeps_drift = self.keeps(Rule::LeaseAllowsForDrift);
-        if !keeps_drift {
+        let allows_for_drift = self.enforces(Rule::LeaseAllowsForDrift);
+        if !allows_for_drift {
             lease = self.config.election_timeout;
         }
-        let promised_at = self.reached(|member| match member.id == own {
+        let promised_at = self.quorum_value(|member| match member.id == own {
             true => self.now.0,
-            false if keeps_drift => member.progress.acked_sent_at.0,
+            false if allows_for_drift => member.progress.acked_sent_at.0,
             false => member.progress.last_heard.0,
         });
         self.now < Micros(promised_at) + lease

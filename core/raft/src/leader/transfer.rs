@@ -39,7 +39,7 @@ impl Raft {
         let deadline = self.now + self.config.election_timeout;
         let Some(leadership) = self.leadership_mut() else {
             if let Some(leader) = self.leader {
-                self.reply(leader, Body::TransferLeadership { to });
+                self.send_when_durable(leader, Body::TransferLeadership { to });
             }
             return;
         };
@@ -50,33 +50,33 @@ impl Raft {
             return;
         }
         if to == self.config.id {
-            self.end_transfer();
+            self.abort_transfer();
             return;
         }
         if let Some(leadership) = self.leadership_mut() {
             leadership.transfer = Some(Transfer { to, deadline });
         }
         let last_index = self.log.last_index();
-        let Some(at) = self
+        let Some(member_index) = self
             .leadership()
             .and_then(|leadership| leadership.position(to))
         else {
             return;
         };
-        let Some(member) = self.member_mut(at) else {
+        let Some(member) = self.member_mut(member_index) else {
             return;
         };
         if member.progress.match_index == last_index {
-            self.hand_over(at);
+            self.send_timeout_now_if_ready(member_index);
         } else if member.progress.state != ProgressState::Snapshot {
-            self.send_append(at);
+            self.send_append(member_index);
         }
     }
 
     /// Tells the target to stand for election, if the member at this place is it and has
     /// everything.
     #[inline]
-    pub(super) fn hand_over(&mut self, at: usize) {
+    pub(super) fn send_timeout_now_if_ready(&mut self, member_index: usize) {
         let last_index = self.log.last_index();
         let Some(leadership) = self.leadership_mut() else {
             return;
@@ -84,54 +84,54 @@ impl Raft {
         let Some(Transfer { to, .. }) = leadership.transfer else {
             return;
         };
-        let member = &leadership.members[at];
+        let member = &leadership.members[member_index];
         if member.id == to && member.progress.match_index == last_index {
-            leadership.has_offered = true;
-            self.tell(to, Body::TimeoutNow);
+            leadership.sent_timeout_now = true;
+            self.send_as_leader(to, Body::TimeoutNow);
         }
     }
 
     /// Gives up a transfer that has taken an election timeout.
-    pub(super) fn end_late_transfer(&mut self) {
+    pub(super) fn abort_overdue_transfer(&mut self) {
         let transfer = self.leadership().and_then(|leadership| leadership.transfer);
         if transfer.is_some_and(|transfer| self.now >= transfer.deadline) {
-            self.end_transfer();
+            self.abort_transfer();
         }
     }
 
     /// Gives up the transfer: what was kept back goes into the log.
-    pub(super) fn end_transfer(&mut self) {
+    pub(super) fn abort_transfer(&mut self) {
         if let Some(leadership) = self.leadership_mut() {
             leadership.transfer = None;
         }
-        self.append_kept();
+        self.append_deferred_proposals();
     }
 
     /// Appends what was kept back.
-    pub(super) fn append_kept(&mut self) {
-        self.kept_bytes = 0;
-        for (kind, payload) in core::mem::take(&mut self.kept) {
-            if kind == EntryKind::Command || self.admit_change_bytes(&payload).is_ok() {
+    pub(super) fn append_deferred_proposals(&mut self) {
+        self.deferred_bytes = 0;
+        for (kind, payload) in core::mem::take(&mut self.deferred_proposals) {
+            if kind == EntryKind::Command || self.validate_change_bytes(&payload).is_ok() {
                 self.append_as_leader(kind, payload);
             }
         }
     }
 
     /// Sends what was kept back to the new leader.
-    pub(crate) fn forward_kept(&mut self) {
-        if self.kept.is_empty() {
+    pub(crate) fn forward_deferred_proposals(&mut self) {
+        if self.deferred_proposals.is_empty() {
             return;
         }
-        self.kept_bytes = 0;
-        let kept = core::mem::take(&mut self.kept);
+        self.deferred_bytes = 0;
+        let deferred_proposals = core::mem::take(&mut self.deferred_proposals);
         let Some(leader) = self
             .leader
             .filter(|_| self.config.forwarding == Forwarding::ToLeader)
         else {
             return;
         };
-        for (kind, payload) in kept {
-            self.reply(leader, Body::Propose { kind, payload });
+        for (kind, payload) in deferred_proposals {
+            self.send_when_durable(leader, Body::Propose { kind, payload });
         }
     }
 }

@@ -10,7 +10,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Membership, Standing, has, insert, remove};
+use super::{Membership, Standing, contains, insert, remove};
 use crate::NodeId;
 use crate::limits::MAX_VOTERS;
 
@@ -103,22 +103,22 @@ impl Membership {
         if self.incoming.is_empty() && change.is_joint() {
             return Err(MembershipError::NoFullVoter);
         }
-        self.after(change)
+        self.after_logged(change)
     }
 
     /// The membership after `change` where that is in a log already, valid or not.
-    pub(crate) fn after(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
+    pub(crate) fn after_logged(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         match (change.is_leave(), self.is_joint()) {
-            (true, true) => self.left().checked(),
+            (true, true) => self.leave_joint().checked(),
             (true, false) => Err(MembershipError::NotJoint),
             (false, true) => Err(MembershipError::AlreadyJoint),
-            (false, false) if change.is_joint() => self.entered(change)?.checked(),
-            (false, false) => self.stepped(change)?.checked(),
+            (false, false) if change.is_joint() => self.enter_joint(change)?.checked(),
+            (false, false) => self.apply_simple(change)?.checked(),
         }
     }
 
     /// Enters a joint configuration.
-    fn entered(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
+    fn enter_joint(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         let mut joint = self.clone();
         joint.outgoing.clone_from(&self.incoming);
         joint.auto_leave = joint.is_joint() && change.transition != Transition::Explicit;
@@ -129,27 +129,27 @@ impl Membership {
     }
 
     /// Leaves the joint configuration.
-    fn left(&self) -> Self {
-        let mut left = self.clone();
-        for learner in left.learners_next.drain(..) {
-            insert(&mut left.learners, learner);
+    fn leave_joint(&self) -> Self {
+        let mut next = self.clone();
+        for learner in next.learners_next.drain(..) {
+            insert(&mut next.learners, learner);
         }
-        left.outgoing.clear();
-        left.auto_leave = false;
-        left.witnesses
-            .retain(|witness| has(&left.incoming, *witness));
-        left
+        next.outgoing.clear();
+        next.auto_leave = false;
+        next.witnesses
+            .retain(|witness| contains(&next.incoming, *witness));
+        next
     }
 
     /// Changes one member in one step.
-    fn stepped(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
+    fn apply_simple(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         let mut next = self.clone();
         next.auto_leave = false;
         for change in &change.changes {
             next.apply(*change)?;
         }
         next.witnesses
-            .retain(|witness| has(&next.incoming, *witness));
+            .retain(|witness| contains(&next.incoming, *witness));
         Ok(next)
     }
 
@@ -157,25 +157,25 @@ impl Membership {
         let node = change.node();
         let standing = self.standing(node);
         match change {
-            MemberChange::Remove(_) => self.take_out(node),
+            MemberChange::Remove(_) => self.remove_member(node),
             MemberChange::AddWitness(_) => match standing {
                 Standing::Outsider => {
                     insert(&mut self.incoming, node);
                     insert(&mut self.witnesses, node);
                 }
-                Standing::Witness if has(&self.incoming, node) => {}
+                Standing::Witness if contains(&self.incoming, node) => {}
                 _ => return Err(MembershipError::WitnessIsFixed { node }),
             },
             _ if standing == Standing::Witness => {
                 return Err(MembershipError::WitnessIsFixed { node });
             }
             MemberChange::AddVoter(_) => {
-                self.take_out(node);
+                self.remove_member(node);
                 insert(&mut self.incoming, node);
             }
             MemberChange::AddLearner(_) => {
-                self.take_out(node);
-                if has(&self.outgoing, node) {
+                self.remove_member(node);
+                if contains(&self.outgoing, node) {
                     insert(&mut self.learners_next, node);
                 } else {
                     insert(&mut self.learners, node);
@@ -187,11 +187,11 @@ impl Membership {
 
     /// Takes a node out of everything but the outgoing half. One that is not in there either is no
     /// witness any more: it may come back as something else in the same change.
-    fn take_out(&mut self, node: NodeId) {
+    fn remove_member(&mut self, node: NodeId) {
         remove(&mut self.incoming, node);
         remove(&mut self.learners, node);
         remove(&mut self.learners_next, node);
-        if !has(&self.outgoing, node) {
+        if !contains(&self.outgoing, node) {
             remove(&mut self.witnesses, node);
         }
     }

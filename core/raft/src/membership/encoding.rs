@@ -86,7 +86,7 @@ impl Membership {
     /// what a node knows that waits to be added.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let start = reader.offset();
-        Self::read_lists(reader)?.possible(start)
+        Self::read_lists(reader)?.validated(start)
     }
 
     /// Reads a membership from a disk. A group that was founded by a joint change of an empty one used to
@@ -97,7 +97,7 @@ impl Membership {
         if !membership.incoming.is_empty() {
             membership.auto_leave &= membership.is_joint();
         }
-        membership.possible(start)
+        membership.validated(start)
     }
 
     fn read_lists(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
@@ -116,7 +116,7 @@ impl Membership {
     }
 
     /// The same, if a group can be like that. `start` is where it was read.
-    fn possible(self, start: usize) -> Result<Self, DecodeError> {
+    fn validated(self, start: usize) -> Result<Self, DecodeError> {
         let impossible = || Reader::bad_value(start, "a valid membership");
         if self == Self::default() {
             return Ok(self);
@@ -130,8 +130,9 @@ impl Membership {
     /// Whether every list has only members that it can have.
     fn is_consistent(&self) -> bool {
         let votes = |node: &NodeId| self.is_voter(*node);
-        let only_outgoing =
-            |node: &NodeId| !super::has(&self.incoming, *node) && super::has(&self.outgoing, *node);
+        let only_outgoing = |node: &NodeId| {
+            !super::contains(&self.incoming, *node) && super::contains(&self.outgoing, *node)
+        };
         !self.learners.iter().any(votes)
             && self.learners_next.iter().all(only_outgoing)
             && self.witnesses.iter().all(votes)

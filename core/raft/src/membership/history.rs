@@ -13,7 +13,7 @@ use super::{Membership, MembershipChange};
 #[derive(Clone, Debug)]
 pub(crate) struct History {
     /// Each with the index since which it holds, in order. Never empty.
-    steps: VecDeque<(u64, Membership)>,
+    memberships: VecDeque<(u64, Membership)>,
     /// How many of them, counted from the end, are not applied.
     unapplied: usize,
     /// The last one that is applied: hosts ask for it all the time.
@@ -24,7 +24,7 @@ impl History {
     /// The history that begins with a snapshot at `index`.
     pub(crate) fn since(index: u64, membership: &Membership) -> Self {
         Self {
-            steps: VecDeque::from([(index, membership.clone())]),
+            memberships: VecDeque::from([(index, membership.clone())]),
             unapplied: 0,
             applied: membership.clone(),
         }
@@ -37,21 +37,26 @@ impl History {
 
     /// The membership after the last change in the log, and since which index it holds.
     pub(crate) fn newest(&self) -> (u64, &Membership) {
-        let (since, membership) = self.steps.back().expect("a snapshot has a membership");
+        let (since, membership) = self
+            .memberships
+            .back()
+            .expect("a snapshot has a membership");
         (*since, membership)
     }
 
     /// The membership after the last change at or before `index`.
     pub(crate) fn as_of(&self, index: u64) -> &Membership {
-        let later = self.steps.partition_point(|(since, _)| *since <= index);
-        &self.steps[later.saturating_sub(1)].1
+        let later = self
+            .memberships
+            .partition_point(|(since, _)| *since <= index);
+        &self.memberships[later.saturating_sub(1)].1
     }
 
     /// A change was appended at `index`. One that does not fit, which only a leader without validation
     /// appends, changes nothing on any node.
     pub(crate) fn append(&mut self, index: u64, change: &MembershipChange) {
-        if let Ok(next) = self.newest().1.after(change) {
-            self.steps.push_back((index, next));
+        if let Ok(next) = self.newest().1.after_logged(change) {
+            self.memberships.push_back((index, next));
             self.unapplied += 1;
         }
     }
@@ -59,36 +64,40 @@ impl History {
     /// The log was cut: entries from `index` on are void. What is applied is never among them.
     pub(crate) fn truncate(&mut self, index: u64) {
         while self.unapplied > 0 && self.newest().0 >= index {
-            self.steps.pop_back();
+            self.memberships.pop_back();
             self.unapplied -= 1;
         }
     }
 
     /// Whether a change at or before `index` is not applied.
     #[inline(always)]
-    pub(crate) fn changes_by(&self, index: u64) -> bool {
+    pub(crate) fn has_unapplied_change(&self, index: u64) -> bool {
         self.unapplied > 0 && self.next_change() <= index
     }
 
     /// Where the first change stands that is not applied, if there is one.
     fn next_change(&self) -> u64 {
-        self.steps[self.steps.len() - self.unapplied].0
+        self.memberships[self.memberships.len() - self.unapplied].0
     }
 
     /// Everything up to `index` is applied.
     pub(crate) fn apply(&mut self, index: u64) {
-        while self.changes_by(index) {
+        while self.has_unapplied_change(index) {
             self.unapplied -= 1;
         }
-        let (_, applied) = &self.steps[self.steps.len() - 1 - self.unapplied];
+        let (_, applied) = &self.memberships[self.memberships.len() - 1 - self.unapplied];
         self.applied.clone_from(applied);
     }
 
     /// The membership as of `index`, which is applied; those before it are forgotten.
     pub(crate) fn forget_before(&mut self, index: u64) -> Membership {
-        while self.steps.get(1).is_some_and(|(since, _)| *since <= index) {
-            self.steps.pop_front();
+        while self
+            .memberships
+            .get(1)
+            .is_some_and(|(since, _)| *since <= index)
+        {
+            self.memberships.pop_front();
         }
-        self.steps[0].1.clone()
+        self.memberships[0].1.clone()
     }
 }

@@ -143,13 +143,13 @@ impl Membership {
 
     /// Returns whether `node` is a voter, witness, learner or outsider.
     pub fn standing(&self, node: NodeId) -> Standing {
-        if has(&self.incoming, node) || has(&self.outgoing, node) {
-            if has(&self.witnesses, node) {
+        if contains(&self.incoming, node) || contains(&self.outgoing, node) {
+            if contains(&self.witnesses, node) {
                 Standing::Witness
             } else {
                 Standing::Voter
             }
-        } else if has(&self.learners, node) {
+        } else if contains(&self.learners, node) {
             Standing::Learner
         } else {
             Standing::Outsider
@@ -206,8 +206,12 @@ impl Membership {
 
     /// The same, if it can decide anything.
     fn checked(self) -> Result<Self, MembershipError> {
-        let full = |voters: &[NodeId]| voters.iter().any(|voter| !has(&self.witnesses, *voter));
-        if !full(&self.incoming) {
+        let has_full_voter = |voters: &[NodeId]| {
+            voters
+                .iter()
+                .any(|voter| !contains(&self.witnesses, *voter))
+        };
+        if !has_full_voter(&self.incoming) {
             return Err(MembershipError::NoFullVoter);
         }
         let voters = self.incoming.len().max(self.outgoing.len());
@@ -219,20 +223,20 @@ impl Membership {
 }
 
 /// Whether a sorted list has `node`.
-fn has(list: &[NodeId], node: NodeId) -> bool {
+fn contains(list: &[NodeId], node: NodeId) -> bool {
     list.binary_search(&node).is_ok()
 }
 
 /// Adds `node` to a sorted list.
 fn insert(list: &mut Vec<NodeId>, node: NodeId) {
-    if let Err(place) = list.binary_search(&node) {
-        list.insert(place, node);
+    if let Err(position) = list.binary_search(&node) {
+        list.insert(position, node);
     }
 }
 
 /// Takes `node` out of a sorted list.
 fn remove(list: &mut Vec<NodeId>, node: NodeId) {
-    if let Ok(place) = list.binary_search(&node) {
-        list.remove(place);
+    if let Ok(position) = list.binary_search(&node) {
+        list.remove(position);
     }
 }

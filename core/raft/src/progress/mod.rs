@@ -129,8 +129,9 @@ impl Progress {
     /// `first_index`. False if that was no news: an old or repeated answer.
     #[inline(always)]
     pub(super) fn accept(&mut self, match_index: u64, first_index: u64) -> bool {
-        let answers = self.state != ProgressState::Replicate && match_index == self.match_index;
-        if match_index <= self.match_index && !answers {
+        let confirms_probe =
+            self.state != ProgressState::Replicate && match_index == self.match_index;
+        if match_index <= self.match_index && !confirms_probe {
             return false;
         }
         self.match_index = match_index;
@@ -153,7 +154,7 @@ impl Progress {
 
     /// Notes that the member does not have `rejected_index`, and that the leader's log cannot
     /// match beyond `agreed_at_most`. False if the answer is old.
-    pub(super) fn reject(&mut self, rejected_index: u64, agreed_at_most: u64) -> bool {
+    pub(super) fn reject(&mut self, rejected_index: u64, max_match_index: u64) -> bool {
         match self.state {
             // An append that was overtaken by its successors; the match is proof enough.
             ProgressState::Replicate if rejected_index <= self.match_index => false,
@@ -164,7 +165,7 @@ impl Progress {
             // Only the one append that is out can be rejected; everything else is old.
             ProgressState::Probe if rejected_index + 1 != self.next_index => false,
             ProgressState::Probe => {
-                let lower = rejected_index.min(agreed_at_most + 1);
+                let lower = rejected_index.min(max_match_index + 1);
                 self.probe_from(lower.max(self.match_index + 1));
                 true
             }
@@ -184,11 +185,11 @@ impl Progress {
     /// Notes how the sending of the snapshot ended: what was sent is probed for, or what was had
     /// before. Either way nothing goes out before the member is heard again.
     pub(super) fn snapshot_ended(&mut self, outcome: SnapshotOutcome) {
-        let had = match outcome {
+        let assumed_index = match outcome {
             SnapshotOutcome::Arrived => self.pending_snapshot,
             SnapshotOutcome::Failed => 0,
         };
-        self.probe_from(had.max(self.match_index) + 1);
+        self.probe_from(assumed_index.max(self.match_index) + 1);
         self.probe_sent = true;
     }
 
@@ -205,7 +206,7 @@ impl Progress {
     }
 
     /// Notes that the member was heard.
-    pub(super) fn heard(&mut self, now: Micros) {
+    pub(super) fn record_reply(&mut self, now: Micros) {
         self.last_heard = self.last_heard.max(now);
         self.is_active = true;
     }

@@ -23,10 +23,10 @@ impl Sessions {
             put_varint(out, max_replies);
             put_varint(out, max_reply_bytes);
             put_varint(out, self.last_index);
-            put_varint(out, self.by_name.len() as u64);
-            for (name, session) in &self.by_name {
-                put_varint(out, *name);
-                put_varint(out, session.last_used - name);
+            put_varint(out, self.by_id.len() as u64);
+            for (id, session) in &self.by_id {
+                put_varint(out, *id);
+                put_varint(out, session.last_used - id);
                 put_varint(out, session.acknowledged());
                 put_varint(out, session.replies.len() as u64);
                 for reply in &session.replies {
@@ -56,19 +56,19 @@ impl Sessions {
         }
         for _ in 0..count {
             let offset = reader.offset();
-            let (name, session) = read_session(&mut reader, limits)?;
+            let (id, session) = read_session(&mut reader, limits)?;
             let ascends = sessions
-                .by_name
+                .by_id
                 .last_key_value()
-                .is_none_or(|(last, _)| *last < name);
-            let is_past =
-                (1..=session.last_used).contains(&name) && session.last_used <= last_index;
-            let is_alone = insert_new(&mut sessions.by_use, session.last_used, name);
-            if !(ascends && is_past && is_alone) {
+                .is_none_or(|(last, _)| *last < id);
+            let has_valid_indexes =
+                (1..=session.last_used).contains(&id) && session.last_used <= last_index;
+            let is_last_use_unique = insert_new(&mut sessions.by_last_use, session.last_used, id);
+            if !(ascends && has_valid_indexes && is_last_use_unique) {
                 return Err(Reader::bad_value(offset, "a session in valid order"));
             }
             sessions.reply_bytes += session.reply_bytes;
-            sessions.by_name.insert(name, session);
+            sessions.by_id.insert(id, session);
         }
         reader.finish()?;
         Ok(sessions)
@@ -102,15 +102,15 @@ fn read_limits(reader: &mut Reader<'_>) -> Result<Limits, DecodeError> {
 fn read_session(reader: &mut Reader<'_>, limits: Limits) -> Result<(u64, Session), DecodeError> {
     let start = reader.offset();
     let impossible = || Reader::bad_value(start, "a valid session");
-    let name = reader.varint()?;
-    let last_used = name.checked_add(reader.varint()?).ok_or_else(impossible)?;
+    let id = reader.varint()?;
+    let last_used = id.checked_add(reader.varint()?).ok_or_else(impossible)?;
     let acknowledged = reader.varint()?;
     let count = reader.count(1)?;
     let last_sequence = acknowledged
         .checked_add(count as u64)
         .ok_or_else(impossible)?;
     // A command is executed at an index of its own, after that of its session.
-    if last_sequence > last_used - name {
+    if last_sequence > last_used - id {
         return Err(impossible());
     }
     let mut session = Session {
@@ -120,8 +120,10 @@ fn read_session(reader: &mut Reader<'_>, limits: Limits) -> Result<(u64, Session
         reply_bytes: 0,
     };
     for _ in 0..count {
-        session.admit_reply(limits).map_err(|_| impossible())?;
-        session.keep(&Arc::from(reader.bytes()?));
+        session
+            .check_room_for_reply(limits)
+            .map_err(|_| impossible())?;
+        session.store_reply(&Arc::from(reader.bytes()?));
     }
-    Ok((name, session))
+    Ok((id, session))
 }

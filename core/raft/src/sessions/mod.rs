@@ -73,9 +73,9 @@ pub struct Sessions {
     /// The last index that anything was applied at.
     last_index: u64,
     /// The sessions by name, which is the index of the entry that opened them.
-    by_name: BTreeMap<u64, Session>,
+    by_id: BTreeMap<u64, Session>,
     /// The name of every session by the index at which it was last used.
-    by_use: BTreeMap<u64, u64>,
+    by_last_use: BTreeMap<u64, u64>,
     /// The sum over all sessions.
     reply_bytes: u64,
     /// Breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
@@ -186,8 +186,8 @@ impl Sessions {
                 max_reply_bytes: limits.max_reply_bytes.max(1),
             },
             last_index: 0,
-            by_name: BTreeMap::new(),
-            by_use: BTreeMap::new(),
+            by_id: BTreeMap::new(),
+            by_last_use: BTreeMap::new(),
             reply_bytes: 0,
             #[cfg(feature = "mutants")]
             applies_repeats: false,
@@ -236,12 +236,12 @@ impl Sessions {
 
     /// Returns the number of open sessions.
     pub fn len(&self) -> usize {
-        self.by_name.len()
+        self.by_id.len()
     }
 
     /// Returns whether no session is open.
     pub fn is_empty(&self) -> bool {
-        self.by_name.is_empty()
+        self.by_id.is_empty()
     }
 
     /// Returns the limits on sessions and stored replies.
@@ -251,7 +251,7 @@ impl Sessions {
 
     /// Returns the number and total bytes of a session's stored replies, or `None` if the session does not exist.
     pub fn kept(&self, session: u64) -> Option<(usize, u64)> {
-        let session = self.by_name.get(&session)?;
+        let session = self.by_id.get(&session)?;
         Some((session.replies.len(), session.reply_bytes))
     }
 
@@ -261,18 +261,18 @@ impl Sessions {
     }
 
     fn open(&mut self, index: u64) -> Outcome {
-        let is_full = self.by_name.len() as u64 >= self.limits.max_sessions;
+        let is_full = self.by_id.len() as u64 >= self.limits.max_sessions;
         let expired = if is_full {
-            self.by_use.pop_first()
+            self.by_last_use.pop_first()
         } else {
             None
         };
         let expired = expired.map(|(_, session)| session);
-        if let Some(dropped) = expired.and_then(|session| self.by_name.remove(&session)) {
+        if let Some(dropped) = expired.and_then(|session| self.by_id.remove(&session)) {
             self.reply_bytes -= dropped.reply_bytes;
         }
-        self.by_use.insert(index, index);
-        self.by_name.insert(index, Session::opened(index));
+        self.by_last_use.insert(index, index);
+        self.by_id.insert(index, Session::opened(index));
         Outcome::Opened {
             session: index,
             expired,
@@ -280,9 +280,9 @@ impl Sessions {
     }
 
     fn close(&mut self, session: u64) -> Result<Outcome, SessionError> {
-        let closed = self.by_name.remove(&session);
+        let closed = self.by_id.remove(&session);
         let closed = closed.ok_or(SessionError::Expired { session })?;
-        self.by_use.remove(&closed.last_used);
+        self.by_last_use.remove(&closed.last_used);
         self.reply_bytes -= closed.reply_bytes;
         Ok(Outcome::Closed)
     }
@@ -293,15 +293,15 @@ impl Sessions {
         call: Call<'_>,
         execute: impl FnOnce(&[u8]) -> Arc<[u8]>,
     ) -> Result<Outcome, SessionError> {
-        let name = call.session;
-        let session = self.by_name.get_mut(&name);
-        let session = session.ok_or(SessionError::Expired { session: name })?;
-        self.by_use.remove(&session.last_used);
-        self.by_use.insert(index, name);
+        let id = call.session;
+        let session = self.by_id.get_mut(&id);
+        let session = session.ok_or(SessionError::Expired { session: id })?;
+        self.by_last_use.remove(&session.last_used);
+        self.by_last_use.insert(index, id);
         session.last_used = index;
-        let kept_bytes = session.reply_bytes;
+        let bytes_before = session.reply_bytes;
         session.acknowledge(call.acknowledged)?;
-        self.reply_bytes -= kept_bytes - session.reply_bytes;
+        self.reply_bytes -= bytes_before - session.reply_bytes;
         let (sequence, expected) = (call.sequence, session.last_sequence + 1);
         if sequence > expected {
             return Err(SessionError::OutOfOrder { expected });
@@ -316,9 +316,9 @@ impl Sessions {
             let reply = session.reply(sequence).cloned();
             return Ok(reply.map_or(Outcome::Acknowledged, |reply| Outcome::Repeated { reply }));
         }
-        session.admit_reply(self.limits)?;
+        session.check_room_for_reply(self.limits)?;
         let reply = execute(call.payload);
-        session.keep(&reply);
+        session.store_reply(&reply);
         self.reply_bytes += reply.len() as u64;
         Ok(Outcome::Executed { reply })
     }
@@ -357,12 +357,12 @@ impl Session {
 
     /// The reply to a command, if it is kept.
     fn reply(&self, sequence: u64) -> Option<&Arc<[u8]>> {
-        let place = sequence.checked_sub(self.acknowledged() + 1)?;
-        self.replies.get(usize::try_from(place).ok()?)
+        let position = sequence.checked_sub(self.acknowledged() + 1)?;
+        self.replies.get(usize::try_from(position).ok()?)
     }
 
     /// Whether one more reply can be kept.
-    fn admit_reply(&self, limits: Limits) -> Result<(), SessionError> {
+    fn check_room_for_reply(&self, limits: Limits) -> Result<(), SessionError> {
         let (replies, reply_bytes) = (self.replies.len() as u64, self.reply_bytes);
         if replies < limits.max_replies && reply_bytes < limits.max_reply_bytes {
             return Ok(());
@@ -373,7 +373,7 @@ impl Session {
         })
     }
 
-    fn keep(&mut self, reply: &Arc<[u8]>) {
+    fn store_reply(&mut self, reply: &Arc<[u8]>) {
         self.last_sequence += 1;
         self.reply_bytes += reply.len() as u64;
         self.replies.push_back(Arc::clone(reply));
