@@ -1,26 +1,33 @@
-//! Changes of membership, in the log and applied, and what waits for the state machine.
+//! Applying entries, and the point at which a membership change takes effect.
 //!
-//! If a change counted everywhere only once it is applied, a group could stand still: the leader commits and
-//! dies, and the voter that has the change asks for votes by the old membership, which has lost its majority.
-//! If it counted everywhere as soon as it is in the log, a leader could cut itself off from the majority that
-//! it has by proposing a change that it cannot commit. So:
+//! If a change took effect only when applied, a group could get stuck. The leader commits the change and fails, and the
+//! voter that has the change asks for votes under the old membership, which has lost its majority. If a change took
+//! effect as soon as it is appended, a leader could lose its working majority by proposing a change that it cannot
+//! commit. So the rule depends on the role:
 //!
-//! - **A candidate** counts votes by the newest membership in its log, committed or not. What is cut from the
-//!   log does not count any more.
-//! - **A leader** counts copies by the membership that its log had when it was elected. A change that it
-//!   proposed counts once it is applied.
+//! - **A candidate** counts votes by the newest membership in its log, committed or not. A change that is truncated
+//!   from the log no longer counts.
+//! - **A leader** counts replicas by the newest membership in its log at the time of its election. A change that it
+//!   proposes takes effect when it is applied.
 //! - **The host** sees the membership as of the applied index ([`Raft::membership`]).
 //!
-//! Why that is safe: memberships that follow each other in a log have no disjoint majorities, and a leader
-//! appends a change only when it has applied all before it, and an entry of its own term. So of two
-//! memberships by which nodes count at the same time, one follows the other, or both follow the same one; and
-//! in the second case the later leader's first entry is on a majority that refuses to vote for the branch of
-//! the earlier one. Ongaro's dissertation (section 4.1, with its correction of 2015) argues the same for
-//! memberships that always count from the log on.
+//! # Why this is safe
 //!
-//! What remains: while a change is not committed, a majority of the old voters may not be enough. If the leader
-//! dies then, and the log of the best candidate has the change, a majority of the new voters has to be there,
-//! too.
+//! The majorities of two consecutive memberships always overlap. A leader appends a change only after it has applied
+//! all earlier changes and an entry of its own term. So if two memberships are in use at the same time, there are two
+//! cases:
+//!
+//! - One directly follows the other, and their majorities overlap.
+//! - Two leaders each derived one from the same membership. The later leader first committed an entry of its term on a
+//!   majority, and that majority refuses to vote for a log with the earlier leader's change.
+//!
+//! Ongaro's dissertation (section 4.1, with its correction of 2015) makes the same argument for changes that always
+//! take effect when they are appended.
+//!
+//! # Remaining limit
+//!
+//! While a change is uncommitted, a majority of the old voters may not be enough to elect a leader. If the leader fails
+//! and the most up-to-date candidate has the change, a majority of the new voters must be available too.
 
 use super::Raft;
 use super::entry::{Entry, EntryKind};
@@ -42,7 +49,7 @@ impl Raft {
         }
     }
 
-    /// The state machine has applied everything up to `index`.
+    /// Records that the state machine has applied every entry up to `index`.
     #[inline(always)]
     pub(super) fn applied(&mut self, index: u64) {
         let has_change = self.memberships.has_unapplied_change(index);
@@ -56,7 +63,8 @@ impl Raft {
         self.release_reads();
     }
 
-    /// Hands out everything up to `index` to be applied. A witness has nothing to apply it to.
+    /// Hands the entries up to `index` to the host to apply. A witness has no state machine, so it marks them as
+    /// applied itself.
     #[inline(always)]
     pub(super) fn hand_to_host(&mut self, index: u64) {
         self.handed_index = index;
@@ -71,8 +79,7 @@ impl Raft {
         self.applied(index);
     }
 
-    /// Finds the changes of membership in the restored log, and applies again those that the
-    /// state machine had.
+    /// Rebuilds the membership history from the restored log, and applies the changes up to `applied_index`.
     pub(super) fn restore_changes(&mut self, applied_index: u64) -> Result<(), ConfigError> {
         let after_snapshot = self.snapshot.position.index + 1..self.log.last_index() + 1;
         for (index, entry) in self.log.range(after_snapshot) {
@@ -88,16 +95,16 @@ impl Raft {
         Ok(())
     }
 
-    /// An entry that changes the membership has been appended at `index`.
+    /// Adds the membership change that was appended at `index` to the history.
     #[inline(never)]
     pub(super) fn change_appended(&mut self, index: u64, entry: &Entry) {
         let change = MembershipChange::decode(entry.payload())
-            .expect("the door lets in only changes that can be read");
+            .expect("validation accepts only changes that can be decoded");
         self.memberships.append(index, &change);
         self.update_standing();
     }
 
-    /// Entries from `index` on were cut from the log, and changes of membership with them.
+    /// Reverts the membership changes from `index` on, after the log was truncated there.
     pub(super) fn truncate_changes(&mut self, index: u64) {
         if self.memberships.newest().0 >= index {
             self.memberships.truncate(index);
@@ -105,7 +112,7 @@ impl Raft {
         }
     }
 
-    /// Notes what this node is by the membership that is applied, and by the newest one.
+    /// Recomputes this node's standing in the applied membership and in the newest one.
     pub(super) fn update_standing(&mut self) {
         let (own, (_, newest)) = (self.config.id, self.memberships.newest());
         self.newest_standing = newest.standing(own);
@@ -120,7 +127,8 @@ impl Raft {
         self.membership_changed();
     }
 
-    /// A leader leaves a joint configuration by itself, once it is applied, if that was the wish.
+    /// On a leader, appends the change that leaves the joint configuration, if `auto_leave` is set and no change is
+    /// pending.
     #[inline(never)]
     fn auto_leave_joint(&mut self) {
         let should_leave = self.membership().is_joint() && self.membership().auto_leave();

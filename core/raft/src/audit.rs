@@ -74,8 +74,7 @@ struct Trail {
 }
 
 impl Audit {
-    /// Creates a detector of diverging state machines for node `own`, which keeps the last `window` state hashes of
-    /// each member.
+    /// Creates an audit for node `own` that keeps the last `window` digests of each member.
     pub fn new(own: NodeId, window: usize) -> Self {
         Self {
             own,
@@ -95,7 +94,7 @@ impl Audit {
         let Some(own) = self.hash(self.own, index) else {
             return found;
         };
-        // The sender comes first, so that a quorum which it completes is reported in its name.
+        // Check the sender first, so that it is the reported peer if its digest completes a quorum.
         let sender = self.trails.iter().position(|trail| trail.node == node);
         for position in sender.into_iter().chain(0..self.trails.len()) {
             let peer = self.trails[position].node;
@@ -128,7 +127,7 @@ impl Audit {
     fn insert(&mut self, group: &Membership, node: NodeId, digest: Digest) {
         let known = self.trails.iter().position(|trail| trail.node == node);
         let position = known.unwrap_or_else(|| {
-            // Former members make room for new ones.
+            // Drop the digests of former members, so that the list does not keep growing.
             let (own, members) = (self.own, group.members());
             self.trails
                 .retain(|trail| trail.node == own || members.contains(&trail.node));

@@ -1,7 +1,8 @@
-//! The log gets shorter: snapshots that were taken here, and those of a leader.
+//! Log compaction: local snapshots, and snapshots received from the leader.
 //!
-//! Taking a snapshot and dropping entries are two steps. A follower that is a little behind is
-//! served from the entries that were kept, at a fraction of the cost of the state.
+//! Taking a snapshot and dropping entries are separate inputs, so that the host can keep some entries that the snapshot
+//! covers. A follower that is slightly behind can then catch up from the log, which is much cheaper than receiving the
+//! snapshot.
 
 use alloc::sync::Arc;
 
@@ -37,7 +38,8 @@ impl Raft {
         within_budget.fold(self.index_before_snapshot(trailing_bytes), u64::min)
     }
 
-    /// The lowest index that at most `bytes` of payload separate from the last snapshot.
+    /// Returns the lowest index such that the entries after it, up to the last snapshot, have at most `bytes` of
+    /// payload.
     fn index_before_snapshot(&self, mut bytes: u64) -> u64 {
         let mut index = self.snapshot.position.index;
         while let Some(size) = self.log.entry(index).map(Entry::payload_bytes)
@@ -49,7 +51,7 @@ impl Raft {
         index
     }
 
-    /// The state machine as of `index` is a durable snapshot.
+    /// Records that the host has a durable snapshot of the state machine at `index`.
     pub(super) fn snapshot_taken(&mut self, index: u64) {
         let Some(position) = self.log.position(index) else {
             return;
@@ -61,7 +63,7 @@ impl Raft {
         });
     }
 
-    /// Whether the state machine can have been snapshot at `index`.
+    /// Checks that a new snapshot's `index` is applied, and is not before the previous snapshot or the log's boundary.
     pub(super) fn validate_snapshot_taken(&self, index: u64) -> Result<(), StepError> {
         let oldest = self.snapshot.position.index.max(self.log.boundary().index);
         if (oldest..=self.applied_index).contains(&index) {
@@ -74,7 +76,7 @@ impl Raft {
         })
     }
 
-    /// Whether the log can be compacted up to `index`.
+    /// Checks that the latest snapshot covers `index`. Otherwise the dropped entries could not be recovered.
     pub(super) fn validate_compaction(&self, index: u64) -> Result<(), StepError> {
         let snapshot_index = self.snapshot.position.index;
         if index > snapshot_index {
@@ -92,12 +94,17 @@ impl Raft {
         self.log.compact(index);
     }
 
-    /// A leader offers a snapshot because it no longer has what comes before.
+    /// Handles a snapshot from the leader, which has compacted entries that this node needs.
     pub(super) fn receive_snapshot(&mut self, from: NodeId, snapshot: Arc<Snapshot>) {
         let position = snapshot.position;
+        // A snapshot that predates this node's addition does not list it. The node must accept it anyway, or it could
+        // never join.
         let lists_this_node = snapshot.membership.standing(self.config.id) != Standing::Outsider;
         let is_acceptable = lists_this_node || self.enforces(Rule::SnapshotFromBeforeJoining);
+        // A snapshot at or below the commit index is stale, and would roll the state machine back.
         if (position.index > self.commit_index || self.lacks_membership) && is_acceptable {
+            // If the log already has the snapshot's last entry, it is enough to commit that entry. Installing the
+            // snapshot would discard later entries that this node may have acknowledged.
             if self.log.term_at(position.index) == Some(position.term) && !self.lacks_membership {
                 self.commit_index = position.index;
             } else {
@@ -108,7 +115,7 @@ impl Raft {
         self.send_when_durable(from, Body::AppendAccepted { match_index });
     }
 
-    /// Starts over from `snapshot`: everything in the log is void.
+    /// Discards the whole log and restarts it from `snapshot`.
     fn install(&mut self, snapshot: Arc<Snapshot>) {
         let position = snapshot.position;
         self.recent_batch = None;
@@ -121,7 +128,7 @@ impl Raft {
         self.snapshot = snapshot;
     }
 
-    /// The installed snapshot is durable.
+    /// Advances the applied index once a received snapshot is durable.
     pub(super) fn snapshot_installed(&mut self) {
         self.applied_index = self.applied_index.max(self.snapshot.position.index);
         self.release_reads();

@@ -1,8 +1,8 @@
-//! What a node is told once: who it is, how patient it is, and how much it takes at a time.
+//! A node's settings: its ID, timeouts, size limits and policies.
 //!
-//! Who else belongs to the group is not a setting: it is part of the log, and changes with it.
-//! Every setting that could make the protocol unsafe or silent is refused here, once, so that no
-//! other file has to wonder about a heartbeat slower than an election.
+//! The membership is not a setting, because it is stored in the log and changes with it. Settings that would make the
+//! protocol unsafe or stall it are rejected here, when the node is created. Other modules can therefore assume, for
+//! example, that the heartbeat interval is below the election timeout.
 
 use super::error::ConfigError;
 use super::limits::MAX_BATCH;
@@ -148,7 +148,7 @@ impl Config {
         }
     }
 
-    /// The same settings, or what is wrong with them.
+    /// Returns the settings unchanged if they are valid.
     pub(super) fn checked(self) -> Result<Self, ConfigError> {
         if self.heartbeat_interval == Micros::ZERO
             || self.heartbeat_interval >= self.election_timeout
@@ -181,9 +181,11 @@ impl Config {
         }
     }
 
-    /// How long a lease lasts by the leader's clock, counted from the sending of the heartbeat: a
-    /// follower with the fastest clock must not be done waiting before a leader with the slowest
-    /// one. `None` if reads do not use leases.
+    /// Returns the duration of a lease by the leader's clock, counted from when the heartbeat was sent. Returns `None`
+    /// if reads do not use leases.
+    ///
+    /// The lease must expire on a leader with the slowest clock before the election timeout expires on a follower with
+    /// the fastest. Otherwise the old leader could serve stale reads after a new one is elected.
     pub(super) fn lease(&self) -> Option<Micros> {
         let ReadPolicy::Lease { max_drift_ppm } = self.reads else {
             return None;

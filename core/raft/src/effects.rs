@@ -1,8 +1,7 @@
-//! What goes into a step and what comes out of it.
+//! The inputs and outputs of a step.
 //!
-//! A state machine that calls out (to a disk, a socket, a clock) can only be tested with
-//! pretended ones, and runs differently every time. This one takes an [`Input`] and answers with
-//! [`Effects`]; the host does them and reports back.
+//! Code that calls a disk, a socket or a clock needs mocks for testing, and runs differently every time. A node instead
+//! takes an [`Input`] and returns [`Effects`]. The host carries them out, and reports the results as new inputs.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -96,8 +95,8 @@ pub enum Input {
 }
 
 impl Input {
-    /// Whether this ends the sleep of a quiesced node: anything but the passing of time and what
-    /// its own host reports.
+    /// Returns whether this input wakes a quiesced node. Ticks and the host's reports about local storage and the state
+    /// machine do not.
     pub(super) fn wakes_node(&self) -> bool {
         !matches!(
             self,
@@ -144,7 +143,7 @@ pub struct Read {
 }
 
 impl Effects {
-    /// Forgets the last step and keeps its buffers.
+    /// Clears the effects of the last step, and keeps the buffers for reuse.
     #[inline(always)]
     pub(super) fn clear(&mut self) {
         self.reads.clear();
@@ -155,7 +154,7 @@ impl Effects {
         }
     }
 
-    /// Drops what the host only looked at.
+    /// Drops the messages and the write that the host read in place instead of taking them.
     #[inline(never)]
     fn drop_untaken(&mut self) {
         if !self.send.is_empty() {
@@ -165,7 +164,7 @@ impl Effects {
     }
 }
 
-/// A write that a Raft node asks you to make durable: its hard state, with any new entries, log truncation or snapshot.
+/// A write that you must make durable: the hard state, with any new entries, log truncation or snapshot.
 /// [`Persist::records`] turns it into journal records.
 ///
 /// The parts must become durable in this order: snapshot, truncation, entries, hard state.
@@ -191,8 +190,7 @@ pub struct Persist {
     pub hard_state_first: bool,
 }
 
-/// One of the four parts of a [`Persist`] write to a Raft node's storage: the snapshot, the log truncation, the entries
-/// or the hard state.
+/// One of the four parts of a [`Persist`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PersistPart {
     /// The snapshot to install, [`Persist::snapshot`].
@@ -266,8 +264,7 @@ pub struct Restored {
 }
 
 impl Restored {
-    /// Creates the stored state from which a founding member of a new Raft group first starts: an empty log and the
-    /// initial `membership`.
+    /// Creates the initial state of a founding member of a new group: an empty log and the initial `membership`.
     pub fn fresh(membership: Membership) -> Self {
         Self::at(Snapshot {
             position: Boundary::default(),
@@ -275,8 +272,7 @@ impl Restored {
         })
     }
 
-    /// Creates the stored state from which to start a Raft node that has only `snapshot`, with no log entries and in
-    /// the snapshot's term.
+    /// Creates the state of a node that has only `snapshot`: its log is empty, and its term is that of the snapshot.
     pub fn at(snapshot: Snapshot) -> Self {
         Self {
             hard_state: HardState {

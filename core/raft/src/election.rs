@@ -1,19 +1,20 @@
-//! Elections: timers, pre-votes, votes.
+//! Elections: the election timer, pre-votes, votes, and the transitions between terms and roles.
 //!
-//! A node that lost its network and calls elections on its own comes back with a high term and
-//! deposes a healthy leader. So it first asks whether it *would* win ([`Body::PreVote`]), which
-//! changes no term and no vote. With check-quorum, a node does not even answer a request for a vote
-//! while it hears a leader: a leader that no quorum hears steps down by itself, so waiting for it
-//! never blocks a majority that can talk.
+//! **Pre-vote.** A partitioned node that keeps starting elections would return with a high term and depose a healthy
+//! leader. So a node first asks whether it *would* win ([`Body::PreVote`]), which changes no term and no vote. Granting
+//! a pre-vote does not reset the election timer. If it did, a node that can never win could keep the others from
+//! campaigning.
 //!
-//! A pre-vote granted does not restart the timer of the granter: otherwise a node that can
-//! never win could keep those that could from trying.
+//! **Check-quorum.** A node ignores vote requests while it hears from a leader. This cannot block a connected majority
+//! for long, because a leader that loses contact with its quorum steps down.
 //!
-//! A node may stand if it is a full voter by the newest membership in its log and has no snapshot half
-//! installed. So may a voter that the newest change removes, as long as that is not known to be committed:
-//! it may be the only one that has the change (dissertation, section 4.2.2); its own vote does not count.
-//! Every node votes that is asked. It cannot know whether it was made a voter by entries that it does not have
-//! yet; the candidate knows whose votes count.
+//! **Candidates.** A node may campaign if it is a full voter (not a witness) in the newest membership in its log, and
+//! is not installing a snapshot. A voter that the newest change removes may also campaign until it knows that the
+//! change is committed, because it may be the only node that has the change (dissertation, section 4.2.2). Its own vote
+//! does not count then.
+//!
+//! **Voters.** A node answers vote requests whatever its own standing, because entries that it has not received yet may
+//! have made it a voter. The candidate decides whose votes count.
 
 use super::Raft;
 use super::config::ReadPolicy;
@@ -26,17 +27,17 @@ use super::role::{RoleState, Votes};
 use super::rules::Rule;
 use crate::{Micros, NodeId, Random};
 
-/// How long a node waits for a leader before it tries to become one.
+/// The timer that starts an election when a node has not heard from a leader.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ElectionTimer {
-    /// When the wait began.
+    /// The time of the last reset.
     pub(super) started: Micros,
-    /// How long it lasts, drawn anew for every election.
+    /// The timeout. It is drawn at random for every election, so that split votes do not repeat.
     pub(super) timeout: Micros,
 }
 
 impl ElectionTimer {
-    /// A new wait, of a length drawn from `election_timeout..2 * election_timeout`.
+    /// Starts a timer with a random timeout in `election_timeout..2 * election_timeout`.
     pub(super) fn drawn(now: Micros, election_timeout: Micros, random: &mut Random) -> Self {
         let timeout = election_timeout + Micros(random.below(election_timeout.0));
         Self {
@@ -45,14 +46,14 @@ impl ElectionTimer {
         }
     }
 
-    /// When the wait ends.
+    /// Returns the time at which the timer expires.
     pub(super) fn deadline(&self) -> Micros {
         self.started + self.timeout
     }
 }
 
 impl Raft {
-    /// Whether this node could lead.
+    /// Returns whether this node may campaign. The module documentation gives the rules.
     pub(super) fn is_electable(&self) -> bool {
         let may_campaign = if self.enforces(Rule::CampaignAfterChange) {
             self.newest_standing == Standing::Voter || self.is_needed_for_change()
@@ -63,15 +64,15 @@ impl Raft {
         may_campaign && !self.storage.is_installing()
     }
 
-    /// Whether this node is a full voter, and a change that may still have to be committed makes it another
-    /// member or none.
+    /// Returns whether this node is a full voter in the committed membership, and its log has a later change. The group
+    /// may need this node as its leader to commit that change, even if the change removes or demotes it.
     fn is_needed_for_change(&self) -> bool {
         let (since, _) = self.memberships.newest();
         let committed = || self.memberships.as_of(self.commit_index);
         since > self.commit_index && committed().standing(self.config.id) == Standing::Voter
     }
 
-    /// Whether this node may call an election now, when it was asked to.
+    /// Checks that this node may start an election at the host's request.
     pub(super) fn validate_campaign(&self, now: Micros) -> Result<(), StepError> {
         if self.role() == Role::Leader {
             return Ok(());
@@ -82,7 +83,9 @@ impl Raft {
         self.validate_lease_expired(now)
     }
 
-    /// With leases, whether this node has not promised to wait for its leader.
+    /// With lease reads, checks that this node has not heard from its leader within the election timeout. If it
+    /// campaigned or voted sooner, a new leader could commit writes while the old one still serves reads from its
+    /// lease.
     pub(super) fn validate_lease_expired(&self, now: Micros) -> Result<(), StepError> {
         if let ReadPolicy::Lease { .. } = self.config.reads
             && let Some(until) = self.hears_leader_until(now)
@@ -92,7 +95,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Calls an election, or asks all members whether one would succeed.
+    /// Starts an election, beginning with the pre-vote if that is enabled.
     pub(super) fn campaign(&mut self, reason: RoleChangeReason) {
         if self.role() == Role::Leader {
             return;
@@ -114,8 +117,9 @@ impl Raft {
         self.conclude_election();
     }
 
-    /// Stands for election because the leader wants it, without asking whether it would succeed:
-    /// the others still hear the leader.
+    /// Starts an election because the leader is transferring leadership to this node.
+    ///
+    /// It skips the pre-vote, which would fail because the other nodes still hear from the leader.
     pub(super) fn receive_timeout_now(&mut self) {
         if !self.is_electable() || self.role() != Role::Follower {
             return;
@@ -127,9 +131,11 @@ impl Raft {
         }
     }
 
-    /// Stands for election in the next term. The own vote counts once it is durable, and the
-    /// requests leave then, too: a candidate that forgot its term in a crash could stand in it
-    /// again, with a shorter log, and count the votes it got for the longer one.
+    /// Starts an election in the next term.
+    ///
+    /// The candidate sends its requests and counts its own vote only once the new term and vote are durable. Otherwise
+    /// it could forget the term in a crash, campaign in the same term again with a shorter log, and count the votes
+    /// that were granted to the longer log.
     fn become_candidate(&mut self, cause: Cause, reason: RoleChangeReason) {
         self.enter_term(self.term + 1);
         self.vote = Some(self.config.id);
@@ -147,7 +153,7 @@ impl Raft {
         }
     }
 
-    /// A candidate counts its own vote if that has become durable.
+    /// Counts a candidate's own vote if that vote is durable.
     pub(super) fn count_own_vote(&mut self) {
         let counts = self.may_count_own_vote();
         if let RoleState::Candidate(votes) = &mut self.role_state
@@ -158,7 +164,7 @@ impl Raft {
         }
     }
 
-    /// Acts on the answers so far.
+    /// Tallies the replies so far, and changes the role if they decide the election or the pre-vote.
     fn conclude_election(&mut self) {
         let (RoleState::PreCandidate(votes) | RoleState::Candidate(votes)) = &self.role_state
         else {
@@ -192,7 +198,7 @@ impl Raft {
         self.send_when_durable(request.from, reply);
     }
 
-    /// A node answers a pre-vote. A refusal may come from a lower term.
+    /// Counts a pre-vote reply if it is for the term that this node now proposes. A refusal may come from a lower term.
     pub(super) fn receive_pre_vote_reply(
         &mut self,
         from: NodeId,
@@ -207,7 +213,7 @@ impl Raft {
         }
     }
 
-    /// A node answers a request for a vote of the current term.
+    /// Counts a vote reply of the current term.
     pub(super) fn receive_vote_reply(&mut self, from: NodeId, verdict: Verdict) {
         if let RoleState::Candidate(votes) = &mut self.role_state {
             votes.record(from, verdict);
@@ -215,8 +221,9 @@ impl Raft {
         }
     }
 
-    /// Until when this node takes its leader to be there, if it was heard within the election
-    /// timeout. A leader hears itself.
+    /// Returns the time until which this node assumes that its leader is alive: one election timeout after the last
+    /// contact. Returns `None` if that time has passed or no leader is known. A leader is always in contact with
+    /// itself.
     pub(super) fn hears_leader_until(&self, now: Micros) -> Option<Micros> {
         let leader = self.leader?;
         let since = if leader == self.config.id {
@@ -236,11 +243,13 @@ impl Raft {
         self.storage.ballot_changed();
         self.unfollow();
         self.term_leader = None;
+        // The messages that still wait for a write belong to the old term.
         self.storage.drop_held();
     }
 
-    /// Becomes a follower without a leader in the current term. The vote stays: a node that forgot it
-    /// could vote twice in one term.
+    /// Becomes a follower without a leader in the current term.
+    ///
+    /// The node keeps its vote. Otherwise it could vote twice in one term, and two leaders could be elected.
     pub(super) fn step_down(&mut self, reason: RoleChangeReason) {
         if !self.enforces(Rule::VoteOutlivesRole) && self.role() != Role::Follower {
             self.vote = None;
@@ -254,7 +263,7 @@ impl Raft {
         }
     }
 
-    /// Follows `leader`, who has just spoken in the current term.
+    /// Follows `leader`, which has just sent a message in the current term, and resets the election timer.
     #[inline(always)]
     pub(super) fn follow(&mut self, leader: NodeId) {
         if self.leader != Some(leader) || self.role() != Role::Follower {
@@ -275,14 +284,14 @@ impl Raft {
         }
     }
 
-    /// The host knows that the leader is gone.
+    /// Stops following a leader that the host reports as gone.
     pub(super) fn forget_leader(&mut self) {
         if self.role() == Role::Follower {
             self.unfollow();
         }
     }
 
-    /// Follows no leader, and gives up what was asked of whom it followed.
+    /// Clears the current leader, and abandons the reads that it has not confirmed.
     fn unfollow(&mut self) {
         self.abandon_waiting_reads();
         if self.leader.take().is_some() {
@@ -294,7 +303,7 @@ impl Raft {
         ElectionTimer::drawn(self.now, self.config.election_timeout, &mut self.random)
     }
 
-    /// Asks every voter but this node.
+    /// Sends a vote or pre-vote request to every other voter.
     fn ask_voters(&mut self, body: &Body) {
         for voter in self.counted_membership().voters() {
             if voter != self.config.id {

@@ -1,11 +1,11 @@
-//! Entries, and the hash that stands for everything before them.
+//! Log entries, and the hash chain that links them.
 //!
-//! Two logs that agree at an index and term agree on all entries up to it: that is Log Matching,
-//! and checking it entry by entry costs the length of the log. Here every entry carries a hash of
-//! the log up to and including itself, so any two logs are compared at an index in one step.
+//! Two logs that have the same term at an index are identical up to that index (the Log Matching property). Verifying
+//! that entry by entry would take time linear in the log's length. So every entry carries a *prefix hash* of the log up
+//! to and including itself, and one comparison verifies a whole prefix.
 //!
-//! An entry does not carry its index: it is where it stands. That keeps what a log of millions
-//! holds per entry to five words beside the payload.
+//! An entry does not store its index, which follows from its position in the log. That keeps an entry at five words
+//! plus its payload, which matters in a log of millions.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -28,30 +28,30 @@ pub enum EntryKind {
 }
 
 impl EntryKind {
-    /// Every kind, in the order of their tags.
+    /// All kinds, ordered by tag.
     const ALL: [Self; 3] = [Self::NoOp, Self::Command, Self::Membership];
 
-    /// The number that stands for the kind, on the wire and in hashes.
+    /// Returns the number that represents this kind in encodings and hashes.
     pub(super) const fn tag(self) -> u8 {
         self as u8
     }
 
-    /// The kind of a tag, if there is one.
+    /// Returns the kind that `tag` represents, if any.
     pub(super) fn from_tag(tag: u8) -> Option<Self> {
         Self::ALL.get(usize::from(tag)).copied()
     }
 }
 
-/// How far the term is shifted to make room for the kind.
+/// The number of low bits of a stamp that hold the entry's kind.
 const KIND_BITS: u32 = 2;
 
 /// One entry of the log. Cloning it shares the payload.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// The term, shifted, and the tag of the kind.
+    /// The term and the kind, packed as `term << KIND_BITS | tag`.
     stamp: u64,
     payload: Arc<[u8]>,
-    /// The halves of the prefix hash: a `u128` would be aligned to two words.
+    /// The prefix hash as two words. A `u128` would need 16-byte alignment, and so add padding.
     prefix_hash: [u64; 2],
 }
 
@@ -107,7 +107,7 @@ impl Entry {
 
 #[expect(
     clippy::missing_fields_in_debug,
-    reason = "term and kind say what the stamp says"
+    reason = "the stamp is shown as its term and kind"
 )]
 impl fmt::Debug for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -126,7 +126,7 @@ impl fmt::Debug for Entry {
 /// can go to every follower and to the disk. A batch of one entry needs no list allocation.
 #[derive(Clone, Default)]
 pub struct Entries {
-    /// The prefix hash of what comes before the first.
+    /// The hash of the log before the first entry.
     previous_hash: [u64; 2],
     batch: Batch,
 }
@@ -169,7 +169,7 @@ impl Entries {
         }
     }
 
-    /// One entry of a log.
+    /// Creates a batch of one entry, without verifying its hash.
     pub(super) fn one(previous_hash: u128, entry: Entry) -> Self {
         Self {
             previous_hash: to_words(previous_hash),
@@ -177,7 +177,7 @@ impl Entries {
         }
     }
 
-    /// Entries that are known to follow each other.
+    /// Creates a batch without verifying its hash chain. The caller guarantees that the chain is valid.
     pub(super) fn trusted(previous_hash: u128, mut entries: Vec<Entry>) -> Self {
         let batch = match entries.len() {
             0 => Batch::None,
@@ -199,7 +199,7 @@ impl Entries {
         from_words(self.previous_hash)
     }
 
-    /// The same entries without the first `skipped` and with at most `length` of the others.
+    /// Returns a batch of at most `length` entries, starting after the first `skipped`.
     pub(super) fn slice(&self, skipped: usize, length: usize) -> Self {
         if skipped == 0 && length >= self.len() {
             return self.clone();
@@ -218,7 +218,7 @@ impl Entries {
                 start: start + to_u32(skipped),
                 end: start + to_u32(skipped + length),
             },
-            (Batch::None | Batch::One(_), _) => unreachable!("one entry has no part of two"),
+            (Batch::None | Batch::One(_), _) => unreachable!("the batch has at least two entries"),
         };
         Self {
             previous_hash,
@@ -235,7 +235,8 @@ impl Entries {
         }
     }
 
-    /// How many of the first have at most so many payload bytes together; at least one.
+    /// Returns how many leading entries fit into `max_bytes` of payload. The first entry always counts, even if it is
+    /// larger.
     pub(super) fn count_within_bytes(&self, max_bytes: u64) -> usize {
         let mut bytes = 0;
         let fits = |entry: &&Entry| {
@@ -277,14 +278,16 @@ fn stamp(term: u64, kind: EntryKind) -> u64 {
     term << KIND_BITS | u64::from(kind.tag())
 }
 
-/// Odd constants without structure (the fractional parts of two square roots), so that equal
-/// halves do not cancel.
+/// Arbitrary odd constants (the fractional parts of two square roots). They keep two equal words of a hash from
+/// cancelling out.
 const SALT: [u64; 2] = [0x6a09_e667_f3bc_c909, 0xbb67_ae85_84ca_a73b];
 
-/// The XXH3-64 of the payload under the stamp, folded into the previous hash by two wide
-/// multiplications. One pass over the payload and no buffer: this is done for every entry. The
-/// chain has 128 bits, since it stands for whole logs; an entry has 64, since it is only ever
-/// compared with another at the same place.
+/// Computes an entry's prefix hash: the XXH3-64 of the payload, seeded with the stamp, is mixed into the previous hash
+/// by two wide multiplications.
+///
+/// This runs for every entry, so it makes one pass over the payload and needs no buffer. The chain has 128 bits because
+/// it identifies whole logs. The entry's own hash needs only 64, because it is only compared with other entries at the
+/// same index.
 fn chain(previous: [u64; 2], stamp: u64, payload: &[u8]) -> [u64; 2] {
     let own = xxh3_64_with_seed(payload, stamp);
     [
@@ -293,14 +296,17 @@ fn chain(previous: [u64; 2], stamp: u64, payload: &[u8]) -> [u64; 2] {
     ]
 }
 
-/// The product of two words, its halves laid over each other.
+/// Mixes two words: returns the XOR of both halves of their 128-bit product and of the inputs, one of them rotated.
 fn fold(one: u64, other: u64) -> u64 {
     let [low, high] = to_words(u128::from(one | 1) * u128::from(other | 1));
     low ^ high ^ one.rotate_left(23) ^ other
 }
 
 fn to_words(value: u128) -> [u64; 2] {
-    #[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "this extracts the low half"
+    )]
     let low = value as u64;
     [low, (value >> 64) as u64]
 }
@@ -310,7 +316,7 @@ fn from_words([low, high]: [u64; 2]) -> u128 {
 }
 
 fn to_u32(length: usize) -> u32 {
-    u32::try_from(length).expect("a batch has fewer entries than an append may have")
+    u32::try_from(length).expect("the length of a batch fits in u32")
 }
 
 #[cfg(test)]

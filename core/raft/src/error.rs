@@ -1,8 +1,8 @@
-//! Why a node or an input is refused.
+//! The errors for invalid settings, stored state and inputs.
 //!
-//! A node that panics on a strange message can be killed from the network, and one that shrugs
-//! hides a broken peer. Both refusals here name the offender and the numbers that disagree, and
-//! leave the node as it was.
+//! A node that panics on an invalid message can be crashed from the network, and a node that silently ignores it hides
+//! a broken peer. So invalid input returns an error that names the sender and the conflicting values, and leaves the
+//! node unchanged.
 
 use super::limits::MAX_BATCH;
 use super::membership::MembershipError;

@@ -1,8 +1,8 @@
-//! The follower: takes entries, and says where its log disagrees.
+//! The follower's side of replication: it appends the leader's entries, or reports where the logs differ.
 //!
-//! An append that arrives late or twice must not cut the log back to where it ends: entries after
-//! it may be committed. So the log is cut only at an entry that *contradicts* the append, and an
-//! append that contradicts a committed entry is not obeyed at all: no leader can send it.
+//! A delayed or duplicated append must not truncate the log at its own last entry, because the entries after that may
+//! be committed. So a follower truncates only at an entry that *conflicts* with the append: one with the same index and
+//! a different term. An append that conflicts with a committed entry is an error, because no correct leader sends one.
 
 use super::Raft;
 use super::entry::{Entries, Entry, EntryKind};
@@ -11,24 +11,26 @@ use super::message::Body;
 use super::rules::Rule;
 use crate::NodeId;
 
-/// How an append relates to the follower's log: what the door finds out, and the follower acts on.
+/// The result of looking up an append's preceding entry in the follower's log. Validation computes it, and
+/// `receive_append` acts on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LogMatch {
-    /// The previous entry is no longer in the log. It is committed, as is all before it.
+    /// The preceding entry was compacted, so it and all earlier entries are committed.
     Compacted,
-    /// The log does not have the previous entry.
+    /// The log lacks the preceding entry, or has it with a different term.
     Missing,
-    /// The log has the previous entry and the first `known` entries of the append. If there is
-    /// more, it replaces what the log has there.
+    /// The log has the preceding entry, and the first `known` entries of the append. Any further entries of the append
+    /// replace the rest of the log.
     Found {
-        /// How many entries of the append the log has.
+        /// The number of leading entries of the append that the log already has.
         known: usize,
     },
 }
 
 impl Raft {
-    /// How an append fits the log, or why no leader can have sent it. Usually it goes on where the
-    /// log ends.
+    /// Compares an append with the log, and rejects it if no correct leader can have sent it.
+    ///
+    /// The fast path handles the usual case, in which the append starts at the end of the log.
     #[inline(always)]
     pub(super) fn match_append(
         &self,
@@ -57,8 +59,9 @@ impl Raft {
         if previous_index < self.log.boundary().index {
             return Ok(LogMatch::Compacted);
         }
-        // The entries alone do not say who belonged to the group before the first of them: a node that made
-        // its membership of their changes would come out as a voter of a smaller group, and could lead that.
+        // A joining node must start from a snapshot, because the entries do not contain the initial membership. If it
+        // built its membership from the logged changes alone, it would become a voter of a smaller group, and could
+        // elect itself leader of that group.
         if self.lacks_membership {
             return Ok(LogMatch::Missing);
         }
@@ -71,8 +74,8 @@ impl Raft {
         if known < entries.len() {
             self.reject_conflict_if_committed(previous_index + 1 + known as u64)?;
         }
-        // Where index and term agree the logs agree (Log Matching), so the hashes must, too. What
-        // follows from them was checked when the batch was made.
+        // Logs that agree on an index and its term are identical up to there (Log Matching), so their hashes must be
+        // equal too. The rest of the hash chain was verified when the batch was created.
         let last_known = previous_index + known as u64;
         let agreed_hash = match known.checked_sub(1) {
             Some(last) => entries[last].prefix_hash(),
@@ -84,7 +87,7 @@ impl Raft {
         Ok(LogMatch::Found { known })
     }
 
-    /// How many of the entries after `previous_index` the log has already.
+    /// Returns how many leading `entries` the log already has after `previous_index`.
     fn count_known_entries(&self, previous_index: u64, entries: &Entries) -> usize {
         if previous_index == self.log.last_index() {
             return 0;
@@ -96,7 +99,7 @@ impl Raft {
             .count()
     }
 
-    /// A disagreement at `index` is an error if that is committed.
+    /// Rejects a conflict at `index` if that index is committed, because a committed entry must never be overwritten.
     fn reject_conflict_if_committed(&self, index: u64) -> Result<(), StepError> {
         if index <= self.commit_index {
             return Err(StepError::OverwritesCommitted {
@@ -107,7 +110,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Takes the append of the current leader, of which `fit` was found out at the door.
+    /// Handles an append from the current leader. `log_match` is the result of its validation.
     #[inline(always)]
     pub(super) fn receive_append(
         &mut self,
@@ -124,7 +127,8 @@ impl Raft {
         let (previous_index, _) = previous;
         let match_index = previous_index + entries.len() as u64;
         self.extend(previous_index, entries, known);
-        // What lies beyond the append may differ from the leader's log.
+        // Entries after `match_index` may be left over from an earlier leader. Committing them could apply an entry
+        // that the current leader is about to overwrite.
         if self.enforces(Rule::CommitWithinMatch) {
             self.commit_to(commit_index.min(match_index));
         } else {
@@ -133,7 +137,10 @@ impl Raft {
         self.send_when_durable(from, Body::AppendAccepted { match_index });
     }
 
-    /// Answers an append that adds nothing, because its start is missing or long committed.
+    /// Replies to an append whose preceding entry is missing or compacted.
+    ///
+    /// If it is missing, the rejection carries a hint for the leader's next probe. If it is compacted, the follower
+    /// acknowledges its commit index, because committed entries always match the leader's log.
     #[inline(never)]
     fn reply_to_unmatched_append(
         &mut self,
@@ -159,7 +166,7 @@ impl Raft {
         self.send_when_durable(from, body);
     }
 
-    /// Adds the entries after the first `known`, in place of what contradicts them.
+    /// Appends the entries after the first `known`, replacing any conflicting entries.
     #[inline(always)]
     fn extend(&mut self, previous_index: u64, entries: &mut Entries, known: usize) {
         if known == 0 && previous_index == self.log.last_index() {
@@ -169,8 +176,7 @@ impl Raft {
         }
     }
 
-    /// Adds entries to the end of the log, where the first of them is to stand at `first_index`,
-    /// and takes them away.
+    /// Appends `entries` at `first_index`, which must follow the end of the log. Leaves `entries` empty.
     #[inline(always)]
     fn append_as_follower(&mut self, first_index: u64, entries: &mut Entries) {
         let new: &[Entry] = entries;
@@ -185,7 +191,7 @@ impl Raft {
         self.recent_batch = Some((first_index, core::mem::take(entries)));
     }
 
-    /// Notes the changes of membership, of which there are some.
+    /// Adds the membership changes among `entries` to the membership history.
     #[inline(never)]
     fn record_membership_changes(&mut self, first_index: u64, entries: &Entries) {
         for (index, entry) in (first_index..).zip(entries.iter()) {
@@ -195,10 +201,11 @@ impl Raft {
         }
     }
 
-    /// Adds the entries after the first `known` in place of what the log has there.
+    /// Truncates the log at the first conflict, and appends the entries after the first `known`.
     #[inline(never)]
     fn replace(&mut self, previous_index: u64, entries: &Entries, known: usize) {
         let always_truncates = !self.enforces(Rule::CutOnlyConflicts);
+        // A delayed or duplicated append has no new entries, and must not remove the later ones.
         if known == entries.len() && !always_truncates {
             return;
         }
@@ -209,7 +216,7 @@ impl Raft {
         self.append_as_follower(first_new, &mut entries.slice(known, entries.len()));
     }
 
-    /// Removes all entries from `index` on, and what was noted about them.
+    /// Removes the entries from `index` on, and updates the storage state and the membership history to match.
     fn truncate(&mut self, index: u64) {
         self.recent_batch = None;
         self.log.truncate(index);
@@ -217,7 +224,7 @@ impl Raft {
         self.truncate_changes(index);
     }
 
-    /// Commits up to `index`, which may be old news.
+    /// Raises the commit index to `index`. A delayed message never lowers it.
     #[inline(always)]
     pub(super) fn commit_to(&mut self, index: u64) {
         self.commit_index = self.commit_index.max(index);

@@ -107,12 +107,6 @@
 //! 5. When its [`Progress::match_index`] is close to the leader's [`Raft::commit_index`], propose
 //!    [`MemberChange::AddVoter`].
 //!
-//! # Upgrading from a build before `c41ac2e`
-//!
-//! Upgrade one node at a time while the group runs. Start after every node has applied the last
-//! membership change, and propose no other until all are upgraded. During a change, old and new nodes
-//! count votes differently and could elect two leaders in one term.
-//!
 //! # Guarantees
 //!
 //! - A rejected input changes nothing.
@@ -129,18 +123,20 @@
 #![cfg_attr(docsrs, feature(doc_cfg))]
 #![expect(
     clippy::inline_always,
-    reason = "a fourth of the instructions per entry went into calls within a step"
+    reason = "without inlining, calls within a step take a quarter of the instructions per entry"
 )]
 
 extern crate alloc;
 
-// Layout. Data structures: `quorum`, `membership`, `progress`, `entry`, `log`. The state machine: `door`
-// (all input validation, before the first change), `receive`, `role`, `election`, `voting`, `follower`,
-// `applied`, `storage`, `compaction`, `reads`, `quiesce` and `leader`. Inputs and outputs: `config`, `limits`,
-// `effects`, `message`, `snapshot`, `error` and `encoding`.
+// The modules fall into three groups:
 //
-// Each entry takes about a dozen very short steps in a group of three. So the common path of each
-// frequent input is inlined into one function, and rare paths are kept out of line.
+// - Data structures: `quorum`, `membership`, `progress`, `entry` and `log`.
+// - The protocol: `validation` (checks each input before any state changes), `receive`, `role`, `election`, `voting`,
+//   `follower`, `applied`, `storage`, `compaction`, `reads`, `quiesce` and `leader`.
+// - Inputs and outputs: `config`, `limits`, `effects`, `message`, `snapshot`, `error` and `encoding`.
+//
+// In a group of three, each entry takes about a dozen very short steps, so call overhead matters. The common path of
+// each frequent input is therefore inlined into one function, and rare paths are kept out of line.
 
 mod applied;
 pub mod audit;
@@ -230,45 +226,52 @@ use self::storage::Storage;
 pub struct Raft {
     config: Config,
     random: Random,
-    /// The latest time that any step was told.
+    /// The latest time that was passed to a step.
     now: Micros,
     /// The latest term seen.
     term: u64,
-    /// Whom this node voted for in `term`. Never cleared within a term.
+    /// The candidate that this node voted for in `term`. It is never cleared within a term, or the node could vote
+    /// twice.
     vote: Option<NodeId>,
     role_state: RoleState,
-    /// Who is followed at the moment, possibly this node itself.
+    /// The leader that this node currently follows, which may be the node itself.
     leader: Option<NodeId>,
-    /// Who is known to lead or have led `term`, followed or not: no other node ever can.
+    /// The node that is known to have won `term`. Unlike `leader`, this stays set until the term ends, because no other
+    /// node can win the same term.
     term_leader: Option<NodeId>,
-    /// How long to wait for a leader; idle while leading.
+    /// The election timer. A leader does not use it.
     election_timer: ElectionTimer,
-    /// With leases, a node that restarts does not vote before this.
+    /// With lease reads, a restarted node ignores vote requests until this time. It may have acknowledged a heartbeat
+    /// just before the restart, and the leader's lease still relies on that.
     no_votes_until: Micros,
-    /// No timer runs until something happens.
+    /// Whether all timers are suspended because the group is idle.
     is_quiesced: bool,
     log: Log,
-    /// The entries of the last batch and the index of the first, to be shared.
+    /// The most recent batch of entries, with the index of its first entry. The disk write and the appends to all
+    /// followers share it.
     recent_batch: Option<(u64, Entries)>,
-    /// `boundary <= applied_index <= handed_index <= commit_index <= last_index`, except that a
-    /// snapshot being installed is not applied yet.
+    /// The highest index that is known to be committed.
+    ///
+    /// `boundary <= applied_index <= handed_index <= commit_index <= last_index`, except that `applied_index` is below
+    /// the boundary while a snapshot is being installed.
     commit_index: u64,
-    /// What was handed out to be applied: committed, and durable here.
+    /// The last index that was handed to the host to apply. It is committed, and durable on this node.
     handed_index: u64,
     applied_index: u64,
-    /// The last snapshot. `boundary <= snapshot <= handed_index`.
+    /// The latest snapshot. Its index is between the log's boundary and `handed_index`, inclusive.
     snapshot: Arc<Snapshot>,
     /// The memberships since the last snapshot, up to the end of the log.
     memberships: History,
-    /// What this node is to the membership as of the applied index.
+    /// This node's standing in the applied membership.
     standing: Standing,
-    /// What it is to the newest membership in the log.
+    /// This node's standing in the newest membership in the log, committed or not.
     newest_standing: Standing,
-    /// The log knows of no voter at all: this node waits to be added to a group.
+    /// Whether the newest membership is empty, which means that this node is waiting to be added to a group.
     lacks_membership: bool,
     reads: LocalReads,
-    /// Proposals kept back while leadership is being transferred, and their bytes.
+    /// The proposals that were deferred during a leadership transfer.
     deferred_proposals: Vec<(EntryKind, Arc<[u8]>)>,
+    /// The total payload size of `deferred_proposals`.
     deferred_bytes: u64,
     storage: Storage,
     effects: Effects,
@@ -295,8 +298,8 @@ impl Raft {
         check_in_range(boundary.index)?;
         let log = Log::restore(boundary, entries)?;
         check_snapshot_in_log(&snapshot, &log)?;
-        // Entries become durable before the hard state of their write. If a crash came between,
-        // they are of a term that the hard state does not know, in which this node never voted.
+        // Entries become durable before the hard state of the same write. After a crash between the two, the log has a
+        // higher term than the hard state. The stored vote then belongs to an older term, and is discarded.
         let term = hard_state.term.max(log.last_term());
         let vote = hard_state.vote.filter(|_| term == hard_state.term);
         check_in_range(term)?;
@@ -358,7 +361,8 @@ impl Raft {
     /// # Errors
     ///
     /// If the input is rejected. The node is then unchanged.
-    // A caller that makes the input on the spot goes straight to its step, and none is ever put together.
+    // Inlining lets a caller that builds the input in place jump straight to its handler, so the `Input` value is never
+    // constructed.
     #[inline(always)]
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&mut Effects, StepError> {
         match input {
@@ -383,7 +387,7 @@ impl Raft {
         &mut self.effects
     }
 
-    /// Begins a step that will not be refused.
+    /// Advances the clock and clears the previous effects. Call it only after the input has passed validation.
     #[inline(always)]
     fn begin_step(&mut self, now: Micros) {
         self.now = self.now.max(now);
@@ -418,8 +422,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Admits an input that is not among the most frequent ones, and acts on it. Out of line, so
-    /// that the others do not pay for what it needs.
+    /// Validates and handles an infrequent input. It is kept out of line, so that it does not slow down the frequent
+    /// ones.
     #[inline(never)]
     fn step_other(&mut self, now: Micros, input: Input) -> Result<(), StepError> {
         self.validate_input(now, &input)?;
@@ -445,7 +449,7 @@ impl Raft {
             Input::Receive(_)
             | Input::Persisted { .. }
             | Input::Applied { .. }
-            | Input::Propose { .. } => unreachable!("the step acts on these itself"),
+            | Input::Propose { .. } => unreachable!("`step` handles these inputs"),
         }
         self.finish_step();
         Ok(())
@@ -594,7 +598,7 @@ impl Raft {
         }
     }
 
-    /// Changes the role and tells it.
+    /// Changes the role and reports the change in the effects. Several changes within one step are merged.
     fn change_role(&mut self, role_state: RoleState, reason: RoleChangeReason) {
         let before = self.effects.role.map_or(self.role(), |change| change.from);
         self.role_state = role_state;
@@ -608,10 +612,12 @@ impl Raft {
         self.effects.role = (before != to).then_some(change);
     }
 
-    /// Ends a step: what is to be written, sent, applied, and when to come back.
+    /// Ends a step: requests the write that it needs, and hands newly committed entries to the host.
     #[inline(always)]
     fn finish_step(&mut self) {
         self.finish_storage();
+        // An entry is applied only once it is also durable here. Otherwise a crash could leave a persistent state
+        // machine ahead of the log.
         let ready = self
             .commit_index
             .min(self.storage.stable_index())
@@ -623,7 +629,7 @@ impl Raft {
     }
 }
 
-/// Refuses a restored term or index from which counting on could overflow.
+/// Rejects a restored term or index that is so large that incrementing it could overflow.
 fn check_in_range(value: u64) -> Result<(), ConfigError> {
     if value >= TERM_AND_INDEX_LIMIT {
         return Err(ConfigError::OutOfRange { value });
@@ -631,7 +637,7 @@ fn check_in_range(value: u64) -> Result<(), ConfigError> {
     Ok(())
 }
 
-/// Refuses a snapshot that does not lie within the log.
+/// Rejects a restored snapshot whose index, term and hash do not match a position in the log.
 fn check_snapshot_in_log(snapshot: &Snapshot, log: &Log) -> Result<(), ConfigError> {
     if log.position(snapshot.position.index) == Some(snapshot.position) {
         return Ok(());

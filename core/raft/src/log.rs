@@ -1,12 +1,11 @@
-//! The log in memory: everything after a boundary, durable or not.
+//! The in-memory log: all entries after the last compacted position, whether durable or not.
 //!
-//! The log lives inside the state machine. A log behind a storage trait would have to be read in
-//! the middle of a step, and every read could fail or be "temporarily unavailable". What is on
-//! disk is tracked apart, in `storage`.
+//! The node holds the log itself. Behind a storage trait, the log would have to be read in the middle of a step, and
+//! every read could fail. The `storage` module tracks which entries are durable.
 //!
-//! One long vector would copy ten million entries whenever it grows, and again whenever its front
-//! is compacted. So the entries stand in segments of a fixed size: adding one touches the last
-//! segment, compacting drops whole ones, and an index is found by a division.
+//! A single vector would copy millions of entries whenever it grows or its front is compacted. So the entries are
+//! stored in fixed-size segments. Appending touches only the last segment, compaction drops whole segments, and a
+//! lookup by index is one division.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -17,7 +16,7 @@ use core::{iter, mem};
 use super::entry::{Entries, Entry, EntryKind};
 use super::error::ConfigError;
 
-/// How many entries a segment has.
+/// The number of entries in a full segment.
 const SEGMENT: u64 = 256;
 
 /// A log position, given by index, term and prefix hash, such as that of the last compacted entry.
@@ -41,11 +40,11 @@ pub struct Log {
     boundary: Boundary,
     /// All segments but the last. They are full.
     segments: VecDeque<Vec<Entry>>,
-    /// The last segment, where nearly all that is asked for is.
+    /// The last segment, which serves nearly all lookups.
     tail: Vec<Entry>,
-    /// How many entries at the front of the first segment lie at or before the boundary.
+    /// The number of compacted entries that still occupy slots at the front of the first segment.
     skipped: u64,
-    /// The last entry, or the boundary.
+    /// The position of the last entry, or the boundary if the log is empty.
     last: Boundary,
 }
 
@@ -127,14 +126,14 @@ impl Log {
         })
     }
 
-    /// How many bytes the payloads of `range` have together.
+    /// Returns the total payload size of the entries in `range`.
     pub(super) fn payload_bytes(&self, range: Range<u64>) -> u64 {
         self.range(range)
             .map(|(_, entry)| entry.payload_bytes())
             .sum()
     }
 
-    /// The entries from `index` to the end of its segment; none if it is not in the log.
+    /// Returns the entries from `index` to the end of its segment, or an empty slice if `index` is not in the log.
     #[inline(always)]
     fn segment_from(&self, index: u64) -> &[Entry] {
         match usize::try_from(self.last.index.wrapping_sub(index)) {
@@ -157,7 +156,7 @@ impl Log {
         &self.segments[segment_of(offset)][slot_of(offset)..]
     }
 
-    /// The entries of `range` as a batch.
+    /// Returns the entries in `range` as a batch.
     pub(super) fn batch(&self, range: Range<u64>) -> Entries {
         let previous_hash = self.prefix_hash_at(range.start - 1).unwrap_or_default();
         if range.end == range.start + 1
@@ -169,7 +168,7 @@ impl Log {
         Entries::trusted(previous_hash, entries.collect())
     }
 
-    /// An empty log after `boundary`.
+    /// Creates an empty log that starts after `boundary`.
     pub(super) fn after(boundary: Boundary) -> Self {
         Self {
             boundary,
@@ -180,7 +179,7 @@ impl Log {
         }
     }
 
-    /// The log of `boundary` and `entries`, or the index where they stop being one.
+    /// Rebuilds a log from storage. Fails at the first entry whose term decreases or whose hash does not chain.
     pub(super) fn restore(boundary: Boundary, entries: Vec<Entry>) -> Result<Self, ConfigError> {
         if (boundary.index == 0) != (boundary.term == 0) {
             return Err(ConfigError::BrokenLog {
@@ -200,7 +199,7 @@ impl Log {
         Ok(log)
     }
 
-    /// Adds the next entry.
+    /// Appends one entry.
     #[inline(always)]
     pub(super) fn push(&mut self, entry: Entry) {
         debug_assert!(entry.term() >= self.last.term, "terms never decrease");
@@ -212,7 +211,7 @@ impl Log {
         self.open_segment().push(entry);
     }
 
-    /// Adds the next entries, sharing their payloads.
+    /// Appends clones of `entries`, which share their payloads.
     #[inline(always)]
     pub(super) fn extend(&mut self, entries: &[Entry]) {
         if let [entry] = entries {
@@ -239,7 +238,7 @@ impl Log {
         }
     }
 
-    /// The last segment, which has room for one more entry.
+    /// Returns the last segment, after starting a new one if it is full.
     #[inline(always)]
     fn open_segment(&mut self) -> &mut Vec<Entry> {
         if self.tail.len() as u64 == SEGMENT {
@@ -258,10 +257,10 @@ impl Log {
     pub(super) fn truncate(&mut self, index: u64) {
         assert!(
             index > self.boundary.index,
-            "what lies before the boundary is committed"
+            "compacted entries are committed, and must never be truncated"
         );
         let last = self.position(index - 1);
-        self.last = last.expect("the log is cut within its entries");
+        self.last = last.expect("the truncation index is within the log");
         let kept = index - self.first_index() + self.skipped;
         self.segments.push_back(mem::take(&mut self.tail));
         self.tail = self
@@ -296,9 +295,10 @@ impl Log {
         }
     }
 
-    /// The last index at or before `index` whose term is at most `term`, or the boundary if there
-    /// is none. Both sides of a conflict use it to skip whole terms (paper, end of section 5.3;
-    /// etcd does it on both sides). O(log n), since terms never decrease.
+    /// Returns the last index at or before `index` whose term is at most `term`, or the boundary if there is none.
+    ///
+    /// After a rejected append, it lets a node skip whole terms (paper, end of section 5.3). As in etcd, both the
+    /// follower and the leader do so. This is a binary search, because terms never decrease.
     pub(super) fn last_index_with_term_at_most(&self, index: u64, term: u64) -> u64 {
         let (mut low, mut high) = (self.boundary.index, index.min(self.last.index));
         while low < high {
@@ -312,19 +312,19 @@ impl Log {
         low
     }
 
-    /// Whether a log that ends at (`last_term`, `last_index`) is at least as up to date as this
+    /// Returns whether a candidate's log, which ends at `last_index` and `last_term`, is at least as up to date as this
     /// one (paper, section 5.4.1).
     pub(super) fn is_candidate_up_to_date(&self, last_index: u64, last_term: u64) -> bool {
         (last_term, last_index) >= (self.last.term, self.last.index)
     }
 }
 
-/// The segment of the entry at `place`, counted from the front of the first segment.
+/// Returns the segment number of an entry. `offset` counts from the front of the first segment.
 fn segment_of(offset: u64) -> usize {
-    usize::try_from(offset / SEGMENT).expect("entries in memory can be counted")
+    usize::try_from(offset / SEGMENT).expect("the number of segments fits in usize")
 }
 
-/// Where in its segment the entry at `place` is.
+/// Returns the slot of an entry within its segment.
 fn slot_of(offset: u64) -> usize {
     usize::try_from(offset % SEGMENT).expect("a segment is small")
 }
@@ -361,8 +361,8 @@ mod tests {
         }
     }
 
-    /// Cutting at either end at every place around the seams of segments leaves a log that still
-    /// grows right.
+    /// Compacts and truncates at every position around the segment boundaries, appends again, and compares the log with
+    /// a plain vector.
     #[test]
     fn a_segmented_log_behaves_like_a_vector() {
         let length = 2 * SEGMENT + 3;
@@ -422,7 +422,7 @@ mod tests {
         assert_eq!(
             log.last_index_with_term_at_most(10, 1),
             4,
-            "before the boundary is one known place"
+            "the search stops at the boundary"
         );
     }
 }

@@ -1,9 +1,8 @@
-//! What nodes say to each other.
+//! The messages that nodes exchange.
 //!
-//! [`Message::term`] is always the sender's own current term. A pre-vote that carried the term it
-//! asks *for* would be the one message whose term its sender has never reached, and every check
-//! of terms would need an exception; so the term asked for is implied in the request and named in
-//! the reply.
+//! [`Message::term`] is always the sender's current term, even in a pre-vote. If a pre-vote carried the term that it
+//! proposes, it would be the only message with a term that its sender has not reached, and every term check would need
+//! an exception. So the proposed term is implicit in the request, and explicit in the reply.
 
 use alloc::sync::Arc;
 

@@ -1,11 +1,11 @@
-//! Sleep: no heartbeats and no timers while nothing is going on.
+//! Quiescence: an idle group suspends its heartbeats and timers.
 //!
-//! A machine that is in thousands of groups would spend itself on the heartbeats of those that
-//! are idle. A leader whose members all have everything may tell them so once, and then no node
-//! expects to hear from another. Whatever happens next wakes a node: a proposal, a message, a host
-//! that wants it to campaign. What sleep costs is that a dead leader is noticed only then, an
-//! election timeout after the first input, so hosts that quiesce should watch each other by other
-//! means and use [`Input::ForgetLeader`](super::Input).
+//! A machine that hosts thousands of groups would spend most of its time on the heartbeats of idle ones. So a leader
+//! whose members all have its whole log can tell them to stop their election timers. The next proposal, message or
+//! request to campaign wakes a node.
+//!
+//! The cost is that a failed leader is detected only one election timeout after the next input. Hosts that quiesce
+//! should detect failures by other means, and report them with [`Input::ForgetLeader`](super::Input).
 
 use super::Raft;
 use super::error::StepError;
@@ -14,8 +14,8 @@ use super::role::RoleState;
 use crate::NodeId;
 
 impl Raft {
-    /// Whether a leader may quiesce: everything is committed, applied and everywhere, and nothing
-    /// waits for anything.
+    /// Checks that this node is an idle leader: its whole log is applied and on every member, and no read, transfer or
+    /// joint configuration is pending.
     pub(super) fn validate_quiesce(&self) -> Result<(), StepError> {
         let RoleState::Leader(leadership) = &self.role_state else {
             return self.not_leader();
@@ -31,22 +31,22 @@ impl Raft {
         }
     }
 
-    /// Tells all members to stop their timers, and stops its own.
+    /// Tells all members to suspend their timers, and suspends the leader's own.
     pub(super) fn quiesce(&mut self) {
         let commit_index = self.commit_index;
         self.broadcast(|_| Body::Quiesce { commit_index });
         self.is_quiesced = true;
     }
 
-    /// The leader tells this node to sleep, unless it has appended something since: then that has
-    /// overtaken the message.
+    /// Handles the leader's request to quiesce. If the log has grown since, a later append overtook the request, and
+    /// the node stays awake.
     pub(super) fn receive_quiesce(&mut self, from: NodeId, commit_index: u64) {
         self.follow(from);
         self.commit_to(commit_index);
         self.is_quiesced = commit_index == self.log.last_index();
     }
 
-    /// Something happens: timers run again, as if every member had just been heard.
+    /// Restarts the timers of a quiesced node, as if it had just heard from every member.
     #[inline(always)]
     pub(super) fn wake(&mut self) {
         if self.is_quiesced {

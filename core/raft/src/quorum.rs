@@ -1,8 +1,8 @@
 //! Quorum arithmetic for elections and commits.
 //!
-//! Two majorities of the same voters share a voter: that is all Raft's safety rests on. Counting
-//! is easily subtly wrong (off by one in even groups, a list that was assumed to be sorted), so
-//! it lives here as pure functions that are checked exhaustively against a naive count.
+//! Raft's safety rests on the fact that any two majorities of the same voters overlap. Counting is easy to get subtly
+//! wrong, for example by one in a group of even size, or by assuming that a list is sorted. So the arithmetic is in
+//! pure functions, which the tests check exhaustively against a naive count.
 
 use super::limits::MAX_VOTERS;
 
@@ -24,7 +24,7 @@ pub fn reached_by_majority(values: &mut [u64]) -> u64 {
     values[values.len() - majority(values.len())]
 }
 
-/// One value per voter of one half, without a list of its own.
+/// One value for each voter of a voter set, stored inline to avoid an allocation.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct VoterValues {
     values: [u64; MAX_VOTERS],
@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn a_tally_is_decided_exactly_when_the_missing_answers_cannot_change_it() {
-        // Each voter is 0 silent, 1 for, 2 against.
+        // Each voter's answer is 0 (no reply), 1 (granted) or 2 (refused).
         for voters in 1..=7 {
             every_list(voters, 3, &mut |answers| {
                 let count = |answer| answers.iter().filter(|given| **given == answer).count();
@@ -191,7 +191,8 @@ mod tests {
         }
     }
 
-    /// A voter is in the incoming half, the outgoing one, or both: 1, 2 or 3.
+    /// Returns the voters in the incoming set (`half` is 1) or the outgoing set (`half` is 2). A voter's role is 0
+    /// (incoming), 1 (outgoing) or 2 (both), so `role + 1` is a bit mask of its sets.
     fn half_of(roles: &[u64], half: u64) -> impl Iterator<Item = usize> {
         let members = roles
             .iter()
@@ -203,8 +204,7 @@ mod tests {
             .into_iter()
     }
 
-    /// All overlapping pairs of configurations of up to seven voters in all, with every pattern
-    /// of who has reached the value in question.
+    /// Covers every joint configuration of up to seven voters, and every subset of voters that has reached the value.
     #[test]
     fn a_joint_configuration_needs_both_majorities() {
         for voters in 1..=7 {

@@ -1,10 +1,9 @@
-//! Reads that see everything that was committed when they were asked for.
+//! Linearizable reads, on the node that the client asked.
 //!
-//! A leader that answers from its own state may have been deposed without knowing, and what it
-//! serves may be long overwritten. So a read is first *confirmed*: the leader notes its commit
-//! index and makes sure that it still leads (`leader::reads`), and the node that was asked serves the read
-//! once it has applied that much (dissertation, section 6.4). A follower asks its leader and so
-//! serves reads from its own state.
+//! A leader may have been deposed without knowing it, so its state may be stale. Each read is therefore *confirmed*
+//! first: the leader records its commit index and verifies that it still leads (see `leader::reads`). The node that the
+//! client asked serves the read once it has applied that index (dissertation, section 6.4). A follower has its leader
+//! confirm the read, and then serves it from its own state machine.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -15,17 +14,17 @@ use super::message::Body;
 use super::role::RoleState;
 use crate::NodeId;
 
-/// The reads of this node's own clients.
+/// The pending reads of this node's own clients.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LocalReads {
-    /// Asked of the leader, and not answered yet.
+    /// The IDs of the reads that were forwarded to the leader and have no reply yet.
     forwarded: Vec<u64>,
-    /// Confirmed, in the order of their indices, and waiting for the state machine.
+    /// The confirmed reads that wait for the state machine, sorted by read index.
     confirmed: VecDeque<Read>,
 }
 
 impl Raft {
-    /// A client of this node wants to read.
+    /// Starts a read for a local client. A leader confirms it, and a follower forwards it.
     pub(super) fn read(&mut self, id: u64) {
         match (&self.role_state, self.leader) {
             (RoleState::Leader(_), _) => self.confirm_read(self.config.id, id),
@@ -37,7 +36,7 @@ impl Raft {
         }
     }
 
-    /// The leader has confirmed a read of this node.
+    /// Handles the leader's confirmation of a forwarded read. A duplicate or abandoned read is ignored.
     pub(super) fn receive_read_reply(&mut self, id: u64, index: u64) {
         if let Some(position) = self
             .reads
@@ -50,7 +49,7 @@ impl Raft {
         }
     }
 
-    /// A read of this node's client is confirmed, and can be served once its index is applied.
+    /// Queues a confirmed read until its index is applied.
     pub(super) fn read_confirmed(&mut self, read: Read) {
         let confirmed = &mut self.reads.confirmed;
         let position = confirmed.partition_point(|other| other.index <= read.index);
@@ -58,7 +57,7 @@ impl Raft {
         self.release_reads();
     }
 
-    /// Serves what waited for the state machine.
+    /// Hands the host every confirmed read whose index is applied.
     #[inline(always)]
     pub(super) fn release_reads(&mut self) {
         while let Some(read) = self.reads.confirmed.front()
@@ -69,15 +68,15 @@ impl Raft {
         }
     }
 
-    /// Gives up the reads that were asked of a leader who is not followed any more. What is
-    /// confirmed stays so.
+    /// Abandons the reads that were forwarded to the previous leader. Reads that are already confirmed stay valid.
     pub(super) fn abandon_reads(&mut self) {
         self.effects
             .abandoned_reads
             .append(&mut self.reads.forwarded);
     }
 
-    /// Gives up a read that this node, as a leader, had not confirmed.
+    /// Abandons a read that this node did not confirm while it was the leader. Only local reads are reported to the
+    /// host.
     pub(super) fn abandon_read(&mut self, from: NodeId, id: u64) {
         if from == self.config.id {
             self.effects.abandoned_reads.push(id);

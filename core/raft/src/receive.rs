@@ -1,10 +1,12 @@
-//! A message arrives: terms first, then what it says.
+//! Dispatch of incoming messages: first the term is compared, then the body is handled.
 //!
-//! A higher term makes any node a follower, and a lower one is answered with the current one.
-//! Some messages are exceptions to the first half, or a node that was cut off for a while would
-//! depose a leader that all others hear: a pre-vote never changes a term, and with
-//! check-quorum no request for a vote is even looked at while a leader is heard (dissertation
-//! 4.2.3 and 9.6), unless that leader wants it so.
+//! A higher term makes any node a follower. A request from a lower term is answered with the current term.
+//!
+//! Two exceptions keep a node that was partitioned from deposing a leader that all others still hear (dissertation,
+//! sections 4.2.3 and 9.6):
+//!
+//! - A pre-vote request never changes the receiver's term.
+//! - With check-quorum, a node ignores vote requests while it hears from a leader, except in a leadership transfer.
 
 use alloc::sync::Arc;
 use core::mem;
@@ -17,11 +19,13 @@ use super::voting::VoteDecision;
 use crate::{Micros, NodeId};
 
 impl Raft {
-    /// Admits a message and acts on it.
+    /// Validates and handles a message.
     ///
-    /// Every entry takes three kinds of messages, and every heartbeat two, all of the current term once
-    /// there is a leader. They go straight to who acts on them, and bring their entries along; everything
-    /// else goes the long way. What owns nothing is forgotten: to find out that there is nothing to drop costs more.
+    /// Five message types make up nearly all traffic: appends, their acknowledgements, commits, heartbeats and
+    /// heartbeat replies. Each has a fast path here, and all other messages go through `receive_other`.
+    ///
+    /// The fast paths call `mem::forget` on messages that own no heap memory. That leaks nothing, and is cheaper than
+    /// running the drop code.
     #[inline(never)]
     pub(super) fn receive(&mut self, now: Micros, message: Message) -> Result<(), StepError> {
         let (from, to, term) = (message.from, message.to, message.term);
@@ -93,7 +97,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Follows the leader of `term`, unless that is over.
+    /// Follows `leader` in `term`. Returns `false` and changes nothing if `term` is older than this node's.
     #[inline(always)]
     fn follow_unless_stale(&mut self, leader: NodeId, term: u64) -> bool {
         if term != self.term && !self.enter_term_if_newer(term) {
@@ -103,7 +107,7 @@ impl Raft {
         true
     }
 
-    /// Enters `term`, unless that is over.
+    /// Enters `term` if it is higher than the current term, and returns whether it was.
     #[inline(never)]
     fn enter_term_if_newer(&mut self, term: u64) -> bool {
         let is_new = term > self.term;
@@ -113,17 +117,17 @@ impl Raft {
         is_new
     }
 
-    /// Begins the step of an admitted message.
+    /// Begins the step for a validated message. Any message wakes a quiesced node.
     #[inline(always)]
     fn begin_message(&mut self, now: Micros) {
         self.begin_step(now);
         self.wake();
     }
 
-    /// Admits any message, and acts on it.
+    /// Validates and handles a message that has no fast path.
     #[inline(never)]
     fn receive_other(&mut self, now: Micros, message: &Message) -> Result<(), StepError> {
-        // Only pre-votes are asked and answered before there was any term.
+        // Only pre-vote messages may have term 0, because they precede the first election.
         let is_pre_vote = matches!(
             message.body,
             Body::PreVote { .. } | Body::PreVoteReply { .. }
@@ -140,7 +144,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Acts on an admitted message.
+    /// Compares the term of a validated message with this node's, and dispatches the message.
     fn receive_validated(&mut self, message: &Message) {
         let Message {
             from,
@@ -152,7 +156,7 @@ impl Raft {
             .vote_decision(self.now, message)
             .map(VoteDecision::verdict)
         {
-            // An ignored request does not even raise the term.
+            // An ignored vote request must not raise the term either, because that would depose the leader.
             Some(None) => return,
             verdict => verdict.flatten(),
         };
@@ -171,7 +175,7 @@ impl Raft {
         }
     }
 
-    /// Acts on a message of the current term.
+    /// Handles a message of the current term.
     fn receive_current(&mut self, from: NodeId, body: &Body) {
         match *body {
             Body::AppendRejected {
@@ -191,9 +195,10 @@ impl Raft {
         }
     }
 
-    /// Acts on what means the same in every term: answers about the next one, and
-    /// wishes that others pass on. Those are not passed on again: two nodes that each take the
-    /// other for the leader would never stop. The client tries again.
+    /// Handles the messages that are also valid from an earlier term: pre-vote replies and forwarded requests.
+    ///
+    /// A node that is not the leader drops a forwarded request, and the client retries. If it forwarded the request
+    /// again, two nodes that each believe the other to be the leader would pass it back and forth forever.
     fn receive_in_any_term(&mut self, from: NodeId, body: &Body) {
         match *body {
             Body::PreVoteReply {
@@ -211,8 +216,10 @@ impl Raft {
         }
     }
 
-    /// Tells the sender of a request of a lower term what the term is: a leader whom
-    /// no node contradicts would go on for ever. Answers of lower terms are void.
+    /// Handles a message from a lower term.
+    ///
+    /// A snapshot is answered with the current term, because a deposed leader might otherwise never step down. Replies
+    /// from a lower term are ignored, except pre-vote replies.
     fn receive_stale(&mut self, from: NodeId, body: &Body) {
         match body {
             Body::Snapshot { .. } => self.reply_with_term(from),
@@ -220,11 +227,11 @@ impl Raft {
         }
     }
 
-    /// Tells a leader of a lower term what the term is.
+    /// Sends the current term to the leader of a lower term, which makes it step down.
     ///
-    /// The answer says nothing else: rounds count from one. Its receiver may be leading that term
-    /// by now, and numbers its heartbeats anew: it would take the round of an old one for one of
-    /// its own, and confirm a read with an answer that was given before it began.
+    /// The reply has round 0, which acknowledges nothing because rounds start at 1. It must not echo the round of the
+    /// stale heartbeat. The receiver may have won the current term since, and restarted its round numbers. It would
+    /// mistake the old round for a new one, and confirm a read with a reply that was sent before the read began.
     #[inline(never)]
     fn reply_with_term(&mut self, from: NodeId) {
         let (round, sent_at) = (0, Micros::ZERO);

@@ -1,4 +1,4 @@
-//! What a node is at the moment, and what belongs to that role alone.
+//! A node's role, and the state that exists only in that role.
 
 use alloc::vec::Vec;
 
@@ -8,7 +8,9 @@ use super::message::Verdict;
 use super::quorum::Tally;
 use crate::NodeId;
 
-/// A role and what belongs to it alone. With a tag of its own, since every step asks for it several times.
+/// The current role with its state.
+///
+/// `repr(u8)` gives the enum an explicit tag, which is cheap to read. Every step checks the role several times.
 #[derive(Clone, Debug)]
 #[repr(u8)]
 pub(super) enum RoleState {
@@ -18,8 +20,9 @@ pub(super) enum RoleState {
     Leader(Leadership),
 }
 
-/// The answers to a request for votes. A grant is a promise and stays; a refusal may have been meant
-/// for an earlier request, and gives way to a grant.
+/// The replies to a vote or pre-vote request.
+///
+/// A grant is final. A refusal may be a delayed reply to an earlier request, so a later grant replaces it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Votes {
     answers: Vec<(NodeId, Verdict)>,
@@ -39,7 +42,7 @@ impl Votes {
         given.map(|(_, verdict)| *verdict == Verdict::Granted)
     }
 
-    /// How many voters said yes.
+    /// Returns how many voters of `membership` granted the request.
     pub(super) fn granted(&self, membership: &Membership) -> usize {
         let answers = self.answers.iter();
         answers
@@ -47,7 +50,7 @@ impl Votes {
             .count()
     }
 
-    /// Where the election stands.
+    /// Returns whether the election is won, lost or still open.
     pub(super) fn tally(&self, membership: &Membership) -> Tally {
         membership.tally(|voter| self.answer(voter))
     }

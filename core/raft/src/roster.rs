@@ -102,8 +102,7 @@ pub struct Roster {
 }
 
 impl Roster {
-    /// Creates the record of a Raft group's disks and removed nodes (the roster) for a node whose storage has the ID
-    /// `disk`.
+    /// Creates the roster of a node whose storage has the ID `disk`.
     ///
     /// After a restart, add the stored contents with [`Roster::learn`] and [`Roster::mark_removed`].
     pub fn new(raft: &Raft, disk: DiskId) -> Self {
@@ -115,8 +114,8 @@ impl Roster {
         }
     }
 
-    /// Returns the known storage ID of each node in the Raft group, including this one, which reveals a node that has
-    /// lost its data. Store the list, and send it to peers.
+    /// Returns the known disk of each node, including this one. Store the list, and send it to peers, so that they can
+    /// detect a node that has lost its data.
     pub fn disks(&self) -> &[(NodeId, Disk)] {
         &self.disks
     }
@@ -127,13 +126,12 @@ impl Roster {
         &self.removed
     }
 
-    /// Returns whether this record of a Raft group's disks and removed nodes is unchanged since you last stored it and
-    /// called [`Roster::saved`].
+    /// Returns whether the roster is unchanged since you last stored it and called [`Roster::saved`].
     pub fn is_saved(&self) -> bool {
         self.is_saved
     }
 
-    /// Marks this record of a Raft group's disks and removed nodes as durably stored.
+    /// Marks the roster as durably stored.
     pub fn saved(&mut self) {
         self.is_saved = true;
     }
@@ -229,7 +227,7 @@ impl Roster {
     ) -> Result<&'a mut Effects, ReceiveError> {
         self.check_self(raft)?;
         self.admit(raft, message.from, disk)?;
-        // Otherwise a crash could keep what a disk said and forget which disk said it.
+        // Otherwise a crash could preserve the effects of this message, but lose the record of which disk sent it.
         if !self.is_saved {
             return Err(ReceiveError::Unsaved);
         }

@@ -1,8 +1,8 @@
-//! The rules that make Raft right, each of which can be broken on purpose.
+//! Raft's correctness rules, which mutation tests can disable one at a time.
 //!
-//! A checker that has never seen a violation may be checking nothing. So every rule that some
-//! system once got wrong has a name here, and under the feature `mutants` a node can be told to
-//! break one. Without the feature no rule can be broken, and the questions cost nothing.
+//! A checker that has never reported a violation may be checking nothing. So each rule that a real system once got
+//! wrong has a name here, and with the feature `mutants` a node can be configured to break one. Without the feature,
+//! every rule is enforced and the calls to `enforces` compile away.
 
 use super::Raft;
 
@@ -25,8 +25,8 @@ pub enum Rule {
     /// A leader changes the membership only once an entry of its term is committed, and one
     /// change at a time (the single-server bug of 2015).
     ChangeAfterOwnCommit,
-    /// A candidate counts votes by the newest membership in its log. The mutant uses the applied
-    /// membership, and does not campaign while a committed change is unapplied, as early builds did.
+    /// A candidate counts votes by the newest membership in its log. The mutant uses the applied membership, and does
+    /// not campaign while a committed change is unapplied.
     CampaignAfterChange,
     /// A superseded write does not mark entries as durable (the ABA race of asynchronous storage).
     StaleWriteProvesNothing,
@@ -74,13 +74,13 @@ impl Rule {
 }
 
 impl Raft {
-    /// Whether this node keeps a rule.
+    /// Returns whether this node enforces `rule`. Only the rule of an injected bug is not enforced.
     #[cfg(feature = "mutants")]
     pub(super) fn enforces(&self, rule: Rule) -> bool {
         self.config.broken_rule != Some(rule)
     }
 
-    /// Whether this node keeps a rule: always.
+    /// Returns `true`: without the feature `mutants`, every rule is enforced.
     #[cfg(not(feature = "mutants"))]
     #[expect(
         clippy::unused_self,

@@ -1,8 +1,8 @@
-//! Snapshots: a prefix of the log replaced by what it led to.
+//! Snapshot metadata. A snapshot replaces a prefix of the log with the state that it produced.
 //!
-//! The kernel never sees the data of a state machine. It knows where a snapshot stands in the log
-//! and who belonged to the group there; the host keeps the data, ships it beside the message
-//! that announces it, and installs it when the write that names it is to become durable.
+//! The node never sees the state machine's data. It knows only the snapshot's log position and the membership at that
+//! position. The host stores the data, sends it along with the snapshot message, and installs it as part of the write
+//! that contains the snapshot.
 
 use super::log::Boundary;
 use super::membership::Membership;

@@ -1,25 +1,23 @@
-//! Numbered writes, and the messages that wait for them.
+//! Asynchronous storage: numbered writes, and the messages that wait for them.
 //!
-//! Raft's promises ("I voted for you", "I have your entry") are worth what a crash leaves of
-//! them, so a promise may only leave the node once it is on disk. The usual interface hands the
-//! host two lists and a ritual ("persist these, then send those, then call advance"), and hosts
-//! get the order wrong. Here the node keeps its promises back itself: every write has a number,
-//! every waiting message the number it waits for, and [`Input::Persisted`](super::Input) sets
-//! them free.
+//! A vote or an acknowledgement must be durable before it is sent. Otherwise a node could crash, forget it, and then
+//! vote twice or lose an entry that the leader counted toward a commit. Many Raft libraries leave this ordering to the
+//! host ("persist these, then send those, then call advance"), and hosts get it wrong. Here the node holds such
+//! messages itself. Every write has a number, every held message waits for one of those numbers, and
+//! [`Input::Persisted`](super::Input) releases it.
 //!
-//! What waits for what:
+//! The rules are:
 //!
-//! - votes, accepted and rejected appends wait for every write asked for so far. Rejections
-//!   promise nothing, but they describe a log that a crash could take back (etcd's raft holds
-//!   them, too);
-//! - everything else waits for the sender's term, so that no message carries a term that its
-//!   sender could forget. A leader's term is always durable, so its appends never wait, not even
-//!   for its own disk;
-//! - what still waits when the node moves to a higher term is dropped: its addressee is behind.
+//! - Vote replies and append replies wait for every write requested so far. A rejection promises nothing, but it
+//!   describes a log that a crash could undo. etcd's raft holds rejections too.
+//! - All other messages wait for the *ballot*, which is the sender's term and vote. No message therefore carries a term
+//!   that its sender could forget. A leader's ballot is always durable, so its appends never wait, even for its own
+//!   write of the same entries.
+//! - Held messages are dropped when the node enters a higher term, because their recipients are in an outdated term.
 //!
-//! A write that was overtaken must not count: if entry 5 of an old leader is being written while
-//! a new leader replaces it, "the old write is durable" says nothing about the new entry 5. So a
-//! truncation lowers what every write in flight can prove.
+//! A superseded write must not mark entries as durable. Suppose that entry 5 of an old leader is being written when a
+//! new leader replaces it. The completion of that write says nothing about the new entry 5, and acknowledging it could
+//! commit an entry that is not on disk. So a truncation lowers the index that each write in flight covers.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -33,78 +31,78 @@ use super::rules::Rule;
 use super::snapshot::Snapshot;
 use crate::NodeId;
 
-/// What is on disk, what is on its way there, and what waits for it.
+/// Tracks the durable state, the writes in flight, and the messages that wait for those writes.
 #[derive(Clone, Debug)]
 pub(super) struct Storage {
-    /// The number of the last write asked for.
+    /// The number of the last requested write.
     issued_io: u64,
-    /// The last write that is durable, and all before it.
+    /// The number of the last durable write. All earlier writes are durable too.
     persisted_io: u64,
-    /// The last write that changed the term or the vote.
+    /// The number of the last write that changed the term or the vote.
     ballot_io: u64,
-    /// The last write that installs a snapshot.
+    /// The number of the last write that installs a snapshot.
     snapshot_io: u64,
-    /// Term and vote as of the last write asked for.
+    /// The term and vote in the last requested write.
     issued_ballot: (u64, Option<NodeId>),
-    /// The last entry that some write has asked to store, after truncations.
+    /// The last log index that has been included in a write and not truncated since.
     issued_index: u64,
-    /// The log equals the disk up to here, come what may of the writes in flight.
+    /// The highest index up to which the disk matches the log, whether or not the writes in flight complete.
     stable_index: u64,
-    /// Entries from here on are void, and no write has said so yet.
+    /// A truncation that the next write must include: the first index to delete.
     truncate_from: Option<u64>,
-    /// A snapshot to start over from, which no write has named yet.
+    /// A received snapshot that the next write must include.
     snapshot: Option<Arc<Snapshot>>,
-    /// Something but the end of the log may have changed that no write has named yet: looked at
-    /// by every step, so that the others need not compare all of it.
+    /// Set when the ballot, `truncate_from` or `snapshot` may have changed. Every step tests this one flag instead of
+    /// all three.
     may_need_write: bool,
-    /// Writes asked for and not yet durable, oldest first.
+    /// The writes that were requested and are not durable yet, oldest first.
     in_flight: VecDeque<Write>,
-    /// Messages that wait, in the order in which they were said, and so of what they wait for.
+    /// The messages that wait for a write, oldest first. They are released in this order.
     held: Vec<Message>,
-    /// What they wait for: one item for every step that held some.
+    /// Divides `held` into groups, one for each step that held messages.
     held_groups: VecDeque<HeldGroup>,
-    /// The messages held by the present step, whose write has no number yet.
+    /// The messages that the current step has held. They join `held_groups` when the step's write has a number.
     held_in_step: HeldInStep,
-    /// Breaks [`Rule::StaleWriteProvesNothing`].
+    /// An injected bug that breaks [`Rule::StaleWriteProvesNothing`].
     pub(super) trusts_stale_writes: bool,
 }
 
-/// A write on its way to the disk.
+/// A write in flight.
 #[derive(Clone, Copy, Debug)]
 struct Write {
     io: u64,
-    /// The log equals the disk up to here once the write is durable.
+    /// The disk will match the log up to this index once the write is durable. A later truncation lowers it.
     covered_index: u64,
 }
 
-/// So many of the held messages, and the write that sets them free.
+/// A number of consecutive held messages, and the write that releases them.
 #[derive(Clone, Copy, Debug)]
 struct HeldGroup {
     io: u64,
     messages: usize,
 }
 
-/// What the present step has held.
+/// A summary of the messages that the current step has held.
 #[derive(Clone, Copy, Debug, Default)]
 struct HeldInStep {
     messages: usize,
-    /// Whether any of them rests on the log.
+    /// Whether any of them has [`Dependency::Log`].
     depends_on_log: bool,
 }
 
-/// What a message rests on.
+/// The state that must be durable before a message is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Dependency {
     /// The sender's term and vote.
     Ballot,
     /// Everything written so far.
     Log,
-    /// Nothing. No message of a node that keeps the rules.
+    /// Nothing. Only injected bugs use this.
     Nothing,
 }
 
 impl Storage {
-    /// The storage of a node that found `hard_state` and a log up to `last_index`.
+    /// Creates the storage state of a node that restored `hard_state` and a log up to `last_index`.
     pub(super) fn restored(hard_state: &HardState, last_index: u64) -> Self {
         Self {
             issued_io: 0,
@@ -116,7 +114,7 @@ impl Storage {
             stable_index: last_index,
             truncate_from: None,
             snapshot: None,
-            // The log may know a higher term than the hard state.
+            // The restored log may have a higher term than the hard state, which must then be written again.
             may_need_write: true,
             in_flight: VecDeque::new(),
             held: Vec::new(),
@@ -126,27 +124,27 @@ impl Storage {
         }
     }
 
-    /// The number of the last write asked for.
+    /// Returns the number of the last requested write.
     pub(super) fn issued_io(&self) -> u64 {
         self.issued_io
     }
 
-    /// The log equals the disk up to here.
+    /// Returns the highest index up to which the log is durable.
     pub(super) fn stable_index(&self) -> u64 {
         self.stable_index
     }
 
-    /// Whether the current term and vote are durable, given that they were asked to be.
+    /// Returns whether the last term and vote that were included in a write are durable.
     pub(super) fn is_ballot_durable(&self) -> bool {
         self.ballot_io <= self.persisted_io
     }
 
-    /// Whether a snapshot is still being installed.
+    /// Returns whether a received snapshot is not durable yet.
     pub(super) fn is_installing(&self) -> bool {
         self.snapshot.is_some() || self.snapshot_io > self.persisted_io
     }
 
-    /// The log is being cut: entries from `index` on no longer equal what is or will be on disk.
+    /// Records that the log was truncated from `index` on, so the stored entries from there no longer match it.
     pub(super) fn truncate(&mut self, index: u64) {
         let kept = index - 1;
         if index <= self.issued_index {
@@ -157,7 +155,7 @@ impl Storage {
         self.cap_stable_index(kept);
     }
 
-    /// The log starts over from `snapshot`.
+    /// Records that `snapshot` replaces the whole log.
     pub(super) fn install(&mut self, snapshot: Arc<Snapshot>) {
         self.issued_index = snapshot.position.index;
         self.truncate_from = None;
@@ -166,7 +164,8 @@ impl Storage {
         self.cap_stable_index(0);
     }
 
-    /// Nothing beyond `index` is proven, by whatever write.
+    /// Caps the stable index at `index`, and also the index that each write in flight covers. Otherwise a superseded
+    /// write would mark the replacement entries as durable when it completes.
     fn cap_stable_index(&mut self, index: u64) {
         self.stable_index = self.stable_index.min(index);
         if self.trusts_stale_writes {
@@ -177,19 +176,19 @@ impl Storage {
         }
     }
 
-    /// The node has another term or vote, perhaps.
+    /// Records that the term or the vote may have changed.
     pub(super) fn ballot_changed(&mut self) {
         self.may_need_write = true;
     }
 
-    /// The term has risen: messages of the old term are dropped.
+    /// Drops the held messages, because the node has entered a higher term.
     pub(super) fn drop_held(&mut self) {
         self.held.clear();
         self.held_groups.clear();
         self.held_in_step = HeldInStep::default();
     }
 
-    /// The writes up to `io` are durable: sets free what waited for them.
+    /// Records that the writes up to `io` are durable, and moves the messages that waited for them to `send`.
     #[inline(always)]
     fn persisted(&mut self, io: u64, send: &mut Vec<Message>) {
         self.persisted_io = self.persisted_io.max(io);
@@ -199,14 +198,14 @@ impl Storage {
         self.some_persisted(io, send);
     }
 
-    /// The disk has caught up, as it usually has: nothing waits any more.
+    /// The fast path of `persisted`: every requested write is durable, so all held messages are released.
     #[inline(always)]
     fn all_persisted(&mut self, send: &mut Vec<Message>) {
         while let Some(write) = self.in_flight.pop_back() {
             self.stable_index = self.stable_index.max(write.covered_index);
         }
         if !self.held.is_empty() {
-            debug_assert!(send.is_empty(), "the step has only begun");
+            debug_assert!(send.is_empty(), "this step has not sent anything yet");
             self.held_groups.clear();
             core::mem::swap(send, &mut self.held);
         }
@@ -225,7 +224,7 @@ impl Storage {
         }
     }
 
-    /// Sets free what waits for nothing any more.
+    /// Moves the held messages whose write is durable to `send`.
     #[inline(never)]
     fn release(&mut self, send: &mut Vec<Message>) {
         let mut released = 0;
@@ -243,8 +242,8 @@ impl Storage {
         }
     }
 
-    /// The messages of this step wait for its write, if one rests on the log, or for the ballot;
-    /// and never less than those before them.
+    /// Decides which write the messages of this step wait for: the latest write if any of them depends on the log, and
+    /// otherwise the write of the ballot. They are never released before messages that were held earlier.
     #[inline(never)]
     fn assign_write_to_held(&mut self, send: &mut Vec<Message>) {
         let held_in_step = core::mem::take(&mut self.held_in_step);
@@ -266,7 +265,7 @@ impl Storage {
 }
 
 impl Raft {
-    /// The host reports a write as durable.
+    /// Handles the host's report that the writes up to `io` are durable.
     #[inline(always)]
     pub(super) fn persisted(&mut self, io: u64) {
         let was_installing = self.storage.is_installing();
@@ -278,7 +277,10 @@ impl Raft {
         self.count_own_log();
     }
 
-    /// How far this node's own log counts for a commit.
+    /// Returns the index up to which the leader counts its own log toward a quorum.
+    ///
+    /// Only durable entries count. Otherwise a crash of the leader could leave a committed entry on less than a
+    /// majority.
     pub(super) fn own_match_index(&self) -> u64 {
         if self.enforces(Rule::AckIsDurable) {
             self.storage.stable_index
@@ -287,17 +289,17 @@ impl Raft {
         }
     }
 
-    /// Whether this node's own vote counts.
+    /// Returns whether a candidate may count its own vote, which must be durable first.
     pub(super) fn may_count_own_vote(&self) -> bool {
         self.storage.is_ballot_durable() || !self.enforces(Rule::VoteIsDurable)
     }
 
-    /// Says something to one node, now or when what it rests on is durable.
+    /// Sends a message, or holds it until the state that it depends on is durable.
     #[inline(always)]
     pub(super) fn send_when_durable(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
         let dependency = self.dependency(&body);
-        // A ballot that is changing in this step has no write yet.
+        // A ballot that changed in this step has no write yet, so it is also compared with the last written one.
         let can_send_now = match dependency {
             Dependency::Nothing => true,
             Dependency::Log => false,
@@ -321,7 +323,7 @@ impl Raft {
         });
     }
 
-    /// Says something as the leader, whose term and vote are durable: an election rests on them.
+    /// Sends a leader's message immediately. A leader's term and vote became durable before it won the election.
     #[inline(always)]
     pub(super) fn send_as_leader(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
@@ -333,6 +335,7 @@ impl Raft {
         });
     }
 
+    /// Returns the state that must be durable before `body` is sent.
     #[inline(always)]
     fn dependency(&self, body: &Body) -> Dependency {
         let (dependency, rule) = match body {
@@ -349,12 +352,12 @@ impl Raft {
         }
     }
 
-    /// Ends a step: asks for the write it needs, and sends or holds what it said.
+    /// Requests the write that this step needs, and assigns the messages that it held to a write.
     #[inline(always)]
     pub(super) fn finish_storage(&mut self) {
         debug_assert!(
             self.storage.may_need_write || !self.has_unwritten_changes(),
-            "a change is told"
+            "every change of the ballot, truncation or snapshot sets `may_need_write`"
         );
         if self.log.last_index() > self.storage.issued_index || self.storage.may_need_write {
             self.write_if_needed();
@@ -364,7 +367,7 @@ impl Raft {
         }
     }
 
-    /// Asks for a write, if one is owed.
+    /// Requests a write if there are new entries or other unwritten changes.
     #[inline(never)]
     fn write_if_needed(&mut self) {
         if self.log.last_index() > self.storage.issued_index || self.has_unwritten_changes() {
@@ -373,7 +376,7 @@ impl Raft {
         self.storage.may_need_write = false;
     }
 
-    /// Whether something but the end of the log has changed that no write has named.
+    /// Returns whether the ballot, a truncation or a snapshot still has to be included in a write.
     fn has_unwritten_changes(&self) -> bool {
         let storage = &self.storage;
         (self.term, self.vote) != storage.issued_ballot
@@ -381,7 +384,7 @@ impl Raft {
             || storage.snapshot.is_some()
     }
 
-    /// Asks for a write of everything that no write has been asked for.
+    /// Requests one write with all changes since the previous write.
     fn issue_write(&mut self) {
         let hard_state = HardState {
             term: self.term,
@@ -423,8 +426,8 @@ impl Raft {
         });
     }
 
-    /// The entries from `first` to `last` for the disk. If they are those of the last append,
-    /// they are not needed again: every follower that keeps up was sent them in this step.
+    /// Returns the entries `first..=last` for a write. If they are the most recent batch, that batch is moved instead
+    /// of cloned, because every follower that is up to date has already been sent it in this step.
     fn batch_to_store(&mut self, first: u64, last: u64) -> Entries {
         let are_same = |(start, recent): &mut (u64, Entries)| {
             *start == first && *start + recent.len() as u64 == last + 1
@@ -435,8 +438,8 @@ impl Raft {
         }
     }
 
-    /// The entries from `first` to `last`: those of the last append again if they are the same,
-    /// since the disk and every follower usually want the same ones.
+    /// Returns the entries `first..=last`. Reuses the most recent batch if it contains them, because the disk and all
+    /// followers usually need the same entries.
     pub(super) fn batch(&mut self, first: u64, last: u64) -> Entries {
         if first > last {
             let previous = self.log.prefix_hash_at(last);

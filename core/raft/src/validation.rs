@@ -1,12 +1,13 @@
-//! The door: what is refused before anything changes.
+//! Input validation, which runs before a step changes any state.
 //!
-//! Raft assumes that nodes crash but do not lie. Networks still deliver to the wrong address, old
-//! binaries speak, disks lose what they acknowledged, and bugs happen; a node that acts on a
-//! message no correct node can have sent turns one broken peer into a broken group. All checks
-//! are made here, first and read-only, so that a refusal leaves no trace.
+//! Raft assumes that nodes may crash but never send false messages. In practice, messages are misrouted, old binaries
+//! keep running, disks lose acknowledged writes, and code has bugs. A node that acts on a message that no correct node
+//! could send lets one broken peer corrupt the whole group. So every input is validated first, by functions that take
+//! `&self`. A rejected input therefore changes nothing.
 //!
-//! Who *sends* is no ground for refusing a request: whom this node does not know may have joined
-//! by entries that it lacks. Answers are another matter: a leader knows whom it asked.
+//! A request is never rejected because its sender is unknown: the sender may have joined the group in entries that this
+//! node has not received yet. A leader does reject replication replies from unknown nodes, because it sends requests
+//! only to its members.
 
 use super::Raft;
 use super::config::Forwarding;
@@ -22,7 +23,7 @@ use super::snapshot::Snapshot;
 use crate::{Micros, NodeId};
 
 impl Raft {
-    /// Admits an input that is not among the most frequent ones, or says why not.
+    /// Validates an infrequent input.
     pub(super) fn validate_input(&self, now: Micros, input: &Input) -> Result<(), StepError> {
         match input {
             Input::Campaign => self.validate_campaign(now),
@@ -52,7 +53,8 @@ impl Raft {
             Input::SnapshotSent { to: peer, .. } | Input::Unreachable { peer } => {
                 self.validate_peer_report(*peer)
             }
-            // The most frequent ones are admitted where they are acted on.
+            // Ticks need no validation, and only a follower acts on `ForgetLeader`. The frequent inputs are validated
+            // by their own handlers.
             Input::Tick
             | Input::ForgetLeader
             | Input::Receive(_)
@@ -62,7 +64,7 @@ impl Raft {
         }
     }
 
-    /// The answer to who asks a node to do what only a leader does.
+    /// Returns the error for a request that only a leader can serve.
     pub(super) fn not_leader(&self) -> Result<(), StepError> {
         match self.leader {
             Some(leader) => Err(StepError::NotLeader { leader }),
@@ -70,7 +72,7 @@ impl Raft {
         }
     }
 
-    /// Whether commands of so many bytes can be taken or forwarded.
+    /// Checks that this node can append or forward commands with a total size of `bytes`.
     pub(super) fn validate_commands(&self, bytes: u64) -> Result<(), StepError> {
         self.validate_proposal()?;
         if self.role() == Role::Leader {
@@ -79,7 +81,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Whether anything can be proposed here.
+    /// Checks that this node is a leader that still accepts proposals, or a follower that can forward them.
     fn validate_proposal(&self) -> Result<(), StepError> {
         let leader = self.leader.ok_or(StepError::NoLeader)?;
         if leader != self.config.id {
@@ -94,7 +96,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Whether so many more bytes may be uncommitted.
+    /// Checks that `bytes` more stay within the limit on uncommitted bytes, which bounds the log of a leader that
+    /// cannot commit. If nothing is uncommitted, any size is accepted, or a large proposal could never succeed.
     fn validate_uncommitted_bytes(&self, bytes: u64) -> Result<(), StepError> {
         let uncommitted_bytes = self.uncommitted_bytes();
         let max_uncommitted_bytes = self.config.max_uncommitted_bytes;
@@ -116,6 +119,7 @@ impl Raft {
         Ok(())
     }
 
+    /// Rejects a report of a write that was never requested. It would mark later writes as durable before they are.
     pub(super) fn validate_persisted(&self, io: u64) -> Result<(), StepError> {
         let last_io = self.storage.issued_io();
         if io > last_io {
@@ -124,6 +128,7 @@ impl Raft {
         Ok(())
     }
 
+    /// Rejects an applied index that moves backwards, or past the entries that were handed to the host.
     pub(super) fn validate_applied(&self, index: u64) -> Result<(), StepError> {
         if (self.applied_index..=self.handed_index).contains(&index) {
             return Ok(());
@@ -135,8 +140,8 @@ impl Raft {
         })
     }
 
-    /// A report about a node that this leader does not know. One that comes after leadership
-    /// was lost is merely late.
+    /// Rejects the host's report about a node that is not a follower of this leader. If this node no longer leads, the
+    /// report is merely late, and is accepted.
     fn validate_peer_report(&self, peer: NodeId) -> Result<(), StepError> {
         let is_known = self.peer_progress(peer).is_some() && peer != self.config.id;
         if self.role() == Role::Leader && !is_known {
@@ -145,7 +150,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Checks an append, and says how it fits the log; one of a lower term is not compared.
+    /// Validates an append and compares it with the log. An append from a lower term is not compared, because it will
+    /// not be applied.
     #[inline(always)]
     pub(super) fn validate_append(
         &self,
@@ -163,7 +169,7 @@ impl Raft {
         self.match_append(previous_index, previous_term, entries)
     }
 
-    /// Checks who sent a message, to whom, and in which term: one from `lowest` on.
+    /// Checks a message's recipient and sender, and that its term is at least `min_term` and cannot overflow.
     #[inline(always)]
     pub(super) fn validate_envelope(
         &self,
@@ -184,7 +190,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Checks what a message says. Appends, commits and heartbeats are checked where they are received.
+    /// Validates the body of a message. Appends, commits and heartbeats are validated by their fast paths in `receive`.
     pub(super) fn validate_body(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
         match &message.body {
@@ -192,6 +198,7 @@ impl Raft {
                 last_index,
                 last_term,
             } => validate_position(from, *last_index, *last_term, term),
+            // A candidate has just incremented its term, so all of its entries are from earlier terms.
             Body::Vote {
                 last_index,
                 last_term,
@@ -207,7 +214,7 @@ impl Raft {
             | Body::Append { .. }
             | Body::Commit { .. }
             | Body::Heartbeat { .. }
-            // Of another term: nothing that it says is looked at.
+            // Only a heartbeat reply from another term gets here, and its fields are not used.
             | Body::HeartbeatReply { .. } => Ok(()),
             Body::AppendAccepted { match_index } => {
                 self.reject_future_term(from, term)?;
@@ -253,8 +260,8 @@ impl Raft {
         }
     }
 
-    /// An election in the future of this node was not its own, and who grants one is not ahead of
-    /// who asks.
+    /// Rejects a pre-vote reply for a term that this node cannot have proposed yet. Also rejects a grant from a higher
+    /// term, because a node in a higher term always refuses.
     fn validate_pre_vote_reply(
         &self,
         from: NodeId,
@@ -273,7 +280,7 @@ impl Raft {
         Ok(())
     }
 
-    /// A proposal that another node forwards. A node that does not lead any more ignores it.
+    /// Validates a forwarded proposal. A node that no longer leads checks only its format, and then ignores it.
     fn validate_forwarded_proposal(
         &self,
         from: NodeId,
@@ -295,7 +302,8 @@ impl Raft {
         change.map_or(Ok(()), |change| self.validate_change(&change))
     }
 
-    /// Refuses a second leader of the current term.
+    /// Rejects a second leader of the current term. Each term has at most one, and following two could mix their
+    /// entries in the log.
     #[inline(always)]
     pub(super) fn validate_leader(&self, from: NodeId, term: u64) -> Result<(), StepError> {
         match self.term_leader {
@@ -308,7 +316,8 @@ impl Raft {
         }
     }
 
-    /// Refuses to be told of a commit that this node never acknowledged.
+    /// Rejects a commit index past the end of the log. A leader announces commits only up to the index that this node
+    /// has acknowledged, so this node must have lost entries.
     #[inline(always)]
     pub(super) fn validate_commit(&self, term: u64, commit_index: u64) -> Result<(), StepError> {
         let last_index = self.log.last_index();
@@ -321,9 +330,11 @@ impl Raft {
         Ok(())
     }
 
-    /// Refuses an answer from a node that this leader never asked, or about an index that it never had in
-    /// this term. Otherwise, where that member is among the others; `None` if this is no leader
-    /// whom the answer is for.
+    /// Validates a follower's reply about log index `index`, and returns the follower's member index. Returns `None` if
+    /// this node is not the leader of `term`, in which case the reply is ignored.
+    ///
+    /// Rejects a reply from a node that is not a member, or about an index past the end of the leader's log. Such an
+    /// acknowledgement would count toward a quorum for entries that the follower never received.
     #[inline(always)]
     pub(super) fn validate_reply(
         &self,
@@ -351,8 +362,8 @@ impl Raft {
         Ok(Some(member_index))
     }
 
-    /// Refuses an answer to a heartbeat that was never sent: it could confirm a read. Otherwise as
-    /// [`admit_answer`](Self::admit_answer).
+    /// Validates a heartbeat reply like [`Self::validate_reply`]. Also rejects a round or send time that this leader
+    /// has not reached, because it could confirm a later read or extend the lease.
     #[inline(always)]
     pub(super) fn validate_heartbeat_reply(
         &self,
@@ -368,7 +379,7 @@ impl Raft {
         Ok(member_index)
     }
 
-    /// Refuses a snapshot that no leader can have taken, or that contradicts the log.
+    /// Rejects a snapshot with an impossible position, with no voters, or with a hash that contradicts this node's log.
     fn validate_received_snapshot(
         &self,
         from: NodeId,
@@ -395,7 +406,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Refuses what answers or addresses this node in a term that it has never reached.
+    /// Rejects a reply or forwarded request from a term that this node has not reached. This node cannot have been a
+    /// candidate or the leader in that term.
     fn reject_future_term(&self, from: NodeId, term: u64) -> Result<(), StepError> {
         if term > self.term {
             return Err(StepError::FromTheFuture {
@@ -408,8 +420,8 @@ impl Raft {
     }
 }
 
-/// Refuses a log position that cannot exist: only the start of the log has index or term zero,
-/// and no entry is younger than `newest`.
+/// Rejects a log position that cannot exist. Index and term are either both zero (the start of the log) or both
+/// positive, the term is at most `max_term`, and the index cannot overflow.
 #[inline(always)]
 fn validate_position(from: NodeId, index: u64, term: u64, max_term: u64) -> Result<(), StepError> {
     if (index == 0) != (term == 0) || term > max_term || index >= TERM_AND_INDEX_LIMIT {
@@ -418,8 +430,8 @@ fn validate_position(from: NodeId, index: u64, term: u64, max_term: u64) -> Resu
     Ok(())
 }
 
-/// Refuses entries whose terms leave `previous_term..=newest` or run backwards, and changes of
-/// membership that cannot be read.
+/// Rejects entries whose terms decrease or lie outside `previous_term..=max_term`, and membership changes that cannot
+/// be decoded.
 #[inline(always)]
 fn validate_entries(
     from: NodeId,
@@ -441,7 +453,7 @@ fn validate_entries(
         }
         last_term = term;
     }
-    // They do not decrease, so none is newer than the last.
+    // The terms do not decrease, so only the last one must be compared with `max_term`.
     if last_term > max_term {
         let known = entries.partition_point(|entry| entry.term() <= max_term);
         let index = first_index + known as u64;

@@ -1,4 +1,4 @@
-//! How a node answers a request for its vote or pre-vote, and why.
+//! The rules by which a node grants or refuses a vote or pre-vote.
 
 use super::Raft;
 use super::message::{Body, Cause, Message, Verdict};
@@ -97,11 +97,14 @@ impl Raft {
         let is_pre_vote = cause.is_none();
         let refusal = if !is_pre_vote && request.term == self.term {
             self.conflict_in_current_term(request.from)
+        // A leadership transfer is exempt from this check, because the leader itself asked for the election.
         } else if self.config.check_quorum && cause != Some(Cause::Transfer) {
             self.reason_to_ignore(self.now.max(now))
         } else {
             None
         };
+        // The election restriction (paper, section 5.4.1). Every committed entry is on a majority, so this check keeps
+        // a candidate that lacks one from being elected and overwriting it.
         let is_up_to_date = self.log.is_candidate_up_to_date(last_index, last_term)
             || is_pre_vote && !self.enforces(Rule::PreVoteChecksLog);
         refusal.or(Some(if is_up_to_date {
@@ -111,7 +114,8 @@ impl Raft {
         }))
     }
 
-    /// Why this node's vote in the current term cannot go to `sender`.
+    /// Returns why this node cannot vote for `sender` in the current term: it has voted for another candidate, or the
+    /// term already has a leader. A second vote could elect two leaders in one term.
     fn conflict_in_current_term(&self, sender: NodeId) -> Option<VoteDecision> {
         match self.vote {
             Some(candidate) => {
@@ -121,9 +125,11 @@ impl Raft {
         }
     }
 
-    /// Why this node ignores candidates for a later term, if it checks quorums.
+    /// Returns why this node ignores a candidate for a later term, if it does. This applies only with check-quorum.
+    ///
+    /// Ignoring the request keeps the candidate from deposing a working leader, or from winning while a lease is valid.
     fn reason_to_ignore(&self, now: Micros) -> Option<VoteDecision> {
-        // Any message wakes a quiesced node, and restarts its election timer.
+        // A quiesced node counts as hearing its leader, because this request wakes it and resets its election timer.
         let is_heard = self.is_quiesced || self.hears_leader_until(now).is_some();
         match self.leader {
             Some(leader) if is_heard => Some(VoteDecision::HearsLeader { leader }),

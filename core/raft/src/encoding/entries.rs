@@ -1,13 +1,11 @@
-//! Entries that follow each other.
+//! The encoding of a batch of consecutive entries.
 //!
-//! Each carries a hash of the log up to it, sixteen bytes that would often be more than the command.
-//! But they follow from each other, so the hash *before* the first is enough: a decoder computes the
-//! others, and the door compares the log with the one hash. If the receiver's log differs from the
-//! sender's anywhere before the entries, it is refused as if every hash had come.
+//! Each entry has a 16-byte prefix hash, which is often larger than its command. The hashes form a chain, so only the
+//! hash *before* the first entry is encoded, and the decoder computes the rest. Validation compares that one hash with
+//! the receiver's log, which detects a difference in any earlier entry.
 //!
-//! Computed hashes always fit, whatever happened to the entries on their way. So half of the last
-//! hash comes behind them, as proof that they are those that were sent, beyond what a checksum of 32
-//! bits is worth.
+//! Recomputed hashes always form a valid chain, even if the entries were corrupted in transit. So the batch ends with
+//! half of its last hash. That verifies the entries more strongly than the frame's 32-bit checksum does.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -16,7 +14,7 @@ use super::super::entry::{Entries, Entry, EntryKind};
 use super::fields::{put_all, read_hash, read_term_or_index};
 use crate::codec::{DecodeError, Reader, Sink, put_bytes, put_varint};
 
-/// Neighbours of one term and kind.
+/// A run of consecutive entries with the same term and kind.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Run {
     term: u64,
@@ -24,8 +22,8 @@ struct Run {
     length: usize,
 }
 
-/// Writes the hash before the first; how many there are; the terms and kinds as runs; the payloads;
-/// and, unless there are none, half of the last hash.
+/// Writes the previous hash, the number of entries, their terms and kinds as runs, and their payloads. A batch that is
+/// not empty ends with half of its last hash.
 pub(super) fn write_entries(entries: &Entries, out: &mut impl Sink) {
     out.put(&entries.previous_hash().to_le_bytes());
     put_varint(out, entries.len() as u64);
@@ -43,7 +41,7 @@ pub(super) fn write_entries(entries: &Entries, out: &mut impl Sink) {
     }
 }
 
-/// Reads at most `most` entries.
+/// Reads a batch, and rejects it if it has more than `max_entries` entries.
 pub(super) fn read_entries(
     reader: &mut Reader<'_>,
     max_entries: usize,
@@ -73,7 +71,7 @@ pub(super) fn read_entries(
     Ok(Entries::trusted(previous_hash, entries))
 }
 
-/// Passes over what has the form of entries. Their hashes may not fit.
+/// Skips an encoded batch. This checks its structure, but not its hashes.
 pub(super) fn skip_entries(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
     read_hash(reader)?;
     let count = reader.count(1)?;
@@ -89,13 +87,13 @@ pub(super) fn skip_entries(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
 
 const HASH_CHECK_BYTES: usize = 8;
 
-/// The lower half of the hash of the log up to `last`.
+/// Returns the lower half of the prefix hash of `last`.
 fn hash_check(last: &Entry) -> [u8; HASH_CHECK_BYTES] {
     let [hash_check @ .., _, _, _, _, _, _, _, _] = last.prefix_hash().to_le_bytes();
     hash_check
 }
 
-/// Runs of `count` entries together, each as long as it can be.
+/// Reads runs that cover exactly `count` entries. Adjacent runs must differ in term or kind.
 fn read_runs(reader: &mut Reader<'_>, count: usize) -> Result<Vec<Run>, DecodeError> {
     let mut runs: Vec<Run> = Vec::new();
     let mut left = count;
@@ -119,7 +117,7 @@ fn read_runs(reader: &mut Reader<'_>, count: usize) -> Result<Vec<Run>, DecodeEr
     Ok(runs)
 }
 
-/// What an entry is for.
+/// Reads the tag of an entry's kind.
 pub(super) fn read_kind(reader: &mut Reader<'_>) -> Result<EntryKind, DecodeError> {
     let offset = reader.offset();
     EntryKind::from_tag(reader.byte()?).ok_or(Reader::bad_value(offset, "an entry type"))

@@ -1,4 +1,4 @@
-//! What messages and records have in common: numbers, hashes, positions in a log, snapshots.
+//! The fields that messages and journal records share: integers, hashes, log positions and snapshot metadata.
 
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 use crate::limits::TERM_AND_INDEX_LIMIT;
@@ -11,7 +11,7 @@ pub(super) fn write_snapshot(snapshot: &Snapshot, out: &mut impl Sink) {
     snapshot.membership.write(out);
 }
 
-/// A snapshot from the disk of a member.
+/// Reads snapshot metadata from a journal record.
 pub(super) fn read_snapshot(reader: &mut Reader<'_>) -> Result<Snapshot, DecodeError> {
     Ok(Snapshot {
         position: read_boundary(reader)?,
@@ -32,7 +32,7 @@ pub(super) fn read_boundary(reader: &mut Reader<'_>) -> Result<Boundary, DecodeE
     })
 }
 
-/// A term or an index.
+/// Reads a term or an index, and rejects one that is large enough to overflow later.
 pub(super) fn read_term_or_index(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
     let offset = reader.offset();
     let count = reader.varint()?;
@@ -44,7 +44,9 @@ pub(super) fn read_term_or_index(reader: &mut Reader<'_>) -> Result<u64, DecodeE
 
 pub(super) fn read_hash(reader: &mut Reader<'_>) -> Result<u128, DecodeError> {
     let bytes = reader.take(size_of::<u128>())?;
-    let bytes = bytes.try_into().expect("as many bytes as were taken");
+    let bytes = bytes
+        .try_into()
+        .expect("`take` returns the requested length");
     Ok(u128::from_le_bytes(bytes))
 }
 

@@ -1,4 +1,4 @@
-//! A disk from its journal.
+//! Rebuilds a node's stored state from its journal, one record at a time.
 
 use super::super::effects::Restored;
 use super::super::log::Boundary;
@@ -17,7 +17,7 @@ pub struct OutOfPlace {
 }
 
 impl Restored {
-    /// Updates a Raft node's recovered state with one record from its on-disk journal (write-ahead log).
+    /// Updates the restored state with one journal record.
     ///
     /// To read a whole journal, use [`Restored::replay`], which also distinguishes an interrupted last write from
     /// damage.
@@ -54,6 +54,7 @@ impl Restored {
             }
             Record::HardState(hard_state) => self.hard_state = hard_state,
             Record::Compaction(boundary) => {
+                // A rewritten journal starts with a compaction record, whose position is not in the log yet.
                 let is_first = self.entries.is_empty() && boundary.index > self.boundary.index;
                 if self.position(boundary.index) != Some(boundary) && !is_first {
                     return Err(self.out_of_place(boundary.index));
@@ -70,13 +71,14 @@ impl Restored {
         self.boundary.index + self.entries.len() as u64
     }
 
-    /// How many entries lie at or before `index`, if that is in the log or its boundary.
+    /// Returns the number of entries up to and including `index`, or `None` if `index` is before the boundary or past
+    /// the end of the log.
     fn entries_through(&self, index: u64) -> Option<usize> {
         let count = usize::try_from(index.checked_sub(self.boundary.index)?).ok()?;
         (count <= self.entries.len()).then_some(count)
     }
 
-    /// Where `index` stands, if it is in the log or its boundary.
+    /// Returns the log position at `index`, or `None` if `index` is before the boundary or past the end of the log.
     pub(super) fn position(&self, index: u64) -> Option<Boundary> {
         let Some(last) = self.entries_through(index)?.checked_sub(1) else {
             return Some(self.boundary);

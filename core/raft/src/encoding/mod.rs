@@ -1,12 +1,11 @@
-//! Messages as bytes, and what a host writes to its disk ([`Record`]).
+//! The binary encoding of messages and of journal records ([`Record`]).
 //!
-//! The plain way is to write every field of every entry. But the hash that stands for the log up
-//! to an entry follows from the entry before, and terms hardly ever change: so an append carries
-//! the terms as runs and one hash and a half, whatever its length (`entries`).
+//! An append does not encode every field of every entry. Each prefix hash follows from the previous one, and terms
+//! rarely change. So an append of any length carries its terms as runs, one full hash and one half hash (see
+//! `entries`).
 //!
-//! Terms and indices are refused where they reach the limit above which counting on could overflow,
-//! and a membership if no group can have it. Whether a message makes sense to *this* node is for the
-//! door to find out.
+//! Decoding rejects values that are invalid on any node: terms and indexes that could overflow, and impossible
+//! memberships. The `validation` module checks a message against the state of the receiving node.
 
 mod entries;
 mod fields;
@@ -67,8 +66,10 @@ impl Message {
     }
 }
 
-/// Every body once: the byte that says that it follows, and how each of its fields is written and read, in the
-/// order in which they lie there.
+/// Generates `write_body` and `read_body` from one table, so that they cannot disagree.
+///
+/// Each row has a tag byte, a variant of `Body`, and its fields in wire order. Each field has one expression that
+/// writes it and one that reads it.
 macro_rules! bodies {
     ($out:ident, $reader:ident;
         $($tag:literal $body:ident { $($field:ident: $write:expr, $read:expr;)* })*
@@ -170,7 +171,7 @@ fn read_content(reader: &mut Reader<'_>) -> Result<SnapshotContent, DecodeError>
     )
 }
 
-/// One of two things, in the order in which their type declares them.
+/// Reads a value of an enum with two variants. `choices` must list them in declaration order.
 fn read_choice<T: Copy>(reader: &mut Reader<'_>, choices: [T; 2]) -> Result<T, DecodeError> {
     let offset = reader.offset();
     match reader.varint()? {
@@ -180,7 +181,7 @@ fn read_choice<T: Copy>(reader: &mut Reader<'_>, choices: [T; 2]) -> Result<T, D
     }
 }
 
-/// A snapshot that a leader offers: of a group that has voters.
+/// Reads the snapshot metadata in a leader's message. Its membership must have voters.
 fn read_leader_snapshot(reader: &mut Reader<'_>) -> Result<Snapshot, DecodeError> {
     let offset = reader.offset();
     let snapshot = Snapshot {

@@ -1,9 +1,8 @@
-//! What a member writes to its disk, record by record.
+//! The records of a node's journal (write-ahead log).
 //!
-//! A host could store each part of a [`Persist`] in a way of its own. But the parts have an order,
-//! and a crash may cut the last one in half; a host that did not think of that finds out when it has
-//! lost data. So every part is a [`Record`] that says how long it is and has a checksum. Written one
-//! after the other they are a journal, of which a crash leaves whole records and a part of one.
+//! The parts of a [`Persist`] must become durable in order, and a crash can leave the last one half written. A host
+//! with its own format could overlook that and lose data. So each part is a [`Record`] with a length and a checksum. A
+//! journal is a sequence of records, and a crash leaves complete records followed by a torn write at most.
 
 use alloc::vec::Vec;
 
@@ -46,7 +45,7 @@ pub enum Record {
     Compaction(Boundary),
 }
 
-/// The first byte of a record says which it is.
+// The tags of the record types. A record's body starts with its tag.
 pub(super) const SNAPSHOT: u8 = 0;
 pub(super) const TRUNCATION: u8 = 1;
 pub(super) const ENTRIES: u8 = 2;
@@ -161,7 +160,7 @@ impl Record {
         })
     }
 
-    /// Passes over what has the form of such a record behind its tag. Hashes may not fit.
+    /// Skips the body of a record of type `tag`. This checks its structure, but not its hashes.
     pub(super) fn skip(tag: u8, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         match tag {
             SNAPSHOT => read_snapshot(reader).map(|_| ()),

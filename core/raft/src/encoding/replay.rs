@@ -1,13 +1,13 @@
-//! A whole journal, and what of its end a crash has cut off.
+//! Replays a journal, and distinguishes a torn last write from damage.
 //!
-//! A loop that reads records until one cannot be read takes everything that it does not understand for the
-//! torn end of the last write: a record of a newer version, or one that the disk has damaged in the middle,
-//! would make a journal end there, and a node would forget its vote. So before anything is given up, the rest
-//! of the journal is looked through. What no later write follows may be torn; anything else is an error.
+//! It is not safe to stop at the first unreadable record. That record could be from a newer version, or be damaged in
+//! the middle of the journal. Discarding everything after it could make the node forget a vote. So replay first scans
+//! the rest of the journal. An unreadable record counts as torn only if no later write follows it, and is an error
+//! otherwise.
 //!
-//! A disk may take the parts of one write in any order, so a whole record may come behind a torn one. Every
-//! write ends with a hard state, and only entries and truncations come before it: a damaged record of that
-//! kind, a hard state and nothing more are the rest of one write.
+//! A disk may persist the parts of one write in any order, so a valid record can follow a torn one. Every write ends
+//! with a hard state. If damaged entries or a damaged truncation are followed only by entries and one hard state, they
+//! all count as one torn write.
 
 use super::super::effects::Restored;
 use super::fields::{read_hash, read_term_or_index};
@@ -52,22 +52,22 @@ pub enum JournalProblem {
     OutOfPlace(OutOfPlace),
 }
 
-/// Where a record that cannot be read ends.
+/// The end of an unreadable record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Extent {
-    /// Behind the end of the journal.
+    /// The record extends past the end of the journal.
     PastEnd,
-    /// At this byte.
+    /// The record ends at this byte offset.
     EndsAt(usize),
-    /// It does not say.
+    /// The end cannot be determined.
     Unknown,
 }
 
-/// The bytes before the length of a record: the head of its frame.
+/// The size of the frame header, which precedes a record's length.
 const HEADER_BYTES: usize = 4;
-/// No hard state has a longer body: a tag, a term and an index below 2^61, a vote.
+/// The maximum body size of a hard state: a tag, a term and an index below 2^61, and a vote.
 const LONGEST_HARD_STATE: usize = 30;
-/// No truncation whose index is below 2^14 has a longer body, and no hard state has a shorter one.
+/// The maximum body size of a truncation with an index below 2^14. Every hard state is longer.
 const SHORT_TRUNCATION: usize = 3;
 
 impl Restored {
@@ -116,22 +116,22 @@ impl Restored {
     }
 }
 
-/// Whether the record at `at`, which cannot be read for this reason, and all after it are what a crash has left
-/// of the last write.
+/// Returns whether the record at `offset`, which failed to decode with `error`, belongs to a torn last write together
+/// with everything after it.
 fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeError) -> bool {
     let is_foreign = matches!(
         error,
         DecodeError::NotAFrame | DecodeError::WrongKind { .. }
     );
     if offset == 0 && is_foreign && journal.iter().take(HEADER_BYTES).any(|byte| *byte != 0) {
-        // It does not begin like a journal: that is another file, and none of it is to be dropped.
+        // The file does not start like a journal. It is probably some other file, and must not be truncated.
         return false;
     }
     if matches!(
         error,
         DecodeError::BadValue { .. } | DecodeError::TrailingBytes { .. }
     ) {
-        // Its checksum fits, so it is whole.
+        // These errors occur only after the checksum has matched, so the record was written completely.
         return false;
     }
     let from = match extent(journal, offset, restored) {
@@ -146,12 +146,17 @@ fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeErro
         })
 }
 
-/// Where the record at `at` ends, by its length or by its form: damage to one leaves the other. What is in its
-/// payload may look like a record, and must not be taken for one that follows.
+/// Finds the end of the unreadable record at `offset`, from its length field or by parsing its body. If one of the two
+/// is damaged, the other still gives the end.
+///
+/// The end matters because a payload may contain bytes that look like a record. Those must not be mistaken for a later
+/// write.
 fn extent(journal: &[u8], offset: usize, restored: &Restored) -> Extent {
     let bytes = &journal[offset..];
     let (declared, parsed) = (declared_end(bytes), parsed_end(bytes));
-    // A record that ends there, too, is none of the payload: behind that there is a checksum.
+    // An end is plausible if the journal ends there or a record starts there. It is rejected if another valid record
+    // ends at the same offset. That record cannot be part of the payload, which ends before the checksum, so it is a
+    // real later record.
     let is_end = |end: &usize| {
         let is_followed = *end == bytes.len() || bytes.get(*end..).is_some_and(is_record);
         is_followed && !record_offsets(bytes, 1).any(|inner| ends_at(bytes, inner, *end))
@@ -166,20 +171,20 @@ fn extent(journal: &[u8], offset: usize, restored: &Restored) -> Extent {
     }
 }
 
-/// Whether the whole record at `at` ends at `end`.
+/// Returns whether a valid record starts at `offset` and ends at `end`.
 fn ends_at(bytes: &[u8], offset: usize, end: usize) -> bool {
     let length = Record::decode_first(&bytes[offset..]).map(|(_, length)| length);
     length.is_ok_and(|length| offset + length == end)
 }
 
-/// Where a record ends by the length that it says.
+/// Returns the end of a record according to its length field.
 fn declared_end(bytes: &[u8]) -> Option<usize> {
     let mut reader = after_header(bytes)?;
     let length = usize::try_from(reader.varint().ok()?).ok()?;
     length.checked_add(reader.offset() + TRAILER)
 }
 
-/// Where a record ends by its form, whatever its checksum is.
+/// Returns the end of a record found by parsing its body, ignoring its length field and checksum.
 fn parsed_end(bytes: &[u8]) -> Option<usize> {
     let mut reader = after_header(bytes)?;
     reader.varint().ok()?;
@@ -188,7 +193,7 @@ fn parsed_end(bytes: &[u8]) -> Option<usize> {
     Some(reader.offset() + TRAILER)
 }
 
-/// Whether a record begins like entries that follow each other after something in the log.
+/// Returns whether `bytes` starts like an entries record whose first index and previous hash match the restored log.
 fn continues_log(bytes: &[u8], restored: &Restored) -> bool {
     let matches_log = || {
         let mut reader = after_header(bytes)?;
@@ -202,14 +207,14 @@ fn continues_log(bytes: &[u8], restored: &Restored) -> bool {
     matches_log().unwrap_or(false)
 }
 
-/// What comes behind the head of the frame.
+/// Returns a reader that starts after the frame header.
 fn after_header(bytes: &[u8]) -> Option<Reader<'_>> {
     let mut reader = Reader::new(bytes);
     reader.take(HEADER_BYTES).ok()?;
     Some(reader)
 }
 
-/// Whether a whole record begins here, of this version or a newer one.
+/// Returns whether `bytes` starts with a valid record, or with the header of a record of a newer version.
 fn is_record(bytes: &[u8]) -> bool {
     match Record::decode_first(bytes) {
         Ok(_) => true,
@@ -218,14 +223,16 @@ fn is_record(bytes: &[u8]) -> bool {
     }
 }
 
-/// Where whole records begin at or after `from`, those in the payload of others included.
+/// Returns the offsets from `from` on at which a record starts, including records inside the payload of another.
 fn record_offsets(journal: &[u8], from: usize) -> impl Iterator<Item = usize> {
     (from..journal.len()).filter(|offset| is_record(&journal[*offset..]))
 }
 
-/// Whether these bytes are one damaged record of entries or a truncation, which a hard state of the same write
-/// follows. Either its length is damaged, and the rest is as it was; or its length fits, and it has that form or
-/// says that it has.
+/// Returns whether `record` is one damaged entries or truncation record. Such a record does not end a write, so the
+/// hard state after it belongs to the same write.
+///
+/// If its length field is damaged, its body must decode. If the length is intact, the record's type is inferred from
+/// the size, structure and tag of its body.
 fn is_entries_or_truncation(record: &[u8]) -> bool {
     let Some(body) = body(record) else {
         return false;
@@ -248,7 +255,7 @@ fn is_entries_or_truncation(record: &[u8]) -> bool {
     parses_as(ENTRIES) || (has_tag(ENTRIES) && !parses_as(SNAPSHOT) && !parses_as(COMPACTION))
 }
 
-/// What is between the length of a record and its checksum, if the record takes exactly these bytes.
+/// Returns the bytes between the length field and the checksum, assuming that `record` is exactly one record.
 fn body(record: &[u8]) -> Option<&[u8]> {
     let rest = record.len().checked_sub(HEADER_BYTES + TRAILER)?;
     let width = (1..=rest).find(|width| {
@@ -259,7 +266,8 @@ fn body(record: &[u8]) -> Option<&[u8]> {
     record.get(HEADER_BYTES + width..record.len() - TRAILER)
 }
 
-/// Whether the records from `at` on are the rest of one write: entries, the hard state, and nothing more.
+/// Returns whether the journal from `offset` on holds only the rest of one write: any entries, then at most one hard
+/// state, and no further record.
 fn is_rest_of_last_write(journal: &[u8], mut offset: usize) -> bool {
     while let Ok((record, length)) = Record::decode_first(&journal[offset..]) {
         offset += length;

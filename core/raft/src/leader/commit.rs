@@ -1,9 +1,11 @@
-//! The commit rule.
+//! The leader's commit rule.
 //!
-//! The trap: an entry of an *earlier* term on a majority may still be overwritten by a leader
-//! that never saw it (Figure 8 of the paper); only an entry of the leader's own term, counted on a
-//! majority, commits itself and with it everything before. That is why a new leader appends a
-//! no-op: without it, old entries would wait for a client.
+//! An entry from an *earlier* term can be stored on a majority and still be overwritten, by a later leader that never
+//! received it (paper, section 5.4.2 and Figure 8). So a leader commits by counting replicas only for entries of its
+//! own term. Committing such an entry also commits all entries before it.
+//!
+//! That is why a new leader appends a no-op. Without it, the entries of earlier terms would stay uncommitted until a
+//! client proposes a command.
 
 use super::Raft;
 use super::leadership::Member;
@@ -12,7 +14,7 @@ use crate::role::RoleState;
 use crate::rules::Rule;
 
 impl Raft {
-    /// This node's own log has become durable further.
+    /// Updates the leader's own match index after a write became durable, and advances the commit index.
     #[inline(always)]
     pub(crate) fn count_own_log(&mut self) {
         let (own, own_match_index) = (self.config.id, self.own_match_index());
@@ -33,21 +35,28 @@ impl Raft {
         }
     }
 
-    /// Commits what a quorum has, if it is of the current term, and says so. `news` is how far a
-    /// member is known to match since the last time, and so the most that can be committed now,
-    /// unless the members have changed.
+    /// Commits the highest index that a quorum has, if that entry is from the current term.
+    ///
+    /// `new_match_index` is the match index that a member has just reached, and so the highest index that can have
+    /// gained a quorum. After a membership change, pass the last index, because any entry may have a quorum under the
+    /// new membership.
     pub(super) fn advance_commit(&mut self, new_match_index: u64) {
         let reached = self.quorum_index(new_match_index);
         if reached <= self.commit_index {
             return;
         }
+        // A quorum is not enough for an entry of an earlier term: a later leader could still overwrite it.
         let is_current_term = self.log.term_at(reached) == Some(self.term);
         if is_current_term || !self.enforces(Rule::CommitsOwnTermOnly) {
             self.commit_as_leader(reached);
         }
     }
 
-    /// What a quorum has; if that is no more than what is committed, something up to there.
+    /// Returns the highest index that a quorum has, if that is above the commit index. Otherwise returns some index at
+    /// or below the commit index.
+    ///
+    /// Counting decides the common cases. The match indexes are sorted only if the result lies between the commit index
+    /// and `new_match_index`.
     fn quorum_index(&self, new_match_index: u64) -> u64 {
         if !self.enforces(Rule::CommitNeedsQuorum) {
             return self.highest_match_index();
@@ -65,7 +74,7 @@ impl Raft {
         }
     }
 
-    /// Commits up to `index`.
+    /// Raises the commit index to `index`, announces it, and starts to confirm the reads that waited for a commit.
     #[inline(never)]
     fn commit_as_leader(&mut self, index: u64) {
         let bytes = if index == self.commit_index + 1 {
@@ -77,20 +86,21 @@ impl Raft {
         let Some(leadership) = self.leadership_mut() else {
             return;
         };
-        // Those of earlier terms were never counted.
+        // The subtraction saturates because `bytes` may include entries of earlier terms, which were never added.
         leadership.uncommitted_bytes = leadership.uncommitted_bytes.saturating_sub(bytes);
         let all = 0..leadership.members.len();
         self.announce_commit(all);
         self.confirm_postponed_reads();
     }
 
-    /// Whether this leader has committed an entry of its own term: only then does its commit
-    /// index cover everything that earlier leaders committed.
+    /// Returns whether this leader has committed an entry of its own term. Until then, its commit index may be lower
+    /// than that of an earlier leader.
     pub(crate) fn has_committed_in_term(&self) -> bool {
         self.log.term_at(self.commit_index) == Some(self.term)
     }
 
-    /// What any two members have: not a quorum.
+    /// Returns the highest match index of any single member. Only the injected bug that breaks
+    /// [`Rule::CommitNeedsQuorum`] uses it, in place of the quorum's index.
     fn highest_match_index(&self) -> u64 {
         let Some(leadership) = self.leadership() else {
             return 0;

@@ -1,4 +1,4 @@
-//! What only a leader keeps: its members, what they have, and what is due.
+//! The state that only a leader keeps: its members' progress, its deadlines, and its pending work.
 
 use alloc::vec::Vec;
 
@@ -8,46 +8,46 @@ use crate::config::Config;
 use crate::progress::Progress;
 use crate::{Micros, NodeId};
 
-/// What only a leader keeps.
+/// The state of a leader. It is discarded when the leader steps down.
 #[derive(Clone, Debug)]
 pub(crate) struct Leadership {
-    /// All members, in the order of their names; this node too, unless it was removed.
+    /// All members, sorted by ID. This includes the leader, unless it was removed. A `member_index` is an index into
+    /// this list.
     pub(super) members: Vec<Member>,
-    /// Whether this node is a full voter of the membership by which it counts.
+    /// Whether the leader is a full voter (not a witness) in the membership that it uses for quorums.
     pub(super) is_voter: bool,
-    /// How many vote in the incoming half.
+    /// The number of voters, or of new voters in a joint configuration.
     pub(super) incoming_voters: usize,
-    /// How many vote in the outgoing half; none unless the voters of two halves have to agree.
+    /// The number of old voters in a joint configuration, and otherwise zero.
     pub(super) outgoing_voters: usize,
     /// Whether any of the members is a witness.
     pub(super) has_witnesses: bool,
-    /// The last change of membership that counts lies at or before this: where the log ended when this node
-    /// was elected, or what has been applied since.
+    /// The leader uses the membership as of this log index for quorums. It starts as the last index at the election,
+    /// and advances when the leader applies a later membership change.
     pub(super) membership_index: u64,
-    /// When the next heartbeat is due.
+    /// The time at which the next heartbeat is due.
     pub(super) heartbeat_deadline: Micros,
-    /// When to look whether a quorum was heard: never later than an election timeout after one
-    /// was.
+    /// The time of the next check-quorum test. It is at most one election timeout after the last contact with a quorum.
     pub(super) quorum_deadline: Micros,
-    /// What has to be applied before the membership can change again: the last change that was appended,
-    /// or the first entry of this term, and with it all that earlier leaders left in the log.
+    /// The index that must be applied before the next membership change. It is that of the last change that this leader
+    /// appended, or else of its initial no-op, which follows any change that earlier leaders left in the log.
     pub(super) pending_membership_index: u64,
-    /// Payload bytes after the commit index that were appended in this term.
+    /// The payload bytes that were appended in this term and are not committed yet.
     pub(super) uncommitted_bytes: u64,
     pub(super) reads: LeaderReads,
     pub(super) transfer: Option<Transfer>,
-    /// Another node was asked to campaign in this term: the lease of this leader is worth nothing any more.
+    /// Whether this leader has told another node to campaign. Voters do not wait for the lease in such an election, so
+    /// the leader must not serve lease reads for the rest of its term.
     pub(super) sent_timeout_now: bool,
 }
 
-/// A member and its progress.
+/// A member of the group, with the leader's record of its replication progress.
 #[derive(Clone, Debug)]
 pub(super) struct Member {
     pub(super) id: NodeId,
-    /// It cannot lead, so what it alone had would be out of reach for all others: see
-    /// `Ends` in `replication`.
+    /// Whether the member is a witness. `SendLimits` in `replication` explains why a witness receives entries later.
     pub(super) is_witness: bool,
-    /// Whether it votes in the incoming half, and in the outgoing one.
+    /// Whether the member is a voter, or one of the new voters in a joint configuration.
     pub(super) is_incoming_voter: bool,
     /// Whether the member is one of the old voters in a joint configuration.
     pub(super) is_outgoing_voter: bool,
@@ -55,7 +55,7 @@ pub(super) struct Member {
 }
 
 impl Leadership {
-    /// When the leader wants its next tick.
+    /// Returns the time at which the leader needs its next tick.
     pub(crate) fn next_deadline(&self, config: &Config) -> Micros {
         let mut deadline = self.heartbeat_deadline;
         if config.check_quorum {
@@ -67,13 +67,14 @@ impl Leadership {
         }
     }
 
-    /// Whether all members have everything up to `last_index`, and nothing is pending.
+    /// Returns whether every member has the log up to `last_index`, and no transfer or read is pending.
     pub(crate) fn is_idle(&self, last_index: u64) -> bool {
         let has_all = |member: &Member| member.progress.match_index == last_index;
         self.members.iter().all(has_all) && self.transfer.is_none() && self.reads.is_empty()
     }
 
-    /// The timers run again, as if every member had just been heard.
+    /// Restarts the timers after quiescence. Every member counts as just heard, or check-quorum would depose the
+    /// leader.
     pub(crate) fn restart_timers(&mut self, now: Micros) {
         self.heartbeat_deadline = now;
         for member in &mut self.members {
@@ -81,12 +82,13 @@ impl Leadership {
         }
     }
 
-    /// The place of `id` among the members.
+    /// Returns the index of `id` in `members`.
     pub(crate) fn position(&self, id: NodeId) -> Option<usize> {
         self.members.iter().position(|member| member.id == id)
     }
 
-    /// Whether a quorum has everything up to `index`. Only counts, where [`Raft::reached`] sorts.
+    /// Returns whether a quorum has the log up to `index`. This only counts, so it is cheaper than
+    /// `Raft::quorum_value`, which sorts.
     #[inline(always)]
     pub(super) fn is_on_quorum(&self, index: u64) -> bool {
         let is_majority = |voters: usize, votes: fn(&Member) -> bool| {

@@ -1,4 +1,5 @@
-//! What a leader does about a membership that has changed.
+//! The leader's side of membership changes: validating them, rebuilding its member list, and stepping down after its
+//! own removal.
 
 use alloc::vec::Vec;
 
@@ -13,7 +14,7 @@ use crate::progress::Progress;
 use crate::rules::Rule;
 
 impl Raft {
-    /// A member of which nothing is known but that it is one.
+    /// Creates the leader's record of member `id`, with no replication history.
     pub(super) fn new_member(&self, id: NodeId) -> Member {
         let next_index = self.log.last_index() + 1;
         let progress = if id == self.config.id {
@@ -36,7 +37,7 @@ impl Raft {
         }
     }
 
-    /// Whether a change of membership may be proposed to this leader, given as bytes.
+    /// Decodes a membership change, and validates it with [`Self::validate_change`].
     pub(crate) fn validate_change_bytes(&self, payload: &[u8]) -> Result<(), StepError> {
         let change = MembershipChange::decode(payload).map_err(|_| StepError::BrokenChange {
             from: self.config.id,
@@ -44,9 +45,14 @@ impl Raft {
         self.validate_change(&change)
     }
 
-    /// Whether a change of membership may be proposed to this leader: one at a time, and only what
-    /// fits. An election leaves entries behind that may be changes, so a new leader waits until it
-    /// has applied them, and with them an entry of its own: the bug of 2015 was not to.
+    /// Checks that this leader may append `change`: no earlier change is pending, and the result is a valid membership.
+    ///
+    /// Only one change may be pending, because memberships that are two changes apart can have disjoint majorities.
+    ///
+    /// A new leader must also apply an entry of its own term first. An earlier leader may have left an uncommitted
+    /// change on other nodes. Two different changes to the same membership can have disjoint majorities too, and
+    /// committed entries could then be overwritten. This is the single-server membership bug that Ongaro reported in
+    /// 2015.
     pub(crate) fn validate_change(&self, change: &MembershipChange) -> Result<(), StepError> {
         if self.config.validation == Validation::Off {
             return Ok(());
@@ -62,7 +68,7 @@ impl Raft {
         changed.map(|_| ()).map_err(StepError::Membership)
     }
 
-    /// The membership has changed by entries that were applied: they count from now on.
+    /// Switches the leader to a newly applied membership.
     pub(crate) fn membership_changed(&mut self) {
         let applied_index = self.applied_index;
         let Some(leadership) = self.leadership_mut() else {
@@ -74,15 +80,15 @@ impl Raft {
         if target.is_some_and(|target| !self.is_transferable(target)) {
             self.abort_transfer();
         }
-        // A smaller quorum may have been reached already, and who is new gets a first append.
+        // The new quorum may be smaller, and may already have more entries. New members need their first append.
         self.advance_commit(self.log.last_index());
         self.replicate();
         self.answer_confirmed_reads();
         self.step_down_if_removed();
     }
 
-    /// A leader that is no voter any more steps down once that is committed, and a voter has everything that
-    /// it has: nothing that it took is lost then.
+    /// Steps down if this leader is no longer a voter, that change is committed, and a full voter has the leader's
+    /// whole log. Waiting for such a voter ensures that no accepted proposal is lost.
     pub(super) fn step_down_if_removed(&mut self) {
         if !self.is_leaving() || self.memberships.newest().0 > self.commit_index {
             return;
@@ -100,7 +106,7 @@ impl Raft {
         }
     }
 
-    /// Whether this node, if it leads, does so only until a voter has everything that it has.
+    /// Returns whether this node is a removed or demoted leader that is waiting to step down.
     pub(crate) fn is_leaving(&self) -> bool {
         self.config.removal == RemovalPolicy::StepDown
             && self
@@ -108,8 +114,10 @@ impl Raft {
                 .is_some_and(|leadership| !leadership.is_voter)
     }
 
-    /// Takes up the members of the membership by which this leader counts, and of the one that is applied:
-    /// a member that was removed gets the log until it is out for the host, too, and so learns of it.
+    /// Rebuilds the member list, calling `member` to create each record.
+    ///
+    /// The list covers both the membership used for quorums and the applied membership. A removed member thus keeps
+    /// receiving entries until the leader has applied the removal, and can learn that it was removed.
     pub(super) fn rebuild_members(&mut self, member: impl Fn(&Self, NodeId) -> Member) {
         let group = self.counted_membership();
         let is_voter = group.standing(self.config.id) == Standing::Voter;
@@ -133,8 +141,10 @@ impl Raft {
         }
     }
 
-    /// A member after a change, with the progress that it had. One that is new counts as active, or a leader
-    /// that checks its quorum could step down before a new member had a chance to answer.
+    /// Creates the record of a member after a membership change, keeping its progress if it has any.
+    ///
+    /// A new member counts as just heard. Otherwise check-quorum could depose the leader before that member has had
+    /// time to reply. It also counts as active, so it can be sent a snapshot immediately.
     fn carry_over_member(&self, id: NodeId) -> Member {
         let mut member = self.new_member(id);
         if let Some(progress) = self.peer_progress(id) {
@@ -143,7 +153,7 @@ impl Raft {
         }
         member.progress.is_active = true;
         if id != self.config.id {
-            // So that there is something to send at once.
+            // Start at the last entry, so that there is an append to send immediately.
             member.progress.next_index = self.log.last_index().max(1);
         }
         member

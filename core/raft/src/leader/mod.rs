@@ -1,8 +1,7 @@
-//! The leader: takes proposals, sends heartbeats, and steps down when it hears no quorum.
+//! The leader: it appends proposals, sends heartbeats, and steps down when it loses contact with a quorum.
 //!
-//! What it does for its members has a file each: `replication`, `commit`, `reads`, `transfer`,
-//! `members`. The leader sends its appends before its own disk has them, but counts itself only
-//! up to what is durable here.
+//! The leader sends entries to its followers while its own disk write is still in flight. That is safe because it
+//! counts itself toward a quorum only for entries that are durable on its own disk.
 
 mod commit;
 mod health;
@@ -57,11 +56,12 @@ impl Raft {
         self.rebuild_members(Self::new_member);
         self.leader = Some(self.config.id);
         self.term_leader = Some(self.config.id);
+        // Entries of earlier terms can be committed only together with an entry of this term. See `commit`.
         self.append_as_leader(EntryKind::NoOp, Arc::default());
         self.append_deferred_proposals();
     }
 
-    /// Takes a proposal: appends it, keeps it back, or forwards it.
+    /// Appends a proposal on a leader, defers it during a leadership transfer, or forwards it from a follower.
     #[inline(always)]
     pub(super) fn propose(&mut self, kind: EntryKind, payload: Arc<[u8]>) {
         match (&self.role_state, self.leader) {
@@ -75,7 +75,7 @@ impl Raft {
         }
     }
 
-    /// Takes several commands.
+    /// Proposes several commands. A leader appends and replicates them as one batch.
     pub(super) fn propose_batch(&mut self, payloads: Vec<Arc<[u8]>>) {
         let RoleState::Leader(Leadership { transfer: None, .. }) = &self.role_state else {
             for payload in payloads {
@@ -101,7 +101,7 @@ impl Raft {
         self.replicate();
     }
 
-    /// Appends an entry of the current term and sends it on.
+    /// Appends an entry of the current term and replicates it.
     pub(super) fn append_as_leader(&mut self, kind: EntryKind, payload: Arc<[u8]>) {
         self.push_as_leader(kind, payload);
         self.replicate();
@@ -126,10 +126,12 @@ impl Raft {
         }
     }
 
-    /// The time: gives up a transfer that takes too long, steps down if no quorum was heard for
-    /// an election timeout, and speaks if a heartbeat is due.
+    /// Runs the leader's timers: aborts an overdue transfer, steps down after an election timeout without contact with
+    /// a quorum, and sends heartbeats when they are due.
     pub(super) fn tick_as_leader(&mut self) {
         self.abort_overdue_transfer();
+        // Followers that hear a leader ignore vote requests. A leader that can send but not receive would block every
+        // election if it did not step down.
         if self.config.check_quorum && !self.has_quorum_contact() {
             self.step_down(RoleChangeReason::QuorumLost);
             return;
@@ -144,8 +146,8 @@ impl Raft {
         }
     }
 
-    /// Whether a quorum was heard within the election timeout. Looks only when it could be
-    /// otherwise.
+    /// Returns whether the leader has heard from a quorum within the election timeout. The result is cached until
+    /// `quorum_deadline`.
     fn has_quorum_contact(&mut self) -> bool {
         let (now, election_timeout) = (self.now, self.config.election_timeout);
         let Some(leadership) = self.leadership() else {
@@ -173,7 +175,7 @@ impl Raft {
         now < deadline
     }
 
-    /// The next round of heartbeats.
+    /// Starts a new heartbeat round, and sends it to all other members.
     fn send_heartbeats(&mut self) {
         let (own, sent_at, commit_index) = (self.config.id, self.now, self.commit_index);
         let Some(leadership) = self.leadership_mut() else {
@@ -185,14 +187,15 @@ impl Raft {
             (progress.acked_round, progress.acked_sent_at) = (round, sent_at);
         }
         self.broadcast(|progress| Body::Heartbeat {
-            // A follower may not have what it has not acknowledged, so it must not commit it.
+            // Beyond its match index, the follower's log may be missing or differ from the leader's, so the follower
+            // must not commit that part.
             commit_index: commit_index.min(progress.match_index),
             round,
             sent_at,
         });
     }
 
-    /// Says something to every member but this node.
+    /// Sends every other member the message that `body` builds from its progress.
     pub(super) fn broadcast(&mut self, body: impl Fn(&mut Progress) -> Body) {
         for member_index in 0..self.member_count() {
             let own = self.config.id;
@@ -206,26 +209,27 @@ impl Raft {
         }
     }
 
-    /// What this node, as a leader, knows about `peer`.
+    /// Returns the progress of `peer`, if this node leads and `peer` is a member.
     pub(super) fn peer_progress(&self, peer: NodeId) -> Option<&Progress> {
         let leadership = self.leadership()?;
         let member_index = leadership.position(peer)?;
         Some(&leadership.members[member_index].progress)
     }
 
-    /// Up to where changes of membership count, if this node leads.
+    /// Returns the log index whose membership the leader uses for quorums, or `None` if this node does not lead.
     pub(super) fn leader_membership_index(&self) -> Option<u64> {
         self.leadership()
             .map(|leadership| leadership.membership_index)
     }
 
-    /// What has to be applied before the membership can change again, if this node leads.
+    /// Returns the index that must be applied before the next membership change, or `None` if this node does not lead.
     pub(super) fn pending_membership_index(&self) -> Option<u64> {
         self.leadership()
             .map(|leadership| leadership.pending_membership_index)
     }
 
-    /// The largest value that the voters agree on having reached.
+    /// Returns the largest `value` that a quorum has reached. In a joint configuration, a majority of both voter sets
+    /// must have reached it.
     #[inline(never)]
     fn quorum_value(&self, value: impl Fn(&Member) -> u64) -> u64 {
         let Some(leadership) = self.leadership() else {
@@ -243,7 +247,7 @@ impl Raft {
         reached_by_both(incoming.as_mut(), outgoing.as_mut())
     }
 
-    /// Payload bytes that are uncommitted or kept back, if this node leads.
+    /// Returns the payload bytes of this leader's uncommitted entries and deferred proposals.
     pub(super) fn uncommitted_bytes(&self) -> u64 {
         let uncommitted = self
             .leadership()
@@ -251,7 +255,7 @@ impl Raft {
         uncommitted + self.deferred_bytes
     }
 
-    /// The last round of heartbeats, if this node leads.
+    /// Returns the number of the last heartbeat round, or zero if this node does not lead.
     pub(super) fn last_round(&self) -> u64 {
         self.leadership()
             .map_or(0, |leadership| leadership.reads.last_round())
@@ -286,13 +290,14 @@ impl Raft {
         Some(&mut leadership.members[member_index].progress)
     }
 
-    /// The member that has just answered, if this node leads.
+    /// Records that `from` has just replied, and returns its member index and progress. Returns `None` if this node
+    /// does not lead or `from` is not a member.
     fn find_and_mark_heard(&mut self, from: NodeId) -> Option<(usize, &mut Progress)> {
         let member_index = self.leadership()?.position(from)?;
         Some((member_index, self.mark_heard(member_index)?))
     }
 
-    /// The member that has just answered, by its place.
+    /// Records that a member has just replied, and returns its progress.
     fn mark_heard(&mut self, member_index: usize) -> Option<&mut Progress> {
         let now = self.now;
         let progress = &mut self.member_mut(member_index)?.progress;

@@ -1,9 +1,11 @@
-//! Confirming reads: by asking a quorum, or by a lease.
+//! The leader's confirmation of linearizable reads, by a heartbeat round or by a lease.
 //!
-//! Every round of heartbeats has a number that comes back with the answers. A read waits for a
-//! quorum to have answered a round that began after it was asked: then no other leader had been
-//! elected by the time the read began. With a lease it need not wait: a quorum that answered a
-//! heartbeat *sent* at some time elects no other node for an election timeout after that.
+//! Each heartbeat round has a number, which the replies echo. A read waits until a quorum has acknowledged a round that
+//! started after the read arrived. That proves that no other leader had been elected when the read arrived, so the
+//! leader's commit index covered every completed write.
+//!
+//! With a lease, the read does not wait. A quorum that has acknowledged a heartbeat elects no other leader for one
+//! election timeout after that heartbeat was *sent*.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -17,11 +19,11 @@ use crate::{Micros, NodeId};
 /// The reads that wait to be confirmed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderReads {
-    /// The last round of heartbeats.
+    /// The number of the last heartbeat round.
     round: u64,
-    /// Waiting for a round, in the order of their rounds and indices.
+    /// The reads that wait for a heartbeat round, sorted by round and therefore also by index.
     waiting: VecDeque<WaitingRead>,
-    /// Asked before anything of this term was committed.
+    /// The requester and ID of each read that arrived before this leader committed an entry of its term.
     postponed: Vec<(NodeId, u64)>,
 }
 
@@ -29,24 +31,24 @@ pub(super) struct LeaderReads {
 struct WaitingRead {
     from: NodeId,
     id: u64,
-    /// What was committed when it was asked.
+    /// The read index: the commit index when the confirmation started.
     index: u64,
-    /// The round that confirms it.
+    /// The heartbeat round that a quorum must acknowledge.
     round: u64,
 }
 
 impl LeaderReads {
-    /// Whether no read waits.
+    /// Returns whether no read is pending.
     pub(super) fn is_empty(&self) -> bool {
         self.waiting.is_empty() && self.postponed.is_empty()
     }
 
-    /// The number of the last round.
+    /// Returns the number of the last heartbeat round.
     pub(super) fn last_round(&self) -> u64 {
         self.round
     }
 
-    /// The number of a new round.
+    /// Starts a heartbeat round and returns its number.
     pub(super) fn next_round(&mut self) -> u64 {
         self.round += 1;
         self.round
@@ -54,8 +56,10 @@ impl LeaderReads {
 }
 
 impl Raft {
-    /// A node, perhaps this one, asks for a read.
+    /// Starts to confirm a read for node `from`, which may be the leader itself.
     pub(crate) fn confirm_read(&mut self, from: NodeId, id: u64) {
+        // A new leader's commit index may lag behind its predecessor's until it commits an entry of its own term. A
+        // read at that index could miss a completed write.
         if !self.has_committed_in_term() {
             if let Some(leadership) = self.leadership_mut() {
                 leadership.reads.postponed.push((from, id));
@@ -69,6 +73,7 @@ impl Raft {
         }
         if let Some(leadership) = self.leadership_mut() {
             let reads = &mut leadership.reads;
+            // Replies to an earlier round may have been sent before this read arrived, so they prove nothing about it.
             let round = reads.round + 1;
             reads.waiting.push_back(WaitingRead {
                 from,
@@ -78,11 +83,11 @@ impl Raft {
             });
         }
         self.send_heartbeats();
-        // A group of one has a quorum already.
+        // In a group with one voter, the leader's own acknowledgement is already a quorum.
         self.answer_confirmed_reads();
     }
 
-    /// The member at a place has answered a heartbeat.
+    /// Handles a heartbeat reply: records its round, resumes replication, and answers the reads that it confirms.
     pub(crate) fn receive_heartbeat_reply(
         &mut self,
         member_index: usize,
@@ -105,7 +110,7 @@ impl Raft {
         }
     }
 
-    /// The reads that were asked too early, now that something of this term is committed.
+    /// Starts to confirm the reads that waited for this leader's first commit.
     pub(super) fn confirm_postponed_reads(&mut self) {
         let Some(leadership) = self.leadership_mut() else {
             return;
@@ -118,7 +123,7 @@ impl Raft {
         }
     }
 
-    /// The reads that will never be confirmed, because this node stops leading.
+    /// Abandons all unconfirmed reads, because this node is about to stop leading.
     pub(crate) fn abandon_waiting_reads(&mut self) {
         let Some(leadership) = self.leadership_mut() else {
             return;
@@ -130,7 +135,7 @@ impl Raft {
         }
     }
 
-    /// Answers the reads whose round a quorum has answered.
+    /// Answers the reads whose heartbeat round a quorum has acknowledged.
     pub(super) fn answer_confirmed_reads(&mut self) {
         let confirmed = self.quorum_value(|member| member.progress.acked_round);
         while let Some(leadership) = self.leadership_mut()
@@ -150,11 +155,12 @@ impl Raft {
         }
     }
 
-    /// Whether a quorum has promised to elect no other node for now.
+    /// Returns whether the leader holds a lease: a quorum has promised not to elect another node yet.
     fn holds_lease(&self) -> bool {
         let (Some(mut lease), Some(leadership)) = (self.config.lease(), self.leadership()) else {
             return false;
         };
+        // Voters ignore the lease in a leadership transfer, so the target may already have been elected.
         if leadership.sent_timeout_now {
             return false;
         }
@@ -163,6 +169,8 @@ impl Raft {
         if !allows_for_drift {
             lease = self.config.election_timeout;
         }
+        // The lease starts when the heartbeat was sent. Starting it when the reply arrived would extend it by the
+        // network delay, beyond the follower's promise.
         let promised_at = self.quorum_value(|member| match member.id == own {
             true => self.now.0,
             false if allows_for_drift => member.progress.acked_sent_at.0,

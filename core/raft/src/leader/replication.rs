@@ -1,9 +1,8 @@
-//! Replication: who is sent what, and when.
+//! Log replication: the leader sends entries, commit indexes and snapshots, and handles the replies.
 //!
-//! An append goes out as soon as there is something to send and room for it, without waiting for
-//! the answers to those before (pipelining), and takes as many entries as fit (batching). What is
-//! out of the log is sent as a snapshot. A member that does not answer is sent nothing but
-//! heartbeats until it does.
+//! The leader sends an append as soon as it has entries and the member's in-flight limits allow, without waiting for
+//! earlier replies (pipelining). Each append carries as many entries as fit (batching). A member that needs compacted
+//! entries receives a snapshot. A member that stops replying receives only heartbeats once its pipeline is full.
 
 use alloc::sync::Arc;
 use core::ops::Range;
@@ -18,12 +17,18 @@ use crate::progress::ProgressState;
 use crate::role::RoleState;
 use crate::snapshot::{SnapshotContent, SnapshotOutcome};
 
-/// How much of the log members may be sent.
+/// The highest log index that the leader may send to each kind of member.
 #[derive(Clone, Copy)]
 struct SendLimits {
+    /// The limit for full voters and learners: the end of the leader's log.
     last_index: u64,
-    /// Only what a node has on disk that may lead. That is this one, as long as it stays a voter; if the newest change
-    /// makes it another member or none, it is one of the others.
+    /// The limit for witnesses: the last index that is durable on a node that can become the leader.
+    ///
+    /// A witness votes but never leads. If it alone had an entry, it would refuse every candidate for having a shorter
+    /// log, and a group that needs its vote could never elect a leader.
+    ///
+    /// Normally this is the leader's own stable index. If the newest membership change removes or demotes the leader,
+    /// one of the remaining full voters must have the entry too.
     witness_index: u64,
 }
 
@@ -38,7 +43,7 @@ impl SendLimits {
 }
 
 impl Raft {
-    /// Sends every member what it lacks, as far as its pipeline allows.
+    /// Sends every member the entries that it lacks, as far as its in-flight limits allow.
     #[inline(always)]
     pub(super) fn replicate(&mut self) {
         let send_limits = self.send_limits();
@@ -47,7 +52,7 @@ impl Raft {
         }
     }
 
-    /// The member at a place matches up to `match_index`.
+    /// Handles a member's acknowledgement that its durable log matches the leader's up to `match_index`.
     #[inline(always)]
     pub(crate) fn receive_accepted(&mut self, member_index: usize, match_index: u64) {
         let (first_index, last_index) = (self.log.first_index(), self.log.last_index());
@@ -58,7 +63,7 @@ impl Raft {
             return;
         }
         let lacks_more = progress.next_index <= last_index;
-        // The commit first, so that the appends carry it.
+        // Advance the commit index first, so that the following appends carry the new value.
         if match_index > self.commit_index {
             self.advance_commit(match_index);
         }
@@ -67,21 +72,25 @@ impl Raft {
         }
         self.announce_commit(member_index..member_index + 1);
         self.send_timeout_now_if_ready(member_index);
+        // A leader that is being removed or demoted waits for the other voters, both to send entries to witnesses and
+        // to step down.
         if self.newest_standing != Standing::Voter {
             self.replicate_to_witnesses();
             self.step_down_if_removed();
         }
     }
 
-    /// A member does not have the index before an append. Both sides skip the terms that
-    /// cannot agree: the follower those after its hint, the leader those above the hint's term.
+    /// Handles a rejected append, and probes at an earlier index.
+    ///
+    /// Both sides skip entries that cannot match, instead of going back one entry per round trip. The follower's hint
+    /// skips its entries with too high a term, and the leader skips its own entries with a term above `hint_term`.
     pub(crate) fn receive_rejected(
         &mut self,
         from: NodeId,
         rejected_index: u64,
         (hint_index, hint_term): (u64, u64),
     ) {
-        // Below the boundary the terms are not known any more; the hint is all there is.
+        // The terms of compacted entries are unknown, so a hint below the log's boundary is used unchanged.
         let max_match_index = self
             .log
             .last_index_with_term_at_most(hint_index, hint_term)
@@ -91,7 +100,7 @@ impl Raft {
         };
         let lacks_membership = rejected_index == 0 && progress.state == ProgressState::Probe;
         if progress.reject(rejected_index, max_match_index) {
-            // Only who knows of no group at all rejects the start of the log.
+            // Only a joining node without a membership rejects an append at index 0. It needs a snapshot.
             if lacks_membership {
                 self.send_snapshot(member_index);
             } else {
@@ -100,15 +109,19 @@ impl Raft {
         }
     }
 
-    /// A member hears its leader. If it may lack something whose append was lost, it is asked:
-    /// an append whose previous index it does not have makes it say so.
+    /// Resumes replication to a member that has replied to a heartbeat.
+    ///
+    /// If all appends in flight to the member were lost, no reply would ever free its pipeline, and it would stall. So
+    /// a member that is behind gets another append, even an empty one. It either acknowledges that append, or rejects
+    /// it and is probed again.
     pub(super) fn resume_replication(&mut self, member_index: usize) {
         let (boundary, last_index) = (self.log.boundary().index, self.log.last_index());
         let Some(Member { progress, .. }) = self.member_mut(member_index) else {
             return;
         };
         progress.probe_sent = false;
-        // Whether a snapshot has arrived is asked for, too: the answer may have been lost.
+        // The append below also asks whether a pending snapshot has arrived, in case the acknowledgement was lost. If
+        // the log was compacted past that snapshot, the member needs a newer one.
         if progress.state == ProgressState::Snapshot && progress.pending_snapshot < boundary {
             progress.snapshot_outdated();
         }
@@ -117,7 +130,7 @@ impl Raft {
         }
     }
 
-    /// The host tells how the sending of a snapshot ended.
+    /// Handles the host's report that a snapshot transfer has ended.
     pub(crate) fn snapshot_sent(&mut self, to: NodeId, outcome: SnapshotOutcome) {
         if let Some(progress) = self.progress_mut(to)
             && progress.state == ProgressState::Snapshot
@@ -126,14 +139,14 @@ impl Raft {
         }
     }
 
-    /// The host tells that messages to `peer` get lost.
+    /// Handles the host's report that messages to `peer` cannot be delivered.
     pub(crate) fn unreachable(&mut self, peer: NodeId) {
         if let Some(progress) = self.progress_mut(peer) {
             progress.unreachable();
         }
     }
 
-    /// Sends what a member lacks, as far as its pipeline allows.
+    /// Sends one member the entries that it lacks, as far as its in-flight limits allow.
     pub(super) fn fill_pipeline(&mut self, member_index: usize) {
         self.fill_pipeline_within(member_index, self.send_limits());
     }
@@ -151,8 +164,9 @@ impl Raft {
         }
     }
 
-    /// Sends the entries that were appended last to one member after the other, as long as they lack these and no
-    /// others: the usual case of all appends. Returns the place of the first that needs a closer look.
+    /// The fast path of replication: sends the most recent batch to each member that needs exactly that batch.
+    ///
+    /// Stops at the first member that needs anything else and returns its index, or the member count if there is none.
     #[inline(always)]
     fn send_recent(&mut self, send_limits: SendLimits) -> usize {
         let (config, term, commit_index) = (&self.config, self.term, self.commit_index);
@@ -196,7 +210,7 @@ impl Raft {
         leadership.members.len()
     }
 
-    /// How much of the log members may be sent.
+    /// Returns the highest log index that each kind of member may receive.
     #[inline(always)]
     fn send_limits(&self) -> SendLimits {
         SendLimits {
@@ -209,6 +223,7 @@ impl Raft {
         }
     }
 
+    /// Returns the highest index that is durable both on this leader and on a full voter of the newest membership.
     #[cold]
     fn durable_on_remaining_voter(&self) -> u64 {
         let (_, newest) = self.memberships.newest();
@@ -224,7 +239,7 @@ impl Raft {
         stable_index.min(matched.max().unwrap_or(0))
     }
 
-    /// What witnesses waited for has become durable.
+    /// Sends the witnesses the entries that were withheld until they became durable. See [`SendLimits`].
     pub(super) fn replicate_to_witnesses(&mut self) {
         for member_index in 0..self.member_count() {
             if self
@@ -236,8 +251,8 @@ impl Raft {
         }
     }
 
-    /// Tells the followers at some places of a commit index that nothing has told them yet. A follower that is
-    /// probed learns it by the next append or heartbeat.
+    /// Sends the commit index to the followers in `member_indexes` that have not been sent it yet. A follower that is
+    /// being probed learns it from the next append or heartbeat.
     #[inline(always)]
     pub(super) fn announce_commit(&mut self, member_indexes: Range<usize>) {
         let RoleState::Leader(leadership) = &mut self.role_state else {
@@ -245,6 +260,7 @@ impl Raft {
         };
         let (from, term) = (self.config.id, self.term);
         for Member { id, progress, .. } in &mut leadership.members[member_indexes] {
+            // Beyond its match index, the follower's log may differ from the leader's and must not be committed.
             let commit_index = self.commit_index.min(progress.match_index);
             if commit_index > progress.commit_sent
                 && *id != from
@@ -261,8 +277,8 @@ impl Raft {
         }
     }
 
-    /// Sends one append: a batch from the next index, or no entries if there are none or the
-    /// pipeline is full; or a snapshot, if the log no longer has what comes before.
+    /// Sends one append that starts at the member's next index. The append is empty if there are no entries to send or
+    /// the pipeline is full. If the preceding entry was compacted, sends a snapshot instead.
     pub(super) fn send_append(&mut self, member_index: usize) {
         let (send_limits, limit) = (self.send_limits(), self.config.inflight_limit());
         let Some(member) = self.member_mut(member_index) else {
@@ -278,7 +294,7 @@ impl Raft {
         self.send_append_up_to(member_index, end);
     }
 
-    /// The same, with entries up to `end` at most.
+    /// Like [`Self::send_append`], but sends no entry after index `end`.
     fn send_append_up_to(&mut self, member_index: usize, end: u64) {
         let Some(member) = self.member_mut(member_index) else {
             return;
@@ -308,8 +324,8 @@ impl Raft {
         self.send_as_leader(to, body);
     }
 
-    /// As many entries from `first` to `end` as one append takes, and their payload bytes. Usually
-    /// those are the ones that were appended last.
+    /// Returns as many entries of `first..=end` as fit into one append, with their payload size. Usually this reuses
+    /// the most recent batch.
     fn next_batch(&mut self, first: u64, end: u64) -> (Entries, u64) {
         if let Some((start, recent)) = &self.recent_batch
             && *start == first
@@ -324,7 +340,7 @@ impl Raft {
         self.build_batch(first, end)
     }
 
-    /// As many entries from `first` to `end` as one append takes, wherever they are.
+    /// The slow path of [`Self::next_batch`]: builds a batch within the limits on entries and bytes.
     #[inline(never)]
     fn build_batch(&mut self, first: u64, end: u64) -> (Entries, u64) {
         let last_allowed = first.saturating_add(self.config.max_append_entries as u64) - 1;
@@ -334,7 +350,7 @@ impl Raft {
         (entries, bytes)
     }
 
-    /// Sends the last snapshot to a member that is there.
+    /// Sends the latest snapshot to a member, unless that member has not been active in this term.
     fn send_snapshot(&mut self, member_index: usize) {
         let snapshot = Arc::clone(&self.snapshot);
         let Some(Member {

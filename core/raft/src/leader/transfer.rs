@@ -1,9 +1,10 @@
-//! Transfer of leadership (dissertation, section 3.10).
+//! Leadership transfer (dissertation, section 3.10).
 //!
-//! The target is brought up to date and told to stand for election at once. While that lasts,
-//! proposals are kept back: appended, they would keep the target from ever being up to date;
-//! refused, they would make every transfer visible to clients. They go into the log if the
-//! transfer fails, and to the new leader if it succeeds.
+//! The leader brings the target up to date, and then tells it to start an election immediately.
+//!
+//! Meanwhile the leader defers proposals. Appending them could keep the target from ever catching up, and rejecting
+//! them would make every transfer visible to clients. The deferred proposals are appended if the transfer fails, and
+//! forwarded to the new leader if it succeeds.
 
 use super::Raft;
 use crate::config::Forwarding;
@@ -13,11 +14,11 @@ use crate::message::Body;
 use crate::progress::ProgressState;
 use crate::{Micros, NodeId};
 
-/// A transfer that is going on.
+/// A leadership transfer in progress.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Transfer {
     pub(super) to: NodeId,
-    /// When the leader gives up and goes on.
+    /// The time at which the leader aborts the transfer and resumes appending proposals.
     pub(super) deadline: Micros,
 }
 
@@ -29,12 +30,12 @@ impl Raft {
         Some(transfer.to)
     }
 
-    /// Whether leadership can go to `to`.
+    /// Returns whether `to` is a full voter, and so can become the leader.
     pub(crate) fn is_transferable(&self, to: NodeId) -> bool {
         self.counted_membership().standing(to) == Standing::Voter
     }
 
-    /// Starts a transfer, in place of any other, or passes the wish on.
+    /// Starts a transfer to `to`, replacing a transfer to any other node. A follower forwards the request.
     pub(crate) fn transfer_leadership(&mut self, to: NodeId) {
         let deadline = self.now + self.config.election_timeout;
         let Some(leadership) = self.leadership_mut() else {
@@ -73,8 +74,8 @@ impl Raft {
         }
     }
 
-    /// Tells the target to stand for election, if the member at this place is it and has
-    /// everything.
+    /// Tells a member to campaign if it is the target of the transfer and has the leader's whole log. With a shorter
+    /// log, it could lose the election.
     #[inline]
     pub(super) fn send_timeout_now_if_ready(&mut self, member_index: usize) {
         let last_index = self.log.last_index();
@@ -91,7 +92,7 @@ impl Raft {
         }
     }
 
-    /// Gives up a transfer that has taken an election timeout.
+    /// Aborts a transfer that has not completed within an election timeout.
     pub(super) fn abort_overdue_transfer(&mut self) {
         let transfer = self.leadership().and_then(|leadership| leadership.transfer);
         if transfer.is_some_and(|transfer| self.now >= transfer.deadline) {
@@ -99,7 +100,7 @@ impl Raft {
         }
     }
 
-    /// Gives up the transfer: what was kept back goes into the log.
+    /// Aborts the transfer, and appends the deferred proposals.
     pub(super) fn abort_transfer(&mut self) {
         if let Some(leadership) = self.leadership_mut() {
             leadership.transfer = None;
@@ -107,7 +108,8 @@ impl Raft {
         self.append_deferred_proposals();
     }
 
-    /// Appends what was kept back.
+    /// Appends the deferred proposals. Membership changes are validated again, and dropped if they are no longer
+    /// allowed.
     pub(super) fn append_deferred_proposals(&mut self) {
         self.deferred_bytes = 0;
         for (kind, payload) in core::mem::take(&mut self.deferred_proposals) {
@@ -117,7 +119,7 @@ impl Raft {
         }
     }
 
-    /// Sends what was kept back to the new leader.
+    /// Forwards the deferred proposals to the new leader, or drops them if forwarding is off.
     pub(crate) fn forward_deferred_proposals(&mut self) {
         if self.deferred_proposals.is_empty() {
             return;

@@ -1,12 +1,12 @@
 //! Changes of membership.
 //!
-//! The rules are those of etcd's configuration changes: a change that touches more than one voter
-//! goes through a joint configuration, a voter that is demoted within one stays a voter of the old
-//! half until it is left, and leaving is a change of its own.
+//! The rules are those of etcd's configuration changes. A change of more than one voter goes through a joint
+//! configuration. A voter that is demoted in such a change stays in the old voter set until the group leaves the joint
+//! configuration. Leaving it is a separate change.
 //!
-//! A witness has no state to serve. So it is added as one and removed as one, and never becomes
-//! anything else on the way. A node that was a witness comes back with an empty disk: its log says
-//! that entries were applied, and no state machine has applied them.
+//! A witness has no state machine, so it can be added and removed, but never converted to or from another kind of
+//! member. A former witness must rejoin with an empty disk, because its log marks entries as applied that no state
+//! machine has applied.
 
 use alloc::vec::Vec;
 
@@ -86,7 +86,7 @@ impl MembershipChange {
         self.changes.is_empty() && self.transition == Transition::Auto
     }
 
-    /// Whether this enters a joint configuration.
+    /// Returns whether this change enters a joint configuration.
     fn is_joint(&self) -> bool {
         self.transition != Transition::Auto || self.changes.len() > 1
     }
@@ -106,7 +106,8 @@ impl Membership {
         self.after_logged(change)
     }
 
-    /// The membership after `change` where that is in a log already, valid or not.
+    /// Like [`Self::changed`], for a change that is already in a log. Such a change may also enter a joint
+    /// configuration from an empty membership.
     pub(crate) fn after_logged(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         match (change.is_leave(), self.is_joint()) {
             (true, true) => self.leave_joint().checked(),
@@ -117,7 +118,7 @@ impl Membership {
         }
     }
 
-    /// Enters a joint configuration.
+    /// Returns the joint configuration that `change` enters.
     fn enter_joint(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         let mut joint = self.clone();
         joint.outgoing.clone_from(&self.incoming);
@@ -128,7 +129,7 @@ impl Membership {
         Ok(joint)
     }
 
-    /// Leaves the joint configuration.
+    /// Returns the membership after leaving the joint configuration.
     fn leave_joint(&self) -> Self {
         let mut next = self.clone();
         for learner in next.learners_next.drain(..) {
@@ -141,7 +142,7 @@ impl Membership {
         next
     }
 
-    /// Changes one member in one step.
+    /// Returns the membership after a change of one member, which needs no joint configuration.
     fn apply_simple(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         let mut next = self.clone();
         next.auto_leave = false;
@@ -185,8 +186,8 @@ impl Membership {
         Ok(())
     }
 
-    /// Takes a node out of everything but the outgoing half. One that is not in there either is no
-    /// witness any more: it may come back as something else in the same change.
+    /// Removes `node` from every list except the outgoing voters. Unless it is an outgoing voter, it also stops being a
+    /// witness, so the same change may add it again in another role.
     fn remove_member(&mut self, node: NodeId) {
         remove(&mut self.incoming, node);
         remove(&mut self.learners, node);

@@ -1,4 +1,4 @@
-//! Memberships and their changes as bytes: in entries of the log, in messages, on disks.
+//! The binary encoding of memberships and membership changes, for log entries, messages and the journal.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -63,8 +63,7 @@ impl MembershipChange {
 }
 
 impl Membership {
-    /// Writes the lists, each with its length, and whether a joint configuration is left by
-    /// itself.
+    /// Writes the five lists, each preceded by its length, and then the `auto_leave` flag.
     pub(crate) fn write(&self, sink: &mut impl Sink) {
         let lists = [
             &self.incoming,
@@ -82,15 +81,17 @@ impl Membership {
         put_varint(sink, u64::from(self.auto_leave));
     }
 
-    /// Reads what [`Membership::write`] wrote, and nothing that no group can be. Without any member it is
-    /// what a node knows that waits to be added.
+    /// Reads and validates a membership that [`Membership::write`] wrote. The empty membership is valid: it belongs to
+    /// a node that is waiting to join.
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let start = reader.offset();
         Self::read_lists(reader)?.validated(start)
     }
 
-    /// Reads a membership from a disk. A group that was founded by a joint change of an empty one used to
-    /// be written as one that leaves a joint configuration by itself, and was in none.
+    /// Like [`Membership::read`], for a membership in the journal.
+    ///
+    /// Earlier builds could store `auto_leave` without a joint configuration, if a joint change of an empty membership
+    /// had founded the group. That flag is cleared here, so that those journals stay readable.
     pub(crate) fn read_stored(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let start = reader.offset();
         let mut membership = Self::read_lists(reader)?;
@@ -115,7 +116,7 @@ impl Membership {
         })
     }
 
-    /// The same, if a group can be like that. `start` is where it was read.
+    /// Returns the membership if it is valid or empty. `start` is the byte offset to report in the error.
     fn validated(self, start: usize) -> Result<Self, DecodeError> {
         let impossible = || Reader::bad_value(start, "a valid membership");
         if self == Self::default() {
@@ -127,7 +128,8 @@ impl Membership {
         self.checked().map_err(|_| impossible())
     }
 
-    /// Whether every list has only members that it can have.
+    /// Returns whether the lists and the `auto_leave` flag agree with each other. For example, no learner is also a
+    /// voter.
     fn is_consistent(&self) -> bool {
         let votes = |node: &NodeId| self.is_voter(*node);
         let only_outgoing = |node: &NodeId| {
@@ -140,7 +142,7 @@ impl Membership {
     }
 }
 
-/// A list of nodes in order, none twice.
+/// Reads a list of nodes, which must be sorted and have no duplicates.
 fn read_list(reader: &mut Reader<'_>) -> Result<Vec<NodeId>, DecodeError> {
     let count = reader.count(1)?;
     let mut list: Vec<NodeId> = Vec::with_capacity(count);

@@ -1,9 +1,8 @@
-//! The memberships that a log makes, one after the other.
+//! The sequence of memberships in the log.
 //!
-//! A change counts in three ways, at three moments. In elections it counts as soon as it is in the log of
-//! the candidate; for the leader that proposed it, and for the host, once it is applied. So none of them
-//! can be the only one that is kept: this is the list, from the last snapshot to the end of the log, and
-//! the places in it. What is cut from the log is cut from the list.
+//! A candidate uses a change as soon as it is in its log. The leader that proposed the change, and the host, use it
+//! only once it is applied. A node therefore needs several memberships at once, and keeps all of them from the last
+//! snapshot to the end of the log. Truncating the log also truncates this history.
 
 use alloc::collections::VecDeque;
 
@@ -12,16 +11,16 @@ use super::{Membership, MembershipChange};
 /// The membership of the last snapshot, and one for every change in the log after it.
 #[derive(Clone, Debug)]
 pub(crate) struct History {
-    /// Each with the index since which it holds, in order. Never empty.
+    /// Each membership with the log index at which it starts, in log order. This is never empty.
     memberships: VecDeque<(u64, Membership)>,
-    /// How many of them, counted from the end, are not applied.
+    /// The number of memberships at the end of the list that are not applied yet.
     unapplied: usize,
-    /// The last one that is applied: hosts ask for it all the time.
+    /// A copy of the last applied membership, because hosts read it very often.
     applied: Membership,
 }
 
 impl History {
-    /// The history that begins with a snapshot at `index`.
+    /// Creates a history that starts with the membership of a snapshot at `index`.
     pub(crate) fn since(index: u64, membership: &Membership) -> Self {
         Self {
             memberships: VecDeque::from([(index, membership.clone())]),
@@ -30,12 +29,12 @@ impl History {
         }
     }
 
-    /// The membership as of the applied index.
+    /// Returns the membership as of the applied index.
     pub(crate) fn applied(&self) -> &Membership {
         &self.applied
     }
 
-    /// The membership after the last change in the log, and since which index it holds.
+    /// Returns the newest membership in the log, with the index at which it starts.
     pub(crate) fn newest(&self) -> (u64, &Membership) {
         let (since, membership) = self
             .memberships
@@ -44,7 +43,7 @@ impl History {
         (*since, membership)
     }
 
-    /// The membership after the last change at or before `index`.
+    /// Returns the membership after the last change at or before `index`.
     pub(crate) fn as_of(&self, index: u64) -> &Membership {
         let later = self
             .memberships
@@ -52,8 +51,8 @@ impl History {
         &self.memberships[later.saturating_sub(1)].1
     }
 
-    /// A change was appended at `index`. One that does not fit, which only a leader without validation
-    /// appends, changes nothing on any node.
+    /// Records the change that was appended at `index`. An invalid change has no effect on any node. Only a leader with
+    /// validation turned off appends one.
     pub(crate) fn append(&mut self, index: u64, change: &MembershipChange) {
         if let Ok(next) = self.newest().1.after_logged(change) {
             self.memberships.push_back((index, next));
@@ -61,7 +60,7 @@ impl History {
         }
     }
 
-    /// The log was cut: entries from `index` on are void. What is applied is never among them.
+    /// Removes the changes from `index` on, after the log was truncated there. Applied changes are never removed.
     pub(crate) fn truncate(&mut self, index: u64) {
         while self.unapplied > 0 && self.newest().0 >= index {
             self.memberships.pop_back();
@@ -69,18 +68,18 @@ impl History {
         }
     }
 
-    /// Whether a change at or before `index` is not applied.
+    /// Returns whether there is an unapplied change at or before `index`.
     #[inline(always)]
     pub(crate) fn has_unapplied_change(&self, index: u64) -> bool {
         self.unapplied > 0 && self.next_change() <= index
     }
 
-    /// Where the first change stands that is not applied, if there is one.
+    /// Returns the index of the first unapplied change. There must be one.
     fn next_change(&self) -> u64 {
         self.memberships[self.memberships.len() - self.unapplied].0
     }
 
-    /// Everything up to `index` is applied.
+    /// Marks the changes up to `index` as applied.
     pub(crate) fn apply(&mut self, index: u64) {
         while self.has_unapplied_change(index) {
             self.unapplied -= 1;
@@ -89,7 +88,8 @@ impl History {
         self.applied.clone_from(applied);
     }
 
-    /// The membership as of `index`, which is applied; those before it are forgotten.
+    /// Drops the memberships that were replaced at or before `index`, and returns the membership as of `index`. That
+    /// index must be applied.
     pub(crate) fn forget_before(&mut self, index: u64) -> Membership {
         while self
             .memberships

@@ -1,13 +1,12 @@
-//! Who belongs to the group, and how that changes.
+//! The members of a group, and the rules for changing them.
 //!
-//! If every node switched from one set of voters to another at its own moment, two disjoint
-//! majorities could exist at once. So either the sets differ by one voter, when any two majorities
-//! still share one (dissertation, section 4.1), or the group passes through a *joint*
-//! configuration, in which nothing is decided without a majority of both (paper, section 6).
+//! Nodes switch to a new voter set at different times, so an arbitrary change could create two disjoint majorities, and
+//! with them two leaders. There are two safe kinds of change. If the sets differ by one voter, their majorities always
+//! overlap (dissertation, section 4.1). Otherwise the group passes through a *joint* configuration, in which every
+//! decision needs a majority of both sets (paper, section 6).
 //!
-//! A [`Membership`] is a value, and a change is a function from one to the next: pure mathematics,
-//! like `quorum`. `history` is what a log makes of its changes. By which of these memberships a node
-//! counts is the business of the state machine (`applied`).
+//! A [`Membership`] is a plain value, and a change is a pure function from one to the next. `history` keeps the
+//! memberships of a log. The crate's `applied` module decides which of them a node uses for quorums.
 
 mod change;
 mod encoding;
@@ -41,17 +40,17 @@ use crate::NodeId;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
-    /// The voters; in a joint configuration, those of the new half. At most [`MAX_VOTERS`].
+    /// The voters, or the new voter set of a joint configuration. There are at most [`MAX_VOTERS`].
     incoming: Vec<NodeId>,
-    /// In a joint configuration, the voters of the old half; otherwise empty.
+    /// The old voter set of a joint configuration, and otherwise empty.
     outgoing: Vec<NodeId>,
-    /// Members that get the log and do not vote. Disjoint from both halves.
+    /// The members that receive the log but do not vote. None of them is in a voter set.
     learners: Vec<NodeId>,
-    /// Voters of the outgoing half that become learners when the joint configuration is left.
+    /// The outgoing voters that become learners when the group leaves the joint configuration.
     learners_next: Vec<NodeId>,
-    /// The voters, of either half, that are witnesses.
+    /// The voters, in either set, that are witnesses.
     witnesses: Vec<NodeId>,
-    /// Whether the leader leaves the joint configuration by itself.
+    /// Whether the leader leaves the joint configuration automatically.
     auto_leave: bool,
 }
 
@@ -177,7 +176,8 @@ impl Membership {
         voters
     }
 
-    /// Where an election stands, by what each voter has answered so far.
+    /// Returns the status of an election. `answer` returns whether a voter granted its vote, or `None` if it has not
+    /// replied.
     pub(super) fn tally(&self, answer: impl Fn(NodeId) -> Option<bool>) -> Tally {
         let half = |voters: &[NodeId]| {
             let answers = || voters.iter().filter_map(|voter| answer(*voter));
@@ -191,7 +191,7 @@ impl Membership {
         tally_halves(half(&self.incoming), half(&self.outgoing))
     }
 
-    /// Adds a node to a list, unless it is a member already.
+    /// Adds `node` to the selected list. Fails if the node is already a member.
     fn add_once(
         &mut self,
         node: NodeId,
@@ -204,7 +204,7 @@ impl Membership {
         Ok(())
     }
 
-    /// The same, if it can decide anything.
+    /// Returns the membership if it has a voter that can lead, and neither voter set exceeds [`MAX_VOTERS`].
     fn checked(self) -> Result<Self, MembershipError> {
         let has_full_voter = |voters: &[NodeId]| {
             voters
@@ -222,7 +222,7 @@ impl Membership {
     }
 }
 
-/// Whether a sorted list has `node`.
+/// Returns whether a sorted list contains `node`.
 fn contains(list: &[NodeId], node: NodeId) -> bool {
     list.binary_search(&node).is_ok()
 }
@@ -234,7 +234,7 @@ fn insert(list: &mut Vec<NodeId>, node: NodeId) {
     }
 }
 
-/// Takes `node` out of a sorted list.
+/// Removes `node` from a sorted list.
 fn remove(list: &mut Vec<NodeId>, node: NodeId) {
     if let Ok(position) = list.binary_search(&node) {
         list.remove(position);

@@ -1,7 +1,7 @@
-//! What is on its way to one follower.
+//! Flow control: the unacknowledged appends to one follower.
 //!
-//! A limit of appends alone lets a follower drown in large ones, a limit of bytes alone lets small
-//! ones pile up in its queue; so both are counted.
+//! Both the number of appends and their bytes are limited. With only the first limit, large appends could overwhelm a
+//! follower. With only the second, small ones could pile up in its queue.
 
 use alloc::collections::VecDeque;
 
@@ -24,7 +24,7 @@ impl Inflight {
         self.bytes
     }
 
-    /// Another append goes out, up to `last_index`.
+    /// Records a sent append that ends at `last_index`.
     #[inline]
     pub(super) fn push(&mut self, last_index: u64, bytes: u64) {
         debug_assert!(
@@ -36,7 +36,7 @@ impl Inflight {
         self.bytes += bytes;
     }
 
-    /// Everything up to `index` has arrived.
+    /// Removes the appends that an acknowledgement of `index` covers.
     #[inline(always)]
     pub(super) fn free_to(&mut self, index: u64) {
         while let Some((last_index, bytes)) = self.appends.front()
@@ -47,7 +47,7 @@ impl Inflight {
         }
     }
 
-    /// What was on its way may be lost.
+    /// Forgets all appends, because they may have been lost.
     pub(super) fn clear(&mut self) {
         self.appends.clear();
         self.bytes = 0;

@@ -1,11 +1,12 @@
-//! What a leader knows about one member, and how fast it dares to send.
+//! The leader's record of replication to one member, with its flow control.
 //!
-//! Sending one append and waiting for its answer wastes the network; sending all at once to a
-//! follower whose log differs wastes it too. So a follower is *probed*, one append at a time,
-//! until it accepts, and then *replicated* to: the next index moves on at every send without
-//! waiting, within limits of what may be in flight. A rejection leads back to probing, and a
-//! follower that needs what the log no longer has waits for a *snapshot*. The states and their
-//! names are those of etcd's raft.
+//! Waiting for the reply to each append leaves the network idle, but pipelining to a follower whose log differs wastes
+//! bandwidth. So each follower is in one of three states, which have the same names as in etcd's raft:
+//!
+//! - *Probe*: the leader sends one append at a time, until the follower accepts one.
+//! - *Replicate*: the leader advances the next index with every append, within the in-flight limits. A rejection
+//!   returns the follower to *Probe*.
+//! - *Snapshot*: the follower needs compacted entries, and waits for a snapshot.
 
 mod inflight;
 
@@ -28,7 +29,7 @@ pub enum ProgressState {
     Snapshot,
 }
 
-/// How much may be on its way to one follower.
+/// The maximum number and payload size of the unacknowledged appends to one follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct InflightLimit {
     pub(super) appends: usize,
@@ -68,7 +69,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// A member of which nothing is known, asked first about the end of the leader's log.
+    /// Creates the progress of a member whose log is unknown. Probing starts at `next_index`.
     pub(super) fn unknown(now: Micros, next_index: u64) -> Self {
         Self {
             state: ProgressState::Probe,
@@ -85,7 +86,7 @@ impl Progress {
         }
     }
 
-    /// The leader itself, whose disk has its log up to `match_index`.
+    /// Creates the leader's own progress. Its log is durable up to `match_index`.
     pub(super) fn own(now: Micros, match_index: u64, next_index: u64) -> Self {
         Self {
             state: ProgressState::Replicate,
@@ -95,12 +96,12 @@ impl Progress {
         }
     }
 
-    /// Whether one more append with entries fits.
+    /// Returns whether the in-flight limits allow another append with entries.
     pub(super) fn has_room(&self, limit: InflightLimit) -> bool {
         self.inflight.appends() < limit.appends && self.inflight.bytes() < limit.bytes
     }
 
-    /// Whether entries have to wait for an answer.
+    /// Returns whether the leader must wait for a reply before it sends more entries.
     pub(super) fn is_paused(&self, limit: InflightLimit) -> bool {
         match self.state {
             ProgressState::Probe => self.probe_sent,
@@ -109,7 +110,7 @@ impl Progress {
         }
     }
 
-    /// Notes that an append went out whose last index (entries or not) is `last_index`.
+    /// Records a sent append that ends at `last_index`. For an empty append, that is the preceding index.
     #[inline(always)]
     pub(super) fn sent(&mut self, last_index: u64, bytes: u64, commit_index: u64) {
         self.commit_sent = self.commit_sent.max(commit_index.min(last_index));
@@ -125,10 +126,12 @@ impl Progress {
         }
     }
 
-    /// Notes that the member matches up to `match_index`, in a leader whose log starts at
-    /// `first_index`. False if that was no news: an old or repeated answer.
+    /// Records that the member's log matches up to `match_index`. `first_index` is the first index of the leader's log.
+    ///
+    /// Returns `false` and changes nothing if the acknowledgement is stale or a duplicate.
     #[inline(always)]
     pub(super) fn accept(&mut self, match_index: u64, first_index: u64) -> bool {
+        // Outside of `Replicate`, even an unchanged match index is useful: it confirms where the logs match.
         let confirms_probe =
             self.state != ProgressState::Replicate && match_index == self.match_index;
         if match_index <= self.match_index && !confirms_probe {
@@ -139,12 +142,12 @@ impl Progress {
         match self.state {
             ProgressState::Probe => self.replicate(),
             ProgressState::Replicate => self.inflight.free_to(match_index),
-            // It may have got there by other ways than the snapshot, and does not need it then.
+            // The member may have caught up without the snapshot. It only has to reach the leader's log.
             ProgressState::Snapshot => {
                 if match_index + 1 >= first_index {
                     self.replicate();
                 } else if match_index >= self.pending_snapshot {
-                    // The log was compacted further meanwhile: it needs a newer one.
+                    // The snapshot arrived, but the log was compacted past it, so the member needs a newer one.
                     self.probe_from(match_index + 1);
                 }
             }
@@ -152,17 +155,19 @@ impl Progress {
         true
     }
 
-    /// Notes that the member does not have `rejected_index`, and that the leader's log cannot
-    /// match beyond `agreed_at_most`. False if the answer is old.
+    /// Records that the member rejected the append after `rejected_index`, and that the two logs cannot match beyond
+    /// `max_match_index`.
+    ///
+    /// Returns `false` and changes nothing if the rejection is stale.
     pub(super) fn reject(&mut self, rejected_index: u64, max_match_index: u64) -> bool {
         match self.state {
-            // An append that was overtaken by its successors; the match is proof enough.
+            // The member has since acknowledged this index, so the rejection is stale.
             ProgressState::Replicate if rejected_index <= self.match_index => false,
             ProgressState::Replicate => {
                 self.probe_from(self.match_index + 1);
                 true
             }
-            // Only the one append that is out can be rejected; everything else is old.
+            // Only one probe is in flight, so a rejection of any other index is stale.
             ProgressState::Probe if rejected_index + 1 != self.next_index => false,
             ProgressState::Probe => {
                 let lower = rejected_index.min(max_match_index + 1);
@@ -173,7 +178,7 @@ impl Progress {
         }
     }
 
-    /// Notes that the snapshot up to `index` is on its way.
+    /// Records that a snapshot up to `index` is being sent, which pauses the appends.
     pub(super) fn snapshot_sent(&mut self, index: u64) {
         self.state = ProgressState::Snapshot;
         self.pending_snapshot = index;
@@ -182,8 +187,8 @@ impl Progress {
         self.probe_sent = false;
     }
 
-    /// Notes how the sending of the snapshot ended: what was sent is probed for, or what was had
-    /// before. Either way nothing goes out before the member is heard again.
+    /// Returns to probing after a snapshot transfer: from the snapshot's index if it arrived, and otherwise from the
+    /// match index. In both cases, the next probe waits until the member replies again.
     pub(super) fn snapshot_ended(&mut self, outcome: SnapshotOutcome) {
         let assumed_index = match outcome {
             SnapshotOutcome::Arrived => self.pending_snapshot,
@@ -193,36 +198,36 @@ impl Progress {
         self.probe_sent = true;
     }
 
-    /// Notes that the snapshot on its way is of no use any more, since a newer one is needed.
+    /// Returns to probing, because the log was compacted past the snapshot in flight.
     pub(super) fn snapshot_outdated(&mut self) {
         self.probe_from(self.match_index + 1);
     }
 
-    /// Notes that messages to the member get lost: what was in flight is sent again.
+    /// Returns to probing, because messages to the member are being lost. The appends in flight will be sent again.
     pub(super) fn unreachable(&mut self) {
         if self.state == ProgressState::Replicate {
             self.probe_from(self.match_index + 1);
         }
     }
 
-    /// Notes that the member was heard.
+    /// Records that the member replied at `now`.
     pub(super) fn record_reply(&mut self, now: Micros) {
         self.last_heard = self.last_heard.max(now);
         self.is_active = true;
     }
 
-    /// One append at a time, starting at `next_index`.
+    /// Enters the `Probe` state, starting at `next_index`.
     fn probe_from(&mut self, next_index: u64) {
         self.state = ProgressState::Probe;
         self.next_index = next_index;
         self.pending_snapshot = 0;
         self.inflight.clear();
         self.probe_sent = false;
-        // What was told in flight may be lost with it.
+        // A commit index that was sent with the appends in flight may have been lost with them.
         self.commit_sent = self.commit_sent.min(self.match_index);
     }
 
-    /// As many appends as the limits allow, starting after the match.
+    /// Enters the `Replicate` state, starting after the match index.
     fn replicate(&mut self) {
         self.probe_from(self.match_index + 1);
         self.state = ProgressState::Replicate;

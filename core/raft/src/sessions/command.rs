@@ -1,4 +1,4 @@
-//! What a client of a state machine with sessions puts into the log.
+//! The session commands that clients propose, and their encoding as log payloads.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -84,7 +84,7 @@ impl<'a> Command<'a> {
     }
 }
 
-/// The number of a command, which is never zero.
+/// Reads a sequence number, which must not be zero.
 fn read_sequence(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
     let offset = reader.offset();
     match reader.varint()? {

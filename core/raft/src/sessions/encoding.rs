@@ -1,4 +1,4 @@
-//! Sessions as bytes, for snapshots.
+//! The binary encoding of the session table, for snapshots.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
@@ -7,7 +7,8 @@ use alloc::vec::Vec;
 use super::{Limits, Session, Sessions};
 use crate::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unframe};
 
-/// The fewest bytes a session takes: its name, when it was used, two counts.
+/// The minimum size of an encoded session: one byte each for its ID, its last use, its acknowledged sequence number and
+/// its reply count.
 const SESSION_BYTES: usize = 4;
 
 impl Sessions {
@@ -75,7 +76,7 @@ impl Sessions {
     }
 }
 
-/// Adds to a map what it does not have yet.
+/// Inserts a pair, and returns whether the key was new.
 fn insert_new(map: &mut BTreeMap<u64, u64>, key: u64, value: u64) -> bool {
     map.insert(key, value).is_none()
 }
@@ -109,7 +110,7 @@ fn read_session(reader: &mut Reader<'_>, limits: Limits) -> Result<(u64, Session
     let last_sequence = acknowledged
         .checked_add(count as u64)
         .ok_or_else(impossible)?;
-    // A command is executed at an index of its own, after that of its session.
+    // Each executed command has its own log entry, after the entry that opened the session and up to its last use.
     if last_sequence > last_used - id {
         return Err(impossible());
     }

@@ -52,7 +52,7 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// 65,536 sessions of 64 replies and 64 KiB.
+    /// Allows 65,536 sessions, each with up to 64 stored replies and 64 KiB.
     fn default() -> Self {
         Self {
             max_sessions: 1 << 16,
@@ -70,27 +70,26 @@ impl Default for Limits {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sessions {
     limits: Limits,
-    /// The last index that anything was applied at.
+    /// The log index of the last applied command.
     last_index: u64,
-    /// The sessions by name, which is the index of the entry that opened them.
+    /// The sessions by ID. A session's ID is the index of the entry that opened it.
     by_id: BTreeMap<u64, Session>,
-    /// The name of every session by the index at which it was last used.
+    /// The session IDs by the log index of their last use. The first is the next to expire.
     by_last_use: BTreeMap<u64, u64>,
-    /// The sum over all sessions.
+    /// The total size of the stored replies of all sessions.
     reply_bytes: u64,
-    /// Breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
+    /// An injected bug that breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
     #[cfg(feature = "mutants")]
     applies_repeats: bool,
 }
 
-/// What is known of one client.
+/// The state of one client's session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Session {
     last_used: u64,
-    /// The number of the last command that was executed; zero before the first.
+    /// The sequence number of the last executed command, or zero if there is none.
     last_sequence: u64,
-    /// The replies to the last commands, oldest first: those that are not acknowledged. At most
-    /// `last_sequence`.
+    /// The unacknowledged replies, oldest first. The last one is the reply to `last_sequence`.
     replies: VecDeque<Arc<[u8]>>,
     reply_bytes: u64,
 }
@@ -176,8 +175,7 @@ pub enum SessionError {
 }
 
 impl Sessions {
-    /// Creates an empty table of client sessions, with which a replicated state machine executes each command at most
-    /// once despite retries. A limit of 0 is treated as 1.
+    /// Creates an empty session table. A limit of 0 is treated as 1.
     pub fn new(limits: Limits) -> Self {
         Self {
             limits: Limits {
@@ -334,12 +332,12 @@ impl Session {
         }
     }
 
-    /// The number of the last command whose reply the client has.
+    /// Returns the sequence number up to which the client has acknowledged the replies.
     fn acknowledged(&self) -> u64 {
         self.last_sequence - self.replies.len() as u64
     }
 
-    /// The client has the replies up to `upto`.
+    /// Drops the stored replies up to sequence number `upto`, which the client has received.
     fn acknowledge(&mut self, upto: u64) -> Result<(), SessionError> {
         if upto > self.last_sequence {
             return Err(SessionError::NeverReplied {
@@ -355,13 +353,13 @@ impl Session {
         Ok(())
     }
 
-    /// The reply to a command, if it is kept.
+    /// Returns the reply to command `sequence`, if it is still stored.
     fn reply(&self, sequence: u64) -> Option<&Arc<[u8]>> {
         let position = sequence.checked_sub(self.acknowledged() + 1)?;
         self.replies.get(usize::try_from(position).ok()?)
     }
 
-    /// Whether one more reply can be kept.
+    /// Checks that the limits allow one more stored reply.
     fn check_room_for_reply(&self, limits: Limits) -> Result<(), SessionError> {
         let (replies, reply_bytes) = (self.replies.len() as u64, self.reply_bytes);
         if replies < limits.max_replies && reply_bytes < limits.max_reply_bytes {
