@@ -10,9 +10,8 @@
 
 use alloc::vec::Vec;
 
-use super::{Membership, Standing, contains, insert, remove};
+use super::{Membership, MembershipError, Standing, contains, insert, remove};
 use crate::NodeId;
-use crate::limits::MAX_VOTERS;
 
 /// A change to one member of the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,6 +98,8 @@ impl Membership {
     ///
     /// If the change enters a joint configuration from a joint or empty one, leaves one that does not exist, converts a
     /// node to or from a witness, or results in no voter that can lead or more than [`MAX_VOTERS`] voters.
+    ///
+    /// [`MAX_VOTERS`]: crate::MAX_VOTERS
     pub fn changed(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         if self.incoming.is_empty() && change.is_joint() {
             return Err(MembershipError::NoFullVoter);
@@ -196,36 +197,4 @@ impl Membership {
             remove(&mut self.witnesses, node);
         }
     }
-}
-
-/// The reason why a membership or membership change is invalid.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MembershipError {
-    /// A node is listed twice.
-    #[error("node {node} is listed twice")]
-    ListedTwice {
-        /// The node that is listed twice.
-        node: NodeId,
-    },
-    /// The group would have no voter that can become the leader.
-    #[error("the group needs a voter that can lead")]
-    NoFullVoter,
-    /// The group would have more than [`MAX_VOTERS`] voters.
-    #[error("a group can have at most {MAX_VOTERS} voters, not {voters}")]
-    TooManyVoters {
-        /// The number of voters that the group would have.
-        voters: usize,
-    },
-    /// The group is in a joint configuration, which has to be left first.
-    #[error("the group is in a joint configuration; leave it first")]
-    AlreadyJoint,
-    /// There is no joint configuration to leave.
-    #[error("the group is not in a joint configuration")]
-    NotJoint,
-    /// The change would convert a member to or from a witness. Remove the node and add it again instead.
-    #[error("node {node} cannot change to or from a witness: remove it, then add it again")]
-    WitnessIsFixed {
-        /// The member that would be converted.
-        node: NodeId,
-    },
 }

@@ -14,7 +14,7 @@ mod history;
 
 use alloc::vec::Vec;
 
-pub use change::{MemberChange, MembershipChange, MembershipError, Transition};
+pub use change::{MemberChange, MembershipChange, Transition};
 pub(super) use history::History;
 
 use super::limits::MAX_VOTERS;
@@ -67,6 +67,38 @@ pub enum Standing {
     Learner,
     /// A node that is not a member of the group.
     Outsider,
+}
+
+/// The reason why a membership or membership change is invalid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum MembershipError {
+    /// A node is listed twice.
+    #[error("node {node} is listed twice")]
+    ListedTwice {
+        /// The node that is listed twice.
+        node: NodeId,
+    },
+    /// The group would have no voter that can become the leader.
+    #[error("the group needs a voter that can lead")]
+    NoFullVoter,
+    /// The group would have more than [`MAX_VOTERS`] voters.
+    #[error("a group can have at most {MAX_VOTERS} voters, not {voters}")]
+    TooManyVoters {
+        /// The number of voters that the group would have.
+        voters: usize,
+    },
+    /// The group is in a joint configuration, which has to be left first.
+    #[error("the group is in a joint configuration; leave it first")]
+    AlreadyJoint,
+    /// There is no joint configuration to leave.
+    #[error("the group is not in a joint configuration")]
+    NotJoint,
+    /// The change would convert a member to or from a witness. Remove the node and add it again instead.
+    #[error("node {node} cannot change to or from a witness: remove it, then add it again")]
+    WitnessIsFixed {
+        /// The member that would be converted.
+        node: NodeId,
+    },
 }
 
 impl Membership {
