@@ -1,6 +1,6 @@
 //! A snapshot of a store, cut into pieces of a bounded size, and merged one piece at a time.
 //!
-//! Unlike the batches of `cut`, pieces need no tombstones and can end anywhere. In return, a store is inconsistent
+//! Unlike the batches of `batches.rs`, pieces need no tombstones and can end anywhere. In return, a store is inconsistent
 //! between the first piece and the last, so merge them into a private copy.
 //!
 //! A *budget* limits the work of a call. It counts bytes of paths and payloads, and [`EVENT`] for each event.
