@@ -215,6 +215,6 @@ fn not_fenced(member: Option<Member>) -> String {
     }
 }
 
-fn list<T>(items: &[T], word: impl Fn(&T) -> String) -> String {
-    items.iter().map(word).collect::<Vec<_>>().join(", ")
+fn list<T>(items: &[T], describe: impl Fn(&T) -> String) -> String {
+    items.iter().map(describe).collect::<Vec<_>>().join(", ")
 }

@@ -17,13 +17,13 @@ pub(super) struct Blocks {
     /// No block is empty.
     blocks: Vec<Arc<Vec<Record>>>,
     /// How many records of the first block are forgotten. It has others.
-    forgotten: usize,
+    pruned: usize,
 }
 
 /// The most records of a block.
-const MOST: usize = 512;
+const BLOCK_CAPACITY: usize = 512;
 /// So many are shared in place of being copied.
-const SHARED: usize = 32;
+const MIN_SHARED_LEN: usize = 32;
 
 impl Blocks {
     pub(super) fn is_empty(&self) -> bool {
@@ -32,19 +32,19 @@ impl Blocks {
 
     /// All records.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
-        self.from(0, self.forgotten)
+        self.from(0, self.pruned)
     }
 
     /// The records whose counters lie above `since`.
     pub(super) fn above(&self, since: u64) -> impl Iterator<Item = &Record> + Clone + '_ {
-        let (block, at) = self.place(since);
-        self.from(block, at)
+        let (block, index) = self.position(since);
+        self.from(block, index)
     }
 
     /// The first record whose counter lies above `since`.
     pub(super) fn first_above(&self, since: u64) -> Option<&Record> {
-        let (block, at) = self.place(since);
-        self.blocks.get(block).map(|block| &block[at])
+        let (block, index) = self.position(since);
+        self.blocks.get(block).map(|block| &block[index])
     }
 
     /// Adds a record whose counter lies above all others.
@@ -52,13 +52,13 @@ impl Blocks {
         let mut capacity = 0;
         if let Some(last) = self.blocks.last_mut() {
             debug_assert!(last.last().is_none_or(|last| last.dot < record.dot));
-            if last.len() < SHARED {
+            if last.len() < MIN_SHARED_LEN {
                 return Arc::make_mut(last).push(record);
             }
             match Arc::get_mut(last) {
-                Some(last) if last.len() < MOST => return last.push(record),
+                Some(last) if last.len() < BLOCK_CAPACITY => return last.push(record),
                 // Where one was filled, the next one will be.
-                Some(_) => capacity = MOST,
+                Some(_) => capacity = BLOCK_CAPACITY,
                 None => {}
             }
         }
@@ -71,7 +71,7 @@ impl Blocks {
     pub(super) fn pop(&mut self) -> Option<Record> {
         let record = Arc::make_mut(self.blocks.last_mut()?).pop();
         self.blocks.pop_if(|last| last.is_empty());
-        if matches!(&self.blocks[..], [only] if only.len() == self.forgotten) {
+        if matches!(&self.blocks[..], [only] if only.len() == self.pruned) {
             *self = Self::default();
         }
         record
@@ -79,61 +79,66 @@ impl Blocks {
 
     /// Adds the records of another list whose counters lie above `since`, which lie above all here. Hands them out,
     /// too.
-    pub(super) fn extend_above(&mut self, other: &Self, since: u64, mut take: impl FnMut(&Record)) {
-        let (first, mut at) = other.place(since);
+    pub(super) fn extend_above(
+        &mut self,
+        other: &Self,
+        since: u64,
+        mut visit: impl FnMut(&Record),
+    ) {
+        let (first, mut index) = other.position(since);
         for block in &other.blocks[first..] {
-            let records = &block[at..];
-            records.iter().for_each(&mut take);
-            if at == 0 && records.len() >= SHARED {
+            let records = &block[index..];
+            records.iter().for_each(&mut visit);
+            if index == 0 && records.len() >= MIN_SHARED_LEN {
                 self.blocks.push(Arc::clone(block));
             } else {
                 for record in records {
                     self.push(record.clone());
                 }
             }
-            at = 0;
+            index = 0;
         }
     }
 
     /// Forgets the records up to a counter, and hands them out before. O(forgotten).
-    pub(super) fn forget(&mut self, upto: u64, mut take: impl FnMut(&Record)) {
-        let (block, at) = self.place(upto);
-        for gone in self.blocks.drain(..block) {
-            gone[self.forgotten..].iter().for_each(&mut take);
-            self.forgotten = 0;
+    pub(super) fn prune(&mut self, upto: u64, mut visit: impl FnMut(&Record)) {
+        let (block, index) = self.position(upto);
+        for dropped in self.blocks.drain(..block) {
+            dropped[self.pruned..].iter().for_each(&mut visit);
+            self.pruned = 0;
         }
         let Some(first) = self.blocks.first_mut() else {
             return;
         };
-        first[self.forgotten..at].iter().for_each(take);
-        self.forgotten = at;
-        if at * 2 > first.len() {
+        first[self.pruned..index].iter().for_each(visit);
+        self.pruned = index;
+        if index * 2 > first.len() {
             // Each record is moved once for one that was forgotten.
-            *first = Arc::new(first[at..].to_vec());
-            self.forgotten = 0;
+            *first = Arc::new(first[index..].to_vec());
+            self.pruned = 0;
         }
     }
 
     /// The block and the place in it of the first record above a counter.
-    fn place(&self, since: u64) -> (usize, usize) {
+    fn position(&self, since: u64) -> (usize, usize) {
         let is_upto = |block: &Arc<Vec<Record>>| block[block.len() - 1].dot.counter <= since;
         // Most questions are for the newest.
         let block = match self.blocks.last() {
             Some(last) if is_upto(last) => self.blocks.len(),
             _ => self.blocks.partition_point(is_upto),
         };
-        let forgotten = if block == 0 { self.forgotten } else { 0 };
-        let at = self.blocks.get(block).map_or(0, |block| {
-            let records = &block[forgotten..];
-            forgotten + first_above(records.len(), |at| records[at].dot.counter, since)
+        let pruned = if block == 0 { self.pruned } else { 0 };
+        let index = self.blocks.get(block).map_or(0, |block| {
+            let records = &block[pruned..];
+            pruned + first_above(records.len(), |index| records[index].dot.counter, since)
         });
-        (block, at)
+        (block, index)
     }
 
     /// The records from a place on.
-    fn from(&self, block: usize, at: usize) -> impl Iterator<Item = &Record> + Clone + '_ {
+    fn from(&self, block: usize, index: usize) -> impl Iterator<Item = &Record> + Clone + '_ {
         let (first, rest) = match &self.blocks[block..] {
-            [first, rest @ ..] => (&first[at..], rest),
+            [first, rest @ ..] => (&first[index..], rest),
             [] => (&[][..], &[][..]),
         };
         stepwise(first.iter().chain(rest.iter().flat_map(|block| &block[..])))
@@ -160,34 +165,34 @@ mod tests {
 
     /// Lists that grow, forget and take each other's records over are what plain lists would be.
     #[test]
-    fn they_are_plain_lists_that_share() {
+    fn behaves_like_a_vec_and_shares_blocks() {
         let (mut random, mut shared) = (Random::new(1), 0);
         let mut lists = vec![(Blocks::default(), Vec::<Record>::new()); 4];
         let mut counter = 0;
         for _ in 0..4_000 {
-            let (at, other) = (random.index(4), random.index(4));
+            let (index, other) = (random.index(4), random.index(4));
             let newest = |list: &[Record]| list.last().map_or(0, |last| last.dot.counter);
             match random.below(8) {
                 0 => {
-                    let (blocks, list) = &mut lists[at];
+                    let (blocks, list) = &mut lists[index];
                     let upto = newest(list).saturating_sub(random.below(900));
-                    let mut gone = Vec::new();
-                    blocks.forget(upto, |record| gone.push(record.clone()));
+                    let mut dropped = Vec::new();
+                    blocks.prune(upto, |record| dropped.push(record.clone()));
                     let kept = list.partition_point(|record| record.dot.counter <= upto);
-                    assert_eq!(gone, list.drain(..kept).collect::<Vec<_>>());
+                    assert_eq!(dropped, list.drain(..kept).collect::<Vec<_>>());
                 }
                 1..=3 => {
                     let (from, list) = lists[other].clone();
-                    let since = newest(&lists[at].1);
-                    let (blocks, own) = &mut lists[at];
+                    let since = newest(&lists[index].1);
+                    let (blocks, own) = &mut lists[index];
                     let before = own.len();
                     blocks.extend_above(&from, since, |record| own.push(record.clone()));
                     let above = list.iter().filter(|record| record.dot.counter > since);
                     assert!(own[before..].iter().eq(above));
-                    shared += usize::from(own.len() - before >= SHARED);
+                    shared += usize::from(own.len() - before >= MIN_SHARED_LEN);
                 }
                 _ => {
-                    let (blocks, list) = &mut lists[at];
+                    let (blocks, list) = &mut lists[index];
                     for _ in 0..random.below(70) {
                         counter += 1 + random.below(3);
                         blocks.push(record(counter));
@@ -195,7 +200,7 @@ mod tests {
                     }
                 }
             }
-            let (blocks, list) = &lists[at];
+            let (blocks, list) = &lists[index];
             assert!(blocks.iter().eq(list));
             let since = newest(list).saturating_sub(random.below(200));
             let above: Vec<&Record> = list

@@ -10,45 +10,49 @@ use crate::{MergeReport, PathRef};
 /// names of new dots.
 pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport) {
     let (our_slots, their_slots) = (ours.slots(), theirs.slots());
-    let mut here = Walk::along(ours, &our_slots);
-    let mut there = Walk::along(theirs, &their_slots);
+    let mut our_cursor = Cursor::new(ours, &our_slots);
+    let mut their_cursor = Cursor::new(theirs, &their_slots);
     loop {
-        let order = match (here.slots.first(), there.slots.first()) {
+        let order = match (our_cursor.slots.first(), their_cursor.slots.first()) {
             // One dot has one path, which need not be looked at.
-            (Some(&our), Some(&their)) if ours.name(our) == theirs.name(their) => {
-                if !ours.is_crowded(our) && !theirs.is_crowded(their) {
-                    here.pass(1);
-                    there.pass(1);
+            (Some(&our), Some(&their)) if ours.dot(our) == theirs.dot(their) => {
+                if !ours.shares_path(our) && !theirs.shares_path(their) {
+                    our_cursor.advance(1);
+                    their_cursor.advance(1);
                     continue;
                 }
                 Ordering::Equal
             }
-            (Some(_), Some(_)) => here.path().cmp(&there.path()),
+            (Some(_), Some(_)) => our_cursor.path().cmp(&their_cursor.path()),
             (Some(_), None) => Ordering::Less,
             (None, Some(_)) => Ordering::Greater,
             (None, None) => return,
         };
-        let mut successors = &[][..];
+        let mut their_group = &[][..];
         if order.is_ge() {
             if order.is_gt() {
-                report.added.extend(there.path().map(PathRef::to_path));
+                report
+                    .added
+                    .extend(their_cursor.path().map(PathRef::to_path));
             }
-            successors = there.pass_path();
+            their_group = their_cursor.advance_path();
         }
         if order.is_le() {
             if order.is_lt() {
-                report.removed.extend(here.path().map(PathRef::to_path));
+                report
+                    .removed
+                    .extend(our_cursor.path().map(PathRef::to_path));
             }
-            for &slot in here.pass_path() {
-                let dot = ours.name(slot);
-                while let [next, rest @ ..] = successors
-                    && theirs.name(*next) < dot
+            for &slot in our_cursor.advance_path() {
+                let dot = ours.dot(slot);
+                while let [next, rest @ ..] = their_group
+                    && theirs.dot(*next) < dot
                 {
-                    successors = rest;
+                    their_group = rest;
                 }
-                if successors
+                if their_group
                     .first()
-                    .is_none_or(|&next| theirs.name(next) != dot)
+                    .is_none_or(|&next| theirs.dot(next) != dot)
                 {
                     report.killed.push(dot);
                 }
@@ -58,7 +62,7 @@ pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport
 }
 
 /// A place among the paths of a set.
-struct Walk<'a> {
+struct Cursor<'a> {
     set: &'a LiveSet,
     /// Those that are left.
     slots: &'a [Slot],
@@ -66,8 +70,8 @@ struct Walk<'a> {
     path: Option<PathRef<'a>>,
 }
 
-impl<'a> Walk<'a> {
-    fn along(set: &'a LiveSet, slots: &'a [Slot]) -> Self {
+impl<'a> Cursor<'a> {
+    fn new(set: &'a LiveSet, slots: &'a [Slot]) -> Self {
         Self {
             set,
             slots,
@@ -86,24 +90,24 @@ impl<'a> Walk<'a> {
 
     /// Passes all dots of the next path.
     #[inline]
-    fn pass_path(&mut self) -> &'a [Slot] {
-        if !self.set.is_crowded(self.slots[0]) {
-            return self.pass(1);
+    fn advance_path(&mut self) -> &'a [Slot] {
+        if !self.set.shares_path(self.slots[0]) {
+            return self.advance(1);
         }
-        self.pass_crowd()
+        self.advance_shared_path()
     }
 
     #[inline(never)]
-    fn pass_crowd(&mut self) -> &'a [Slot] {
+    fn advance_shared_path(&mut self) -> &'a [Slot] {
         let path = self.path();
         // Only one of a crowd can have the path of the one before.
-        let is_beside =
-            |slot: &&Slot| self.set.is_crowded(**slot) && Some(self.set.path_of(**slot)) == path;
-        let others = self.slots.iter().skip(1).take_while(is_beside).count();
-        self.pass(1 + others)
+        let has_same_path =
+            |slot: &&Slot| self.set.shares_path(**slot) && Some(self.set.path_of(**slot)) == path;
+        let others = self.slots.iter().skip(1).take_while(has_same_path).count();
+        self.advance(1 + others)
     }
 
-    fn pass(&mut self, count: usize) -> &'a [Slot] {
+    fn advance(&mut self, count: usize) -> &'a [Slot] {
         let (passed, rest) = self.slots.split_at(count);
         self.slots = rest;
         self.path = None;

@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_finds_what_a_walk_finds() {
+    fn agrees_with_a_linear_search() {
         let lists: [&[u64]; 6] = [
             &[],
             &[5],
@@ -47,7 +47,7 @@ mod tests {
         for list in lists {
             for bound in (0..50).chain([u64::MAX - 2, u64::MAX - 1, u64::MAX]) {
                 let walked = list.iter().take_while(|&&counter| counter <= bound);
-                let found = first_above(list.len(), |at| list[at], bound);
+                let found = first_above(list.len(), |index| list[index], bound);
                 assert_eq!(found, walked.count(), "{bound} in {list:?}");
             }
         }

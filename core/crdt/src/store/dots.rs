@@ -9,7 +9,7 @@
 use alloc::vec::Vec;
 use core::{iter, mem};
 
-use super::page::{PAGE, Page, weight};
+use super::page::{PAGE_CAPACITY, Page, stored_size};
 use super::run::{Key, Keys, Slot};
 use crate::Micros;
 use crate::collections::by_replica::{self, add_rows};
@@ -24,14 +24,14 @@ pub(super) struct Dots {
     /// Sorted by replica.
     rows: Vec<Row>,
     /// The page that was written to last, and its replica: the next dot is likely to be its, too.
-    open: Option<(ReplicaId, usize)>,
+    last_written: Option<(ReplicaId, usize)>,
     len: usize,
     /// Bytes that the living take, and the dead.
     used: usize,
     wasted: usize,
 }
 
-/// The pages of one replica, by counter. A replica that is only [expected](Dots::expect) has none.
+/// The pages of one replica, by counter. A replica that is only [expected](Dots::reserve_rows) has none.
 #[derive(Debug, Default)]
 struct Row {
     replica: ReplicaId,
@@ -39,21 +39,21 @@ struct Row {
 }
 
 /// What the dead of a small set may take, so that it is not stored anew all the time.
-const SPARE: usize = 4 * 1024;
+const WASTE_ALLOWANCE: usize = 4 * 1024;
 
 impl Keys for Dots {
     #[inline]
     fn key(&self, slot: Slot) -> Key<'_> {
         Key {
             path: self.path(slot),
-            dot: self.name(slot),
+            dot: self.dot(slot),
         }
     }
 
     #[inline]
     fn path(&self, slot: Slot) -> &[u8] {
-        let (page, place) = split(slot);
-        self.pages[page].path(place)
+        let (page, index) = split(slot);
+        self.pages[page].path(index)
     }
 }
 
@@ -66,7 +66,7 @@ impl Dots {
     /// All dots, in order.
     pub(super) fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         let all = self.rows.iter().flat_map(|row| self.walk(&row.pages, 0));
-        all.map(|(page, place)| page.get(place))
+        all.map(|(page, index)| page.get(index))
     }
 
     /// The replicas that have live dots, in order.
@@ -79,19 +79,18 @@ impl Dots {
     pub(super) fn times(&self) -> impl Iterator<Item = (ReplicaId, Micros)> + '_ {
         self.rows.iter().flat_map(|row| {
             let live = self.walk(&row.pages, 0);
-            live.map(|(page, place)| (row.replica, page.time(place)))
+            live.map(|(page, index)| (row.replica, page.time(index)))
         })
     }
 
     /// The names of a replica's dots whose counters lie above `since`, in order.
-    pub(super) fn names_above(
+    pub(super) fn dots_above(
         &self,
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = Dot> + '_ {
-        let (pages, place) = self.first_above(replica, since);
-        self.walk(pages, place)
-            .map(|(page, place)| page.name(place))
+        let (pages, index) = self.first_above(replica, since);
+        self.walk(pages, index).map(|(page, index)| page.dot(index))
     }
 
     /// The dots of a replica whose counters lie above `since`, in order.
@@ -100,21 +99,21 @@ impl Dots {
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
-        let (pages, place) = self.first_above(replica, since);
-        self.walk(pages, place).map(|(page, place)| page.get(place))
+        let (pages, index) = self.first_above(replica, since);
+        self.walk(pages, index).map(|(page, index)| page.get(index))
     }
 
     /// Hands out the names of the dots that are live here and not there, in order.
-    pub(super) fn names_missing_in(&self, other: &Self, mut take: impl FnMut(Dot)) {
+    pub(super) fn dots_missing_in(&self, other: &Self, mut visit: impl FnMut(Dot)) {
         for &Row { replica, .. } in &self.rows {
-            let mut there = other.names_above(replica, 0).map(|dot| dot.counter);
-            let mut next = there.next();
-            for dot in self.names_above(replica, 0) {
+            let mut theirs = other.dots_above(replica, 0).map(|dot| dot.counter);
+            let mut next = theirs.next();
+            for dot in self.dots_above(replica, 0) {
                 while next.is_some_and(|next| next < dot.counter) {
-                    next = there.next();
+                    next = theirs.next();
                 }
                 if next != Some(dot.counter) {
-                    take(dot);
+                    visit(dot);
                 }
             }
         }
@@ -122,18 +121,18 @@ impl Dots {
 
     /// Where a dot is, if it is live.
     pub(super) fn find(&self, dot: Dot) -> Option<Slot> {
-        let (pages, place) = self.first_above(dot.replica, dot.counter.checked_sub(1)?);
+        let (pages, index) = self.first_above(dot.replica, dot.counter.checked_sub(1)?);
         let &number = pages.first()?;
         let page = &self.pages[number];
-        let is_there = place < page.len() && page.name(place).counter == dot.counter;
-        (is_there && page.is_live(place)).then(|| slot(number, place))
+        let is_stored = index < page.len() && page.dot(index).counter == dot.counter;
+        (is_stored && page.is_live(index)).then(|| slot(number, index))
     }
 
     /// The name of the dot in a slot.
     #[inline]
-    pub(super) fn name(&self, slot: Slot) -> Dot {
-        let (page, place) = split(slot);
-        self.pages[page].name(place)
+    pub(super) fn dot(&self, slot: Slot) -> Dot {
+        let (page, index) = split(slot);
+        self.pages[page].dot(index)
     }
 
     /// The path of the dot in a slot.
@@ -145,21 +144,21 @@ impl Dots {
     /// The dot in a slot.
     #[inline]
     pub(super) fn get(&self, slot: Slot) -> Live<'_> {
-        let (page, place) = split(slot);
-        self.pages[page].get(place)
+        let (page, index) = split(slot);
+        self.pages[page].get(index)
     }
 
     /// Whether other dots lie at the path of the one in a slot.
     #[inline]
-    pub(super) fn is_crowded(&self, slot: Slot) -> bool {
-        let (page, place) = split(slot);
-        self.pages[page].is_crowded(place)
+    pub(super) fn shares_path(&self, slot: Slot) -> bool {
+        let (page, index) = split(slot);
+        self.pages[page].shares_path(index)
     }
 
     /// Takes note whether they do.
-    pub(super) fn set_crowded(&mut self, slot: Slot, is_crowded: bool) {
-        let (page, place) = split(slot);
-        self.pages[page].set_crowded(place, is_crowded);
+    pub(super) fn set_shares_path(&mut self, slot: Slot, shares_path: bool) {
+        let (page, index) = split(slot);
+        self.pages[page].set_shares_path(index, shares_path);
     }
 
     pub(super) fn freeze(&mut self) {
@@ -167,30 +166,30 @@ impl Dots {
     }
 
     /// Makes the rows of these replicas in one pass.
-    pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+    pub(super) fn reserve_rows(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
         add_rows(&mut self.rows, replicas);
     }
 
     /// Adds a dot. Its counter must lie above those of its replica's live dots.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
         self.len += 1;
-        self.used += weight(live);
-        if let Some((replica, number)) = self.open
+        self.used += stored_size(live);
+        if let Some((replica, number)) = self.last_written
             && replica == live.dot.replica
-            && let Some(place) = self.pages[number].push(&live)
+            && let Some(index) = self.pages[number].push(&live)
         {
-            return slot(number, place);
+            return slot(number, index);
         }
-        self.insert_elsewhere(&live)
+        self.insert_slow(&live)
     }
 
     #[inline(never)]
-    fn insert_elsewhere(&mut self, live: &Live<'_>) -> Slot {
+    fn insert_slow(&mut self, live: &Live<'_>) -> Slot {
         let mut number = self.last_page(live.dot);
         loop {
-            if let Some(place) = self.pages[number].push(live) {
-                self.open = Some((live.dot.replica, number));
-                return slot(number, place);
+            if let Some(index) = self.pages[number].push(live) {
+                self.last_written = Some((live.dot.replica, number));
+                return slot(number, index);
             }
             number = self.next_page(live.dot);
         }
@@ -198,43 +197,43 @@ impl Dots {
 
     /// Takes the dot out of a slot.
     pub(super) fn remove(&mut self, slot: Slot) {
-        let (page, place) = split(slot);
+        let (page, index) = split(slot);
         let page = &mut self.pages[page];
-        let weight = weight(page.get(place));
-        let freed = page.kill(place).unwrap_or(0);
+        let stored_size = stored_size(page.get(index));
+        let freed = page.remove(index).unwrap_or(0);
         self.len -= 1;
-        self.used -= weight;
-        self.wasted = self.wasted + weight - freed;
+        self.used -= stored_size;
+        self.wasted = self.wasted + stored_size - freed;
     }
 
     /// Whether it is time to [`compact`](Self::compact), so that each death costs O(1).
     pub(super) fn is_wasteful(&self) -> bool {
-        self.wasted > self.used + SPARE
+        self.wasted > self.used + WASTE_ALLOWANCE
     }
 
     /// Stores all dots anew, without the dead. Returns what has become of the slots.
     pub(super) fn compact(&mut self) -> impl Fn(Slot) -> Slot + use<> {
         let old = mem::take(self);
-        self.expect(&mut old.pages.iter().filter_map(Page::live_replica));
+        self.reserve_rows(&mut old.pages.iter().filter_map(Page::live_replica));
         let mut starts = Vec::with_capacity(old.pages.len());
         let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
         // Pages were begun in the order of their counters. Each is freed as soon as it is copied.
         for page in old.pages {
             starts.push(moved.len());
-            moved.extend((0..page.len()).map(|place| {
-                if !page.is_live(place) {
+            moved.extend((0..page.len()).map(|index| {
+                if !page.is_live(index) {
                     return Slot::MAX;
                 }
-                let slot = self.insert(page.get(place));
-                if page.is_crowded(place) {
-                    self.set_crowded(slot, true);
+                let slot = self.insert(page.get(index));
+                if page.shares_path(index) {
+                    self.set_shares_path(slot, true);
                 }
                 slot
             }));
         }
         move |slot| {
-            let (page, place) = split(slot);
-            moved[starts[page] + place]
+            let (page, index) = split(slot);
+            moved[starts[page] + index]
         }
     }
 
@@ -251,31 +250,31 @@ impl Dots {
         let numbers = self.rows.get(row)?.pages.get(position..)?;
         let (target, page) = (*numbers.first()?, &self.pages[numbers[0]]);
         let used: usize = page
-            .live_places()
-            .map(|place| weight(page.get(place)))
+            .live_indexes()
+            .map(|index| stored_size(page.get(index)))
             .sum();
-        if 3 * used >= 2 * page.weight() {
-            return Some(page.weight());
+        if 3 * used >= 2 * page.stored_size() {
+            return Some(page.stored_size());
         }
         let joined = numbers
             .get(1)
             .and_then(|&next| Page::packed(&[page, &self.pages[next]]));
         let numbers = numbers[..=usize::from(joined.is_some())].to_vec();
         let packed = joined.or_else(|| Page::packed(&[page]))?;
-        for (place, old) in self.slots_of(&numbers).enumerate() {
-            will_move(self, old, slot(target, place));
+        for (index, old) in self.slots_of(&numbers).enumerate() {
+            will_move(self, old, slot(target, index));
         }
         let before: usize = numbers
             .iter()
-            .map(|&number| self.pages[number].weight())
+            .map(|&number| self.pages[number].stored_size())
             .sum();
-        self.wasted -= before - packed.weight();
+        self.wasted -= before - packed.stored_size();
         // The first number is kept, because `compact` relies on the order of the pages.
         self.pages[target] = packed;
         if let [_, next] = numbers[..] {
             self.pages[next] = Page::new(Dot::new(self.rows[row].replica, 0));
             self.rows[row].pages.remove(position + 1);
-            self.open = None;
+            self.last_written = None;
         }
         // Only `compact` frees an empty page, so that counts as waste.
         self.wasted += size_of::<Page>()
@@ -294,8 +293,8 @@ impl Dots {
     fn slots_of(&self, pages: &[usize]) -> impl Iterator<Item = Slot> {
         pages.iter().flat_map(|&number| {
             self.pages[number]
-                .live_places()
-                .map(move |place| slot(number, place))
+                .live_indexes()
+                .map(move |index| slot(number, index))
         })
     }
 
@@ -318,14 +317,15 @@ impl Dots {
             return (&[], 0);
         };
         let pages = &self.rows[row].pages[..];
-        let has_begun = |&page: &usize| self.pages[page].first_counter() <= since.saturating_add(1);
+        let starts_at_or_before =
+            |&page: &usize| self.pages[page].first_counter() <= since.saturating_add(1);
         // Most questions are for the newest.
-        let begun = if pages.last().is_some_and(has_begun) {
+        let earlier_pages = if pages.last().is_some_and(starts_at_or_before) {
             pages.len()
         } else {
-            pages.partition_point(has_begun)
+            pages.partition_point(starts_at_or_before)
         };
-        let pages = &pages[begun.saturating_sub(1)..];
+        let pages = &pages[earlier_pages.saturating_sub(1)..];
         let first = pages.first().map(|&page| &self.pages[page]);
         (pages, first.map_or(0, |page| page.first_above(since)))
     }
@@ -340,12 +340,12 @@ impl Dots {
         let mut current = pages.next();
         iter::from_fn(move || {
             loop {
-                let (page, place) = (current?, next);
+                let (page, index) = (current?, next);
                 next += 1;
-                if place >= page.len() {
+                if index >= page.len() {
                     (current, next) = (pages.next(), 0);
-                } else if page.is_live(place) {
-                    return Some((page, place));
+                } else if page.is_live(index) {
+                    return Some((page, index));
                 }
             }
         })
@@ -376,7 +376,7 @@ impl Dots {
         while let Some(&last) = row.last() {
             // Only a store that breaks a rule gives the names of the dead again.
             let last = &mut self.pages[last];
-            last.drop_dead_from(dot.counter);
+            last.truncate_removed(dot.counter);
             if last.len() > 0 {
                 page = last.close(dot);
                 break;
@@ -390,14 +390,14 @@ impl Dots {
 }
 
 #[inline]
-fn slot(page: usize, place: usize) -> Slot {
-    narrow::<_, Slot>(page * PAGE + place)
+fn slot(page: usize, index: usize) -> Slot {
+    narrow::<_, Slot>(page * PAGE_CAPACITY + index)
 }
 
 /// The page of a slot, and its place there.
 #[inline]
 fn split(slot: Slot) -> (usize, usize) {
-    (slot as usize / PAGE, slot as usize % PAGE)
+    (slot as usize / PAGE_CAPACITY, slot as usize % PAGE_CAPACITY)
 }
 
 impl Clone for Dots {
@@ -410,7 +410,7 @@ impl Clone for Dots {
     fn clone_from(&mut self, other: &Self) {
         self.pages.clone_from(&other.pages);
         self.rows.clone_from(&other.rows);
-        (self.open, self.len) = (other.open, other.len);
+        (self.last_written, self.len) = (other.last_written, other.len);
         (self.used, self.wasted) = (other.used, other.wasted);
     }
 }
@@ -452,7 +452,7 @@ mod tests {
     }
 
     #[test]
-    fn a_large_value_that_is_written_again_and_again_moves_no_other() {
+    fn overwriting_a_large_value_never_triggers_compaction() {
         let (mut dots, path, large) = (Dots::default(), Path::root(), vec![1; 70_000]);
         let live = |counter, payload| Live {
             dot: Dot::new(ReplicaId::default(), counter),
@@ -472,15 +472,16 @@ mod tests {
 
     /// Also with counters that leap, and with those of the dead given again.
     #[test]
-    fn they_are_a_map_from_names_to_events() {
+    fn behaves_like_a_map_from_dots_to_events() {
         let (mut random, mut dots) = (Random::new(1), Dots::default());
         let mut model: BTreeMap<Dot, (Slot, LiveEvent)> = BTreeMap::new();
-        let (mut names, mut compactions) = (Vec::new(), 0);
+        let (mut live_dots, mut compactions) = (Vec::new(), 0);
         for round in 0..30_000 {
             let replica = ReplicaId::first(NodeId(random.below(3)));
             let above = |since| Dot::new(replica, since + 1)..=Dot::new(replica, u64::MAX);
             // It grows and shrinks by turns.
-            if names.is_empty() || random.chance(if round % 10_000 < 5_000 { 800 } else { 200 }) {
+            if live_dots.is_empty() || random.chance(if round % 10_000 < 5_000 { 800 } else { 200 })
+            {
                 let last = model.range(above(0)).next_back();
                 let leap = if random.chance(1) { u32::MAX - 1 } else { 1 };
                 let counter = last.map_or(0, |(dot, _)| dot.counter) + u64::from(leap);
@@ -490,16 +491,16 @@ mod tests {
                     path: Path::of([bytes(&mut random)]),
                     payload: bytes(&mut random).into(),
                 };
-                names.push(event.dot);
+                live_dots.push(event.dot);
                 let slot = dots.insert(Live::from(&event));
-                dots.set_crowded(slot, event.at.0.is_multiple_of(2));
+                dots.set_shares_path(slot, event.at.0.is_multiple_of(2));
                 model.insert(event.dot, (slot, event));
             } else {
-                let dot = names.swap_remove(random.index(names.len()));
+                let dot = live_dots.swap_remove(random.index(live_dots.len()));
                 let (slot, event) = model.remove(&dot).unwrap();
                 assert_eq!(dots.find(dot), Some(slot));
                 assert_eq!(dots.get(slot), Live::from(&event));
-                assert_eq!(dots.is_crowded(slot), event.at.0.is_multiple_of(2));
+                assert_eq!(dots.shares_path(slot), event.at.0.is_multiple_of(2));
                 dots.remove(slot);
                 assert_eq!(dots.find(dot), None);
             }
@@ -514,9 +515,11 @@ mod tests {
             if round % 300 == 0 {
                 let events = model.values().map(|(_, event)| Live::from(event));
                 assert!(dots.iter().eq(events));
-                let since = names.get(names.len() / 2).map_or(0, |dot| dot.counter);
+                let since = live_dots
+                    .get(live_dots.len() / 2)
+                    .map_or(0, |dot| dot.counter);
                 let expected = model.range(above(since)).map(|(&dot, _)| dot);
-                assert!(dots.names_above(replica, since).eq(expected));
+                assert!(dots.dots_above(replica, since).eq(expected));
             }
         }
         assert!(compactions > 5, "{compactions}");

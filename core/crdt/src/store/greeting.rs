@@ -39,7 +39,7 @@ impl Store {
 
     pub(crate) fn content_hash(&self) -> u64 {
         self.live
-            .dated_hash()
+            .timed_hash()
             .wrapping_add(self.texts.totals().hash)
     }
 
@@ -68,11 +68,11 @@ impl Store {
     ///
     /// What the answer cannot be joined for, in another way, is left to the join. O(news · log n).
     ///
-    /// `foreseen_text` is [`foreseen`](Self::foreseen) for texts.
+    /// `foreseen_text` is [`expected_hash`](Self::expected_hash) for texts.
     pub(crate) fn check_names(
         &self,
         answer: &Answer,
-        foreseen_text: fn(&Self, &Delta) -> Option<u64>,
+        expected_text_hash: fn(&Self, &Delta) -> Option<u64>,
     ) -> Result<(), AnswerError> {
         let news = &answer.news;
         let made = self.context.get(self.replica);
@@ -89,21 +89,22 @@ impl Store {
                 return Err(clash(event.dot));
             }
         }
-        let foreseen = match news {
+        let expected = match news {
             News::Delta(delta) if self.context.covers(&delta.since) => {
-                for (dot, there) in delta.joints().zip(&answer.follows) {
-                    let here = self.made_at(dot);
-                    if here.is_some() && there.is_some() && here != *there {
+                for (dot, their_time) in delta.joints().zip(&answer.follows) {
+                    let our_time = self.made_at(dot);
+                    if our_time.is_some() && their_time.is_some() && our_time != *their_time {
                         return Err(clash(dot));
                     }
                 }
-                self.foreseen(delta)?
-                    .and_then(|content| Some(content.wrapping_add(foreseen_text(self, delta)?)))
+                self.expected_hash(delta)?.and_then(|content| {
+                    Some(content.wrapping_add(expected_text_hash(self, delta)?))
+                })
             }
             News::Full(full) if full.context == self.context => Some(self.content_hash()),
             _ => None,
         };
-        if foreseen.is_some_and(|content| content != answer.content) {
+        if expected.is_some_and(|content| content != answer.content) {
             return Err(AnswerError::Clash { dot: None });
         }
         Ok(())
@@ -118,9 +119,9 @@ impl Store {
     /// The hash of what must be live at the sender of a delta if all that both have seen is the same.
     ///
     /// `None` if it cannot be told, because something that is live there was removed here.
-    fn foreseen(&self, delta: &Delta) -> Result<Option<u64>, AnswerError> {
-        let mut content = self.live.dated_hash();
-        let (mut held, mut dead) = (self.held(), Vec::new());
+    fn expected_hash(&self, delta: &Delta) -> Result<Option<u64>, AnswerError> {
+        let mut content = self.live.timed_hash();
+        let (mut held, mut removed) = (self.held(), Vec::new());
         for record in &delta.records {
             for &dot in record.kills.iter().filter(|&&dot| held.contains(dot)) {
                 let Some(live) = self.get(dot) else {
@@ -130,15 +131,15 @@ impl Store {
                 if !live.path.is_under(record.path.as_ref()) {
                     return Err(clash(dot));
                 }
-                dead.push(dot);
+                removed.push(dot);
             }
         }
-        if self.has_removed_of(&delta.upto) {
+        if self.may_have_removed_from(&delta.upto) {
             return Ok(None);
         }
         // Several events may have killed one.
-        let dead: Kills = dead.into_iter().collect();
-        for same in dead.chunk_by(Dot::eq) {
+        let removed: Kills = removed.into_iter().collect();
+        for same in removed.chunk_by(Dot::eq) {
             content = content.wrapping_sub(self.get(same[0]).map_or(0, |live| hashes(live).1));
         }
         for live in self.live_beyond(&delta.upto) {
@@ -153,10 +154,11 @@ impl Store {
     }
 
     /// Whether an event that `theirs` does not contain may have killed one that it contains.
-    fn has_removed_of(&self, theirs: &VersionVector) -> bool {
-        let only_here = |dot: &Dot| self.context.contains(*dot) && !theirs.contains(*dot);
+    fn may_have_removed_from(&self, theirs: &VersionVector) -> bool {
+        let is_only_local = |dot: &Dot| self.context.contains(*dot) && !theirs.contains(*dot);
         let mut records = self.records_beyond(theirs);
-        !theirs.covers(&self.floor) || records.any(|record| !record.kills.iter().all(&only_here))
+        !theirs.covers(&self.floor)
+            || records.any(|record| !record.kills.iter().all(&is_only_local))
     }
 }
 

@@ -10,8 +10,8 @@ use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::live::{LiveSet, Removal};
-use super::{Live, Standing, Store};
+use super::live::{LiveSet, RemoveOutcome};
+use super::{IdStatus, Live, Store};
 use crate::delta::validate_entries;
 use crate::event::live_list::LiveList;
 use crate::version_vector::Bounds;
@@ -36,7 +36,7 @@ impl Store {
 
     /// Joins a delta, except for its text.
     pub(super) fn apply_events(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
-        self.check_standing()?;
+        self.check_not_retired()?;
         self.check_sender(delta.sender, delta.epoch)?;
         if let Some(event) = self.next_add(delta) {
             let is_new = self.live.insert(Live::from(event));
@@ -61,7 +61,7 @@ impl Store {
                 report.added.push(event.path.clone());
             }
             if report.killed.is_empty() {
-                self.kill_all(&record.kills, &record.path, &mut report);
+                self.remove_dots(&record.kills, &record.path, &mut report);
             }
             self.journal.push(record.clone());
             self.context.raise(event.dot.replica, event.dot.counter);
@@ -93,10 +93,10 @@ impl Store {
         let [record] = &delta.records[..] else {
             return None;
         };
-        let is_sound = matches!(record.kills[..], [killed] if killed.counter > 0 && delta.since.contains(killed));
+        let is_valid = matches!(record.kills[..], [killed] if killed.counter > 0 && delta.since.contains(killed));
         let event = self
             .next_event(delta)
-            .filter(|event| is_sound && event.dot == record.dot)?;
+            .filter(|event| is_valid && event.dot == record.dot)?;
         Some((event, record))
     }
 
@@ -119,11 +119,11 @@ impl Store {
         // A killer that was seen before has nothing live left to kill.
         let records = self.unseen(&delta.records, |record| record.dot);
         let live = self.unseen_events(&delta.live);
-        self.expect_authors(&live);
-        for record in self.put_all(live, &records, report) {
-            self.kill_all(&record.kills, &record.path, report);
+        self.reserve_rows(&live);
+        for record in self.insert_superseding(live, &records, report) {
+            self.remove_dots(&record.kills, &record.path, report);
         }
-        self.remember(&records);
+        self.add_tombstones(&records);
     }
 
     /// Merges another replica's full state, and raises the pruning horizon to include the sender's. O(n + m).
@@ -153,7 +153,7 @@ impl Store {
         full: &FullState,
         is_omitted: &dyn Fn(Dot) -> bool,
     ) -> Result<MergeReport, ApplyError> {
-        self.check_standing()?;
+        self.check_not_retired()?;
         self.check_sender(full.sender, full.epoch)?;
         full.validate(&self.table)?;
         self.check_own_events(&full.context)?;
@@ -161,16 +161,16 @@ impl Store {
             return Ok(self.replaced_by(full));
         }
         let mut report = MergeReport::expecting(full.context.excess_over(&self.context));
-        let dead = self.not_listed(full, &self.table, is_omitted);
+        let removed = self.not_listed(full, &self.table, is_omitted);
         self.insert_unseen(&full.live, &mut report);
-        self.kill_all(&dead, &Path::root(), &mut report);
+        self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
         // The context first: a floor is only ever raised within it.
         self.context.join(&full.context);
         if self.keeps(Rule::FloorComesWithFullState) {
             report.records_pruned = self.raise_floor(&full.floor);
         }
-        self.remember(&records);
+        self.add_tombstones(&records);
         Ok(report)
     }
 
@@ -208,7 +208,7 @@ impl Store {
     }
 
     /// A retired replica joins nothing: what it took in could be agreed already without it.
-    pub(super) fn check_standing(&self) -> Result<(), ApplyError> {
+    pub(super) fn check_not_retired(&self) -> Result<(), ApplyError> {
         match self.retired {
             Some(since) => Err(ApplyError::Joining { since }),
             None => Ok(()),
@@ -218,12 +218,12 @@ impl Store {
     /// A context has entries of open replicas only. While it waits to be admitted, a replica also
     /// counts what it made under ids that no table has yet.
     fn check_entries(&self) -> Result<(), ApplyError> {
-        let counts = |replica| match self.table.member(replica) {
+        let is_allowed = |replica| match self.table.member(replica) {
             None => self.table.is_open(replica) || self.retired.is_some(),
             Some(member) => member.is_open(),
         };
         let mut replicas = self.context.iter().map(|(replica, _)| replica);
-        match replicas.find(|&replica| !counts(replica)) {
+        match replicas.find(|&replica| !is_allowed(replica)) {
             Some(replica) => Err(ApplyError::NotOpen { replica }),
             None => Ok(()),
         }
@@ -246,7 +246,7 @@ impl Store {
         let replica = self.author();
         let (claimed, made) = (covers.get(replica), self.context.get(replica));
         if claimed > made {
-            self.standing = Standing::Superseded;
+            self.id_status = IdStatus::Superseded;
             return Err(ApplyError::OwnEventsAhead {
                 replica,
                 claimed,
@@ -275,11 +275,11 @@ impl Store {
             }
             false
         };
-        let dead =
+        let removed =
             self.live.by_dot().map(|live| live.dot).filter(|&dot| {
                 !is_listed(dot) && !is_omitted(dot) && table.seen(dot, &full.context)
             });
-        dead.collect()
+        removed.collect()
     }
 
     /// Makes live what was not seen here, as the own table reads it.
@@ -290,24 +290,24 @@ impl Store {
             self.live = LiveSet::of(&live);
             report.inserted.reserve(unseen.len());
             report.added.reserve(self.live.paths());
-            for (event, &at) in unseen.iter().zip(&live.by_dot) {
+            for (event, &index) in unseen.iter().zip(&live.by_dot) {
                 report.inserted.push(event.dot);
-                if live.is_first(at) {
+                if live.is_first(index) {
                     report.added.push(event.path.clone());
                 }
             }
             return;
         }
-        self.expect_authors(&unseen);
+        self.reserve_rows(&unseen);
         for event in unseen {
             self.insert(event, report);
         }
     }
 
-    fn expect_authors(&mut self, events: &[&LiveEvent]) {
+    fn reserve_rows(&mut self, events: &[&LiveEvent]) {
         if events.len() > 1 {
             self.live
-                .expect(&mut events.iter().map(|event| event.dot.replica));
+                .reserve_rows(&mut events.iter().map(|event| event.dot.replica));
         }
     }
 
@@ -324,33 +324,33 @@ impl Store {
     ///
     /// Nothing is killed without a successor yet: a path that is empty for a moment would be reported
     /// as vanished and as added.
-    pub(super) fn put_all<'a>(
+    pub(super) fn insert_superseding<'a>(
         &mut self,
         live: impl IntoIterator<Item = impl Incoming>,
         records: &[&'a Record],
         report: &mut MergeReport,
     ) -> Vec<&'a Record> {
-        let mut elsewhere = Vec::new();
+        let mut remaining = Vec::new();
         let mut records = records.iter().copied().peekable();
         // Not a `for`: the runs of the replicas come one after the other, each a loop of its own.
         live.into_iter().for_each(|event| {
             let live = event.live();
             while let Some(record) = records.next_if(|record| record.dot < live.dot) {
-                elsewhere.push(record);
+                remaining.push(record);
             }
             let record = records.next_if(|record| record.dot == live.dot);
             let kills = record.map_or(&[][..], |record| &record.kills);
-            let killed_before = report.killed.len();
+            let removed_before = report.killed.len();
             report.inserted.push(live.dot);
             if self.live.put(live, kills, |dot| report.killed.push(dot)) {
                 report.added.push(event.path());
             }
-            if report.killed.len() - killed_before < kills.len() {
-                elsewhere.extend(record);
+            if report.killed.len() - removed_before < kills.len() {
+                remaining.extend(record);
             }
         });
-        elsewhere.extend(records);
-        elsewhere
+        remaining.extend(records);
+        remaining
     }
 
     /// Those of a message's parts, sorted by dot, that were not seen here.
@@ -370,12 +370,12 @@ impl Store {
             .collect()
     }
 
-    pub(super) fn kill_all(&mut self, kills: &[Dot], path: &Path, report: &mut MergeReport) {
+    pub(super) fn remove_dots(&mut self, kills: &[Dot], path: &Path, report: &mut MergeReport) {
         for &dot in kills {
             match self.live.remove(dot, path) {
-                Removal::Nothing => continue,
-                Removal::Superseded => {}
-                Removal::Vanished(path) => report.removed.push(path),
+                RemoveOutcome::NotLive => continue,
+                RemoveOutcome::PathRemains => {}
+                RemoveOutcome::PathRemoved(path) => report.removed.push(path),
             }
             report.killed.push(dot);
         }
@@ -383,15 +383,15 @@ impl Store {
 
     /// Keeps records, sorted by dot, but for those of which the floor says that they were forgotten on
     /// purpose.
-    pub(super) fn remember(&mut self, records: &[&Record]) {
+    pub(super) fn add_tombstones(&mut self, records: &[&Record]) {
         if records.is_empty() {
             return;
         }
         let floor = &self.floor;
-        let mut forgotten = Bounds::new(|replica| floor.get(replica));
+        let mut pruned = Bounds::new(|replica| floor.get(replica));
         let records = records.iter().copied();
         self.journal
-            .extend(records.filter(move |record| !forgotten.contains(record.dot)));
+            .extend(records.filter(move |record| !pruned.contains(record.dot)));
     }
 }
 

@@ -43,7 +43,7 @@ impl Journal {
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = &Record> + Clone + '_ {
-        let row = self.row(replica).ok().map(|at| &self.rows[at].1);
+        let row = self.row(replica).ok().map(|index| &self.rows[index].1);
         stepwise(row.into_iter().flat_map(move |row| row.above(since)))
     }
 
@@ -70,18 +70,18 @@ impl Journal {
 
     /// Adds a record whose counter lies above all that its replica has here.
     pub(super) fn push(&mut self, record: Record) {
-        let at = self.row_or_new(record.dot.replica);
+        let index = self.row_or_new(record.dot.replica);
         self.len += 1;
         self.bytes += bytes(&record);
-        self.rows[at].1.push(record);
+        self.rows[index].1.push(record);
     }
 
     /// Removes the newest record of a replica.
     pub(super) fn pop(&mut self, replica: ReplicaId) -> Option<Record> {
-        let at = self.row(replica).ok()?;
-        let record = self.rows[at].1.pop()?;
-        if self.rows[at].1.is_empty() {
-            self.rows.remove(at);
+        let index = self.row(replica).ok()?;
+        let record = self.rows[index].1.pop()?;
+        if self.rows[index].1.is_empty() {
+            self.rows.remove(index);
         }
         self.len -= 1;
         self.bytes -= bytes(&record);
@@ -95,8 +95,8 @@ impl Journal {
         let mut records = records.peekable();
         while let Some(first) = records.peek() {
             let replica = first.dot.replica;
-            let at = self.row_or_new(replica);
-            let row = &mut self.rows[at].1;
+            let index = self.row_or_new(replica);
+            let row = &mut self.rows[index].1;
             while let Some(record) = records.next_if(|next| next.dot.replica == replica) {
                 self.len += 1;
                 self.bytes += bytes(record);
@@ -112,8 +112,8 @@ impl Journal {
         };
         let theirs = &other.rows[theirs].1;
         if theirs.first_above(since).is_some() {
-            let at = self.row_or_new(replica);
-            self.rows[at].1.extend_above(theirs, since, |record| {
+            let index = self.row_or_new(replica);
+            self.rows[index].1.extend_above(theirs, since, |record| {
                 self.len += 1;
                 self.bytes += bytes(record);
             });
@@ -121,10 +121,10 @@ impl Journal {
     }
 
     /// Forgets the records of each replica up to a counter. O(replicas + forgotten).
-    pub(super) fn forget(&mut self, upto: &dyn Fn(ReplicaId) -> Option<u64>) {
+    pub(super) fn prune(&mut self, upto: &dyn Fn(ReplicaId) -> Option<u64>) {
         self.rows.retain_mut(|(replica, row)| {
             if let Some(upto) = upto(*replica) {
-                row.forget(upto, |record| {
+                row.prune(upto, |record| {
                     self.len -= 1;
                     self.bytes -= bytes(record);
                 });
@@ -138,9 +138,9 @@ impl Journal {
     }
 
     fn row_or_new(&mut self, replica: ReplicaId) -> usize {
-        self.row(replica).unwrap_or_else(|at| {
-            self.rows.insert(at, (replica, Blocks::default()));
-            at
+        self.row(replica).unwrap_or_else(|index| {
+            self.rows.insert(index, (replica, Blocks::default()));
+            index
         })
     }
 }
@@ -159,9 +159,9 @@ pub(super) fn bytes(record: &Record) -> usize {
         1 => 0,
         many => many * mem::size_of::<Dot>(),
     };
-    RECORD + record.path.as_bytes().len() + dots
+    TOMBSTONE_BYTES + record.path.as_bytes().len() + dots
 }
 
 /// The fixed part of a record on a 64-bit machine, counted everywhere: the same budget refuses the
 /// same write on every platform.
-const RECORD: usize = 80;
+const TOMBSTONE_BYTES: usize = 80;

@@ -9,7 +9,7 @@ use core::hint::black_box;
 
 use super::dots::Dots;
 use super::order::{Order, Start};
-use super::page::PAGE;
+use super::page::PAGE_CAPACITY;
 use super::run::{Key, Keys, Slot};
 use crate::Live;
 use crate::Micros;
@@ -32,23 +32,23 @@ pub(super) struct LiveSet {
     /// Sum of the hashes of all dots, so that equal states are recognised in O(1).
     hash: u64,
     /// The same with the times of the events: two events of one name rarely have one time.
-    dated_hash: u64,
+    timed_hash: u64,
 }
 
 /// What taking a dot out left behind.
-pub(super) enum Removal {
+pub(super) enum RemoveOutcome {
     /// The dot was not live.
-    Nothing,
+    NotLive,
     /// Another dot is live at its path.
-    Superseded,
+    PathRemains,
     /// It was the last one at its path.
-    Vanished(Path),
+    PathRemoved(Path),
 }
 
 /// What lies at and under a path, and where: what replaces or removes it need not look for it again.
-pub(super) struct Under {
+pub(super) struct Subtree {
     /// The names of all dots there.
-    pub(super) kills: Kills,
+    pub(super) dots: Kills,
     pub(super) start: Start,
     /// The slot of the only one.
     pub(super) only: Option<Slot>,
@@ -63,52 +63,52 @@ impl LiveSet {
     pub(super) fn of(live: &LiveList<'_>) -> Self {
         let mut set = Self::default();
         let mut slots = vec![0; live.by_path.len()];
-        let mut some = Vec::new();
-        for places in live.by_dot.chunks(PAGE) {
-            gather(
-                &mut some,
-                places.iter().map(|&at| live.by_path[at as usize]),
+        let mut chunk = Vec::new();
+        for indexes in live.by_dot.chunks(PAGE_CAPACITY) {
+            prefetch(
+                &mut chunk,
+                indexes.iter().map(|&index| live.by_path[index as usize]),
             );
-            for (&at, &live) in places.iter().zip(&some) {
-                slots[at as usize] = set.admit(live);
+            for (&index, &live) in indexes.iter().zip(&chunk) {
+                slots[index as usize] = set.insert_unordered(live);
             }
         }
         let mut last = None;
         for (&slot, live) in slots.iter().zip(&live.by_path) {
             match last.replace((slot, live.path)) {
-                Some((twin, path)) if path == live.path => set.crowd(twin, slot),
+                Some((sibling, path)) if path == live.path => set.mark_same_path(sibling, slot),
                 _ => set.paths += 1,
             }
         }
         // The list has the paths one behind the other, which the pages have not.
         set.order = Order::of(live, slots.len());
-        set.order.rename(|at| slots[at as usize]);
+        set.order.remap_slots(|index| slots[index as usize]);
         set
     }
 
-    /// Orders the dots that were [admitted](Self::admit) to an empty set.
+    /// Orders the dots that were [admitted](Self::insert_unordered) to an empty set.
     pub(super) fn sort(&mut self) {
         let slots: Vec<Slot> = self.dots.slots().collect();
         let paths: Vec<&[u8]> = slots.iter().map(|&slot| self.dots.path(slot)).collect();
         let sorted: Vec<Slot> = order_of(&paths)
             .into_iter()
-            .map(|place| slots[place])
+            .map(|index| slots[index])
             .collect();
         self.order = Order::default();
         self.paths = sorted.len();
         let mut last = None;
-        for some in sorted.chunks(PAGE / 4 * 3) {
-            gather(
+        for chunk in sorted.chunks(PAGE_CAPACITY / 4 * 3) {
+            prefetch(
                 &mut Vec::new(),
-                some.iter().map(|&slot| self.dots.get(slot)),
+                chunk.iter().map(|&slot| self.dots.get(slot)),
             );
-            self.order.push_leaf(&self.dots, some);
-            for &slot in some {
-                if let Some(twin) = last
+            self.order.push_leaf(&self.dots, chunk);
+            for &slot in chunk {
+                if let Some(sibling) = last
                     .replace(slot)
-                    .filter(|&twin| self.path_of(twin) == self.path_of(slot))
+                    .filter(|&sibling| self.path_of(sibling) == self.path_of(slot))
                 {
-                    self.crowd(twin, slot);
+                    self.mark_same_path(sibling, slot);
                     self.paths -= 1;
                 }
             }
@@ -153,8 +153,8 @@ impl LiveSet {
         self.hash
     }
 
-    pub(super) fn dated_hash(&self) -> u64 {
-        self.dated_hash
+    pub(super) fn timed_hash(&self) -> u64 {
+        self.timed_hash
     }
 
     /// All dots, by path and dot.
@@ -163,13 +163,13 @@ impl LiveSet {
     }
 
     /// Hands out all dots by path and dot, faster than [`iter`](Self::iter) does.
-    pub(super) fn each<'a>(&'a self, take: &mut dyn FnMut(&[Live<'a>])) {
-        let mut some = Vec::new();
+    pub(super) fn each<'a>(&'a self, visit: &mut dyn FnMut(&[Live<'a>])) {
+        let mut chunk = Vec::new();
         for leaf in self.order.leaves() {
-            // The entries first, for the reason that `gather` has.
-            black_box(leaf.slots().filter(|&slot| self.is_crowded(slot)).count());
-            gather(&mut some, leaf.slots().map(|slot| self.dots.get(slot)));
-            take(&some);
+            // The entries first, for the reason that `prefetch` has.
+            black_box(leaf.slots().filter(|&slot| self.shares_path(slot)).count());
+            prefetch(&mut chunk, leaf.slots().map(|slot| self.dots.get(slot)));
+            visit(&chunk);
         }
     }
 
@@ -189,17 +189,17 @@ impl LiveSet {
     }
 
     /// The names of a replica's dots whose counters lie above `since`, in order.
-    pub(super) fn names_above(
+    pub(super) fn dots_above(
         &self,
         replica: ReplicaId,
         since: u64,
     ) -> impl Iterator<Item = Dot> + '_ {
-        self.dots.names_above(replica, since)
+        self.dots.dots_above(replica, since)
     }
 
     /// Hands out the names of the dots that are live here and not there, in order.
-    pub(super) fn names_missing_in(&self, other: &Self, take: impl FnMut(Dot)) {
-        self.dots.names_missing_in(&other.dots, take);
+    pub(super) fn dots_missing_in(&self, other: &Self, visit: impl FnMut(Dot)) {
+        self.dots.dots_missing_in(&other.dots, visit);
     }
 
     /// The slots of all dots, by path and dot.
@@ -212,8 +212,8 @@ impl LiveSet {
 
     /// The name of the dot in a slot.
     #[inline]
-    pub(super) fn name(&self, slot: Slot) -> Dot {
-        self.dots.name(slot)
+    pub(super) fn dot(&self, slot: Slot) -> Dot {
+        self.dots.dot(slot)
     }
 
     /// The path of the dot in a slot.
@@ -224,8 +224,8 @@ impl LiveSet {
 
     /// Whether other dots lie at the path of the one in a slot.
     #[inline]
-    pub(super) fn is_crowded(&self, slot: Slot) -> bool {
-        self.dots.is_crowded(slot)
+    pub(super) fn shares_path(&self, slot: Slot) -> bool {
+        self.dots.shares_path(slot)
     }
 
     /// Every path that something is live at, once and in order, from one on.
@@ -238,9 +238,9 @@ impl LiveSet {
         slots.filter_map(move |slot| {
             let path = self.dots.path_of(slot);
             // Only one of a crowd can have the path of the one before.
-            let again = self.dots.is_crowded(slot) && previous == Some(path);
+            let is_repeat = self.dots.shares_path(slot) && previous == Some(path);
             previous = Some(path);
-            (!again).then_some(path)
+            (!is_repeat).then_some(path)
         })
     }
 
@@ -279,52 +279,52 @@ impl LiveSet {
     }
 
     /// What lies at and under a path.
-    pub(super) fn find_under(&self, path: PathRef<'_>) -> Under {
+    pub(super) fn find_subtree(&self, path: PathRef<'_>) -> Subtree {
         let start = self.start(path);
-        let mut under = Under {
-            kills: Kills::default(),
+        let mut subtree = Subtree {
+            dots: Kills::default(),
             start,
             only: None,
         };
         if !self.order.may_be_under(start, path.as_bytes()) {
-            return under;
+            return subtree;
         }
         let is_under = |&slot: &Slot| self.dots.path_of(slot).is_under(path);
         let mut slots = self.order.from(start).take_while(is_under);
         let (first, second) = (slots.next(), slots.next());
-        under.kills = if let (Some(only), None) = (first, second) {
-            Kills::from(self.name(only))
+        subtree.dots = if let (Some(only), None) = (first, second) {
+            Kills::from(self.dot(only))
         } else {
             let slots = first.into_iter().chain(second).chain(slots);
-            slots.map(|slot| self.name(slot)).collect()
+            slots.map(|slot| self.dot(slot)).collect()
         };
-        under.only = first.filter(|_| second.is_none());
-        under
+        subtree.only = first.filter(|_| second.is_none());
+        subtree
     }
 
     /// Adds a dot as [`insert`](Self::insert) does, in place of all that was found at and under its path.
-    pub(super) fn put_over(&mut self, under: &Under, live: Live<'_>) {
-        match under.only {
-            None if under.kills.is_empty() => self.insert_at(under.start, live),
+    pub(super) fn replace_subtree(&mut self, subtree: &Subtree, live: Live<'_>) {
+        match subtree.only {
+            None if subtree.dots.is_empty() => self.insert_at(subtree.start, live),
             Some(slot) if self.path_of(slot) == live.path => {
-                self.replace(under.start, slot, live);
+                self.replace(subtree.start, slot, live);
             }
             _ => {
-                self.remove_under(under);
+                self.remove_subtree(subtree);
                 self.insert(live);
             }
         }
     }
 
     /// Takes out what was found at and under a path.
-    pub(super) fn remove_under(&mut self, under: &Under) {
-        if let Some(slot) = under.only {
-            self.order.remove_at(&self.dots, under.start);
-            return self.forget(slot);
+    pub(super) fn remove_subtree(&mut self, subtree: &Subtree) {
+        if let Some(slot) = subtree.only {
+            self.order.remove_at(&self.dots, subtree.start);
+            return self.finish_removal(slot);
         }
-        for &dot in under.kills.iter() {
+        for &dot in subtree.dots.iter() {
             if let Some(slot) = self.dots.find(dot) {
-                self.take_out(slot);
+                self.remove_slot(slot);
             }
         }
     }
@@ -344,25 +344,25 @@ impl LiveSet {
     }
 
     /// Prepares for dots of these replicas, so that their order does not affect the time to add them.
-    pub(super) fn expect(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
-        self.dots.expect(replicas);
+    pub(super) fn reserve_rows(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
+        self.dots.reserve_rows(replicas);
     }
 
     /// Adds a dot whose counter lies above all that its replica ever had here. Says whether it is
     /// the only one at its path.
     pub(super) fn insert(&mut self, live: Live<'_>) -> bool {
-        let slot = self.admit(live);
-        let twin = self.order.insert(&self.dots, key(live), slot);
-        match twin {
-            Some(twin) => self.crowd(twin, slot),
+        let slot = self.insert_unordered(live);
+        let sibling = self.order.insert(&self.dots, key(live), slot);
+        match sibling {
+            Some(sibling) => self.mark_same_path(sibling, slot),
             None => self.paths += 1,
         }
-        twin.is_none()
+        sibling.is_none()
     }
 
     /// Adds a dot as [`insert`](Self::insert) does at a path that nothing lies at.
     pub(super) fn insert_at(&mut self, start: Start, live: Live<'_>) {
-        let slot = self.admit(live);
+        let slot = self.insert_unordered(live);
         self.order.insert_at(&self.dots, start, slot);
         self.paths += 1;
     }
@@ -375,38 +375,38 @@ impl LiveSet {
         &mut self,
         live: Live<'_>,
         kills: &[Dot],
-        mut killed: impl FnMut(Dot),
+        mut on_superseded: impl FnMut(Dot),
     ) -> bool {
         for &dot in kills {
             let Some(slot) = self.find_at(dot, live.path) else {
                 continue;
             };
-            killed(dot);
-            if !self.dots.is_crowded(slot) {
+            on_superseded(dot);
+            if !self.dots.shares_path(slot) {
                 self.replace(self.order.find(&self.dots, slot), slot, live);
                 return false;
             }
-            self.take_out(slot);
+            self.remove_slot(slot);
         }
         self.insert(live)
     }
 
     /// Takes a dot out if it is live. Most of the time its path is the one that its killer names;
     /// then that is shared in place of a copy.
-    pub(super) fn remove(&mut self, dot: Dot, killed_under: &Path) -> Removal {
+    pub(super) fn remove(&mut self, dot: Dot, tombstone_path: &Path) -> RemoveOutcome {
         let Some(slot) = self.dots.find(dot) else {
-            return Removal::Nothing;
+            return RemoveOutcome::NotLive;
         };
         let path = self.dots.path_of(slot);
-        let removal = if self.dots.is_crowded(slot) {
-            Removal::Superseded
-        } else if path == killed_under.as_ref() {
-            Removal::Vanished(killed_under.clone())
+        let outcome = if self.dots.shares_path(slot) {
+            RemoveOutcome::PathRemains
+        } else if path == tombstone_path.as_ref() {
+            RemoveOutcome::PathRemoved(tombstone_path.clone())
         } else {
-            Removal::Vanished(path.to_path())
+            RemoveOutcome::PathRemoved(path.to_path())
         };
-        self.take_out(slot);
-        removal
+        self.remove_slot(slot);
+        outcome
     }
 
     /// Where a dot is, if it is live at this path.
@@ -418,25 +418,25 @@ impl LiveSet {
 
     /// Puts a dot in the place of the only one at its path.
     fn replace(&mut self, start: Start, old: Slot, live: Live<'_>) {
-        let slot = self.admit(live);
+        let slot = self.insert_unordered(live);
         self.order.replace_at(start, slot);
         self.release(old);
     }
 
-    fn take_out(&mut self, slot: Slot) {
+    fn remove_slot(&mut self, slot: Slot) {
         let start = self.order.find(&self.dots, slot);
         self.order.remove_at(&self.dots, start);
-        self.forget(slot);
+        self.finish_removal(slot);
     }
 
     /// Takes out what the order no longer has.
-    fn forget(&mut self, slot: Slot) {
-        if self.dots.is_crowded(slot) {
+    fn finish_removal(&mut self, slot: Slot) {
+        if self.dots.shares_path(slot) {
             let path = self.path_of(slot);
             let rest = self.order.from(self.start(path));
             let mut rest = rest.take_while(|&other| self.dots.path_of(other) == path);
             if let (Some(last), None) = (rest.next(), rest.next()) {
-                self.dots.set_crowded(last, false);
+                self.dots.set_shares_path(last, false);
             }
         } else {
             self.paths -= 1;
@@ -445,16 +445,16 @@ impl LiveSet {
     }
 
     /// Takes note that two dots lie at one path.
-    fn crowd(&mut self, one: Slot, other: Slot) {
-        self.dots.set_crowded(one, true);
-        self.dots.set_crowded(other, true);
+    fn mark_same_path(&mut self, one: Slot, other: Slot) {
+        self.dots.set_shares_path(one, true);
+        self.dots.set_shares_path(other, true);
     }
 
     /// Stores a dot and adds it to the sums.
-    pub(super) fn admit(&mut self, live: Live<'_>) -> Slot {
-        let (hash, dated) = hashes(live);
+    pub(super) fn insert_unordered(&mut self, live: Live<'_>) -> Slot {
+        let (hash, timed) = hashes(live);
         self.hash = self.hash.wrapping_add(hash);
-        self.dated_hash = self.dated_hash.wrapping_add(dated);
+        self.timed_hash = self.timed_hash.wrapping_add(timed);
         self.content += content(live);
         self.dots.insert(live)
     }
@@ -462,13 +462,13 @@ impl LiveSet {
     /// The reverse. All dots may have other slots afterwards.
     fn release(&mut self, slot: Slot) {
         let live = self.dots.get(slot);
-        let (hash, dated) = hashes(live);
+        let (hash, timed) = hashes(live);
         self.hash = self.hash.wrapping_sub(hash);
-        self.dated_hash = self.dated_hash.wrapping_sub(dated);
+        self.timed_hash = self.timed_hash.wrapping_sub(timed);
         self.content -= content(live);
         self.dots.remove(slot);
         if self.dots.is_wasteful() {
-            self.order.rename(self.dots.compact());
+            self.order.remap_slots(self.dots.compact());
         }
     }
 }
@@ -490,13 +490,13 @@ impl Clone for LiveSet {
         self.dots.clone_from(&other.dots);
         self.order.clone_from(&other.order);
         (self.paths, self.content) = (other.paths, other.content);
-        (self.hash, self.dated_hash) = (other.hash, other.dated_hash);
+        (self.hash, self.timed_hash) = (other.hash, other.timed_hash);
     }
 }
 
 /// Fills a list with dots that lie far apart, and touches their paths. In a loop as short as this the processor waits
 /// for many of them at once; in one that works on them, for each by itself.
-fn gather<'a>(list: &mut Vec<Live<'a>>, dots: impl Iterator<Item = Live<'a>>) {
+fn prefetch<'a>(list: &mut Vec<Live<'a>>, dots: impl Iterator<Item = Live<'a>>) {
     list.clear();
     list.extend(dots);
     let bytes = list.iter().filter_map(|live| live.path.as_bytes().first());
@@ -517,18 +517,18 @@ fn content(live: Live<'_>) -> usize {
 /// The hash of an event, without its time and with it.
 pub(super) fn hashes(live: Live<'_>) -> (u64, u64) {
     let hash = hash(live);
-    let dated =
+    let timed =
         (hash ^ live.at.0.wrapping_mul(0x9e37_79b9_7f4a_7c15)).wrapping_mul(0xd6e8_feb8_6659_fd93);
-    (hash, dated ^ dated >> 32)
+    (hash, timed ^ timed >> 32)
 }
 
 fn hash(live: Live<'_>) -> u64 {
     let ReplicaId { node, incarnation } = live.dot.replica;
-    let maker = node.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ incarnation.rotate_left(32);
-    let name = maker.wrapping_add(live.dot.counter.wrapping_mul(0xd6e8_feb8_6659_fd93));
-    let place = codec::hash_with_seed(live.path.as_bytes(), name);
+    let author = node.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ incarnation.rotate_left(32);
+    let dot_hash = author.wrapping_add(live.dot.counter.wrapping_mul(0xd6e8_feb8_6659_fd93));
+    let path_hash = codec::hash_with_seed(live.path.as_bytes(), dot_hash);
     if live.payload.is_empty() {
-        return place;
+        return path_hash;
     }
-    codec::hash_with_seed(live.payload, place)
+    codec::hash_with_seed(live.payload, path_hash)
 }

@@ -31,8 +31,11 @@ impl Store {
     /// `other` has events under this replica's ID that were not made here.
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         // Two tables of one epoch are for the checks of messages to find out, and so is a broken rule.
-        let is_sound = [self.rules, other.rules] == [Rules::default(); 2];
-        if self.table == other.table && is_sound && self.texts.is_empty() && other.texts.is_empty()
+        let keeps_all_rules = [self.rules, other.rules] == [Rules::default(); 2];
+        if self.table == other.table
+            && keeps_all_rules
+            && self.texts.is_empty()
+            && other.texts.is_empty()
         {
             return self.merge_directly(other);
         }
@@ -44,31 +47,31 @@ impl Store {
 
     /// Joins what another store of the same table knows beyond what was seen here.
     fn merge_directly(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
-        self.check_standing()?;
+        self.check_not_retired()?;
         self.check_sender(other.replica, other.epoch())?;
         validate_entries(&other.context, &self.table)?;
         self.check_own_events(&other.context)?;
         let seen = self.context.clone();
         let mut report = MergeReport::expecting(other.context.excess_over(&seen));
-        let is_journalled = seen.covers(&other.floor);
+        let has_all_tombstones = seen.covers(&other.floor);
         if other.context.covers(&seen)
             && report.new_events.saturating_mul(2) > other.live.len() as u64
         {
             self.fast_forward(other, &mut report);
-        } else if is_journalled {
+        } else if has_all_tombstones {
             let records: Vec<&Record> = other.records_beyond(&seen).collect();
-            for record in self.put_all(other.live_beyond(&seen), &records, &mut report) {
-                self.kill_all(&record.kills, &record.path, &mut report);
+            for record in self.insert_superseding(other.live_beyond(&seen), &records, &mut report) {
+                self.remove_dots(&record.kills, &record.path, &mut report);
             }
             if records.is_empty() {
                 self.context.join(&other.context);
                 return Ok(report);
             }
         } else {
-            self.join_whole(other, &mut report);
+            self.merge_without_tombstones(other, &mut report);
         }
         self.context.join(&other.context);
-        if !is_journalled {
+        if !has_all_tombstones {
             report.records_pruned = self.raise_floor(&other.floor);
         }
         for (replica, known) in other.context.beyond(&seen) {
@@ -82,10 +85,10 @@ impl Store {
     /// A copy is a few blocks of memory, and the report a walk along both. That is less than one search
     /// per event unless the events are few beside what is live.
     fn fast_forward(&mut self, other: &Self, report: &mut MergeReport) {
-        let most = usize::try_from(report.new_events).unwrap_or(usize::MAX);
-        report.inserted.reserve(most.min(other.live.len()));
+        let new_events = usize::try_from(report.new_events).unwrap_or(usize::MAX);
+        report.inserted.reserve(new_events.min(other.live.len()));
         for (replica, _) in other.context.iter() {
-            let new = other.live.names_above(replica, self.context.get(replica));
+            let new = other.live.dots_above(replica, self.context.get(replica));
             report.inserted.extend(new);
         }
         compare(&self.live, &other.live, report);
@@ -94,12 +97,12 @@ impl Store {
 
     /// Joins what is live at another store that no longer has the records of all that is new here. What it
     /// has seen and does not show is dead.
-    fn join_whole(&mut self, other: &Self, report: &mut MergeReport) {
-        let mut dead = Vec::new();
+    fn merge_without_tombstones(&mut self, other: &Self, report: &mut MergeReport) {
+        let mut removed = Vec::new();
         let mut known = Bounds::new(|replica| self.table.seen_upto(replica, &other.context));
-        self.live.names_missing_in(&other.live, |dot| {
+        self.live.dots_missing_in(&other.live, |dot| {
             if known.contains(dot) {
-                dead.push(dot);
+                removed.push(dot);
             }
         });
         for live in other.live_beyond(&self.context) {
@@ -108,7 +111,7 @@ impl Store {
                 report.added.push(live.path.to_path());
             }
         }
-        self.kill_all(&dead, &Path::root(), report);
+        self.remove_dots(&removed, &Path::root(), report);
     }
 
     /// What is live here and not in `seen`, by dot.
@@ -116,8 +119,8 @@ impl Store {
         &'a self,
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = Live<'a>> + 'a {
-        let news = self.context.beyond(seen);
-        stepwise(news.flat_map(|(replica, known)| self.live.above(replica, known)))
+        let authors = self.context.beyond(seen);
+        stepwise(authors.flat_map(|(replica, known)| self.live.above(replica, known)))
     }
 
     /// The records kept here of events not in `seen`, by dot.
@@ -125,7 +128,7 @@ impl Store {
         &'a self,
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = &'a Record> + 'a {
-        let news = self.context.beyond(seen);
-        stepwise(news.flat_map(|(replica, known)| self.journal.above(replica, known)))
+        let authors = self.context.beyond(seen);
+        stepwise(authors.flat_map(|(replica, known)| self.journal.above(replica, known)))
     }
 }

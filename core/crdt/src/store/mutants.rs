@@ -31,7 +31,7 @@ impl Store {
     #[cfg(feature = "mutants")]
     pub(crate) fn count_on_from_live(&mut self) {
         let live = self.live.above(self.replica, 0).last();
-        self.forget_beyond(self.replica, live.map_or(0, |live| live.dot.counter));
+        self.truncate_events(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
     /// Breaks [`Rule::FencedIsNotHeard`]: whether a sender is heard whom the table has fenced, or who
@@ -47,29 +47,29 @@ impl Store {
 
     /// Breaks [`Rule::ReadmittedKeepsDots`]: takes out the live events of others that the table has not
     /// agreed on. Nothing if the rule is kept.
-    pub(super) fn taken_out_to_reissue(&mut self, table: &Table) -> Vec<LiveEvent> {
+    pub(super) fn remove_for_reissue(&mut self, table: &Table) -> Vec<LiveEvent> {
         if self.keeps(Rule::ReadmittedKeepsDots) {
             return Vec::new();
         }
         let seen = self.table.expand(&self.context);
         let foreign: Vec<ReplicaId> = table
             .unagreed(&seen)
-            .map(|(maker, _)| maker)
-            .filter(|&maker| maker != self.replica)
+            .map(|(author, _)| author)
+            .filter(|&author| author != self.replica)
             .collect();
         let mut taken = Vec::new();
-        for maker in foreign {
-            let agreed = table.closed_at(maker).unwrap_or(0);
+        for author in foreign {
+            let agreed = table.closed_at(author).unwrap_or(0);
             let above: Vec<LiveEvent> = self
                 .live
-                .above(maker, agreed)
+                .above(author, agreed)
                 .map(LiveEvent::from)
                 .collect();
             for event in &above {
                 self.live.remove(event.dot, &Path::root());
             }
             taken.extend(above);
-            self.forget_beyond(maker, agreed);
+            self.truncate_events(author, agreed);
         }
         taken
     }
@@ -87,9 +87,9 @@ impl Store {
     }
 
     /// Counts a replica's events only up to a number.
-    pub(super) fn forget_beyond(&mut self, maker: ReplicaId, upto: u64) {
+    pub(super) fn truncate_events(&mut self, author: ReplicaId, upto: u64) {
         let counted = |(replica, seen): (ReplicaId, u64)| {
-            let is_cut = replica == maker;
+            let is_cut = replica == author;
             (replica, if is_cut { seen.min(upto) } else { seen })
         };
         let lower = |vector: &VersionVector| vector.iter().map(counted).collect();
@@ -98,7 +98,7 @@ impl Store {
         let kept: Vec<Record> = self
             .journal
             .iter()
-            .filter(|record| record.dot.replica != maker || record.dot.counter <= upto)
+            .filter(|record| record.dot.replica != author || record.dot.counter <= upto)
             .cloned()
             .collect();
         self.journal = Journal::default();

@@ -12,7 +12,7 @@ use crate::Micros;
 use crate::{Dot, Live, PathRef, ReplicaId};
 
 /// The most dots of a page.
-pub(super) const PAGE: usize = 256;
+pub(super) const PAGE_CAPACITY: usize = 256;
 
 /// Some dots by counter, dead or alive. It grows at its end, and nothing moves in it.
 #[derive(Debug)]
@@ -23,7 +23,7 @@ pub(super) struct Page {
     /// Path and payload of each. A payload ends where the next path begins.
     /// A removal does not change them, so they stay shared with a snapshot.
     bytes: Shared<Vec<u8>>,
-    /// The length of the last path if that is [`LONG`] or more, else zero.
+    /// The length of the last path if that is [`LONG_PATH`] or more, else zero.
     long_path: usize,
     /// How many are live.
     live: usize,
@@ -33,21 +33,21 @@ pub(super) struct Page {
 struct Entry {
     at: Micros,
     /// How far its counter lies above the first.
-    above: u32,
+    counter_offset: u32,
     /// Where its path begins.
     start: u16,
-    /// [`DEAD`], [`CROWDED`], and the length of its path up to [`LONG`].
-    shape: u16,
+    /// [`REMOVED`], [`SHARES_PATH`], and the length of its path up to [`LONG_PATH`].
+    flags_and_len: u16,
 }
 
-const DEAD: u16 = 1 << 15;
+const REMOVED: u16 = 1 << 15;
 /// Other dots lie at the same path.
-const CROWDED: u16 = 1 << 14;
+const SHARES_PATH: u16 = 1 << 14;
 /// A path of this length ends its page.
-const LONG: u16 = CROWDED - 1;
+const LONG_PATH: u16 = SHARES_PATH - 1;
 
 /// The bytes that a dot takes in a page.
-pub(super) fn weight(live: Live<'_>) -> usize {
+pub(super) fn stored_size(live: Live<'_>) -> usize {
     size_of::<Entry>() + live.path.as_bytes().len() + live.payload.len()
 }
 
@@ -73,8 +73,8 @@ impl Page {
         self.entries.shrink_to_fit();
         self.bytes.shrink_to_fit();
         let mut page = Self::new(next);
-        if self.len() == PAGE {
-            page.entries.reserve_exact(PAGE);
+        if self.len() == PAGE_CAPACITY {
+            page.entries.reserve_exact(PAGE_CAPACITY);
             let bytes = self.bytes.len().min(u16::MAX.into());
             page.bytes.reserve_exact(bytes);
         }
@@ -84,63 +84,66 @@ impl Page {
     /// Adds a dot of its replica, and says at which place; `None` if it needs another page.
     #[inline]
     pub(super) fn push(&mut self, live: &Live<'_>) -> Option<usize> {
-        let above = u32::try_from(live.dot.counter.checked_sub(self.first.counter)?).ok()?;
+        let counter_offset =
+            u32::try_from(live.dot.counter.checked_sub(self.first.counter)?).ok()?;
         let (entries, bytes) = (&mut *self.entries, &mut *self.bytes);
         let start = u16::try_from(bytes.len()).ok()?;
-        let place = entries.len();
-        let follows = entries.last().is_none_or(|last| last.above < above);
-        if !follows || place == PAGE || self.long_path > 0 {
+        let index = entries.len();
+        let follows = entries
+            .last()
+            .is_none_or(|last| last.counter_offset < counter_offset);
+        if !follows || index == PAGE_CAPACITY || self.long_path > 0 {
             return None;
         }
         let path = live.path.as_bytes();
-        let shape = u16::try_from(path.len()).map_or(LONG, |len| len.min(LONG));
-        if shape == LONG {
+        let flags_and_len = u16::try_from(path.len()).map_or(LONG_PATH, |len| len.min(LONG_PATH));
+        if flags_and_len == LONG_PATH {
             self.long_path = path.len();
         }
         entries.push(Entry {
             at: live.at,
-            above,
+            counter_offset,
             start,
-            shape,
+            flags_and_len,
         });
         bytes.extend_from_slice(path);
         if !live.payload.is_empty() {
             bytes.extend_from_slice(live.payload);
         }
         self.live += 1;
-        Some(place)
+        Some(index)
     }
 
     /// One page with the live dots of consecutive ones, if they fit.
     pub(super) fn packed(pages: &[&Self]) -> Option<Self> {
         let mut packed = Self::new(pages.first()?.first);
         packed.entries.reserve_exact(
-            Some(pages.iter().map(|page| page.live).sum()).filter(|&live| live <= PAGE)?,
+            Some(pages.iter().map(|page| page.live).sum()).filter(|&live| live <= PAGE_CAPACITY)?,
         );
         for page in pages {
-            for place in page.live_places() {
-                let new = packed.push(&page.get(place))?;
-                packed.set_crowded(new, page.is_crowded(place));
+            for index in page.live_indexes() {
+                let new = packed.push(&page.get(index))?;
+                packed.set_shares_path(new, page.shares_path(index));
             }
         }
         packed.bytes.shrink_to_fit();
         Some(packed)
     }
 
-    pub(super) fn live_places(&self) -> impl Iterator<Item = usize> {
-        (0..self.len()).filter(|&place| self.is_live(place))
+    pub(super) fn live_indexes(&self) -> impl Iterator<Item = usize> {
+        (0..self.len()).filter(|&index| self.is_live(index))
     }
 
     /// The bytes of its dots, live or not.
-    pub(super) fn weight(&self) -> usize {
+    pub(super) fn stored_size(&self) -> usize {
         size_of_val(&self.entries[..]) + self.bytes.len()
     }
 
     /// Drops the dead at its end whose counters are not below this one.
-    pub(super) fn drop_dead_from(&mut self, counter: u64) {
+    pub(super) fn truncate_removed(&mut self, counter: u64) {
         while let Some(last) = self.len().checked_sub(1)
             && !self.is_live(last)
-            && self.name(last).counter >= counter
+            && self.dot(last).counter >= counter
         {
             self.bytes.truncate(self.entries[last].start.into());
             self.entries.truncate(last);
@@ -170,47 +173,51 @@ impl Page {
     pub(super) fn first_above(&self, bound: u64) -> usize {
         let entries = &self.entries[..];
         bound.checked_sub(self.first.counter).map_or(0, |bound| {
-            first_above(entries.len(), |place| entries[place].above.into(), bound)
+            first_above(
+                entries.len(),
+                |index| entries[index].counter_offset.into(),
+                bound,
+            )
         })
     }
 
     #[inline]
-    pub(super) fn name(&self, place: usize) -> Dot {
-        let counter = self.first.counter + u64::from(self.entries[place].above);
+    pub(super) fn dot(&self, index: usize) -> Dot {
+        let counter = self.first.counter + u64::from(self.entries[index].counter_offset);
         Dot::new(self.first.replica, counter)
     }
 
     #[inline]
-    pub(super) fn time(&self, place: usize) -> Micros {
-        self.entries[place].at
+    pub(super) fn time(&self, index: usize) -> Micros {
+        self.entries[index].at
     }
 
     #[inline]
-    pub(super) fn path(&self, place: usize) -> &[u8] {
-        let entry = self.entries[place];
+    pub(super) fn path(&self, index: usize) -> &[u8] {
+        let entry = self.entries[index];
         &self.bytes[entry.start.into()..][..self.path_len(entry)]
     }
 
     #[inline]
     fn path_len(&self, entry: Entry) -> usize {
-        match entry.shape & LONG {
-            LONG => self.long_path,
+        match entry.flags_and_len & LONG_PATH {
+            LONG_PATH => self.long_path,
             len => len.into(),
         }
     }
 
     #[inline]
-    pub(super) fn get(&self, place: usize) -> Live<'_> {
+    pub(super) fn get(&self, index: usize) -> Live<'_> {
         let (entries, bytes) = (&self.entries[..], &self.bytes[..]);
-        let entry = entries[place];
+        let entry = entries[index];
         let end = entries
-            .get(place + 1)
+            .get(index + 1)
             .map_or(bytes.len(), |next| next.start.into());
         let (path, payload) = bytes[entry.start.into()..end].split_at(self.path_len(entry));
         Live {
             dot: Dot::new(
                 self.first.replica,
-                self.first.counter + u64::from(entry.above),
+                self.first.counter + u64::from(entry.counter_offset),
             ),
             at: entry.at,
             path: PathRef::trusted(path),
@@ -219,29 +226,29 @@ impl Page {
     }
 
     #[inline]
-    pub(super) fn is_live(&self, place: usize) -> bool {
-        self.entries[place].shape & DEAD == 0
+    pub(super) fn is_live(&self, index: usize) -> bool {
+        self.entries[index].flags_and_len & REMOVED == 0
     }
 
     #[inline]
-    pub(super) fn is_crowded(&self, place: usize) -> bool {
-        self.entries[place].shape & CROWDED != 0
+    pub(super) fn shares_path(&self, index: usize) -> bool {
+        self.entries[index].flags_and_len & SHARES_PATH != 0
     }
 
     /// Marks a dot as dead. A large page gives its memory back with its last dot, and says how much.
-    pub(super) fn kill(&mut self, place: usize) -> Option<usize> {
-        self.entries[place].shape |= DEAD;
+    pub(super) fn remove(&mut self, index: usize) -> Option<usize> {
+        self.entries[index].flags_and_len |= REMOVED;
         self.live -= 1;
-        let weight = self.weight();
-        (self.live == 0 && weight >= PAGE * size_of::<Entry>()).then(|| {
+        let stored_size = self.stored_size();
+        (self.live == 0 && stored_size >= PAGE_CAPACITY * size_of::<Entry>()).then(|| {
             *self = Self::new(self.first);
-            weight - size_of::<Self>()
+            stored_size - size_of::<Self>()
         })
     }
 
-    pub(super) fn set_crowded(&mut self, place: usize, is_crowded: bool) {
-        let shape = &mut self.entries[place].shape;
-        *shape = *shape & !CROWDED | if is_crowded { CROWDED } else { 0 };
+    pub(super) fn set_shares_path(&mut self, index: usize, shares_path: bool) {
+        let flags_and_len = &mut self.entries[index].flags_and_len;
+        *flags_and_len = *flags_and_len & !SHARES_PATH | if shares_path { SHARES_PATH } else { 0 };
     }
 }
 

@@ -3,7 +3,7 @@
 //! Unlike the batches of `batches.rs`, pieces need no tombstones and can end anywhere. In return, a store is inconsistent
 //! between the first piece and the last, so merge them into a private copy.
 //!
-//! A *budget* limits the work of a call. It counts bytes of paths and payloads, and [`EVENT`] for each event.
+//! A *budget* limits the work of a call. It counts bytes of paths and payloads, and [`EVENT_COST`] for each event.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ use crate::text::Span;
 use crate::{ApplyError, Delta, Dot, Live, MergeReport, Path, PathRef, ReplicaId, VersionVector};
 
 /// The budget for handling an event, apart from its bytes.
-const EVENT: usize = 32;
+const EVENT_COST: usize = 32;
 
 /// The pieces come in the order of these variants, and tombstones before live events.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +77,7 @@ impl Store {
 
 impl Live<'_> {
     fn cost(self) -> usize {
-        EVENT + self.path.as_bytes().len() + self.payload.len()
+        EVENT_COST + self.path.as_bytes().len() + self.payload.len()
     }
 }
 
@@ -86,7 +86,7 @@ impl Delta {
     pub(crate) fn cost(&self) -> usize {
         let live = self.live.iter().map(|event| Live::from(event).cost());
         let tombstones = self.records.iter().map(journal::bytes);
-        EVENT * (1 + self.upto.len()) + live.chain(tombstones).sum::<usize>()
+        EVENT_COST * (1 + self.upto.len()) + live.chain(tombstones).sum::<usize>()
     }
 }
 
@@ -164,9 +164,9 @@ impl Cutter {
                     last,
                 })
             };
-            for dot in self.snapshot.live.names_above(replica, *done) {
+            for dot in self.snapshot.live.dots_above(replica, *done) {
                 let before = gap(*done, dot.counter - 1);
-                *budget = budget.saturating_sub(before.map_or(1, |_| EVENT));
+                *budget = budget.saturating_sub(before.map_or(1, |_| EVENT_COST));
                 gaps.extend(before);
                 *done = dot.counter;
                 if *budget == 0 {
@@ -293,12 +293,12 @@ impl Merger {
             advance(&mut self.last_tombstone, tombstone.dot)?;
             self.add_gaps(tombstone.kills.iter().copied().map(Span::of).collect())?;
         }
-        store.remember(&tombstones);
+        store.add_tombstones(&tombstones);
         // An event that the store has seen may have been removed here, and must not come back.
         for event in store.unseen(&piece.live, |event| event.dot) {
             advance(&mut self.last_live, event.dot)?;
             if self.sorts_last {
-                store.live.admit(event.into());
+                store.live.insert_unordered(event.into());
             } else {
                 store.insert(event, report);
             }
@@ -320,7 +320,7 @@ impl Merger {
     ) -> MergeReport {
         let mut report = MergeReport::default();
         while let Some(span) = self.removals.front_mut().filter(|_| *budget > 0) {
-            *budget = budget.saturating_sub(EVENT);
+            *budget = budget.saturating_sub(EVENT_COST);
             let next = store.live.above(span.replica, span.first - 1).next();
             let Some(live) = next.filter(|live| live.dot.counter <= span.last) else {
                 self.removals.pop_front();
@@ -329,7 +329,7 @@ impl Merger {
             *budget = budget.saturating_sub(live.cost());
             span.first = live.dot.counter;
             removed(live.path);
-            store.kill_all(&[span.start()], &Path::root(), &mut report);
+            store.remove_dots(&[span.start()], &Path::root(), &mut report);
         }
         report
     }

@@ -111,8 +111,8 @@ impl Store {
         trigger: PruneTrigger,
     ) -> PruneReport {
         let bytes_before = self.size().total();
-        let floor = self.prunable(now, options, trigger);
-        let tags_removed = self.raise_floor(&floor);
+        let horizon = self.prunable(now, options, trigger);
+        let tags_removed = self.raise_floor(&horizon);
         PruneReport {
             tags_removed,
             elements_compacted: 0,
@@ -130,7 +130,7 @@ impl Store {
         options: &PruneOptions,
         trigger: PruneTrigger,
     ) -> VersionVector {
-        let active_age = match trigger {
+        let max_age = match trigger {
             PruneTrigger::Explicit => options.stability_threshold,
             PruneTrigger::Automatic => options.retention,
         };
@@ -140,7 +140,7 @@ impl Store {
                 .as_ref()
                 .is_some_and(|frontier| frontier.contains(dot))
         };
-        let mut floor = VersionVector::new();
+        let mut horizon = VersionVector::new();
         let mut kept: Vec<(Micros, Dot)> = Vec::new();
         let mut last: Option<Dot> = None;
         let mut previous = None;
@@ -152,34 +152,34 @@ impl Store {
                 _ => Micros::ZERO,
             };
             previous = Some((record.dot.replica, at));
-            if now.since(at) < active_age && !covered(record.dot) {
+            if now.since(at) < max_age && !covered(record.dot) {
                 kept.push((at, record.dot));
                 continue;
             }
             // Records come by dot: the last of a replica's is its highest.
             if let Some(dot) = last.filter(|dot| dot.replica != record.dot.replica) {
-                floor.raise(dot.replica, dot.counter);
+                horizon.raise(dot.replica, dot.counter);
             }
             last = Some(record.dot);
         }
         if let Some(dot) = last {
-            floor.raise(dot.replica, dot.counter);
+            horizon.raise(dot.replica, dot.counter);
         }
-        kept.retain(|&(_, dot)| !floor.contains(dot));
+        kept.retain(|&(_, dot)| !horizon.contains(dot));
         if kept.len() > options.max_tombstones {
             // By time, and by dot where that is the same: one number for each sorts faster, and in less code.
             let ranks = kept.iter().zip(0_u64..);
             let mut ranks: Vec<u128> = ranks
-                .map(|(&(at, _), place)| u128::from(at.0) << 64 | u128::from(place))
+                .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))
                 .collect();
             sort(&mut ranks);
             let mut oldest = Vec::new();
             for rank in &ranks[..kept.len() - options.max_tombstones] {
-                let place = narrow::<_, usize>(rank & u128::from(u64::MAX));
-                oldest.push(kept[place].1);
+                let index = narrow::<_, usize>(rank & u128::from(u64::MAX));
+                oldest.push(kept[index].1);
             }
-            floor.raise_all(&oldest);
+            horizon.raise_all(&oldest);
         }
-        floor
+        horizon
     }
 }

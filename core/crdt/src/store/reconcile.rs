@@ -55,39 +55,39 @@ impl Store {
         joined.rules = self.rules;
         joined.apply_full_events(theirs)?;
         // What others have removed, and only this side knows of, was shown there all the same.
-        let mut shown_there = &theirs.live[..0];
+        let mut their_live = &theirs.live[..0];
         if let Some(Amounts {
-            of_others: Some(news),
+            of_others: Some(delta),
             can_mean,
             ..
         }) = amounts
         {
             // If a third replica's ID was the reused one, a tombstone may name another event than it removed.
-            let mut news = news.clone();
-            news.records.retain_mut(|record| {
+            let mut delta = delta.clone();
+            delta.records.retain_mut(|record| {
                 let is_meant =
                     |dot: &Dot| joined.get(*dot).is_none_or(|live| can_mean(record, live));
                 let kills = record.kills.iter().copied().filter(is_meant).collect();
-                narrow(record, kills)
+                restrict_tombstone(record, kills)
             });
-            joined.apply_events(&news)?;
-            shown_there = &theirs.live;
+            joined.apply_events(&delta)?;
+            their_live = &theirs.live;
         }
         for live in self.iter().chain(
-            shown_there
+            their_live
                 .iter()
                 .filter(|event| !event.is_text())
                 .map(Live::from),
         ) {
-            let adds_up = amounts.filter(|amounts| (amounts.are_at)(live.path));
-            let (path, is_there) = match adds_up {
-                None => (live.path.to_path(), joined.shows(live)),
+            let counter_rules = amounts.filter(|amounts| (amounts.are_at)(live.path));
+            let (path, is_present) = match counter_rules {
+                None => (live.path.to_path(), joined.has_equal_value(live)),
                 Some(amounts) => (
                     (amounts.under)(live.path, replica),
                     live.dot.replica != self.replica || joined.get(live.dot) == Some(live),
                 ),
             };
-            if !is_there && !amounts.is_some_and(|amounts| (amounts.is_left_out)(live)) {
+            if !is_present && !amounts.is_some_and(|amounts| (amounts.is_left_out)(live)) {
                 joined.record(live.at, &path, Write::Append(live.payload.into()))?;
             }
         }
@@ -116,28 +116,29 @@ impl Store {
     /// What is known here of other replicas, beyond what `theirs` contains. `None` if the journal no
     /// longer says.
     pub(crate) fn news_of_others(&self, theirs: &VersionVector) -> Option<Delta> {
-        let mut news = self.delta_since(theirs)?;
+        let mut delta = self.delta_since(theirs)?;
         let (own, known) = (self.replica, theirs.get(self.replica));
-        let upto = news.upto.iter();
+        let upto = delta.upto.iter();
         let upto = upto.map(|(replica, upto)| {
             let is_own = replica == own;
             (replica, if is_own { known } else { upto })
         });
-        news.upto = upto.collect();
-        news.live
+        delta.upto = upto.collect();
+        delta
+            .live
             .retain(|event| event.dot.replica != own && !event.is_text());
-        news.records.retain_mut(|record| {
+        delta.records.retain_mut(|record| {
             let is_known = |dot: &&Dot| dot.replica != own || dot.counter <= known;
             let kills: Vec<Dot> = record.kills.iter().filter(is_known).copied().collect();
-            record.dot.replica != own && narrow(record, kills)
+            record.dot.replica != own && restrict_tombstone(record, kills)
         });
-        Some(news)
+        Some(delta)
     }
 
     /// Whether the same is live here, under whatever name.
-    fn shows(&self, live: Live<'_>) -> bool {
-        let there = self.live.under(live.path);
-        there
+    fn has_equal_value(&self, live: Live<'_>) -> bool {
+        let candidates = self.live.under(live.path);
+        candidates
             .take_while(|other| other.path == live.path)
             .any(|other| other.payload == live.payload)
     }
@@ -145,8 +146,8 @@ impl Store {
 
 /// Makes a record remove only some of its events. Returns whether it is still valid: a deletion of text cannot be
 /// narrowed in this way.
-fn narrow(record: &mut Record, kills: Vec<Dot>) -> bool {
-    let is_whole = kills.len() == record.kills.len();
+fn restrict_tombstone(record: &mut Record, kills: Vec<Dot>) -> bool {
+    let is_unchanged = kills.len() == record.kills.len();
     record.kills = Kills::from(kills);
-    is_whole || !record.kills.is_empty() && !record.deletes_text()
+    is_unchanged || !record.kills.is_empty() && !record.deletes_text()
 }

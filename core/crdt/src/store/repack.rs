@@ -14,14 +14,19 @@ pub(crate) struct Repacker {
     row: usize,
     page: usize,
     /// The store's wasted bytes that the walk has made up for.
-    paid: usize,
+    handled_waste: usize,
 }
 
 impl Repacker {
     /// Does work in proportion to the removals since the last call, but at most for `limit` bytes of them.
     pub(crate) fn run(&mut self, store: &mut Store, limit: usize) {
         let live = &mut store.live;
-        let mut budget = live.dots().wasted().saturating_sub(self.paid).min(limit) * PACE;
+        let mut budget = live
+            .dots()
+            .wasted()
+            .saturating_sub(self.handled_waste)
+            .min(limit)
+            * PACE;
         while budget > 0 && live.dots().wasted() > live.dots().used() / 3 {
             let visited = live.repack(self.row, self.page);
             self.page += 1;
@@ -30,7 +35,7 @@ impl Repacker {
             }
             budget = budget.saturating_sub(visited.unwrap_or(0) + size_of::<super::page::Page>());
         }
-        self.paid = live.dots().wasted();
+        self.handled_waste = live.dots().wasted();
     }
 }
 

@@ -14,7 +14,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::join::check_sender;
-use super::{Standing, Store};
+use super::{IdStatus, Store};
 use crate::{
     ApplyError, Dot, Entry, EntryRefused, Epoch, Event, Expiry, FullState, Member, MergeReport,
     Path, ReplicaId, Rule, StoreError, Table, VersionVector,
@@ -138,7 +138,7 @@ impl Store {
         }
         self.replica = replica;
         self.session = None;
-        self.standing = Standing::Sound;
+        self.id_status = IdStatus::Usable;
         if self.table.is_managed() {
             let epoch = self.table.epoch();
             self.retired = Some(self.retired.map_or(epoch, |since| since.max(epoch)));
@@ -173,13 +173,14 @@ impl Store {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn take_over(&mut self, last: Dot) -> bool {
-        let can = self.context.get(last.replica) == last.counter && !self.table.is_managed();
-        if can {
+        let can_take_over =
+            self.context.get(last.replica) == last.counter && !self.table.is_managed();
+        if can_take_over {
             self.replica = last.replica;
             self.session = None;
-            self.standing = Standing::Sound;
+            self.id_status = IdStatus::Usable;
         }
-        can
+        can_take_over
     }
 
     /// Returns whether this replica's ID was also used elsewhere, which is known once a peer shows events under that ID
@@ -187,12 +188,12 @@ impl Store {
     ///
     /// If so, the store rejects local events until you call [`reincarnate`](Self::reincarnate).
     pub fn is_superseded(&self) -> bool {
-        self.standing == Standing::Superseded
+        self.id_status == IdStatus::Superseded
     }
 
     /// Takes it from a disk that the id is used up.
     pub(crate) fn supersede(&mut self) {
-        self.standing = Standing::Superseded;
+        self.id_status = IdStatus::Superseded;
     }
 
     /// Returns the current membership table or, for a retired replica, the last table in which it was active.
@@ -258,7 +259,7 @@ impl Store {
             return seen;
         }
         seen.iter()
-            .filter(|(maker, _)| *maker == self.replica)
+            .filter(|(author, _)| *author == self.replica)
             .collect()
     }
 
@@ -289,7 +290,7 @@ impl Store {
         full.validate(table).map_err(ReadmitError::Apply)?;
         self.check_own_events(&full.context)
             .map_err(ReadmitError::Apply)?;
-        let reissued = self.taken_out_to_reissue(table);
+        let reissued = self.remove_for_reissue(table);
         let ours = self.table.expand(&self.context);
         let mut joined = table.expand(&full.context);
         joined.join(&ours);
@@ -298,19 +299,19 @@ impl Store {
         floor.join(&self.table.expand(&self.floor));
 
         let mut report = MergeReport::expecting(joined.excess_over(&ours));
-        let dead = self.not_listed(full, table, &|_| false);
+        let removed = self.not_listed(full, table, &|_| false);
         self.insert_unseen(&full.live, &mut report);
-        self.kill_all(&dead, &Path::root(), &mut report);
+        self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
         let records_before = self.journal.len();
         // No floor speaks of the closed and the expired: of them nothing is journalled.
         let is_closed = |replica| joined.get(replica) > 0 && !table.is_open(replica);
         self.journal
-            .forget(&|replica| is_closed(replica).then_some(u64::MAX));
+            .prune(&|replica| is_closed(replica).then_some(u64::MAX));
         self.context = joined;
         self.raise_floor(&floor);
         report.records_pruned = records_before - self.journal.len();
-        self.remember(&records);
+        self.add_tombstones(&records);
         self.context = table.elide(&self.context);
         self.floor = table.elide(&self.floor);
         self.table = Arc::clone(table);
@@ -355,7 +356,7 @@ impl Store {
     fn change_table(&mut self, next: Table) {
         for (closed, _) in self.newly_closed(&next) {
             self.journal
-                .forget(&|replica| (replica == closed).then_some(u64::MAX));
+                .prune(&|replica| (replica == closed).then_some(u64::MAX));
         }
         self.context = self.table.carry(&self.context, &next);
         self.floor = self.table.carry(&self.floor, &next);

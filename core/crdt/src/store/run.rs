@@ -51,18 +51,18 @@ pub(super) struct Entry {
 
 /// Where something is, or would be, in a run.
 #[derive(Clone, Copy)]
-pub(super) struct Place {
-    pub(super) at: usize,
+pub(super) struct Position {
+    pub(super) index: usize,
     /// What its entry says; `None` if its path lacks the prefix of the run.
     pub(super) head: Option<u32>,
 }
 
 /// Entries in two lines of memory, which come together.
-const LINE: usize = 16;
+const GROUP: usize = 16;
 /// So many of them are worth reading at once.
-const MOST_LINES: usize = 32;
+const MAX_GROUPS: usize = 32;
 /// So many slots with one head are looked at one by one.
-const SOME: usize = 4;
+const MAX_LINEAR_SCAN: usize = 4;
 
 impl Run {
     /// Takes slots that are sorted.
@@ -72,10 +72,10 @@ impl Run {
         let mut run = Self {
             prefix: Box::default(),
             // Or the first add to every leaf of a set that was just loaded would move it.
-            entries: Vec::with_capacity(len + spare(len)),
+            entries: Vec::with_capacity(len + spare_capacity(len)),
         };
         run.entries.extend(entries);
-        run.renew(keys);
+        run.recompute_heads(keys);
         run
     }
 
@@ -84,15 +84,15 @@ impl Run {
     }
 
     /// Cuts off the slots from a place on.
-    pub(super) fn split_off(&mut self, keys: &impl Keys, at: usize) -> Self {
+    pub(super) fn split_off(&mut self, keys: &impl Keys, index: usize) -> Self {
         let mut rest = Self {
-            entries: self.entries.split_off(at),
+            entries: self.entries.split_off(index),
             prefix: self.prefix.clone(),
         };
         self.entries.shrink_to_fit();
         for run in [self, &mut rest] {
-            if run.shared(keys) > run.prefix.len() {
-                run.renew(keys);
+            if run.common_prefix_len(keys) > run.prefix.len() {
+                run.recompute_heads(keys);
             }
         }
         rest
@@ -103,7 +103,7 @@ impl Run {
     /// A binary search would wait for one line of memory after the other. The first entries of the lines are read
     /// all at once.
     #[inline]
-    fn first_from(&self, head: u32) -> usize {
+    fn lower_bound(&self, head: u32) -> usize {
         // Counting needs vector instructions to be the faster way.
         if cfg!(target_family = "wasm") {
             let mut range = 0..self.entries.len();
@@ -117,21 +117,21 @@ impl Run {
             }
             return range.start;
         }
-        if self.entries.len() > MOST_LINES * LINE {
+        if self.entries.len() > MAX_GROUPS * GROUP {
             // A list that long is that of all leaves, which is read all the time.
             return self.entries.partition_point(|entry| entry.head < head);
         }
-        let (lines, rest) = self.entries.as_chunks::<LINE>();
+        let (groups, rest) = self.entries.as_chunks::<GROUP>();
         let is_before = |entry: &Entry| entry.head < head;
         if rest.first().is_some_and(is_before) {
-            return lines.len() * LINE + rest.iter().filter(|entry| is_before(entry)).count();
+            return groups.len() * GROUP + rest.iter().filter(|entry| is_before(entry)).count();
         }
-        let begun = lines.iter().filter(|line| is_before(&line[0])).count();
-        let Some(last) = begun.checked_sub(1) else {
+        let groups_before = groups.iter().filter(|group| is_before(&group[0])).count();
+        let Some(last) = groups_before.checked_sub(1) else {
             return 0;
         };
         // The same in two steps within the line, whose first entry is known to lie before.
-        let quarters = lines[last].as_chunks::<4>().0;
+        let quarters = groups[last].as_chunks::<4>().0;
         let quarter = quarters[1..]
             .iter()
             .filter(|quarter| is_before(&quarter[0]))
@@ -140,31 +140,31 @@ impl Run {
             .iter()
             .filter(|entry| is_before(entry))
             .count();
-        last * LINE + 4 * quarter + within + 1
+        last * GROUP + 4 * quarter + within + 1
     }
 
     /// Behind everything that lies before what is looked for.
-    pub(super) fn place(&self, path: &[u8], is_before: impl Fn(Slot) -> bool) -> Place {
+    pub(super) fn search(&self, path: &[u8], is_before: impl Fn(Slot) -> bool) -> Position {
         let Some(rest) = strip_prefix(path, &self.prefix) else {
-            let behind = path > &*self.prefix;
-            let at = if behind { self.entries.len() } else { 0 };
-            return Place { at, head: None };
+            let is_after = path > &*self.prefix;
+            let index = if is_after { self.entries.len() } else { 0 };
+            return Position { index, head: None };
         };
         let head = head(rest);
-        let at = self.first_from(head);
-        let same = &self.entries[at..];
+        let index = self.lower_bound(head);
+        let same = &self.entries[index..];
         // Nearly always there is no other one with this head, or very few.
-        let beyond = match same.get(SOME) {
+        let offset = match same.get(MAX_LINEAR_SCAN) {
             Some(entry) if entry.head == head => {
                 same.partition_point(|entry| entry.head == head && is_before(entry.slot))
             }
             _ => {
-                let is_behind = |entry: &Entry| entry.head > head || !is_before(entry.slot);
-                same.iter().position(is_behind).unwrap_or(same.len())
+                let is_at_or_after = |entry: &Entry| entry.head > head || !is_before(entry.slot);
+                same.iter().position(is_at_or_after).unwrap_or(same.len())
             }
         };
-        Place {
-            at: at + beyond,
+        Position {
+            index: index + offset,
             head: Some(head),
         }
     }
@@ -172,40 +172,41 @@ impl Run {
     /// The place of a slot that is there.
     pub(super) fn find(&self, path: &[u8], slot: Slot) -> usize {
         let head = head(&path[self.prefix.len()..]);
-        let first = self.first_from(head);
+        let first = self.lower_bound(head);
         let mut same = self.entries[first..].iter();
-        let beyond = same.position(|entry| entry.slot == slot);
-        first + beyond.expect("every live slot is in its leaf")
+        let offset = same.position(|entry| entry.slot == slot);
+        first + offset.expect("every live slot is in its leaf")
     }
 
     #[inline]
-    pub(super) fn insert(&mut self, keys: &impl Keys, place: Place, slot: Slot) {
-        let Place { at, head } = place;
+    pub(super) fn insert(&mut self, keys: &impl Keys, position: Position, slot: Slot) {
+        let Position { index, head } = position;
         if self.entries.len() == self.entries.capacity() {
-            self.entries.reserve_exact(spare(self.entries.len()));
+            self.entries
+                .reserve_exact(spare_capacity(self.entries.len()));
         }
         let entry = Entry {
             head: head.unwrap_or_default(),
             slot,
         };
-        self.entries.insert(at, entry);
+        self.entries.insert(index, entry);
         if head.is_none() {
-            self.renew_at(keys, at);
+            self.recompute_head(keys, index);
         }
     }
 
     /// Computes the head of a slot that is new here.
-    pub(super) fn renew_at(&mut self, keys: &impl Keys, at: usize) {
-        let entry = &mut self.entries[at];
+    pub(super) fn recompute_head(&mut self, keys: &impl Keys, index: usize) {
+        let entry = &mut self.entries[index];
         match strip_prefix(keys.path(entry.slot), &self.prefix) {
             Some(rest) => entry.head = head(rest),
-            None => self.renew(keys),
+            None => self.recompute_heads(keys),
         }
     }
 
     /// Computes the prefix and all heads.
-    pub(super) fn renew(&mut self, keys: &impl Keys) {
-        let shared = self.shared(keys);
+    pub(super) fn recompute_heads(&mut self, keys: &impl Keys) {
+        let shared = self.common_prefix_len(keys);
         for entry in &mut self.entries {
             entry.head = head(&keys.path(entry.slot)[shared..]);
         }
@@ -215,7 +216,7 @@ impl Run {
     }
 
     /// How many bytes all paths share. They are sorted: it is what the outer two share.
-    pub(super) fn shared(&self, keys: &impl Keys) -> usize {
+    pub(super) fn common_prefix_len(&self, keys: &impl Keys) -> usize {
         let outer = self.entries.first().zip(self.entries.last());
         outer.map_or(0, |(first, last)| {
             common_prefix(keys.path(first.slot), keys.path(last.slot))
@@ -239,7 +240,7 @@ impl Clone for Run {
 }
 
 /// The room that a run of this length sets aside.
-fn spare(len: usize) -> usize {
+fn spare_capacity(len: usize) -> usize {
     (len / 16).max(4)
 }
 

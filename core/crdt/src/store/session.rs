@@ -6,7 +6,7 @@
 //! A session ID needs no admission. It never sends or acknowledges anything, and a membership table treats it as an
 //! author that stays open.
 
-use super::{Standing, Store, StoreError};
+use super::{IdStatus, Store, StoreError};
 use crate::{Delta, Dot, ReplicaId, Rule};
 
 impl Store {
@@ -17,7 +17,7 @@ impl Store {
             random = random.wrapping_add(1);
         }
         self.session = Some(id(random));
-        self.standing = Standing::Sound;
+        self.id_status = IdStatus::Usable;
     }
 
     /// Runs `replay` as in a session that has written nothing, so that it can merge this replica's own lost events.
@@ -48,7 +48,7 @@ impl Store {
 
     /// Makes an event that changes nothing. Its dot stands for everything that this store has seen.
     pub(crate) fn record_marker(&mut self) -> Result<Delta, StoreError> {
-        self.check_sound()?;
+        self.check_id_usable()?;
         let Dot { replica, counter } = self.next_dot()?;
         self.context.raise(replica, counter);
         let mut delta = Delta {

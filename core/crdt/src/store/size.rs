@@ -23,9 +23,9 @@ pub struct SizeReport {
 
 /// An entry in a page (16) and in the order of paths (8), and room beside them. Budgets rest on this number, so it
 /// does not follow the layout.
-const DOT: usize = 32;
+const DOT_BYTES: usize = 32;
 /// A replica id and a counter.
-const VECTOR_ENTRY: usize = 24;
+const VECTOR_ENTRY_BYTES: usize = 24;
 
 impl SizeReport {
     /// Returns the total size of content and metadata, in bytes.
@@ -44,8 +44,8 @@ impl Store {
     pub fn size(&self) -> SizeReport {
         SizeReport {
             content: self.live.content() + self.texts.totals().content,
-            dots: self.live.len() * DOT + self.texts.totals().metadata,
-            context: (self.context.len() + self.floor.len()) * VECTOR_ENTRY,
+            dots: self.live.len() * DOT_BYTES + self.texts.totals().metadata,
+            context: (self.context.len() + self.floor.len()) * VECTOR_ENTRY_BYTES,
             journal: self.journal.bytes(),
         }
     }

@@ -66,7 +66,7 @@ impl Store {
 
     /// The next dot, if there are enough for `count` characters.
     pub(crate) fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
-        self.check_sound()?;
+        self.check_id_usable()?;
         let dot = self.next_dot()?;
         let fits = dot.counter.saturating_add(count as u64) < LIMIT;
         fits.then_some(dot).ok_or(StoreError::Exhausted {

@@ -19,7 +19,7 @@ impl Store {
         let fragments = Fragments::of(live).unwrap_or_default();
         let characters = fragments.spans.within(&self.context);
         for span in characters.extents() {
-            let mut events = self.live.names_above(span.replica, span.first - 1);
+            let mut events = self.live.dots_above(span.replica, span.first - 1);
             if let Some(dot) = events.find(|&dot| characters.has(dot)) {
                 return Some(dot);
             }
@@ -117,7 +117,7 @@ impl Store {
             // The tombstones below the pruning horizon were not kept in the merge.
             delta.records.iter().for_each(note);
         }
-        let (dead, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
+        let (not_live, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
         let deletions = Deletion::by_text(deletions);
         for deletion in &deletions {
             *unexplained = unexplained.minus(&deletion.spans);
@@ -125,13 +125,13 @@ impl Store {
         let mut lacking = unexplained.minus(&removed).to_vec();
         for event in live {
             listed.push(Span::of(event.dot));
-            if !event.is_text() && dead.has(event.dot) && !removed.has(event.dot) {
+            if !event.is_text() && not_live.has(event.dot) && !removed.has(event.dot) {
                 lacking.push(Span::of(event.dot));
             }
         }
         for fragment in &Fragments::of(live).unwrap_or_default().all {
             listed.extend_from_slice(&fragment.spans);
-            let mut missing = fragment.spans.minus(&fragment.spans.minus(&dead));
+            let mut missing = fragment.spans.minus(&fragment.spans.minus(&not_live));
             if let Ok(index) = deletions.binary_search_by(|one| one.path.cmp(&fragment.path)) {
                 missing = missing.minus(&deletions[index].spans);
             }
@@ -147,7 +147,7 @@ impl Store {
         let mut seen = known.clone();
         seen.join(news.context());
         (unexplained.is_empty() || !seen.covers(&self.floor))
-            && shared.minus(&dead).minus(&listed).is_empty()
+            && shared.minus(&not_live).minus(&listed).is_empty()
     }
 
     /// The size of the texts after merging an update. O(size), because it merges into a copy.

@@ -14,25 +14,25 @@ impl Store {
         payload: &[u8],
         replaced: &mut dyn FnMut(Live<'_>),
     ) -> Result<Option<Dot>, StoreError> {
-        let mut under = self.live.find_under(scope);
-        let only = under.only.filter(|&only| self.live.path_of(only) == path);
-        if only.is_none() && !under.kills.is_empty() {
+        let mut subtree = self.live.find_subtree(scope);
+        let only = subtree.only.filter(|&only| self.live.path_of(only) == path);
+        if only.is_none() && !subtree.dots.is_empty() {
             return Ok(None);
         }
-        self.check_sound()?;
+        self.check_id_usable()?;
         let dot = self.next_dot()?;
         if let Some(only) = only {
             replaced(self.live.at(only));
             self.journal.push(Record {
                 dot,
                 path: path.to_path(),
-                kills: under.kills.clone(),
+                kills: subtree.dots.clone(),
                 at,
             });
         }
-        under.start.forget_head();
-        self.live.put_over(
-            &under,
+        subtree.start.clear_head();
+        self.live.replace_subtree(
+            &subtree,
             Live {
                 dot,
                 at,
