@@ -1,4 +1,4 @@
-//! The reports of one epoch.
+//! The acknowledgements of one membership epoch.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -27,7 +27,7 @@ use crate::{Epoch, Member, ReplicaId, Table, VersionVector};
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Acks {
-    /// The epoch from within which every row was reported.
+    /// The epoch in which all acknowledgements in `rows` were sent.
     epoch: Epoch,
     rows: BTreeMap<ReplicaId, VersionVector>,
 }
@@ -88,7 +88,8 @@ impl Acks {
         }
     }
 
-    /// Goes on to another table with the rows as they are: where a rule is broken.
+    /// Moves to the epoch of `table` but keeps the old acknowledgements. This is an injected bug, which breaks
+    /// [`Rule::ReportsEndWithEpoch`](crate::Rule::ReportsEndWithEpoch).
     pub(crate) fn carry(&mut self, table: &Table) {
         self.epoch = self.epoch.max(table.epoch());
     }
@@ -190,7 +191,7 @@ impl Acks {
         Ok(highest)
     }
 
-    /// A row that counts under the table: there is none under another one than it was made in.
+    /// Returns the acknowledgement of `replica`, or `None` if it sent none or `table` is from another epoch.
     pub(super) fn row_under(&self, table: &Table, replica: ReplicaId) -> Option<&VersionVector> {
         (table.epoch() == self.epoch)
             .then(|| self.row(replica))
@@ -198,7 +199,7 @@ impl Acks {
     }
 }
 
-/// What all rows contain. A missing row is an empty one, and no rows contain nothing.
+/// Returns the pointwise minimum of the rows. The result is empty if a row is missing or there are no rows.
 pub(super) fn meet<'a>(mut rows: impl Iterator<Item = Option<&'a VersionVector>>) -> VersionVector {
     let Some(Some(first)) = rows.next() else {
         return VersionVector::new();
@@ -207,7 +208,7 @@ pub(super) fn meet<'a>(mut rows: impl Iterator<Item = Option<&'a VersionVector>>
         .unwrap_or_default()
 }
 
-/// What is wrong with a replica that is to be closed and is not fenced.
+/// Returns the part of the error message that describes a replica which is not fenced.
 fn not_fenced(member: Option<Member>) -> String {
     match member {
         Some(member) => format!("is {member}; only a fenced replica can be closed"),

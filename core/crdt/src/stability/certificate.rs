@@ -1,4 +1,4 @@
-//! A pruning that another program can check.
+//! Prune certificates, which let another program verify a pruning.
 
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
@@ -242,7 +242,7 @@ impl PruneCertificate {
     }
 }
 
-/// Adds the counters above `from` up to `upto`, if there are any.
+/// Appends the range `from + 1..=upto`, unless it is empty.
 fn push_range(
     ranges: &mut Vec<(ReplicaId, RangeInclusive<u64>)>,
     replica: ReplicaId,
@@ -254,7 +254,7 @@ fn push_range(
     }
 }
 
-/// Whether there is a counter in it, and only such as an event can have.
+/// Returns whether a range of event counters is valid: it is not empty, and starts at 1 or later.
 pub(crate) fn is_range(range: &RangeInclusive<u64>) -> bool {
     1 <= *range.start() && range.start() <= range.end()
 }

@@ -1,17 +1,17 @@
-//! What every replica is known to hold, and proof that nothing else was forgotten.
+//! Tracking which events every replica has stored, and certificates that a pruning stayed within them.
 //!
-//! Every replica reports the version vector that it holds *durably*; what a crash can undo
-//! stabilises nothing. The meet of the reports is the frontier. Two decisions rest on them, and
-//! they are not alike:
+//! Each replica acknowledges the version vector that it has stored *durably*, because an event that a crash can still
+//! lose is not stable. The pointwise minimum of the acknowledgements is the *frontier*. Two decisions depend on the
+//! acknowledgements, with different risks:
 //!
-//! - *Pruning.* A record within the frontier is needed by no replica. Being wrong costs a full state,
-//!   never correctness; a [`PruneCertificate`] lets another program check that it was right.
-//! - *Closing.* That every active replica holds the same number of a fenced replica's events is agreed for
-//!   ever. A report taken in an older epoch is void, because the reporter may have taken in more
-//!   before it entered this one.
+//! - *Pruning.* No replica needs a tombstone within the frontier. A mistake only costs sending a full state, and never
+//!   affects correctness. A [`PruneCertificate`] lets another program check the decision.
+//! - *Closing.* The members agree permanently that all active replicas have the same number of a fenced replica's
+//!   events. An acknowledgement from an older epoch does not count, because its sender may have received more of those
+//!   events before it entered the current epoch.
 //!
-//! A host that prunes or closes by itself needs these types, and so does a program that checks its certificates. A
-//! [`Replica`](super::Replica) does both for its host.
+//! You need these types if your host prunes or closes replicas itself, or if you verify certificates. A
+//! [`Replica`](super::Replica) prunes and closes for its host.
 
 mod acks;
 mod certificate;

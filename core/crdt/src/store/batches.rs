@@ -1,18 +1,18 @@
-//! A delta too large for one message, in pieces that are deltas themselves.
+//! Splitting a large delta into batches, each of which is a valid delta.
 //!
-//! A piece reaches up to a *cut*: a vector between what the receiver has and what is here. The state
-//! that the receiver has afterwards must be the one that the events up to the cut make, or two
-//! replicas with equal vectors show different things. So a cut is sound only if
+//! A batch ends at a *cut*: a version vector between the receiver's and this store's. After the batch, the receiver
+//! must have exactly the state that the events within the cut produce. Otherwise two replicas with equal version
+//! vectors would have different contents. A cut is therefore sound only if both conditions hold:
 //!
-//! - whatever an included record kills lies within it, and
-//! - whatever is dead within it has a killer within it.
+//! - If a tombstone is within the cut, so is every event that it removes.
+//! - If a removed event is within the cut, so is at least one event that removed it.
 //!
-//! The second is what the naive cut gets wrong: sent as dead, such an event is lost to a receiver that
-//! crashes back before its killer comes. It could be sent as live, as it was then, but what it
-//! carried is gone here. So the cut is raised until it holds.
+//! A naive cut violates the second condition. The receiver would count the event as seen but not live, and would lose
+//! it if it crashed before the tombstone arrived. Sending the event as live would be correct, but this store no longer
+//! has its payload. The cut is therefore raised until both conditions hold.
 //!
-//! A cut is not causal: it may have an event and not all that its author had seen. See
-//! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may see.
+//! A cut is not causally consistent: it may include an event without everything that its author had seen. See
+//! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may observe.
 
 use alloc::vec::Vec;
 
@@ -40,9 +40,10 @@ impl Store {
         Some(self.next_batch(since, limit, &self.removals_since(since)))
     }
 
-    /// Returns one batch, and more for about `extra` events. The journal must reach back to `since`.
+    /// Returns the next batch, and further batches that cover about `extra` more events. No tombstone after `since` may
+    /// have been pruned.
     ///
-    /// If there are many tombstones, it returns enough batches to pay for scanning them. A whole transfer would
+    /// If there are many tombstones, returns enough batches to amortize the scan over them. A whole transfer would
     /// otherwise take quadratic time.
     pub(crate) fn batches_since(
         &self,
@@ -72,7 +73,7 @@ impl Store {
             || self.records_beyond(since).any(Record::deletes_text)
     }
 
-    /// Pairs of a removed event and an event after `since` that removed it, sorted.
+    /// Returns a sorted list of `(removed event, removing event)` for the tombstones after `since`.
     fn removals_since(&self, since: &VersionVector) -> Vec<(Dot, Dot)> {
         let mut removals = Vec::new();
         if self.keeps(Rule::CutKeepsKillers) {
@@ -116,7 +117,8 @@ impl Store {
         }
     }
 
-    /// The same share of every replica's events, raised until it is sound.
+    /// Returns a sound cut. It starts with the same fraction of each author's unsent events, about `limit` in total,
+    /// and grows until it meets both conditions of the module documentation.
     fn sound_cut(
         &self,
         since: &VersionVector,
@@ -134,7 +136,7 @@ impl Store {
         };
         let mut cut: VersionVector = self.context.iter().map(share).collect();
         let mut included = since.clone();
-        // Each event is looked at once, when the cut first includes it.
+        // Each event is checked once, when the cut first includes it.
         loop {
             let Some((replica, from)) = cut.beyond(&included).next() else {
                 return cut;

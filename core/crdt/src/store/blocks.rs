@@ -1,8 +1,8 @@
-//! The records of one replica, by counter, in blocks that copies share.
+//! One author's tombstones, sorted by counter and stored in blocks that clones share.
 //!
-//! Replicas in one process take each other's records over all the time, and a program that can go back keeps whole
-//! copies of a store. Copied one by one, records are most of what such a copy takes. So they lie in blocks, which are
-//! shared as soon as they are worth it; only the last one grows.
+//! Replicas in one process often copy each other's tombstones, and a program that supports rollback keeps whole copies
+//! of a store. Cloning tombstones one by one would be most of the cost of such a copy. They are therefore stored in
+//! reference-counted blocks, which are shared once they are large enough. Only the last block grows.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,18 +11,18 @@ use super::counters::first_above;
 use crate::Record;
 use crate::collections::stepwise::stepwise;
 
-/// The records.
+/// A list of tombstones, sorted by counter.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocks {
     /// No block is empty.
     blocks: Vec<Arc<Vec<Record>>>,
-    /// How many records of the first block are forgotten. It has others.
+    /// The number of pruned tombstones at the start of the first block. It is less than that block's length.
     pruned: usize,
 }
 
-/// The most records of a block.
+/// The maximum number of tombstones in a block.
 const BLOCK_CAPACITY: usize = 512;
-/// So many are shared in place of being copied.
+/// A block with at least this many tombstones is shared instead of copied.
 const MIN_SHARED_LEN: usize = 32;
 
 impl Blocks {
@@ -30,24 +30,24 @@ impl Blocks {
         self.blocks.is_empty()
     }
 
-    /// All records.
+    /// Returns all tombstones.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
         self.from(0, self.pruned)
     }
 
-    /// The records whose counters lie above `since`.
+    /// Returns the tombstones whose counters are greater than `since`.
     pub(super) fn above(&self, since: u64) -> impl Iterator<Item = &Record> + Clone + '_ {
         let (block, index) = self.position(since);
         self.from(block, index)
     }
 
-    /// The first record whose counter lies above `since`.
+    /// Returns the first tombstone whose counter is greater than `since`.
     pub(super) fn first_above(&self, since: u64) -> Option<&Record> {
         let (block, index) = self.position(since);
         self.blocks.get(block).map(|block| &block[index])
     }
 
-    /// Adds a record whose counter lies above all others.
+    /// Appends a tombstone, whose counter must be greater than all others in the list.
     pub(super) fn push(&mut self, record: Record) {
         let mut capacity = 0;
         if let Some(last) = self.blocks.last_mut() {
@@ -57,7 +57,7 @@ impl Blocks {
             }
             match Arc::get_mut(last) {
                 Some(last) if last.len() < BLOCK_CAPACITY => return last.push(record),
-                // Where one was filled, the next one will be.
+                // The last block is full, so the next one is likely to fill too.
                 Some(_) => capacity = BLOCK_CAPACITY,
                 None => {}
             }
@@ -67,7 +67,7 @@ impl Blocks {
         self.blocks.push(Arc::new(block));
     }
 
-    /// Removes the last record.
+    /// Removes and returns the last tombstone.
     pub(super) fn pop(&mut self) -> Option<Record> {
         let record = Arc::make_mut(self.blocks.last_mut()?).pop();
         self.blocks.pop_if(|last| last.is_empty());
@@ -77,8 +77,8 @@ impl Blocks {
         record
     }
 
-    /// Adds the records of another list whose counters lie above `since`, which lie above all here. Hands them out,
-    /// too.
+    /// Appends the tombstones of `other` whose counters are greater than `since`, and passes each to `visit`. Their
+    /// counters must be greater than all in this list.
     pub(super) fn extend_above(
         &mut self,
         other: &Self,
@@ -100,7 +100,7 @@ impl Blocks {
         }
     }
 
-    /// Forgets the records up to a counter, and hands them out before. O(forgotten).
+    /// Prunes the tombstones with counters up to `upto`, and passes each to `visit` first. O(pruned tombstones).
     pub(super) fn prune(&mut self, upto: u64, mut visit: impl FnMut(&Record)) {
         let (block, index) = self.position(upto);
         for dropped in self.blocks.drain(..block) {
@@ -113,16 +113,16 @@ impl Blocks {
         first[self.pruned..index].iter().for_each(visit);
         self.pruned = index;
         if index * 2 > first.len() {
-            // Each record is moved once for one that was forgotten.
+            // More than half of the block is pruned, so copying the rest costs amortized O(1) per pruned tombstone.
             *first = Arc::new(first[index..].to_vec());
             self.pruned = 0;
         }
     }
 
-    /// The block and the place in it of the first record above a counter.
+    /// Returns the block and index of the first tombstone whose counter is greater than `since`.
     fn position(&self, since: u64) -> (usize, usize) {
         let is_upto = |block: &Arc<Vec<Record>>| block[block.len() - 1].dot.counter <= since;
-        // Most questions are for the newest.
+        // Most lookups are for the newest tombstones.
         let block = match self.blocks.last() {
             Some(last) if is_upto(last) => self.blocks.len(),
             _ => self.blocks.partition_point(is_upto),
@@ -135,7 +135,7 @@ impl Blocks {
         (block, index)
     }
 
-    /// The records from a place on.
+    /// Returns the tombstones from this position to the end.
     fn from(&self, block: usize, index: usize) -> impl Iterator<Item = &Record> + Clone + '_ {
         let (first, rest) = match &self.blocks[block..] {
             [first, rest @ ..] => (&first[index..], rest),
@@ -163,7 +163,7 @@ mod tests {
         }
     }
 
-    /// Lists that grow, forget and take each other's records over are what plain lists would be.
+    /// Compares lists that append, prune and copy from each other with plain vectors.
     #[test]
     fn behaves_like_a_vec_and_shares_blocks() {
         let (mut random, mut shared) = (Random::new(1), 0);

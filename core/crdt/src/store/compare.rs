@@ -1,4 +1,4 @@
-//! What is different between two sets of live dots.
+//! Computing the difference between two live sets.
 
 use core::cmp::Ordering;
 
@@ -6,15 +6,15 @@ use super::live::LiveSet;
 use super::run::Slot;
 use crate::{MergeReport, PathRef};
 
-/// Walks along the paths of both. Reports what vanishes and what comes where one takes over the other, but for the
-/// names of new dots.
+/// Adds to `report` the changes from replacing `ours` with `theirs`: added paths, removed paths and removed dots. The
+/// caller adds the inserted dots. Takes one pass over both sets in path order.
 pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport) {
     let (our_slots, their_slots) = (ours.slots(), theirs.slots());
     let mut our_cursor = Cursor::new(ours, &our_slots);
     let mut their_cursor = Cursor::new(theirs, &their_slots);
     loop {
         let order = match (our_cursor.slots.first(), their_cursor.slots.first()) {
-            // One dot has one path, which need not be looked at.
+            // Equal dots have equal paths, so the paths need not be read.
             (Some(&our), Some(&their)) if ours.dot(our) == theirs.dot(their) => {
                 if !ours.shares_path(our) && !theirs.shares_path(their) {
                     our_cursor.advance(1);
@@ -61,12 +61,12 @@ pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport
     }
 }
 
-/// A place among the paths of a set.
+/// A cursor over the slots of a live set, in path order.
 struct Cursor<'a> {
     set: &'a LiveSet,
-    /// Those that are left.
+    /// The remaining slots.
     slots: &'a [Slot],
-    /// The path of the first, once it was looked at.
+    /// The cached path of the first remaining slot.
     path: Option<PathRef<'a>>,
 }
 
@@ -79,7 +79,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// The next path; `None` at the end.
+    /// Returns the next path, or `None` at the end.
     #[inline]
     fn path(&mut self) -> Option<PathRef<'a>> {
         if self.path.is_none() {
@@ -88,7 +88,7 @@ impl<'a> Cursor<'a> {
         self.path
     }
 
-    /// Passes all dots of the next path.
+    /// Advances past all slots of the next path, and returns them.
     #[inline]
     fn advance_path(&mut self) -> &'a [Slot] {
         if !self.set.shares_path(self.slots[0]) {
@@ -100,7 +100,7 @@ impl<'a> Cursor<'a> {
     #[inline(never)]
     fn advance_shared_path(&mut self) -> &'a [Slot] {
         let path = self.path();
-        // Only one of a crowd can have the path of the one before.
+        // Check the flag first: a slot without it cannot have the same path.
         let has_same_path =
             |slot: &&Slot| self.set.shares_path(**slot) && Some(self.set.path_of(**slot)) == path;
         let others = self.slots.iter().skip(1).take_while(has_same_path).count();

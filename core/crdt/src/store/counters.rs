@@ -1,11 +1,11 @@
-//! Searching a list of one replica's counters.
+//! Searching a sorted list of one replica's event counters.
 //!
-//! A binary search over a million of them waits for memory twenty times. But no counter is there
-//! twice, so two of them are at least as far apart as their places: the first and the last leave a
-//! window, which is a single place where nothing is missing, as in a set that only ever grew, and
-//! which is no longer than the news where the news are asked for.
+//! A binary search over a million counters costs twenty cache misses. But counters are distinct, so two of them differ
+//! by at least as much as their indexes do. The first and last counters therefore narrow the range to search. If the
+//! list has no gaps, as in a set without removals, no search is needed. In a search for recent events, the range is no
+//! longer than the number of those events.
 
-/// The place of the first of `len` ascending counters that lies above a bound; `len` if none does.
+/// Returns the index of the first of `len` ascending counters that is greater than `bound`, or `len` if none is.
 pub(super) fn first_above(len: usize, counter: impl Fn(usize) -> u64, bound: u64) -> usize {
     let Some(end) = len.checked_sub(1) else {
         return 0;
@@ -17,7 +17,7 @@ pub(super) fn first_above(len: usize, counter: impl Fn(usize) -> u64, bound: u64
     if bound >= last {
         return len;
     }
-    // No more of them can lie above the bound, and no more at it and below.
+    // At most `above` counters are greater than the bound, and at most `below` are less than or equal to it.
     let above = usize::try_from(last - bound).map_or(len, |above| above.min(len));
     let below = usize::try_from(bound - first).map_or(end, |below| below.min(end)) + 1;
     let (mut from, mut upto) = (len - above, below);

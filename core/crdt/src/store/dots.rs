@@ -1,10 +1,11 @@
-//! The live dots themselves, found by their names.
+//! Storage for the live events, with lookup by dot.
 //!
-//! The events of a replica are only ever seen in the order of their counters. So its dots lie in that order, in
-//! [`Page`]s, and need no index to be found. All other parts name a dot by its page and its place there, the slot.
+//! A store sees each author's events in counter order. It appends them to [`Page`]s in that order, so a lookup by dot
+//! needs no separate index. The rest of the store refers to an event by its *slot*, which combines its page number and
+//! its index in the page.
 //!
-//! A dot that dies keeps its place until all of its page are dead. When the dead weigh more than the living, all are
-//! [stored anew](Dots::compact).
+//! A removed event keeps its slot until its whole page is removed or repacked. When removed events take more memory
+//! than live ones, all pages are [compacted](Dots::compact).
 
 use alloc::vec::Vec;
 use core::{iter, mem};
@@ -17,28 +18,29 @@ use crate::collections::integers::narrow;
 use crate::version_vector::position;
 use crate::{Dot, Live, PathRef, ReplicaId};
 
-/// The pages, and a row of them per replica.
+/// All pages, and for each author a row that lists its pages.
 #[derive(Debug, Default)]
 pub(super) struct Dots {
     pages: Vec<Page>,
     /// Sorted by replica.
     rows: Vec<Row>,
-    /// The page that was written to last, and its replica: the next dot is likely to be its, too.
+    /// The author and number of the page that was written last. The next event probably has the same author.
     last_written: Option<(ReplicaId, usize)>,
     len: usize,
-    /// Bytes that the living take, and the dead.
+    /// The bytes that live events take.
     used: usize,
+    /// The bytes that removed events still take.
     wasted: usize,
 }
 
-/// The pages of one replica, by counter. A replica that is only [expected](Dots::reserve_rows) has none.
+/// The page numbers of one author, in counter order. A row that was only [reserved](Dots::reserve_rows) is empty.
 #[derive(Debug, Default)]
 struct Row {
     replica: ReplicaId,
     pages: Vec<usize>,
 }
 
-/// What the dead of a small set may take, so that it is not stored anew all the time.
+/// The extra wasted bytes that are tolerated, so that a small set is not compacted all the time.
 const WASTE_ALLOWANCE: usize = 4 * 1024;
 
 impl Keys for Dots {
@@ -58,24 +60,24 @@ impl Keys for Dots {
 }
 
 impl Dots {
-    /// How many are live.
+    /// Returns the number of live events.
     pub(super) fn len(&self) -> usize {
         self.len
     }
 
-    /// All dots, in order.
+    /// Returns all live events, sorted by dot.
     pub(super) fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         let all = self.rows.iter().flat_map(|row| self.walk(&row.pages, 0));
         all.map(|(page, index)| page.get(index))
     }
 
-    /// The replicas that have live dots, in order.
+    /// Returns the authors of the live events, sorted by ID.
     pub(super) fn replicas(&self) -> impl Iterator<Item = ReplicaId> + '_ {
         let is_live = |row: &&Row| self.walk(&row.pages, 0).next().is_some();
         self.rows.iter().filter(is_live).map(|row| row.replica)
     }
 
-    /// The replicas and times of all dots, in order.
+    /// Returns the author and time of each live event, sorted by dot.
     pub(super) fn times(&self) -> impl Iterator<Item = (ReplicaId, Micros)> + '_ {
         self.rows.iter().flat_map(|row| {
             let live = self.walk(&row.pages, 0);
@@ -83,7 +85,7 @@ impl Dots {
         })
     }
 
-    /// The names of a replica's dots whose counters lie above `since`, in order.
+    /// Returns the live dots of `replica` whose counters are greater than `since`, in order.
     pub(super) fn dots_above(
         &self,
         replica: ReplicaId,
@@ -93,7 +95,7 @@ impl Dots {
         self.walk(pages, index).map(|(page, index)| page.dot(index))
     }
 
-    /// The dots of a replica whose counters lie above `since`, in order.
+    /// Returns the live events of `replica` whose counters are greater than `since`, in order.
     pub(super) fn above(
         &self,
         replica: ReplicaId,
@@ -103,7 +105,7 @@ impl Dots {
         self.walk(pages, index).map(|(page, index)| page.get(index))
     }
 
-    /// Hands out the names of the dots that are live here and not there, in order.
+    /// Calls `visit` with each dot that is live in `self` but not in `other`, in order.
     pub(super) fn dots_missing_in(&self, other: &Self, mut visit: impl FnMut(Dot)) {
         for &Row { replica, .. } in &self.rows {
             let mut theirs = other.dots_above(replica, 0).map(|dot| dot.counter);
@@ -119,7 +121,7 @@ impl Dots {
         }
     }
 
-    /// Where a dot is, if it is live.
+    /// Returns the slot of an event, if it is live.
     pub(super) fn find(&self, dot: Dot) -> Option<Slot> {
         let (pages, index) = self.first_above(dot.replica, dot.counter.checked_sub(1)?);
         let &number = pages.first()?;
@@ -128,34 +130,30 @@ impl Dots {
         (is_stored && page.is_live(index)).then(|| slot(number, index))
     }
 
-    /// The name of the dot in a slot.
     #[inline]
     pub(super) fn dot(&self, slot: Slot) -> Dot {
         let (page, index) = split(slot);
         self.pages[page].dot(index)
     }
 
-    /// The path of the dot in a slot.
     #[inline]
     pub(super) fn path_of(&self, slot: Slot) -> PathRef<'_> {
         PathRef::trusted(self.path(slot))
     }
 
-    /// The dot in a slot.
     #[inline]
     pub(super) fn get(&self, slot: Slot) -> Live<'_> {
         let (page, index) = split(slot);
         self.pages[page].get(index)
     }
 
-    /// Whether other dots lie at the path of the one in a slot.
+    /// Returns whether other live events have the same path as the event in `slot`.
     #[inline]
     pub(super) fn shares_path(&self, slot: Slot) -> bool {
         let (page, index) = split(slot);
         self.pages[page].shares_path(index)
     }
 
-    /// Takes note whether they do.
     pub(super) fn set_shares_path(&mut self, slot: Slot, shares_path: bool) {
         let (page, index) = split(slot);
         self.pages[page].set_shares_path(index, shares_path);
@@ -165,12 +163,12 @@ impl Dots {
         self.pages.iter_mut().for_each(Page::freeze);
     }
 
-    /// Makes the rows of these replicas in one pass.
+    /// Creates the missing rows for these authors in one pass.
     pub(super) fn reserve_rows(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
         add_rows(&mut self.rows, replicas);
     }
 
-    /// Adds a dot. Its counter must lie above those of its replica's live dots.
+    /// Adds an event and returns its slot. Its counter must be greater than those of its author's live events.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
         self.len += 1;
         self.used += stored_size(live);
@@ -195,7 +193,7 @@ impl Dots {
         }
     }
 
-    /// Takes the dot out of a slot.
+    /// Marks the event in `slot` as removed.
     pub(super) fn remove(&mut self, slot: Slot) {
         let (page, index) = split(slot);
         let page = &mut self.pages[page];
@@ -206,18 +204,19 @@ impl Dots {
         self.wasted = self.wasted + stored_size - freed;
     }
 
-    /// Whether it is time to [`compact`](Self::compact), so that each death costs O(1).
+    /// Returns whether there is enough waste that [`compact`](Self::compact) costs amortized O(1) per removal.
     pub(super) fn is_wasteful(&self) -> bool {
         self.wasted > self.used + WASTE_ALLOWANCE
     }
 
-    /// Stores all dots anew, without the dead. Returns what has become of the slots.
+    /// Copies the live events into new pages. Returns a function that maps each old slot to the new one.
     pub(super) fn compact(&mut self) -> impl Fn(Slot) -> Slot + use<> {
         let old = mem::take(self);
         self.reserve_rows(&mut old.pages.iter().filter_map(Page::live_replica));
         let mut starts = Vec::with_capacity(old.pages.len());
         let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
-        // Pages were begun in the order of their counters. Each is freed as soon as it is copied.
+        // Each author's pages were created in counter order, as `insert` requires. Each old page is freed as soon as it
+        // is copied.
         for page in old.pages {
             starts.push(moved.len());
             moved.extend((0..page.len()).map(|index| {
@@ -237,10 +236,11 @@ impl Dots {
         }
     }
 
-    /// Replaces a page of which a third is wasted, together with the next if they fit into one.
+    /// Rewrites a page without its removed events if more than a third of it is wasted. Merges it with the next page if
+    /// both fit into one.
     ///
-    /// Calls `will_move` with the old and the new slot of each dot before any moves. Returns the weight of the old
-    /// pages, or `None` at the end of the row.
+    /// Calls `will_move` with the old and the new slot of each event before any event moves. Returns the size of the
+    /// old pages, or `None` at the end of the row.
     pub(super) fn repack(
         &mut self,
         row: usize,
@@ -269,7 +269,7 @@ impl Dots {
             .map(|&number| self.pages[number].stored_size())
             .sum();
         self.wasted -= before - packed.stored_size();
-        // The first number is kept, because `compact` relies on the order of the pages.
+        // Reuse the first page's number, because `compact` relies on the order of the pages.
         self.pages[target] = packed;
         if let [_, next] = numbers[..] {
             self.pages[next] = Page::new(Dot::new(self.rows[row].replica, 0));
@@ -285,7 +285,7 @@ impl Dots {
         Some(before)
     }
 
-    /// The slots of all live dots, in order.
+    /// Returns the slots of all live events, sorted by dot.
     pub(super) fn slots(&self) -> impl Iterator<Item = Slot> {
         self.rows.iter().flat_map(|row| self.slots_of(&row.pages))
     }
@@ -310,8 +310,8 @@ impl Dots {
         self.wasted
     }
 
-    /// The pages of a replica from the one that the counter after `since` belongs into, and the first place in that
-    /// whose counter lies above `since`.
+    /// Finds where the events of `replica` after `since` begin. Returns its pages from that point on, and the index
+    /// within the first of those pages.
     fn first_above(&self, replica: ReplicaId, since: u64) -> (&[usize], usize) {
         let Ok(row) = self.row(replica) else {
             return (&[], 0);
@@ -319,7 +319,7 @@ impl Dots {
         let pages = &self.rows[row].pages[..];
         let starts_at_or_before =
             |&page: &usize| self.pages[page].first_counter() <= since.saturating_add(1);
-        // Most questions are for the newest.
+        // Most lookups are for the newest events.
         let earlier_pages = if pages.last().is_some_and(starts_at_or_before) {
             pages.len()
         } else {
@@ -330,7 +330,7 @@ impl Dots {
         (pages, first.map_or(0, |page| page.first_above(since)))
     }
 
-    /// The places of the live dots of some pages, from a place in the first on.
+    /// Returns the page and index of each live event in `pages`, starting at index `next` of the first page.
     fn walk<'a>(
         &'a self,
         pages: &'a [usize],
@@ -351,19 +351,19 @@ impl Dots {
         })
     }
 
-    /// The index of a replica's row, or where it belongs.
+    /// Returns the index of an author's row, or the index at which to insert it.
     fn row(&self, replica: ReplicaId) -> Result<usize, usize> {
         position(&self.rows, replica, |row| row.replica)
     }
 
-    /// The last page of a dot's replica, which is a new one if there is none.
+    /// Returns the number of the last page of the dot's author. Creates a page if the author has none.
     fn last_page(&mut self, dot: Dot) -> usize {
         let row = self.row(dot.replica).ok();
         let last = row.and_then(|row| self.rows[row].pages.last().copied());
         last.unwrap_or_else(|| self.next_page(dot))
     }
 
-    /// Begins a page for a dot.
+    /// Starts a new page for `dot`, and returns its number.
     #[cold]
     fn next_page(&mut self, dot: Dot) -> usize {
         let row = self.row(dot.replica).unwrap_or_else(|at| {
@@ -374,7 +374,7 @@ impl Dots {
         let row = &mut self.rows[row].pages;
         let mut page = Page::new(dot);
         while let Some(&last) = row.last() {
-            // Only a store that breaks a rule gives the names of the dead again.
+            // Only a store with a disabled rule reuses the dots of removed events. Drop those to keep the row sorted.
             let last = &mut self.pages[last];
             last.truncate_removed(dot.counter);
             if last.len() > 0 {
@@ -394,7 +394,7 @@ fn slot(page: usize, index: usize) -> Slot {
     narrow::<_, Slot>(page * PAGE_CAPACITY + index)
 }
 
-/// The page of a slot, and its place there.
+/// Splits a slot into its page number and its index in the page.
 #[inline]
 fn split(slot: Slot) -> (usize, usize) {
     (slot as usize / PAGE_CAPACITY, slot as usize % PAGE_CAPACITY)
@@ -444,7 +444,7 @@ mod tests {
     use crate::{LiveEvent, Path};
     use crate::{NodeId, Random};
 
-    /// Now and then as long as an entry can say, or a page can hold, or longer.
+    /// Returns random bytes. A few results are around the longest path that an entry can describe, or fill a page.
     fn bytes(random: &mut Random) -> Vec<u8> {
         let long = [16_380, 16_381, 16_382, 65_535, 70_000];
         let len = long.get(random.index(4_000)).copied();
@@ -470,7 +470,7 @@ mod tests {
         }
     }
 
-    /// Also with counters that leap, and with those of the dead given again.
+    /// Also covers large gaps between counters, and reused counters of removed events.
     #[test]
     fn behaves_like_a_map_from_dots_to_events() {
         let (mut random, mut dots) = (Random::new(1), Dots::default());
@@ -479,7 +479,7 @@ mod tests {
         for round in 0..30_000 {
             let replica = ReplicaId::first(NodeId(random.below(3)));
             let above = |since| Dot::new(replica, since + 1)..=Dot::new(replica, u64::MAX);
-            // It grows and shrinks by turns.
+            // The set alternates between growing and shrinking.
             if live_dots.is_empty() || random.chance(if round % 10_000 < 5_000 { 800 } else { 200 })
             {
                 let last = model.range(above(0)).next_back();

@@ -1,4 +1,4 @@
-//! Why something is there, and why it is not.
+//! Explaining why a path has a value, or why it has none.
 
 use alloc::vec::Vec;
 
@@ -26,7 +26,9 @@ pub enum Explanation<'a> {
     NeverSeen,
 }
 
-/// A tombstone: the record of an event that removed other events.
+/// A copy of a tombstone for display, unlike the [`Record`](crate::Record) that a store keeps and sends to peers.
+///
+/// [`Store::explain`] returns it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Removal {
     /// The ID of the removing event, which includes its author.
@@ -63,7 +65,7 @@ impl Store {
         if !by.is_empty() {
             return Explanation::Removed { by };
         }
-        // The journals of closed replicas went with them.
+        // Closing a replica drops its tombstones without leaving an entry in the pruning horizon.
         if self.floor().is_empty() && self.table().closed().next().is_none() {
             return Explanation::NeverSeen;
         }

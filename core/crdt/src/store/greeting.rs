@@ -1,5 +1,6 @@
-//! Greetings, answers to them, and the search for two events of one name. What is found when is in
-//! [`greeting`](crate::greeting).
+//! Sync requests and responses, and the detection of two different events with the same dot.
+//!
+//! The [`greeting`](crate::greeting) module describes which cases are detected, and when.
 
 use alloc::vec::Vec;
 
@@ -43,7 +44,7 @@ impl Store {
             .wrapping_add(self.texts.totals().hash)
     }
 
-    /// Whether there is anything to tell the replica that greets.
+    /// Returns whether a sync request needs a response.
     pub(crate) fn has_news_for(&self, greeting: &Greeting) -> bool {
         match self.basis(greeting) {
             Some(since) => !since.covers(&self.context),
@@ -51,24 +52,25 @@ impl Store {
         }
     }
 
-    /// What the news for a replica may build on; `None` if it is to be told everything.
+    /// Returns the version from which to compute a delta for the requester. Returns `None` if its epoch differs or its
+    /// version vector equals this store's, because only a full state can help it then.
     pub(crate) fn basis<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
         let is_usable = greeting.epoch == self.epoch() && greeting.context != self.context;
         is_usable.then_some(&greeting.context)
     }
 
-    /// Whether the greeting is that of a replica with the same state.
+    /// Returns whether the requester has the same epoch, version vector and content as this store.
     pub(crate) fn is_told_by(&self, greeting: &Greeting) -> bool {
         greeting.epoch == self.epoch()
             && greeting.content == self.content_hash()
             && greeting.context == self.context
     }
 
-    /// Refuses an answer by which some event of the sender has the name of another one here.
+    /// Fails if a sync response shows that its sender and this store have different events with the same dot.
     ///
-    /// What the answer cannot be joined for, in another way, is left to the join. O(news · log n).
+    /// The merge itself reports all other problems with the response. O(size of the response · log n).
     ///
-    /// `foreseen_text` is [`expected_hash`](Self::expected_hash) for texts.
+    /// `expected_text_hash` is the counterpart of [`expected_hash`](Self::expected_hash) for texts.
     pub(crate) fn check_names(
         &self,
         answer: &Answer,
@@ -82,7 +84,7 @@ impl Store {
         let (News::Delta(Delta { live, .. }) | News::Full(crate::FullState { live, .. })) = news;
         let mut held = self.held();
         for event in live {
-            // Nothing here has the name of an event that was not seen.
+            // An unseen dot cannot clash with a local event, so skip the lookup.
             if held.contains(event.dot)
                 && self.get(event.dot).is_some_and(|ours| ours != event.into())
             {
@@ -110,15 +112,16 @@ impl Store {
         Ok(())
     }
 
-    /// When an event was made; `None` if nothing is left of it.
+    /// Returns the time of an event, or `None` if the event is not live and has no tombstone in the journal.
     pub(crate) fn made_at(&self, dot: Dot) -> Option<Micros> {
         let live = self.get(dot).map(|live| live.at);
         live.or_else(|| self.journal.get(dot).map(|record| record.at))
     }
 
-    /// The hash of what must be live at the sender of a delta if all that both have seen is the same.
+    /// Returns the hash of the live events that the sender of a delta must have, if no replica ID was reused.
     ///
-    /// `None` if it cannot be told, because something that is live there was removed here.
+    /// Returns `None` if the hash cannot be computed, because this store may have removed an event that is still live
+    /// at the sender.
     fn expected_hash(&self, delta: &Delta) -> Result<Option<u64>, AnswerError> {
         let mut content = self.live.timed_hash();
         let (mut held, mut removed) = (self.held(), Vec::new());
@@ -127,7 +130,8 @@ impl Store {
                 let Some(live) = self.get(dot) else {
                     continue;
                 };
-                // An event kills nothing beside its path.
+                // An event removes only events under its own path, so the sender must know a different event by this
+                // dot.
                 if !live.path.is_under(record.path.as_ref()) {
                     return Err(clash(dot));
                 }
@@ -137,7 +141,7 @@ impl Store {
         if self.may_have_removed_from(&delta.upto) {
             return Ok(None);
         }
-        // Several events may have killed one.
+        // Several tombstones may list the same dot. Sort the dots to subtract each hash only once.
         let removed: Kills = removed.into_iter().collect();
         for same in removed.chunk_by(Dot::eq) {
             content = content.wrapping_sub(self.get(same[0]).map_or(0, |live| hashes(live).1));
@@ -153,7 +157,7 @@ impl Store {
         Ok(Some(content))
     }
 
-    /// Whether an event that `theirs` does not contain may have killed one that it contains.
+    /// Returns whether an event outside `theirs` may have removed an event within it.
     fn may_have_removed_from(&self, theirs: &VersionVector) -> bool {
         let is_only_local = |dot: &Dot| self.context.contains(*dot) && !theirs.contains(*dot);
         let mut records = self.records_beyond(theirs);

@@ -1,8 +1,11 @@
-//! Joining what others know.
+//! Merging deltas and full states from other replicas.
 //!
-//! Nothing is inferred from what is absent in a delta: with its guard, every dead dot in its
-//! interval has its killer's record in it, or its killer was seen here before. A full state needs no
-//! guard, because its context says what is dead.
+//! A delta removes only the events that its tombstones list. That is enough because a delta is merged only if this
+//! store has seen its `since` version: for each removed event in the delta's range, the removing event is then either
+//! in the delta or already seen.
+//!
+//! A full state has no such precondition. Every event that its version vector includes and that it does not list as
+//! live was removed.
 
 use core::cmp::Ordering;
 
@@ -34,7 +37,7 @@ impl Store {
         self.apply_events(delta)
     }
 
-    /// Joins a delta, except for its text.
+    /// Merges a delta, except for its text.
     pub(super) fn apply_events(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.check_not_retired()?;
         self.check_sender(delta.sender, delta.epoch)?;
@@ -69,6 +72,7 @@ impl Store {
         }
         delta.validate(&self.table)?;
         self.check_own_events(&delta.upto)?;
+        // After a gap, the missing events would count as seen, and this replica would never request them.
         if !self.context.covers(&delta.since) && self.keeps(Rule::DeltaAttaches) {
             let since = delta.since.clone();
             return Err(ApplyError::Gap {
@@ -82,13 +86,14 @@ impl Store {
         Ok(report)
     }
 
-    /// The add that is all that a delta brings, as in nearly every message of a session, if it is the next event of
-    /// another replica. Such a delta passes every check.
+    /// Returns the delta's event if the delta consists of one add that is the next event of another replica.
+    ///
+    /// This is the fast path for nearly every message of a sync session. Such a delta would pass every check.
     fn next_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
         delta.records.is_empty().then(|| self.next_event(delta))?
     }
 
-    /// The same for an event that replaces one earlier event.
+    /// Like [`next_add`](Self::next_add), for an event that supersedes exactly one earlier event.
     fn next_overwrite<'a>(&self, delta: &'a Delta) -> Option<(&'a LiveEvent, &'a Record)> {
         let [record] = &delta.records[..] else {
             return None;
@@ -100,6 +105,7 @@ impl Store {
         Some((event, record))
     }
 
+    /// Returns the delta's only live event, if it is the next event of another replica and is not text.
     fn next_event<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
         let [event] = &delta.live[..] else {
             return None;
@@ -114,9 +120,9 @@ impl Store {
         is_next.then_some(event)
     }
 
-    /// Makes live and kills what a delta says.
+    /// Inserts the delta's unseen live events, and applies its unseen tombstones.
     fn join_events(&mut self, delta: &Delta, report: &mut MergeReport) {
-        // A killer that was seen before has nothing live left to kill.
+        // Skip the tombstones that were seen before: the events that they remove are already gone (invariant K).
         let records = self.unseen(&delta.records, |record| record.dot);
         let live = self.unseen_events(&delta.live);
         self.reserve_rows(&live);
@@ -139,7 +145,7 @@ impl Store {
         self.apply_full_events(full)
     }
 
-    /// Joins a full state, except for its text.
+    /// Merges a full state, except for its text.
     pub(super) fn apply_full_events(
         &mut self,
         full: &FullState,
@@ -147,7 +153,8 @@ impl Store {
         self.join_state(full, &|_| false)
     }
 
-    /// Joins a full or partial state. `is_omitted` names the events that are live at its sender, but not listed.
+    /// Merges a full or partial state. `is_omitted` returns whether an event is live at the sender although the state
+    /// does not list it.
     pub(super) fn join_state(
         &mut self,
         full: &FullState,
@@ -165,7 +172,7 @@ impl Store {
         self.insert_unseen(&full.live, &mut report);
         self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
-        // The context first: a floor is only ever raised within it.
+        // Merge the version vector first, because `raise_floor` caps the pruning horizon at it.
         self.context.join(&full.context);
         if self.keeps(Rule::FloorComesWithFullState) {
             report.records_pruned = self.raise_floor(&full.floor);
@@ -174,8 +181,8 @@ impl Store {
         Ok(report)
     }
 
-    /// Puts decoded parts together: what is live, and a full state beside it. Refuses what breaks K or P
-    /// between them.
+    /// Builds a store from decoded parts: the live events in `live`, and everything else in `rest`. Fails if they
+    /// violate invariant K or P.
     pub(crate) fn assemble(
         replica: ReplicaId,
         table: Arc<Table>,
@@ -199,7 +206,7 @@ impl Store {
         Ok(store)
     }
 
-    /// Only senders of the same table are heard.
+    /// Fails unless the sender is in this store's epoch and the membership table admits it.
     pub(super) fn check_sender(&self, sender: ReplicaId, epoch: Epoch) -> Result<(), ApplyError> {
         if self.hears_although_fenced(sender, epoch) {
             return Ok(());
@@ -207,7 +214,8 @@ impl Store {
         check_sender(&self.table, sender, epoch)
     }
 
-    /// A retired replica joins nothing: what it took in could be agreed already without it.
+    /// Fails if this replica is retired. It must not merge more events, because the members may already have agreed on
+    /// their author's final event count without it.
     pub(super) fn check_not_retired(&self) -> Result<(), ApplyError> {
         match self.retired {
             Some(since) => Err(ApplyError::Joining { since }),
@@ -215,8 +223,8 @@ impl Store {
         }
     }
 
-    /// A context has entries of open replicas only. While it waits to be admitted, a replica also
-    /// counts what it made under ids that no table has yet.
+    /// Checks that the version vector lists only open replicas. A replica that waits for admission may also list IDs
+    /// that it wrote under and that are not in the membership table yet.
     fn check_entries(&self) -> Result<(), ApplyError> {
         let is_allowed = |replica| match self.table.member(replica) {
             None => self.table.is_open(replica) || self.retired.is_some(),
@@ -229,19 +237,23 @@ impl Store {
         }
     }
 
-    /// Which events were seen here. The own context is believed also where it counts events made under
-    /// an id that no table has yet; another's is not.
+    /// Returns the set of events that this store has seen.
+    ///
+    /// Unlike a peer's version vector, the store's own is trusted even for IDs that are not in the membership table
+    /// yet.
     pub(super) fn held(&self) -> Bounds<impl Fn(ReplicaId) -> u64 + '_> {
         let (table, context) = (&self.table, &self.context);
         Bounds::new(|replica| table.seen_upto(replica, context).max(context.get(replica)))
     }
 
-    /// Whether an event was seen here.
+    /// Returns whether this store has seen an event.
     pub(super) fn holds(&self, dot: Dot) -> bool {
         self.held().contains(dot)
     }
 
-    /// No other program uses our id.
+    /// Fails if `covers` includes events under this replica's ID that this store did not create.
+    ///
+    /// The store then rejects local writes, because their dots would already identify other events.
     pub(crate) fn check_own_events(&mut self, covers: &VersionVector) -> Result<(), ApplyError> {
         let replica = self.author();
         let (claimed, made) = (covers.get(replica), self.context.get(replica));
@@ -256,8 +268,8 @@ impl Store {
         Ok(())
     }
 
-    /// Our live dots that the sender has seen, as its table reads it, and does not list: they are
-    /// dead.
+    /// Returns the live dots that the sender of `full` has removed: it has seen them, according to `table`, and neither
+    /// lists nor omits them.
     pub(crate) fn not_listed(
         &self,
         full: &FullState,
@@ -282,7 +294,7 @@ impl Store {
         removed.collect()
     }
 
-    /// Makes live what was not seen here, as the own table reads it.
+    /// Inserts the events of `live` that this store has not seen, according to its current membership table.
     pub(super) fn insert_unseen(&mut self, live: &[LiveEvent], report: &mut MergeReport) {
         let unseen = self.unseen_events(live);
         if self.live.len() == 0 {
@@ -311,7 +323,7 @@ impl Store {
         }
     }
 
-    /// Makes an event live that kills nothing.
+    /// Inserts a live event that supersedes nothing.
     pub(super) fn insert(&mut self, event: &LiveEvent, report: &mut MergeReport) {
         report.inserted.push(event.dot);
         if self.live.insert(Live::from(event)) {
@@ -319,11 +331,11 @@ impl Store {
         }
     }
 
-    /// Makes live what comes in, sorted by dot, in place of what it kills at its path. Returns the
-    /// records that kill other things.
+    /// Inserts live events, each in place of the events that it supersedes at its own path. Both inputs must be sorted
+    /// by dot. Returns the tombstones that may still have events to remove.
     ///
-    /// Nothing is killed without a successor yet: a path that is empty for a moment would be reported
-    /// as vanished and as added.
+    /// The caller applies those afterwards. If removals came first, a path could be empty for a moment, and would be
+    /// reported as both removed and added.
     pub(super) fn insert_superseding<'a>(
         &mut self,
         live: impl IntoIterator<Item = impl Incoming>,
@@ -332,7 +344,7 @@ impl Store {
     ) -> Vec<&'a Record> {
         let mut remaining = Vec::new();
         let mut records = records.iter().copied().peekable();
-        // Not a `for`: the runs of the replicas come one after the other, each a loop of its own.
+        // `for_each` is faster than `for` here, because it runs a separate inner loop for each author's events.
         live.into_iter().for_each(|event| {
             let live = event.live();
             while let Some(record) = records.next_if(|record| record.dot < live.dot) {
@@ -353,7 +365,7 @@ impl Store {
         remaining
     }
 
-    /// Those of a message's parts, sorted by dot, that were not seen here.
+    /// Returns the items of `parts` whose dots this store has not seen. `parts` must be sorted by dot.
     pub(super) fn unseen<'a, T>(&self, parts: &'a [T], dot: impl Fn(&T) -> Dot) -> Vec<&'a T> {
         let mut held = self.held();
         parts
@@ -362,7 +374,7 @@ impl Store {
             .collect()
     }
 
-    /// The live events of a message that were not seen here, except for text.
+    /// Returns the live events of a message that this store has not seen, except for text.
     fn unseen_events<'a>(&self, live: &'a [LiveEvent]) -> Vec<&'a LiveEvent> {
         let mut held = self.held();
         live.iter()
@@ -370,6 +382,7 @@ impl Store {
             .collect()
     }
 
+    /// Removes those of `kills` that are live, and adds them to `report`. `path` is the path of their tombstone.
     pub(super) fn remove_dots(&mut self, kills: &[Dot], path: &Path, report: &mut MergeReport) {
         for &dot in kills {
             match self.live.remove(dot, path) {
@@ -381,8 +394,7 @@ impl Store {
         }
     }
 
-    /// Keeps records, sorted by dot, but for those of which the floor says that they were forgotten on
-    /// purpose.
+    /// Adds tombstones, sorted by dot, to the journal. Skips those within the pruning horizon, which count as pruned.
     pub(super) fn add_tombstones(&mut self, records: &[&Record]) {
         if records.is_empty() {
             return;
@@ -395,11 +407,11 @@ impl Store {
     }
 }
 
-/// A live event that comes in, out of a message or out of another store.
+/// A live event to be merged, from a message or from another store.
 pub(super) trait Incoming {
     fn live(&self) -> Live<'_>;
 
-    /// Its path, to keep.
+    /// Returns an owned copy of the event's path.
     fn path(&self) -> Path;
 }
 
@@ -423,7 +435,7 @@ impl Incoming for Live<'_> {
     }
 }
 
-/// Only senders of the same table are heard.
+/// Fails unless `epoch` is the epoch of `table`, and `table` admits the sender.
 pub(super) fn check_sender(
     table: &Table,
     sender: ReplicaId,

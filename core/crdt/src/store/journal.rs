@@ -1,7 +1,7 @@
-//! The records of the events that killed something, by dot.
+//! The journal: all tombstones of a store, sorted by dot.
 //!
-//! A list per replica: records come in the order of their counters and leave in the same order,
-//! because whatever a pruning is guided by, it takes a prefix.
+//! Each author has its own list. Tombstones arrive in counter order and leave in the same order, because pruning always
+//! removes a prefix of the list.
 
 use core::mem;
 
@@ -13,10 +13,10 @@ use crate::collections::stepwise::stepwise;
 use crate::version_vector::position;
 use crate::{Dot, Record, ReplicaId, VersionVector};
 
-/// The records.
+/// The tombstones that have not been pruned.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Journal {
-    /// Sorted by replica. None of them is empty.
+    /// Each author's tombstones, sorted by author. No row is empty.
     rows: Vec<(ReplicaId, Blocks)>,
     len: usize,
     bytes: usize,
@@ -27,17 +27,17 @@ impl Journal {
         self.len
     }
 
-    /// What the records take, shared paths counted in full.
+    /// Returns the size of the tombstones in bytes. Shared paths count in full.
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// All records, by dot.
+    /// Returns all tombstones, sorted by dot.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
         stepwise(self.rows.iter().flat_map(|(_, row)| row.iter()))
     }
 
-    /// The records of a replica whose counters lie above `since`, by counter.
+    /// Returns the tombstones of `replica` whose counters are greater than `since`, sorted by counter.
     pub(super) fn above(
         &self,
         replica: ReplicaId,
@@ -47,14 +47,15 @@ impl Journal {
         stepwise(row.into_iter().flat_map(move |row| row.above(since)))
     }
 
-    /// The record of an event.
+    /// Returns the tombstone that the event `dot` left.
     pub(super) fn get(&self, dot: Dot) -> Option<&Record> {
         let row = &self.rows[self.row(dot.replica).ok()?].1;
         let record = row.first_above(dot.counter.checked_sub(1)?);
         record.filter(|record| record.dot == dot)
     }
 
-    /// A record that removes an event, among each replica's last events up to `context`. The newest are tried first.
+    /// Returns a tombstone that removes `dot`. Searches only the last 64 events of each author in `context`, and then
+    /// the last 2,048.
     pub(super) fn recent_removal(&self, dot: Dot, context: &VersionVector) -> Option<&Record> {
         for &events in &[64, 2_048] {
             for &(replica, _) in &self.rows {
@@ -68,7 +69,7 @@ impl Journal {
         None
     }
 
-    /// Adds a record whose counter lies above all that its replica has here.
+    /// Appends a tombstone, whose counter must be greater than those of its author's other tombstones.
     pub(super) fn push(&mut self, record: Record) {
         let index = self.row_or_new(record.dot.replica);
         self.len += 1;
@@ -76,7 +77,7 @@ impl Journal {
         self.rows[index].1.push(record);
     }
 
-    /// Removes the newest record of a replica.
+    /// Removes and returns the newest tombstone of `replica`.
     pub(super) fn pop(&mut self, replica: ReplicaId) -> Option<Record> {
         let index = self.row(replica).ok()?;
         let record = self.rows[index].1.pop()?;
@@ -88,7 +89,8 @@ impl Journal {
         Some(record)
     }
 
-    /// Adds copies of records as [`push`](Self::push) does. One look-up per run of a replica's.
+    /// Appends copies of tombstones, like [`push`](Self::push). Consecutive tombstones of one author share a row
+    /// lookup.
     pub(super) fn extend<'a>(&mut self, records: impl Iterator<Item = &'a Record> + Clone) {
         let replicas = &mut records.clone().map(|record| record.dot.replica);
         add_rows(&mut self.rows, replicas);
@@ -105,7 +107,8 @@ impl Journal {
         }
     }
 
-    /// Adds the records that another journal has of a replica above `since`, as [`push`](Self::push) does.
+    /// Appends the tombstones of `replica` in `other` whose counters are greater than `since`, like
+    /// [`push`](Self::push).
     pub(super) fn extend_above(&mut self, other: &Self, replica: ReplicaId, since: u64) {
         let Ok(theirs) = other.row(replica) else {
             return;
@@ -120,7 +123,7 @@ impl Journal {
         }
     }
 
-    /// Forgets the records of each replica up to a counter. O(replicas + forgotten).
+    /// Prunes each author's tombstones up to the counter that `upto` returns for it. O(authors + pruned tombstones).
     pub(super) fn prune(&mut self, upto: &dyn Fn(ReplicaId) -> Option<u64>) {
         self.rows.retain_mut(|(replica, row)| {
             if let Some(upto) = upto(*replica) {
@@ -153,7 +156,7 @@ impl PartialEq for Journal {
 
 impl Eq for Journal {}
 
-/// What one record takes.
+/// Returns the size of a tombstone in bytes.
 pub(super) fn bytes(record: &Record) -> usize {
     let dots = match record.kills.len() {
         1 => 0,
@@ -162,6 +165,6 @@ pub(super) fn bytes(record: &Record) -> usize {
     TOMBSTONE_BYTES + record.path.as_bytes().len() + dots
 }
 
-/// The fixed part of a record on a 64-bit machine, counted everywhere: the same budget refuses the
-/// same write on every platform.
+/// The fixed size of a tombstone on a 64-bit machine. All platforms count this size, so that the same budget rejects
+/// the same write everywhere.
 const TOMBSTONE_BYTES: usize = 80;

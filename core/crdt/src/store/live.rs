@@ -1,7 +1,7 @@
-//! What is live, by dot and by path.
+//! The set of live events, indexed by dot and by path.
 //!
-//! [`Dots`] holds the dots, [`Order`] their slots in the order of paths. Together that is some 25
-//! bytes per dot beyond its path and payload, where two trees of boxed keys take five times as much.
+//! [`Dots`] stores the events, and [`Order`] lists their slots in path order. Together they take about 25 bytes per
+//! event beyond its path and payload. Two trees of boxed keys would take five times as much.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -19,38 +19,38 @@ use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
 use crate::{Dot, Kills, Path, PathRef, ReplicaId};
 
-/// The live dots.
+/// The live events of a store.
 #[derive(Debug, Default)]
 pub(super) struct LiveSet {
     dots: Dots,
-    /// The slots of all live dots, by path and dot.
+    /// The slots of all live events, sorted by path and dot.
     order: Order,
-    /// How many paths there are in `order`.
+    /// The number of distinct paths in `order`.
     paths: usize,
-    /// Bytes of all paths and payloads.
+    /// The total bytes of all paths and payloads.
     content: usize,
-    /// Sum of the hashes of all dots, so that equal states are recognised in O(1).
+    /// The sum of the hashes of all live events, for comparing states in O(1).
     hash: u64,
-    /// The same with the times of the events: two events of one name rarely have one time.
+    /// Like `hash`, but includes each event's time. Two different events with the same dot rarely have the same time.
     timed_hash: u64,
 }
 
-/// What taking a dot out left behind.
+/// The outcome of removing an event.
 pub(super) enum RemoveOutcome {
-    /// The dot was not live.
+    /// The event was not live.
     NotLive,
-    /// Another dot is live at its path.
+    /// The event was removed, and another event is still live at its path.
     PathRemains,
-    /// It was the last one at its path.
+    /// The event was removed, and was the last one at this path.
     PathRemoved(Path),
 }
 
-/// What lies at and under a path, and where: what replaces or removes it need not look for it again.
+/// The live events at and under a path, with their position, so that replacing or removing them needs no second search.
 pub(super) struct Subtree {
-    /// The names of all dots there.
+    /// The dots of those events.
     pub(super) dots: Kills,
     pub(super) start: Start,
-    /// The slot of the only one.
+    /// The event's slot, if there is exactly one event.
     pub(super) only: Option<Slot>,
 }
 
@@ -59,7 +59,7 @@ impl LiveSet {
         self.dots.get(slot)
     }
 
-    /// A set of dots that are sorted already: none is looked for.
+    /// Builds a set from a list that is already sorted, without any searches.
     pub(super) fn of(live: &LiveList<'_>) -> Self {
         let mut set = Self::default();
         let mut slots = vec![0; live.by_path.len()];
@@ -80,13 +80,14 @@ impl LiveSet {
                 _ => set.paths += 1,
             }
         }
-        // The list has the paths one behind the other, which the pages have not.
+        // Build the index from the list, which has the events in path order, unlike the pages. Then translate the
+        // list's indexes to slots.
         set.order = Order::of(live, slots.len());
         set.order.remap_slots(|index| slots[index as usize]);
         set
     }
 
-    /// Orders the dots that were [admitted](Self::insert_unordered) to an empty set.
+    /// Builds the path index, after [`insert_unordered`](Self::insert_unordered) has filled an empty set.
     pub(super) fn sort(&mut self) {
         let slots: Vec<Slot> = self.dots.slots().collect();
         let paths: Vec<&[u8]> = slots.iter().map(|&slot| self.dots.path(slot)).collect();
@@ -131,7 +132,7 @@ impl LiveSet {
         weight
     }
 
-    /// Lets clones share the memory of everything that is here now.
+    /// Lets clones share the memory of the current events.
     pub(super) fn freeze(&mut self) {
         self.dots.freeze();
         self.order.freeze();
@@ -157,38 +158,38 @@ impl LiveSet {
         self.timed_hash
     }
 
-    /// All dots, by path and dot.
+    /// Returns all live events, sorted by path and dot.
     pub(super) fn iter(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         self.order.iter().map(|slot| self.dots.get(slot))
     }
 
-    /// Hands out all dots by path and dot, faster than [`iter`](Self::iter) does.
+    /// Passes all live events to `visit` in chunks, sorted by path and dot. This is faster than [`iter`](Self::iter).
     pub(super) fn each<'a>(&'a self, visit: &mut dyn FnMut(&[Live<'a>])) {
         let mut chunk = Vec::new();
         for leaf in self.order.leaves() {
-            // The entries first, for the reason that `prefetch` has.
+            // Load the page entries into the cache first, in a tight loop. See `prefetch`.
             black_box(leaf.slots().filter(|&slot| self.shares_path(slot)).count());
             prefetch(&mut chunk, leaf.slots().map(|slot| self.dots.get(slot)));
             visit(&chunk);
         }
     }
 
-    /// All dots, by dot.
+    /// Returns all live events, sorted by dot.
     pub(super) fn by_dot(&self) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         stepwise(self.dots.iter())
     }
 
-    /// The replicas that have live dots, in order.
+    /// Returns the authors of the live events, sorted by ID.
     pub(super) fn replicas(&self) -> impl Iterator<Item = ReplicaId> + '_ {
         self.dots.replicas()
     }
 
-    /// The replicas and times of all dots, by dot.
+    /// Returns the author and time of each live event, sorted by dot.
     pub(super) fn times(&self) -> impl Iterator<Item = (ReplicaId, Micros)> + '_ {
         self.dots.times()
     }
 
-    /// The names of a replica's dots whose counters lie above `since`, in order.
+    /// Returns the live dots of `replica` whose counters are greater than `since`, in order.
     pub(super) fn dots_above(
         &self,
         replica: ReplicaId,
@@ -197,38 +198,36 @@ impl LiveSet {
         self.dots.dots_above(replica, since)
     }
 
-    /// Hands out the names of the dots that are live here and not there, in order.
+    /// Calls `visit` with each dot that is live in `self` but not in `other`, in order.
     pub(super) fn dots_missing_in(&self, other: &Self, visit: impl FnMut(Dot)) {
         self.dots.dots_missing_in(&other.dots, visit);
     }
 
-    /// The slots of all dots, by path and dot.
+    /// Returns the slots of all live events, sorted by path and dot.
     pub(super) fn slots(&self) -> Vec<Slot> {
         let mut slots = Vec::with_capacity(self.len());
-        // Not a `collect`: the leaves come one after the other, each a loop of its own.
+        // `for_each` is faster than `collect` here, because it runs a separate inner loop for each leaf.
         self.order.iter().for_each(|slot| slots.push(slot));
         slots
     }
 
-    /// The name of the dot in a slot.
     #[inline]
     pub(super) fn dot(&self, slot: Slot) -> Dot {
         self.dots.dot(slot)
     }
 
-    /// The path of the dot in a slot.
     #[inline]
     pub(super) fn path_of(&self, slot: Slot) -> PathRef<'_> {
         self.dots.path_of(slot)
     }
 
-    /// Whether other dots lie at the path of the one in a slot.
+    /// Returns whether other live events have the same path as the event in `slot`.
     #[inline]
     pub(super) fn shares_path(&self, slot: Slot) -> bool {
         self.dots.shares_path(slot)
     }
 
-    /// Every path that something is live at, once and in order, from one on.
+    /// Returns the distinct paths that have live events, in order, starting at `path`.
     pub(super) fn paths_from<'a>(
         &'a self,
         path: PathRef<'_>,
@@ -237,14 +236,14 @@ impl LiveSet {
         let slots = self.order.from(self.start(path));
         slots.filter_map(move |slot| {
             let path = self.dots.path_of(slot);
-            // Only one of a crowd can have the path of the one before.
+            // Check the flag first: an event without it cannot repeat the previous path.
             let is_repeat = self.dots.shares_path(slot) && previous == Some(path);
             previous = Some(path);
             (!is_repeat).then_some(path)
         })
     }
 
-    /// The dots of a replica whose counters lie above `since`, by counter.
+    /// Returns the live events of `replica` whose counters are greater than `since`, in order.
     pub(super) fn above(
         &self,
         replica: ReplicaId,
@@ -253,7 +252,7 @@ impl LiveSet {
         stepwise(self.dots.above(replica, since))
     }
 
-    /// The dots at and under a path, by path and dot.
+    /// Returns the live events at and under `path`, sorted by path and dot.
     pub(super) fn under<'a>(
         &'a self,
         path: PathRef<'a>,
@@ -264,7 +263,7 @@ impl LiveSet {
         )
     }
 
-    /// The dots from a path on, by path and dot.
+    /// Returns the live events at `path` and all later paths, sorted by path and dot.
     pub(super) fn from<'a>(
         &'a self,
         path: PathRef<'_>,
@@ -272,13 +271,13 @@ impl LiveSet {
         self.walk(self.start(path))
     }
 
-    /// Where the first dot is whose path is not less: to go on from there, and to
-    /// [`insert_at`](Self::insert_at) it.
+    /// Returns the position of the first event whose path is not less than `path`, for iteration or for
+    /// [`insert_at`](Self::insert_at).
     pub(super) fn start(&self, path: PathRef<'_>) -> Start {
         self.order.start(&self.dots, path.as_bytes())
     }
 
-    /// What lies at and under a path.
+    /// Finds the live events at and under `path`.
     pub(super) fn find_subtree(&self, path: PathRef<'_>) -> Subtree {
         let start = self.start(path);
         let mut subtree = Subtree {
@@ -302,7 +301,7 @@ impl LiveSet {
         subtree
     }
 
-    /// Adds a dot as [`insert`](Self::insert) does, in place of all that was found at and under its path.
+    /// Inserts an event like [`insert`](Self::insert), and removes all events of `subtree`.
     pub(super) fn replace_subtree(&mut self, subtree: &Subtree, live: Live<'_>) {
         match subtree.only {
             None if subtree.dots.is_empty() => self.insert_at(subtree.start, live),
@@ -316,7 +315,7 @@ impl LiveSet {
         }
     }
 
-    /// Takes out what was found at and under a path.
+    /// Removes all events of `subtree`.
     pub(super) fn remove_subtree(&mut self, subtree: &Subtree) {
         if let Some(slot) = subtree.only {
             self.order.remove_at(&self.dots, subtree.start);
@@ -329,12 +328,12 @@ impl LiveSet {
         }
     }
 
-    /// The dots from there on, by path and dot.
+    /// Returns the live events from `start` to the end, sorted by path and dot.
     fn walk(&self, start: Start) -> impl Iterator<Item = Live<'_>> + Clone + '_ {
         stepwise(self.order.from(start).map(|slot| self.dots.get(slot)))
     }
 
-    /// The dot, if it is live.
+    /// Returns the event with this dot, if it is live.
     pub(super) fn get(&self, dot: Dot) -> Option<Live<'_>> {
         self.dots.find(dot).map(|slot| self.dots.get(slot))
     }
@@ -343,13 +342,13 @@ impl LiveSet {
         self.dots.find(dot)
     }
 
-    /// Prepares for dots of these replicas, so that their order does not affect the time to add them.
+    /// Reserves rows for these authors, so that the time to insert their events does not depend on the authors' order.
     pub(super) fn reserve_rows(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
         self.dots.reserve_rows(replicas);
     }
 
-    /// Adds a dot whose counter lies above all that its replica ever had here. Says whether it is
-    /// the only one at its path.
+    /// Inserts an event, and returns whether it is the only one at its path. Its counter must be greater than that of
+    /// every event of its author that was inserted before.
     pub(super) fn insert(&mut self, live: Live<'_>) -> bool {
         let slot = self.insert_unordered(live);
         let sibling = self.order.insert(&self.dots, key(live), slot);
@@ -360,17 +359,18 @@ impl LiveSet {
         sibling.is_none()
     }
 
-    /// Adds a dot as [`insert`](Self::insert) does at a path that nothing lies at.
+    /// Like [`insert`](Self::insert), for a path that has no live events and belongs at `start`.
     pub(super) fn insert_at(&mut self, start: Start, live: Live<'_>) {
         let slot = self.insert_unordered(live);
         self.order.insert_at(&self.dots, start, slot);
         self.paths += 1;
     }
 
-    /// Adds a dot as [`insert`](Self::insert) does, in place of those at its path that it kills.
-    /// Says whether there was nothing at its path before.
+    /// Inserts an event like [`insert`](Self::insert), and removes the events of `kills` that are at its path. Returns
+    /// whether the path had no live events before.
     ///
-    /// One that takes the place of another has its place in the order, too: nothing moves.
+    /// If the event supersedes the only event at its path, it reuses that position in the path index, so no entries
+    /// shift.
     pub(super) fn put(
         &mut self,
         live: Live<'_>,
@@ -391,8 +391,8 @@ impl LiveSet {
         self.insert(live)
     }
 
-    /// Takes a dot out if it is live. Most of the time its path is the one that its killer names;
-    /// then that is shared in place of a copy.
+    /// Removes an event if it is live. Its path usually equals `tombstone_path`, and the outcome then shares that path
+    /// instead of allocating a copy.
     pub(super) fn remove(&mut self, dot: Dot, tombstone_path: &Path) -> RemoveOutcome {
         let Some(slot) = self.dots.find(dot) else {
             return RemoveOutcome::NotLive;
@@ -409,14 +409,14 @@ impl LiveSet {
         outcome
     }
 
-    /// Where a dot is, if it is live at this path.
+    /// Returns the slot of an event if it is live at `path`.
     fn find_at(&self, dot: Dot, path: PathRef<'_>) -> Option<Slot> {
         self.dots
             .find(dot)
             .filter(|&slot| self.path_of(slot) == path)
     }
 
-    /// Puts a dot in the place of the only one at its path.
+    /// Replaces the event in `old`, which must be the only one at its path.
     fn replace(&mut self, start: Start, old: Slot, live: Live<'_>) {
         let slot = self.insert_unordered(live);
         self.order.replace_at(start, slot);
@@ -429,7 +429,7 @@ impl LiveSet {
         self.finish_removal(slot);
     }
 
-    /// Takes out what the order no longer has.
+    /// Completes the removal of an event whose slot has already left the path index.
     fn finish_removal(&mut self, slot: Slot) {
         if self.dots.shares_path(slot) {
             let path = self.path_of(slot);
@@ -444,13 +444,13 @@ impl LiveSet {
         self.release(slot);
     }
 
-    /// Takes note that two dots lie at one path.
+    /// Marks two events as having the same path.
     fn mark_same_path(&mut self, one: Slot, other: Slot) {
         self.dots.set_shares_path(one, true);
         self.dots.set_shares_path(other, true);
     }
 
-    /// Stores a dot and adds it to the sums.
+    /// Stores an event and adds it to the hashes and the size, but not to the path index.
     pub(super) fn insert_unordered(&mut self, live: Live<'_>) -> Slot {
         let (hash, timed) = hashes(live);
         self.hash = self.hash.wrapping_add(hash);
@@ -459,7 +459,7 @@ impl LiveSet {
         self.dots.insert(live)
     }
 
-    /// The reverse. All dots may have other slots afterwards.
+    /// Reverses [`insert_unordered`](Self::insert_unordered). This may compact the pages, which invalidates all slots.
     fn release(&mut self, slot: Slot) {
         let live = self.dots.get(slot);
         let (hash, timed) = hashes(live);
@@ -494,8 +494,10 @@ impl Clone for LiveSet {
     }
 }
 
-/// Fills a list with dots that lie far apart, and touches their paths. In a loop as short as this the processor waits
-/// for many of them at once; in one that works on them, for each by itself.
+/// Fills `list` with events that are scattered in memory, and loads their paths into the CPU cache.
+///
+/// In a loop this tight, the processor overlaps many cache misses. A loop that also processed the events would wait for
+/// each miss in turn.
 fn prefetch<'a>(list: &mut Vec<Live<'a>>, dots: impl Iterator<Item = Live<'a>>) {
     list.clear();
     list.extend(dots);
@@ -514,7 +516,7 @@ fn content(live: Live<'_>) -> usize {
     live.path.as_bytes().len() + live.payload.len()
 }
 
-/// The hash of an event, without its time and with it.
+/// Returns two hashes of an event: one without its time, and one with it.
 pub(super) fn hashes(live: Live<'_>) -> (u64, u64) {
     let hash = hash(live);
     let timed =

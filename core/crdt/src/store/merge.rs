@@ -1,10 +1,10 @@
-//! Joining another store of the same process.
+//! Merging another store in the same process, without building a delta.
 //!
-//! A delta from one to the other would copy every path and every payload once more than is needed,
-//! and everything in it would be checked: a message may come from any program. Another store keeps the
-//! invariants itself, so what it holds is joined as it is. And where all that is known here is known
-//! there, too, there is nothing to join: what is live is a function of the events seen (F), so it is
-//! what is live there.
+//! A delta would copy every path and payload one more time, and would be validated in full, because a message can come
+//! from any program. Another store maintains the invariants itself, so its events need no validation.
+//!
+//! If the other store has seen every event that this one has, the merge can simply copy its live set, because the live
+//! set is a function of the events seen (invariant F).
 
 use alloc::vec::Vec;
 
@@ -30,7 +30,8 @@ impl Store {
     /// Fails if the epochs differ, `other` is not an active member, this replica is retired, either store has text, or
     /// `other` has events under this replica's ID that were not made here.
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
-        // Two tables of one epoch are for the checks of messages to find out, and so is a broken rule.
+        // If the tables differ or a rule is disabled, merge through a message, whose validation detects the problems
+        // that this can cause.
         let keeps_all_rules = [self.rules, other.rules] == [Rules::default(); 2];
         if self.table == other.table
             && keeps_all_rules
@@ -45,7 +46,7 @@ impl Store {
         }
     }
 
-    /// Joins what another store of the same table knows beyond what was seen here.
+    /// Merges the unseen events of a store that has the same membership table.
     fn merge_directly(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         self.check_not_retired()?;
         self.check_sender(other.replica, other.epoch())?;
@@ -80,10 +81,10 @@ impl Store {
         Ok(report)
     }
 
-    /// What is live where nothing is known that the other does not know as well: the same as there.
+    /// Replaces the live set with that of `other`, which must have seen every event that this store has.
     ///
-    /// A copy is a few blocks of memory, and the report a walk along both. That is less than one search
-    /// per event unless the events are few beside what is live.
+    /// The copy takes a few blocks of memory, and the report takes one pass over both sets. That is cheaper than one
+    /// search per new event, unless the new events are few compared with the live ones.
     fn fast_forward(&mut self, other: &Self, report: &mut MergeReport) {
         let new_events = usize::try_from(report.new_events).unwrap_or(usize::MAX);
         report.inserted.reserve(new_events.min(other.live.len()));
@@ -95,8 +96,8 @@ impl Store {
         self.live.clone_from(&other.live);
     }
 
-    /// Joins what is live at another store that no longer has the records of all that is new here. What it
-    /// has seen and does not show is dead.
+    /// Merges the live events of a store that has pruned tombstones which this store has not seen. An event that
+    /// `other` has seen and does not have live is removed here too.
     fn merge_without_tombstones(&mut self, other: &Self, report: &mut MergeReport) {
         let mut removed = Vec::new();
         let mut known = Bounds::new(|replica| self.table.seen_upto(replica, &other.context));
@@ -114,7 +115,7 @@ impl Store {
         self.remove_dots(&removed, &Path::root(), report);
     }
 
-    /// What is live here and not in `seen`, by dot.
+    /// Returns the live events that `seen` does not include, sorted by dot.
     pub(crate) fn live_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,
@@ -123,7 +124,7 @@ impl Store {
         stepwise(authors.flat_map(|(replica, known)| self.live.above(replica, known)))
     }
 
-    /// The records kept here of events not in `seen`, by dot.
+    /// Returns the tombstones that `seen` does not include, sorted by dot.
     pub(crate) fn records_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,

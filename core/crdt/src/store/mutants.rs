@@ -1,6 +1,6 @@
-//! What a store does where a [`Rule`] is broken and the break is more than a check left out.
+//! Injected bugs that need more code than skipping the check of a [`Rule`].
 //!
-//! Without the feature `mutants` every rule is kept, and nothing of this is ever reached.
+//! Without the feature `mutants`, every rule is in force and none of these bugs can occur.
 
 use alloc::vec::Vec;
 
@@ -12,7 +12,7 @@ use crate::{
 };
 
 impl Store {
-    /// Breaks [`Rule::FullStateIsJoined`]: takes a state as it is, since it has news.
+    /// Breaks [`Rule::FullStateIsJoined`]: replaces the local state with a full state that has unseen events.
     pub(super) fn replaced_by(&mut self, full: &FullState) -> MergeReport {
         let report = MergeReport::expecting(full.context.excess_over(&self.context));
         let mut live = super::LiveSet::default();
@@ -27,26 +27,25 @@ impl Store {
         report
     }
 
-    /// Breaks [`Rule::CounterOutlivesEvents`]: forgets the own events after the last live one.
+    /// Breaks [`Rule::CounterOutlivesEvents`]: resets this replica's event counter to its last live event.
     #[cfg(feature = "mutants")]
     pub(crate) fn count_on_from_live(&mut self) {
         let live = self.live.above(self.replica, 0).last();
         self.truncate_events(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
-    /// Breaks [`Rule::FencedIsNotHeard`]: whether a sender is heard whom the table has fenced, or who
-    /// has not entered it.
+    /// Breaks [`Rule::FencedIsNotHeard`]: returns whether to accept a sender even if it is fenced or in an older epoch.
     pub(crate) fn hears_although_fenced(&self, sender: ReplicaId, epoch: Epoch) -> bool {
         !self.keeps(Rule::FencedIsNotHeard) && epoch <= self.epoch() && self.table.is_open(sender)
     }
 
-    /// Whether a close that does not fit to what was seen here is noticed.
+    /// Returns whether the store checks a closed replica's agreed event count against its own count.
     pub(super) fn checks_agreement(&self) -> bool {
         Rule::OF_AGREEMENT.into_iter().all(|rule| self.keeps(rule))
     }
 
-    /// Breaks [`Rule::ReadmittedKeepsDots`]: takes out the live events of others that the table has not
-    /// agreed on. Nothing if the rule is kept.
+    /// Breaks [`Rule::ReadmittedKeepsDots`]: removes and returns the live events of other authors that the members have
+    /// not agreed on. Does nothing if the rule is in force.
     pub(super) fn remove_for_reissue(&mut self, table: &Table) -> Vec<LiveEvent> {
         if self.keeps(Rule::ReadmittedKeepsDots) {
             return Vec::new();
@@ -74,7 +73,7 @@ impl Store {
         taken
     }
 
-    /// Makes events anew under the own id.
+    /// Writes the events again under this replica's ID.
     pub(super) fn reissue(&mut self, events: Vec<LiveEvent>) {
         for LiveEvent {
             at, path, payload, ..
@@ -86,7 +85,8 @@ impl Store {
         }
     }
 
-    /// Counts a replica's events only up to a number.
+    /// Lowers the version vector and the pruning horizon to at most `upto` for `author`, and drops its later
+    /// tombstones.
     pub(super) fn truncate_events(&mut self, author: ReplicaId, upto: u64) {
         let counted = |(replica, seen): (ReplicaId, u64)| {
             let is_cut = replica == author;

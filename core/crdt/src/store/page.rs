@@ -1,8 +1,8 @@
-//! Dots of one replica that follow each other, with their paths and payloads.
+//! A page of one author's events in counter order, with their paths and payloads.
 //!
-//! A box per key costs an allocation, its header and its rounding, which together outweigh a short key; and a whole
-//! name costs three words. Here the bytes lie one behind the other, and the replica and most of the counter are said
-//! once for all. That leaves 16 bytes for each dot, half of them its time.
+//! Boxing each path would cost an allocation with its header and padding, which is more than a short path takes, and a
+//! full dot takes 24 bytes. A page instead stores all paths and payloads in one buffer, and the replica ID and a base
+//! counter only once. That leaves 16 bytes per event, half of them for its time.
 
 use alloc::vec::Vec;
 
@@ -11,48 +11,48 @@ use super::shared::Shared;
 use crate::Micros;
 use crate::{Dot, Live, PathRef, ReplicaId};
 
-/// The most dots of a page.
+/// The maximum number of events in a page.
 pub(super) const PAGE_CAPACITY: usize = 256;
 
-/// Some dots by counter, dead or alive. It grows at its end, and nothing moves in it.
+/// Live and removed events, sorted by counter. Events are only appended, so their indexes do not change.
 #[derive(Debug)]
 pub(super) struct Page {
-    /// The name that all others count from.
+    /// The base dot. Entries store their counters as offsets from its counter.
     first: Dot,
     entries: Shared<Vec<Entry>>,
-    /// Path and payload of each. A payload ends where the next path begins.
-    /// A removal does not change them, so they stay shared with a snapshot.
+    /// The path and payload of each event. A payload ends where the next path begins. A removal does not change these
+    /// bytes, so they stay shared with a snapshot.
     bytes: Shared<Vec<u8>>,
     /// The length of the last path if that is [`LONG_PATH`] or more, else zero.
     long_path: usize,
-    /// How many are live.
+    /// The number of live events.
     live: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     at: Micros,
-    /// How far its counter lies above the first.
+    /// The event's counter minus that of `Page::first`.
     counter_offset: u32,
-    /// Where its path begins.
+    /// The offset of the event's path in `Page::bytes`.
     start: u16,
-    /// [`REMOVED`], [`SHARES_PATH`], and the length of its path up to [`LONG_PATH`].
+    /// The flags [`REMOVED`] and [`SHARES_PATH`], and the length of the path, capped at [`LONG_PATH`].
     flags_and_len: u16,
 }
 
 const REMOVED: u16 = 1 << 15;
-/// Other dots lie at the same path.
+/// Set if other live events have the same path.
 const SHARES_PATH: u16 = 1 << 14;
-/// A path of this length ends its page.
+/// An event whose path has at least this length is the last of its page, which stores the length in `long_path`.
 const LONG_PATH: u16 = SHARES_PATH - 1;
 
-/// The bytes that a dot takes in a page.
+/// Returns the bytes that an event takes in a page.
 pub(super) fn stored_size(live: Live<'_>) -> usize {
     size_of::<Entry>() + live.path.as_bytes().len() + live.payload.len()
 }
 
 impl Page {
-    /// An empty page, which has room for `first`.
+    /// Creates an empty page that can take the event with the dot `first`.
     pub(super) fn new(first: Dot) -> Self {
         Self {
             first,
@@ -68,7 +68,8 @@ impl Page {
         self.bytes.freeze();
     }
 
-    /// Gives back what was set aside, and begins the next page. Where one was filled, the next one will be.
+    /// Frees this page's spare capacity, and returns the next page. If this page is full, the next one is likely to
+    /// fill too, so its memory is reserved up front.
     pub(super) fn close(&mut self, next: Dot) -> Self {
         self.entries.shrink_to_fit();
         self.bytes.shrink_to_fit();
@@ -81,7 +82,7 @@ impl Page {
         page
     }
 
-    /// Adds a dot of its replica, and says at which place; `None` if it needs another page.
+    /// Appends an event of this page's author and returns its index, or `None` if the event needs a new page.
     #[inline]
     pub(super) fn push(&mut self, live: &Live<'_>) -> Option<usize> {
         let counter_offset =
@@ -114,7 +115,7 @@ impl Page {
         Some(index)
     }
 
-    /// One page with the live dots of consecutive ones, if they fit.
+    /// Copies the live events of consecutive pages into one page. Returns `None` if they do not fit.
     pub(super) fn packed(pages: &[&Self]) -> Option<Self> {
         let mut packed = Self::new(pages.first()?.first);
         packed.entries.reserve_exact(
@@ -134,12 +135,12 @@ impl Page {
         (0..self.len()).filter(|&index| self.is_live(index))
     }
 
-    /// The bytes of its dots, live or not.
+    /// Returns the bytes of all events in the page, including removed ones.
     pub(super) fn stored_size(&self) -> usize {
         size_of_val(&self.entries[..]) + self.bytes.len()
     }
 
-    /// Drops the dead at its end whose counters are not below this one.
+    /// Drops the removed events at the end of the page whose counters are at least `counter`.
     pub(super) fn truncate_removed(&mut self, counter: u64) {
         while let Some(last) = self.len().checked_sub(1)
             && !self.is_live(last)
@@ -151,24 +152,24 @@ impl Page {
         }
     }
 
-    /// How many dots it has, dead or alive.
+    /// Returns the number of events, including removed ones.
     #[inline]
     pub(super) fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Its replica, unless all its dots are dead.
+    /// Returns the page's author, or `None` if the page has no live events.
     pub(super) fn live_replica(&self) -> Option<ReplicaId> {
         (self.live > 0).then_some(self.first.replica)
     }
 
-    /// The counter that it begins with.
+    /// Returns the base counter. No event in the page has a smaller one.
     #[inline]
     pub(super) fn first_counter(&self) -> u64 {
         self.first.counter
     }
 
-    /// The first place whose counter lies above a bound.
+    /// Returns the index of the first event whose counter is greater than `bound`.
     #[inline]
     pub(super) fn first_above(&self, bound: u64) -> usize {
         let entries = &self.entries[..];
@@ -235,7 +236,8 @@ impl Page {
         self.entries[index].flags_and_len & SHARES_PATH != 0
     }
 
-    /// Marks a dot as dead. A large page gives its memory back with its last dot, and says how much.
+    /// Marks an event as removed. If it was the last live event of a large page, frees the page's memory and returns
+    /// the number of bytes freed.
     pub(super) fn remove(&mut self, index: usize) -> Option<usize> {
         self.entries[index].flags_and_len |= REMOVED;
         self.live -= 1;

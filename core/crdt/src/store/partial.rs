@@ -1,14 +1,14 @@
-//! Partial states of a cluster, for a replica that lacks pruned tombstones.
+//! Partial states, for a cluster member that lacks pruned tombstones.
 //!
-//! A full state says what was removed by listing all that remains. The receiver has most of that already, so a partial
-//! state lists only the dots of those events, as ranges. Messages and changes cannot gain variants, so it is a
-//! [`FullState`] with the new events, and a last event whose payload has the ranges:
+//! A full state conveys removals by listing every live event. The receiver already has most of those events, so a
+//! partial state lists only their dots, as ranges. The formats of messages and saved changes cannot gain variants, so a
+//! partial state is a [`FullState`] with the new events and a final marker event, whose payload has the ranges:
 //!
 //! ```text
 //! for each author: node, incarnation, events that the receiver must have, number of ranges, (gap, length − 1)…
 //! ```
 //!
-//! That event's dot is outside the version vector. Code that does not know partial states therefore rejects one,
+//! The marker's dot is outside the version vector. Code that does not know partial states therefore rejects one,
 //! instead of removing everything that it omits.
 
 use alloc::vec::Vec;

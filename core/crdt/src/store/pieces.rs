@@ -1,7 +1,7 @@
 //! A snapshot of a store, cut into pieces of a bounded size, and merged one piece at a time.
 //!
-//! Unlike the batches of `batches.rs`, pieces need no tombstones and can end anywhere. In return, a store is inconsistent
-//! between the first piece and the last, so merge them into a private copy.
+//! Unlike the batches of [`Store::batch_since`], pieces need no tombstones and can end anywhere. In return, a store is
+//! inconsistent between the first piece and the last, so merge them into a private copy.
 //!
 //! A *budget* limits the work of a call. It counts bytes of paths and payloads, and [`EVENT_COST`] for each event.
 
@@ -15,7 +15,7 @@ use crate::{ApplyError, Delta, Dot, Live, MergeReport, Path, PathRef, ReplicaId,
 /// The budget for handling an event, apart from its bytes.
 const EVENT_COST: usize = 32;
 
-/// The pieces come in the order of these variants, and tombstones before live events.
+/// One piece of a snapshot. Pieces are sent in the order of these variants, with tombstones before live events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Piece {
     Begin {
@@ -25,7 +25,7 @@ pub(crate) enum Piece {
         upto: VersionVector,
         /// The snapshot's pruning horizon.
         floor: VersionVector,
-        /// At least the number of live events that follow.
+        /// An upper bound on the number of live events that follow.
         events: u64,
     },
     /// Dots within `upto` that are not live. They replace pruned tombstones that the receiver has not seen.
@@ -41,7 +41,7 @@ pub(crate) struct Cutter {
     snapshot: Store,
     since: VersionVector,
     stages: &'static [Stage],
-    /// The authors that the first stage has not finished, each with the last counter that it has handled.
+    /// The authors that the current stage has not finished, each with the last counter that the stage has handled.
     authors: VecDeque<(ReplicaId, u64)>,
 }
 
@@ -91,7 +91,7 @@ impl Delta {
 }
 
 impl Cutter {
-    /// Cuts what a replica lacks that has at least the version `since`.
+    /// Creates a cutter for a receiver that has at least the version `since`.
     pub(crate) fn since(snapshot: Store, since: &VersionVector) -> Self {
         let mut cutter = Self::for_empty_store(snapshot);
         cutter.since = since.meet(&cutter.snapshot.context);
@@ -107,7 +107,7 @@ impl Cutter {
         cutter
     }
 
-    /// Cuts the whole snapshot, for a store that certainly has nothing to remove.
+    /// Creates a cutter for the whole snapshot. It sends no gaps, so the receiver must have no events to remove.
     pub(crate) fn for_empty_store(snapshot: Store) -> Self {
         Self {
             snapshot,
@@ -143,7 +143,8 @@ impl Cutter {
             self.stages = later;
             let context = &self.snapshot.context;
             match later.first() {
-                // Not only up to `since`: the receiver may have merged more by the time the pieces arrive.
+                // Send the gaps of the whole version vector, not only those up to `since`: the receiver may have merged
+                // more events by the time the pieces arrive.
                 Some(Stage::Gaps) => self.authors.extend(context.beyond(&VersionVector::new())),
                 Some(Stage::Tombstones | Stage::Live) => {
                     self.authors.extend(context.beyond(&self.since));
@@ -336,7 +337,8 @@ impl Merger {
 
     /// Makes the store consistent again, after [`Piece::End`].
     pub(crate) fn finish(&self, store: &mut Store) -> Result<(), ApplyError> {
-        // Such an event would stay live for good, because its tombstone counts as seen from now on.
+        // Reject a live event that a new tombstone removes. It would stay live forever, because the tombstone counts as
+        // seen from now on.
         let revived = (self.upto.beyond(&store.context))
             .flat_map(|(author, seen)| store.journal.above(author, seen))
             .flat_map(|tombstone| tombstone.kills.iter().copied())
@@ -357,7 +359,8 @@ impl Merger {
     }
 }
 
-/// The store keeps each author's events in order, and could not find one that came late.
+/// Sets `last` to `dot`, and fails unless the dots ascend. The store keeps each author's events sorted by counter, and
+/// could not find an event that was inserted out of order.
 fn advance(last: &mut Option<Dot>, dot: Dot) -> Result<(), ApplyError> {
     (last.replace(dot) < Some(dot))
         .then_some(())

@@ -1,10 +1,13 @@
-//! Forgetting removals.
+//! Tombstone pruning.
 //!
-//! A classic observed-remove set must know that *no* replica still holds a removed tag before it may
-//! forget the removal; "older than a day" is a guess, and a replica that was away for two days
-//! brings the element back. Here a forgotten record only raises the floor: a replica below it
-//! gets a full state, whose context alone says that the element is dead. So records may go by
-//! age, by number or because every replica has them, in any order and at any time.
+//! A classic observed-remove set may prune a tombstone only when it knows that *no* replica still holds the removed
+//! tag. Pruning by age is only a guess: with a limit of one day, a replica that was offline for two days brings the
+//! element back.
+//!
+//! Here, pruning a tombstone only raises the pruning horizon. A replica behind the horizon receives a full state
+//! instead of a delta. If the state's version vector includes an event that the state does not list as live, the
+//! receiver knows that the event was removed. Tombstones can therefore be pruned at any time and in any order: by age,
+//! by count, or because every replica has them.
 
 use alloc::vec::Vec;
 
@@ -59,7 +62,8 @@ impl Default for PruneOptions {
 impl PruneOptions {
     /// Returns the options for automatic pruning, if `store` has more than `max_tombstones`.
     ///
-    /// They leave room below the limit. A pruning visits every tombstone, so many writes must share its cost.
+    /// The returned options prune to below the limit. Pruning visits every tombstone, so many writes must share its
+    /// cost.
     #[doc(hidden)]
     pub fn when_over_limit(&self, store: &Store) -> Option<Self> {
         (store.journal_len() > self.max_tombstones).then(|| Self {
@@ -104,6 +108,7 @@ impl Store {
     ///
     /// Live events and the version vector do not change. For t tombstones, takes O(t log t) if `max_tombstones` is
     /// exceeded, and O(t) otherwise.
+    #[doc(alias("gc", "garbage_collect", "OrSetPruner"))]
     pub fn prune(
         &mut self,
         now: Micros,
@@ -123,7 +128,7 @@ impl Store {
         }
     }
 
-    /// The floor that the options lead to: the highest prunable record of every replica.
+    /// Returns the pruning horizon that `options` selects: for each author, the counter of its last prunable tombstone.
     pub(crate) fn prunable(
         &self,
         now: Micros,
@@ -145,7 +150,8 @@ impl Store {
         let mut last: Option<Dot> = None;
         let mut previous = None;
         for record in self.journal.iter() {
-            // The counters of a document have a label in place of a time. Their tombstones would never grow old.
+            // A document's counter events store a label in place of a time, so their tombstones would never expire. Use
+            // the time of the author's previous tombstone instead, or zero if it has no earlier one.
             let at = match previous {
                 _ if record.at.0 < 1 << 63 => record.at,
                 Some((replica, at)) if replica == record.dot.replica => at,
@@ -156,7 +162,7 @@ impl Store {
                 kept.push((at, record.dot));
                 continue;
             }
-            // Records come by dot: the last of a replica's is its highest.
+            // Tombstones are sorted by dot, so the last one of each author has its highest counter.
             if let Some(dot) = last.filter(|dot| dot.replica != record.dot.replica) {
                 horizon.raise(dot.replica, dot.counter);
             }
@@ -167,7 +173,7 @@ impl Store {
         }
         kept.retain(|&(_, dot)| !horizon.contains(dot));
         if kept.len() > options.max_tombstones {
-            // By time, and by dot where that is the same: one number for each sorts faster, and in less code.
+            // Sort by time, then by dot. Packing both into one integer sorts faster and compiles to less code.
             let ranks = kept.iter().zip(0_u64..);
             let mut ranks: Vec<u128> = ranks
                 .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))

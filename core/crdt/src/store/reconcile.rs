@@ -1,10 +1,11 @@
-//! Going on after two programs used one replica id.
+//! Recovery after two processes have used the same replica ID.
 //!
-//! Their events have the same names, so no join can tell them apart. Killing the doubtful names and
-//! making everything anew would take away what a third program wrote under them. So one side gives way:
-//! it takes the state of the other as it is, goes on under an id of its own, and makes anew what it
-//! showed and the other does not. Nothing that either side showed is lost, and whatever was removed on
-//! one side only is there again.
+//! The two processes created different events with the same dots, so a merge cannot tell those events apart. Removing
+//! the ambiguous dots and writing everything again would also remove what a third process wrote under them.
+//!
+//! Instead, one side adopts the other's state unchanged and switches to an unused ID. Under that ID, it writes again
+//! each value that was live locally and is missing from the adopted state. No value that was live on either side is
+//! lost, but a value that only one side had removed comes back.
 
 use alloc::vec::Vec;
 
@@ -15,23 +16,27 @@ use crate::{
     Write,
 };
 
-/// What adds up, and so must not be made anew where it comes again by itself.
+/// The rules for reconciling counters.
+///
+/// Writing a set element again is harmless, but a counter sums its amounts. If an amount were written again under a new
+/// dot and the original also arrived through sync, it would count twice.
 pub(crate) struct Amounts {
-    /// Whether it is at this path.
+    /// Returns whether the events at a path are counter amounts.
     pub(crate) are_at: fn(PathRef<'_>) -> bool,
-    /// Whether the caller writes this event again itself.
+    /// Returns whether to skip an event, because the caller writes it again itself.
     pub(crate) is_left_out: fn(Live<'_>) -> bool,
-    /// Whether the author of a tombstone can have meant this event.
+    /// Returns whether a tombstone can refer to this event. Under a reused ID, it may refer to another event with the
+    /// same dot.
     pub(crate) can_mean: fn(&Record, Live<'_>) -> bool,
-    /// Where one lies that is made anew under another id.
+    /// Returns the path at which to write an amount again under the given replica ID.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
-    /// What is known of replicas other than the own one, beyond what the other side has seen.
+    /// The events of other authors that this store has and the other side lacks. See [`Store::news_of_others`].
     pub(crate) of_others: Option<Delta>,
 }
 
 impl Store {
-    /// Takes the state of another replica, and makes anew, as `replica`, what was shown beyond it, with the
-    /// times that it had.
+    /// Adopts the state `theirs` and switches to the ID `replica`. Then writes again, with their original times, the
+    /// local values that `theirs` lacks.
     pub(crate) fn reconcile(
         &mut self,
         replica: ReplicaId,
@@ -43,7 +48,7 @@ impl Store {
         Ok(())
     }
 
-    /// The result of [`reconcile`](Self::reconcile), as a new store without text.
+    /// Returns the result of [`reconcile`](Self::reconcile) as a new store without text.
     pub(crate) fn reconciled(
         &self,
         replica: ReplicaId,
@@ -54,7 +59,8 @@ impl Store {
         let mut joined = Self::new(replica);
         joined.rules = self.rules;
         joined.apply_full_events(theirs)?;
-        // What others have removed, and only this side knows of, was shown there all the same.
+        // Applying `of_others` can remove values that are live in `theirs`. Those must not be lost either, so the loop
+        // below then checks the live events of both sides.
         let mut their_live = &theirs.live[..0];
         if let Some(Amounts {
             of_others: Some(delta),
@@ -62,7 +68,8 @@ impl Store {
             ..
         }) = amounts
         {
-            // If a third replica's ID was the reused one, a tombstone may name another event than it removed.
+            // If the reused ID is a third replica's, a dot in a tombstone may identify a different event in `joined`
+            // than the one that was removed. Keep such events.
             let mut delta = delta.clone();
             delta.records.retain_mut(|record| {
                 let is_meant =
@@ -82,6 +89,7 @@ impl Store {
             let counter_rules = amounts.filter(|amounts| (amounts.are_at)(live.path));
             let (path, is_present) = match counter_rules {
                 None => (live.path.to_path(), joined.has_equal_value(live)),
+                // Another author's amount keeps its dot and arrives through sync. Writing it would count it twice.
                 Some(amounts) => (
                     (amounts.under)(live.path, replica),
                     live.dot.replica != self.replica || joined.get(live.dot) == Some(live),
@@ -94,8 +102,8 @@ impl Store {
         Ok(joined)
     }
 
-    /// Refuses an id that either side has used, and members of a table: a new id has to be admitted
-    /// there, and [`reincarnate`](Self::reincarnate) begins that.
+    /// Fails if either side has used the ID `replica`, or if this store has a membership table. A cluster must admit a
+    /// new ID first, so its members use [`reincarnate`](Self::reincarnate) instead.
     pub(crate) fn check_unused(
         &self,
         replica: ReplicaId,
@@ -113,8 +121,8 @@ impl Store {
         Ok(())
     }
 
-    /// What is known here of other replicas, beyond what `theirs` contains. `None` if the journal no
-    /// longer says.
+    /// Returns the delta since `theirs`, without text and without this replica's own events. Returns `None` if the
+    /// tombstones that it needs were pruned.
     pub(crate) fn news_of_others(&self, theirs: &VersionVector) -> Option<Delta> {
         let mut delta = self.delta_since(theirs)?;
         let (own, known) = (self.replica, theirs.get(self.replica));
@@ -135,7 +143,7 @@ impl Store {
         Some(delta)
     }
 
-    /// Whether the same is live here, under whatever name.
+    /// Returns whether an event with the same path and payload is live, under any dot.
     fn has_equal_value(&self, live: Live<'_>) -> bool {
         let candidates = self.live.under(live.path);
         candidates
@@ -144,8 +152,8 @@ impl Store {
     }
 }
 
-/// Makes a record remove only some of its events. Returns whether it is still valid: a deletion of text cannot be
-/// narrowed in this way.
+/// Restricts a tombstone to `kills`, a subset of the dots that it removes. Returns whether the tombstone is still
+/// valid: it must remove something, and a text deletion cannot be restricted.
 fn restrict_tombstone(record: &mut Record, kills: Vec<Dot>) -> bool {
     let is_unchanged = kills.len() == record.kills.len();
     record.kills = Kills::from(kills);

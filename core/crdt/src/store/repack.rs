@@ -1,24 +1,25 @@
-//! Freeing the memory of removed events a page at a time, for a store that must not pause.
+//! Incremental compaction: frees the memory of removed events one page at a time, for a store that must not pause.
 //!
-//! Any store moves all of its events at once when half of its memory is wasted. Moving them one by one costs more in
-//! all, but keeps a store from reaching that point.
+//! Every store compacts all of its events at once when half of its memory is wasted. Repacking page by page costs more
+//! in total, but keeps the store from reaching that point.
 
 use super::Store;
 
-/// The bytes of pages to visit for each byte that was removed. A round ends before the waste has grown by much.
+/// The bytes of pages to visit for each removed byte. At this pace, a pass over all pages ends before the waste has
+/// grown much.
 const PACE: usize = 8;
 
-/// The position of a walk that goes round all pages.
+/// A cursor that cycles through all pages of a store.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Repacker {
     row: usize,
     page: usize,
-    /// The store's wasted bytes that the walk has made up for.
+    /// The store's wasted bytes at the end of the last run. Only waste beyond this amount causes more work.
     handled_waste: usize,
 }
 
 impl Repacker {
-    /// Does work in proportion to the removals since the last call, but at most for `limit` bytes of them.
+    /// Repacks pages in proportion to the bytes removed since the last call, counting at most `limit` of those bytes.
     pub(crate) fn run(&mut self, store: &mut Store, limit: usize) {
         let live = &mut store.live;
         let mut budget = live

@@ -1,14 +1,14 @@
-//! Tables come and go: what a store does when it enters one, is retired by one, and returns.
+//! Membership changes: how a store moves to a new membership table, is retired, and is readmitted.
 //!
-//! A member enters the tables of the log one by one. Where a replica is closed its entry leaves the
-//! vectors, which loses nothing: a replica that enters that table holds exactly the agreed prefix. Where it
-//! is reopened the entry comes back at the agreed number, and the floor with it, because the records
-//! up to there are gone.
+//! A member applies the entries of the membership log one by one. When a replica is closed, its entry leaves the
+//! version vector and the pruning horizon. That loses nothing, because every member of the new table has exactly the
+//! agreed number of its events. When the replica is reopened, both entries return at the agreed number: the horizon
+//! too, because the tombstones up to there were dropped.
 //!
-//! A replica that finds itself retired keeps its last table, goes on making events, and joins
-//! nothing but a full state of a table that has it again. It is not merged like a stranger: what the
-//! members have seen and do not show is dead, and what they have not seen travels under its own dots.
-//! Making such events anew under another id would bring back what was removed in the meantime.
+//! A retired replica keeps its last table and can still create events. It merges nothing until it receives a full state
+//! under a table that readmits it. It then removes the events that the members have seen and removed. Events that the
+//! members have not seen keep their dots, because writing them again under another ID would bring back elements that
+//! were removed in the meantime.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -191,7 +191,7 @@ impl Store {
         self.id_status == IdStatus::Superseded
     }
 
-    /// Takes it from a disk that the id is used up.
+    /// Marks this replica's ID as used elsewhere, for example because the saved state says so.
     pub(crate) fn supersede(&mut self) {
         self.id_status = IdStatus::Superseded;
     }
@@ -252,7 +252,7 @@ impl Store {
         }
     }
 
-    /// What a request to be readmitted says was seen here.
+    /// Returns the version vector to put in a readmission request.
     pub(crate) fn readmission_vector(&self) -> VersionVector {
         let seen = self.table.expand(&self.context);
         if self.keeps(Rule::ReadmittedKeepsDots) {
@@ -304,7 +304,8 @@ impl Store {
         self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
         let records_before = self.journal.len();
-        // No floor speaks of the closed and the expired: of them nothing is journalled.
+        // Closed and expired replicas have no entry in the pruning horizon, so the journal must keep none of their
+        // tombstones.
         let is_closed = |replica| joined.get(replica) > 0 && !table.is_open(replica);
         self.journal
             .prune(&|replica| is_closed(replica).then_some(u64::MAX));
@@ -322,8 +323,8 @@ impl Store {
         Ok(report)
     }
 
-    /// Takes back an event of this replica from a disk, as [`redo`](Self::redo) does. Where the agreement on a
-    /// closed replica is broken on purpose, it may have killed what the table calls unseen.
+    /// Replays one of this replica's saved events, like [`redo`](Self::redo). If a test has disabled a rule of the
+    /// agreement on closed replicas, the event may remove events that the table counts as unseen.
     pub(crate) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
         match self.redo(event) {
             Err(StoreError::KillsUnseen { .. }) if !self.checks_agreement() => {
@@ -334,12 +335,12 @@ impl Store {
         }
     }
 
-    /// The latest table that an entry says has no place for us: only a fence does, and one that was
-    /// refused because we were not active says so too.
+    /// Returns `index` if the entry shows that this epoch excludes the replica, and zero otherwise. Only a fence shows
+    /// that, even one that was rejected because the replica was not active.
     ///
-    /// Not a readmission, though the table before it may have had none: a second request that comes
-    /// late is refused because the first was granted, and would lock us out of the table that
-    /// granted it.
+    /// A readmission entry does not count, although the table before it may have excluded the replica. A late duplicate
+    /// request is rejected because the first was granted. Counting it would lock the replica out of the table that
+    /// readmitted it.
     fn retired_by(&self, index: Epoch, entry: &Entry) -> Epoch {
         match entry {
             Entry::Fence { replica } if *replica == self.replica => index,
@@ -364,7 +365,8 @@ impl Store {
     }
 }
 
-/// Whether the table can read the joined vector: every replica known, every closed one at its number.
+/// Checks that the merged version vector agrees with `table`: every author is listed or is a session, none was
+/// discarded, and every closed one has its agreed event count.
 fn check_settled(table: &Table, joined: &VersionVector) -> Result<(), ReadmitError> {
     let discarded = Member::Expired {
         expiry: Expiry::Discarded,

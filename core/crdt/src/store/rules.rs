@@ -1,4 +1,4 @@
-//! The rules that a store keeps.
+//! Checking and disabling a store's correctness rules, for mutation tests.
 
 use crate::Store;
 use crate::rules::Rule;
@@ -16,7 +16,7 @@ impl Store {
         self
     }
 
-    /// Whether it keeps a rule.
+    /// Returns whether `rule` is in force.
     pub(crate) fn keeps(&self, rule: Rule) -> bool {
         self.rules.keep(rule)
     }

@@ -1,8 +1,8 @@
-//! Some slots in the order of their paths.
+//! A node of the path index: a list of slots, sorted by path.
 //!
-//! To compare two paths is to wait for two far pieces of memory. So beside each slot lie four bytes of its path, those
-//! behind what the whole run shares, and nearly all comparisons are between neighbouring integers (*poor man's
-//! normalized keys*: Graefe and Larson, *B-tree indexes and CPU caches*, 2001).
+//! Comparing two paths costs two cache misses. Each slot is therefore stored with its *head*: the four bytes of its
+//! path that follow the prefix common to the whole run. Nearly all comparisons are then between integers that are
+//! adjacent in memory (*poor man's normalized keys*: Graefe and Larson, *B-tree indexes and CPU caches*, 2001).
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -10,68 +10,68 @@ use alloc::vec::Vec;
 use crate::Dot;
 use crate::path::order::{common_prefix, strip_prefix};
 
-/// A place in a table that is kept elsewhere.
+/// A handle to an event, which [`Keys`] resolves.
 pub(super) type Slot = u32;
 
-/// What the slots stand for.
+/// Resolves slots to their sort keys.
 pub(super) trait Keys {
-    /// What is in a slot.
+    /// Returns the sort key of the event in `slot`.
     fn key(&self, slot: Slot) -> Key<'_>;
 
-    /// The path of it.
+    /// Returns the path of the event in `slot`.
     fn path(&self, slot: Slot) -> &[u8] {
         self.key(slot).path
     }
 }
 
-/// What slots are sorted by.
+/// The sort key of a slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Key<'a> {
     /// The path, as bytes.
     pub(super) path: &'a [u8],
-    /// Orders what lies at the same path.
+    /// Breaks ties between events at the same path.
     pub(super) dot: Dot,
 }
 
-/// Some slots, sorted by path and dot.
+/// A list of slots, sorted by path and dot.
 #[derive(Debug, Default)]
 pub(super) struct Run {
-    /// Bytes that all their paths start with. A copy, because the paths lie far away.
+    /// A prefix of all paths in the run. It is a copy, because reading it from a path would be a cache miss.
     pub(super) prefix: Box<[u8]>,
     pub(super) entries: Vec<Entry>,
 }
 
-/// A slot, and what stands in for its path when it is compared.
+/// A slot with an abbreviated key for comparisons.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Entry {
-    /// The four bytes of the path behind the prefix, zeros behind its end. Ascending with the paths.
+    /// The four bytes of the path after the run's prefix, padded with zeros. Heads sort in the same order as paths.
     pub(super) head: u32,
     pub(super) slot: Slot,
 }
 
-/// Where something is, or would be, in a run.
+/// The position of a key in a run, or the position at which to insert it.
 #[derive(Clone, Copy)]
 pub(super) struct Position {
     pub(super) index: usize,
-    /// What its entry says; `None` if its path lacks the prefix of the run.
+    /// The key's head, or `None` if it must be computed on insertion, as for a path that lacks the run's prefix.
     pub(super) head: Option<u32>,
 }
 
-/// Entries in two lines of memory, which come together.
+/// The number of entries in two cache lines, which the processor fetches together.
 const GROUP: usize = 16;
-/// So many of them are worth reading at once.
+/// The maximum number of groups to scan. Longer runs use a binary search.
 const MAX_GROUPS: usize = 32;
-/// So many slots with one head are looked at one by one.
+/// Up to this many slots with equal heads are searched linearly.
 const MAX_LINEAR_SCAN: usize = 4;
 
 impl Run {
-    /// Takes slots that are sorted.
+    /// Creates a run from slots that are already sorted.
     pub(super) fn of(keys: &impl Keys, slots: impl IntoIterator<Item = Slot>) -> Self {
         let entries = slots.into_iter().map(|slot| Entry { head: 0, slot });
         let len = entries.size_hint().0;
         let mut run = Self {
             prefix: Box::default(),
-            // Or the first add to every leaf of a set that was just loaded would move it.
+            // Without spare capacity, the first insertion into each leaf of a newly loaded set would reallocate it.
             entries: Vec::with_capacity(len + spare_capacity(len)),
         };
         run.entries.extend(entries);
@@ -83,7 +83,7 @@ impl Run {
         self.entries.iter().map(|entry| entry.slot)
     }
 
-    /// Cuts off the slots from a place on.
+    /// Removes the slots from `index` to the end, and returns them as a new run.
     pub(super) fn split_off(&mut self, keys: &impl Keys, index: usize) -> Self {
         let mut rest = Self {
             entries: self.entries.split_off(index),
@@ -98,13 +98,13 @@ impl Run {
         rest
     }
 
-    /// The first place whose head is not less.
+    /// Returns the index of the first entry whose head is not less than `head`.
     ///
-    /// A binary search would wait for one line of memory after the other. The first entries of the lines are read
-    /// all at once.
+    /// A binary search would wait for one cache miss after another. This reads the first entry of every group instead,
+    /// so that the misses overlap.
     #[inline]
     fn lower_bound(&self, head: u32) -> usize {
-        // Counting needs vector instructions to be the faster way.
+        // Counting beats a binary search only with vector instructions.
         if cfg!(target_family = "wasm") {
             let mut range = 0..self.entries.len();
             while range.start < range.end {
@@ -118,7 +118,7 @@ impl Run {
             return range.start;
         }
         if self.entries.len() > MAX_GROUPS * GROUP {
-            // A list that long is that of all leaves, which is read all the time.
+            // Only the root is this long, and it is read so often that it stays in the cache.
             return self.entries.partition_point(|entry| entry.head < head);
         }
         let (groups, rest) = self.entries.as_chunks::<GROUP>();
@@ -130,7 +130,7 @@ impl Run {
         let Some(last) = groups_before.checked_sub(1) else {
             return 0;
         };
-        // The same in two steps within the line, whose first entry is known to lie before.
+        // Count again within the group, first by quarters and then by entries. Its first entry is known to be less.
         let quarters = groups[last].as_chunks::<4>().0;
         let quarter = quarters[1..]
             .iter()
@@ -143,7 +143,8 @@ impl Run {
         last * GROUP + 4 * quarter + within + 1
     }
 
-    /// Behind everything that lies before what is looked for.
+    /// Returns the position after all slots that sort before the search key. `is_before` decides for the slots whose
+    /// head equals that of `path`.
     pub(super) fn search(&self, path: &[u8], is_before: impl Fn(Slot) -> bool) -> Position {
         let Some(rest) = strip_prefix(path, &self.prefix) else {
             let is_after = path > &*self.prefix;
@@ -153,7 +154,7 @@ impl Run {
         let head = head(rest);
         let index = self.lower_bound(head);
         let same = &self.entries[index..];
-        // Nearly always there is no other one with this head, or very few.
+        // Usually few or no other entries have this head.
         let offset = match same.get(MAX_LINEAR_SCAN) {
             Some(entry) if entry.head == head => {
                 same.partition_point(|entry| entry.head == head && is_before(entry.slot))
@@ -169,7 +170,7 @@ impl Run {
         }
     }
 
-    /// The place of a slot that is there.
+    /// Returns the index of a slot, which must be in the run.
     pub(super) fn find(&self, path: &[u8], slot: Slot) -> usize {
         let head = head(&path[self.prefix.len()..]);
         let first = self.lower_bound(head);
@@ -195,7 +196,7 @@ impl Run {
         }
     }
 
-    /// Computes the head of a slot that is new here.
+    /// Computes the head of the entry at `index`. If its path lacks the prefix, recomputes the prefix and all heads.
     pub(super) fn recompute_head(&mut self, keys: &impl Keys, index: usize) {
         let entry = &mut self.entries[index];
         match strip_prefix(keys.path(entry.slot), &self.prefix) {
@@ -215,7 +216,8 @@ impl Run {
         }
     }
 
-    /// How many bytes all paths share. They are sorted: it is what the outer two share.
+    /// Returns the length of the prefix that all paths share. They are sorted, so comparing the first and last is
+    /// enough.
     pub(super) fn common_prefix_len(&self, keys: &impl Keys) -> usize {
         let outer = self.entries.first().zip(self.entries.last());
         outer.map_or(0, |(first, last)| {
@@ -239,12 +241,12 @@ impl Clone for Run {
     }
 }
 
-/// The room that a run of this length sets aside.
+/// Returns the spare capacity to reserve for a run of this length.
 fn spare_capacity(len: usize) -> usize {
     (len / 16).max(4)
 }
 
-/// Four bytes at the start of what follows a prefix, as a number that ascends with it.
+/// Returns the first four bytes of `rest`, padded with zeros, as an integer that sorts like the bytes.
 fn head(rest: &[u8]) -> u32 {
     if let Some(four) = rest.first_chunk() {
         return u32::from_be_bytes(*four);

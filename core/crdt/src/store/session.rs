@@ -1,7 +1,8 @@
 //! Sessions: writing under a new ID while remaining the same member of a cluster.
 //!
-//! A store cannot tell whether it was read from a backup. If it was, its next dots already name other events on its
-//! peers. A session writes under a random ID instead, so the lost events return like those of any other author.
+//! A store cannot tell whether it was restored from a backup. If it was, its next dots already identify other events on
+//! its peers. A session writes under a random ID instead, so the store can receive its own lost events like those of
+//! any other author.
 //!
 //! A session ID needs no admission. It never sends or acknowledges anything, and a membership table treats it as an
 //! author that stays open.
@@ -20,7 +21,7 @@ impl Store {
         self.id_status = IdStatus::Usable;
     }
 
-    /// Runs `replay` as in a session that has written nothing, so that it can merge this replica's own lost events.
+    /// Runs `replay` under a temporary, unused session ID, so that it can merge this replica's own lost events.
     pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
         // With this injected bug, replaying a readmission writes events.
         if !self.keeps(Rule::ReadmittedKeepsDots) {
@@ -36,17 +37,18 @@ impl Store {
         self.session.is_some()
     }
 
-    /// The ID in the dots of new local events.
+    /// Returns the ID in the dots of new local events.
     pub(crate) fn author(&self) -> ReplicaId {
         self.session.unwrap_or(self.replica)
     }
 
-    /// The number of events under that ID.
+    /// Returns the number of events under the ID that [`author`](Self::author) returns.
     pub(crate) fn authored(&self) -> u64 {
         self.context.get(self.author())
     }
 
-    /// Makes an event that changes nothing. Its dot stands for everything that this store has seen.
+    /// Creates a marker event that changes no value, and returns it as a delta. Its dot stands for everything that this
+    /// store has seen.
     pub(crate) fn record_marker(&mut self) -> Result<Delta, StoreError> {
         self.check_id_usable()?;
         let Dot { replica, counter } = self.next_dot()?;
@@ -61,7 +63,7 @@ impl Store {
         Ok(delta)
     }
 
-    /// The number of sessions in the version vector.
+    /// Returns the number of session IDs in the version vector.
     pub(crate) fn session_count(&self) -> u64 {
         self.context
             .iter()

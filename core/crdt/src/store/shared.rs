@@ -69,7 +69,7 @@ impl<T: Clone + Default> Clone for Shared<T> {
         }
     }
 
-    /// Keeps the memory that it has.
+    /// Reuses the existing allocation, unless `other` is frozen.
     fn clone_from(&mut self, other: &Self) {
         match other {
             Self::Owned(value) => (**self).clone_from(value),

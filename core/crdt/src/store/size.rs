@@ -1,7 +1,7 @@
-//! How large a store is, at any time, without a pass over it.
+//! The size of a store, computed in O(1).
 //!
-//! An estimate that is refreshed now and then cannot carry a budget: the write that breaks it is
-//! the one between two refreshes. So every part keeps its own sum.
+//! A periodically refreshed estimate cannot enforce a budget, because a write between two refreshes could exceed it.
+//! Each component therefore keeps a running total.
 
 use super::Store;
 
@@ -21,10 +21,10 @@ pub struct SizeReport {
     pub journal: usize,
 }
 
-/// An entry in a page (16) and in the order of paths (8), and room beside them. Budgets rest on this number, so it
-/// does not follow the layout.
+/// The bytes counted per live event: 16 in a page, 8 in the path index, and spare capacity. Budgets depend on this
+/// number, so it stays fixed when the layout changes.
 const DOT_BYTES: usize = 32;
-/// A replica id and a counter.
+/// The bytes of a replica ID and a counter.
 const VECTOR_ENTRY_BYTES: usize = 24;
 
 impl SizeReport {

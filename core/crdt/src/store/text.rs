@@ -42,7 +42,7 @@ impl Store {
         }
     }
 
-    /// Completes a decoded state with the events that its image omits, and takes the text events out.
+    /// Adds to a decoded state the events that its encoding omits, then moves its text events into the returned texts.
     pub(crate) fn extract_text<'a>(
         live: &mut LiveList<'a>,
         omitted: &'a LiveBuffer,
@@ -64,7 +64,7 @@ impl Store {
         Ok(texts)
     }
 
-    /// The next dot, if there are enough for `count` characters.
+    /// Returns the next dot, or fails if too few counters remain for `count` characters.
     pub(crate) fn next_text_dot(&self, count: usize) -> Result<Dot, StoreError> {
         self.check_id_usable()?;
         let dot = self.next_dot()?;
@@ -74,7 +74,8 @@ impl Store {
         })
     }
 
-    /// Inserts a run that has the next dots of this replica, and whose positions belong into a gap.
+    /// Inserts a run of characters into `gap`. The run must have this replica's next dots, and positions within the
+    /// gap.
     pub(crate) fn insert_text(
         &mut self,
         path: &Path,
@@ -128,7 +129,7 @@ impl Store {
         Ok(true)
     }
 
-    /// [`apply`](Self::apply) for a document.
+    /// Like [`apply`](Self::apply), for a document.
     pub(crate) fn apply_with_text(
         &mut self,
         delta: &Delta,
@@ -152,7 +153,8 @@ impl Store {
         Ok(report)
     }
 
-    /// [`apply_full`](Self::apply_full) for a document. Only a mutant leaves out `deletes`.
+    /// Like [`apply_full`](Self::apply_full), for a document. `deletes` is `false` only in a mutation test, which keeps
+    /// the characters that the sender deleted.
     pub(crate) fn apply_full_with_text(
         &mut self,
         full: &FullState,
@@ -177,8 +179,8 @@ impl Store {
         Fragments::of(&full.live)?.inside(&|dot| self.table.seen(dot, &full.context))
     }
 
-    /// Fills the texts of a store that [`reconciled`](Self::reconciled) made of `before` and `theirs`, with the
-    /// characters that keep their dots. Returns the texts of `theirs`.
+    /// Adds the characters that keep their dots to a store that [`reconciled`](Self::reconciled) built from `before`
+    /// and `theirs`. Returns the texts of `theirs`.
     pub(crate) fn reconcile_text(
         &mut self,
         before: &Self,
@@ -198,7 +200,7 @@ impl Store {
         Ok(core::mem::replace(&mut self.texts, texts))
     }
 
-    /// The dots of all live events and characters.
+    /// Returns the dots of all live events and characters.
     pub(crate) fn live_spans(&self) -> Spans {
         let mut spans = self.event_spans();
         for (_, layers) in self.texts.under(&Path::root()) {
@@ -207,7 +209,7 @@ impl Store {
         Spans::new(&spans)
     }
 
-    /// The same without characters.
+    /// Returns the dots of all live events, without characters.
     pub(super) fn event_spans(&self) -> Vec<Span> {
         let mut spans = Vec::<Span>::new();
         for Live { dot, .. } in self.iter_by_dot() {
@@ -221,7 +223,7 @@ impl Store {
         spans
     }
 
-    /// The hash and the approximate size of the live events and characters with these dots.
+    /// Returns the hash and the approximate size of the live events and characters with these dots.
     pub(crate) fn summarize(&self, spans: &Spans) -> (u64, usize) {
         let mut hash = 0_u64;
         let mut bytes = 0;
@@ -239,7 +241,7 @@ impl Store {
         (hash, bytes)
     }
 
-    /// What was seen here of the replicas that these dots belong to.
+    /// Returns how many events this store has seen from each author in `spans`.
     pub(super) fn seen_authors(&self, spans: &Spans) -> VersionVector {
         let mut seen = VersionVector::new();
         for replica in spans.extents().map(|span| span.replica) {
@@ -254,7 +256,7 @@ impl Store {
         unseen.filter_map(Deletion::of).collect()
     }
 
-    /// The characters here that the sender of a full state has seen and does not list.
+    /// Returns deletions for the local characters that the sender of a full state has seen and does not list.
     pub(super) fn unlisted_text(&self, full: &FullState, listed: &Fragments) -> Vec<Deletion> {
         let mut deletions = Vec::new();
         for (path, layers) in self.texts.under(&Path::root()) {
@@ -274,7 +276,7 @@ impl Store {
         deletions
     }
 
-    /// Drops the tombstone that a replica's newest one has replaced at its author.
+    /// Drops an author's previous tombstone if its newest one covers it, as the author did in `delete_text`.
     fn drop_absorbed(&mut self, replica: ReplicaId) {
         if let Some(newest) = self.journal.pop(replica) {
             let previous = self.journal.get(Dot::new(replica, newest.dot.counter - 1));

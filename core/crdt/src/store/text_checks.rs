@@ -9,7 +9,7 @@ use crate::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
 use crate::{Delta, Dot, FullState, LiveEvent, News, Record, VersionVector};
 
 impl Store {
-    /// A dot that is live both here and in a message, as different events or characters.
+    /// Returns a dot that is live both in this store and in a message, but identifies different events or characters.
     pub(crate) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
         // A text event with a new dot can still hold known characters of other replicas.
         let is_suspect = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
@@ -50,8 +50,8 @@ impl Store {
         (difference != 0).then_some(first)
     }
 
-    /// The hash that the texts must have at the sender of a delta, if no ID was reused. `None` if characters that are
-    /// live there may have been deleted here.
+    /// Returns the hash that the texts must have at the sender of a delta, if no ID was reused. Returns `None` if this
+    /// store may have deleted characters that are still live at the sender.
     pub(crate) fn foreseen_text(&self, delta: &Delta) -> Option<u64> {
         let mut own = self.records_beyond(&delta.upto).filter_map(Deletion::of);
         if own.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
@@ -70,7 +70,7 @@ impl Store {
         Some(hash)
     }
 
-    /// Whether a full state would remove a character without having a new tombstone for it.
+    /// Returns whether a full state would remove a character without having a new tombstone for it.
     pub(crate) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
             let explained = self.removed_by(self.unseen_deletions(&full.records));
@@ -81,13 +81,14 @@ impl Store {
         })
     }
 
-    /// After merging a message: whether a replica that has `known`, the message, and the tombstones here would agree
-    /// with this one on which of the `shared` dots are live.
+    /// Returns whether another replica would agree with this store on which of the `shared` dots are live. Call it
+    /// after merging `news`. The other replica is assumed to have the version `known`, `news`, and this store's
+    /// tombstones.
     ///
-    /// Under a reused ID it may not, because a tombstone removes characters only from its own text.
+    /// The two can disagree under a reused ID, because a tombstone removes characters only from its own text.
     ///
-    /// `unexplained` has the dots that were live in earlier messages, but are dead here without a tombstone. It is
-    /// updated for the next message.
+    /// `unexplained` holds the dots that were live in earlier messages, but that this store has removed without a
+    /// tombstone. The call updates it for the next message.
     pub(crate) fn agrees_on(
         &self,
         shared: &Spans,
@@ -140,7 +141,7 @@ impl Store {
         let listed = Spans::new(&listed);
         *unexplained = Spans::new(&lacking);
         if matches!(news, News::Full(_)) {
-            // Its sender may have pruned the same tombstones. It has removed whatever it does not list.
+            // The sender may have pruned the same tombstones. It has removed every event that it does not list.
             *unexplained = unexplained.minus(&unexplained.minus(&listed));
         }
         // A pruned tombstone may have removed a listed event, but not one that the message's sender has seen.
@@ -150,7 +151,7 @@ impl Store {
             && shared.minus(&not_live).minus(&listed).is_empty()
     }
 
-    /// The size of the texts after merging an update. O(size), because it merges into a copy.
+    /// Returns the size that the texts would have after merging an update. O(size), because it merges into a copy.
     pub(crate) fn text_size_after(&self, news: &News) -> usize {
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
         let fragments = Fragments::of(live).unwrap_or_default();
@@ -163,7 +164,7 @@ impl Store {
         texts.totals().size()
     }
 
-    /// The dots of the characters here that these deletions remove.
+    /// Returns the dots of the local characters that these deletions remove.
     fn removed_by(&self, deletions: Vec<Deletion>) -> Spans {
         let mut pieces = Vec::new();
         for deletion in Deletion::by_text(deletions) {

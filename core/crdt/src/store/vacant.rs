@@ -1,11 +1,11 @@
-//! Writing where nothing else is live, which needs a single search.
+//! A fast path for writes to a subtree that has no other live events. It needs only one search.
 
 use super::{Store, StoreError};
 use crate::{Dot, Live, Micros, PathRef, Record};
 
 impl Store {
-    /// Writes to `path` if nothing is live under its ancestor `scope`, or only one event at `path` itself, which is
-    /// passed to `replaced`. Otherwise it changes nothing, and returns `None`.
+    /// Writes to `path` if its ancestor `scope` has no live events under it, or only one, at `path` itself. That event
+    /// is superseded and passed to `replaced`. In all other cases, changes nothing and returns `None`.
     pub(crate) fn record_if_alone(
         &mut self,
         at: Micros,
