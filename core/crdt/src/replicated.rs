@@ -117,8 +117,8 @@ pub trait Replicated: Layout {
         Ok(())
     }
 
-    /// Takes note that another replica has seen the same and shows the same. Only a type that may have to
-    /// tell its own events from others' of the same name has anything to note.
+    /// Called when a sync shows that another replica has the same version vector and live events. Counters record this
+    /// point as their baseline for recovering from a reused replica ID.
     #[doc(hidden)]
     fn confirmed(&mut self) {}
 
@@ -164,8 +164,7 @@ pub trait Replicated: Layout {
         Ok(report)
     }
 
-    /// Takes note of the live events of a message that was joined. Only a type that keeps a clock
-    /// has anything to note.
+    /// Called with the live events of each merged update. Types that keep a clock advance it here.
     #[doc(hidden)]
     fn observe(&mut self, _live: &[LiveEvent]) {}
 
@@ -196,6 +195,7 @@ pub trait Replicated: Layout {
     }
 
     /// Prunes tombstones. This never changes the value on any replica.
+    #[doc(alias("gc", "garbage_collect", "OrSetPruner"))]
     fn prune(&mut self, now: Micros, options: &PruneOptions) -> PruneReport {
         self.store_mut().prune(now, options, PruneTrigger::Explicit)
     }

@@ -1,8 +1,8 @@
 //! The add-wins set.
 //!
-//! A set that remembers removed elements by name cannot tell an add that a removal has seen from one
-//! that it has not. Here an add is an event of its own and a removal kills the adds it has seen; what
-//! it has not seen survives.
+//! A set that records removals only by element cannot tell whether a removal had seen a given add. Here each add is an
+//! event with a unique dot, and a removal lists the dots of the adds that it has seen. A concurrent add is not in that
+//! list, so it survives.
 
 use alloc::vec::Vec;
 use core::marker::PhantomData;
@@ -21,7 +21,34 @@ use crate::{
 /// Metadata is O(elements + replicas), plus tombstones that you can prune at any time. An element normally has one
 /// dot, and a removed element has none.
 ///
-/// This is a low-level type. For application data, prefer a [`Doc`](crate::doc::Doc).
+/// For nested data or text, use a [`Doc`](crate::doc::Doc).
+///
+/// Pruning is safe even while another replica is offline. The removed element does not come back:
+///
+/// ```
+/// use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
+/// use quorate::{Micros, NodeId};
+///
+/// let mut phone = OrSet::<String>::new(ReplicaId::first(NodeId(1)));
+/// let mut laptop = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
+/// phone.add(Micros(1), "milk")?;
+/// laptop.merge(&phone)?;
+///
+/// // While the phone is offline, the laptop removes the element and prunes the tombstone.
+/// laptop.remove(Micros(2), "milk")?;
+/// assert_eq!(laptop.tombstone_count(), 1);
+/// laptop.prune(Micros(3), &PruneOptions { max_tombstones: 0, ..PruneOptions::default() });
+/// assert_eq!(laptop.tombstone_count(), 0);
+///
+/// // The phone reconnects with the element still in its set. The merge removes it there too.
+/// assert!(phone.contains("milk"));
+/// laptop.merge(&phone)?;
+/// phone.merge(&laptop)?;
+/// assert!(laptop.is_empty() && phone.is_empty());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+///
+/// An add wins over a concurrent removal:
 ///
 /// ```
 /// use quorate::crdt::{OrSet, ReplicaId, Replicated};
@@ -45,11 +72,13 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct OrSet<E> {
     store: Store,
-    /// Whether the store was handed out to be written to: events may be in it that are no elements.
+    /// Whether `store_mut` was ever called. If so, the store may hold events that are not elements, and another set
+    /// must validate them before it merges this one.
     is_open: bool,
-    /// The limit and the function, so that a program that sets no limit does not contain the code.
+    /// The tombstone limit and the function that enforces it. The function is a pointer so that a program that sets no
+    /// limit does not link the pruning code.
     auto_prune: Option<(usize, Pruner)>,
-    /// Where the elements are: the root.
+    /// The parent path of the elements, which is always the root.
     path: Path,
     element: PhantomData<E>,
 }
@@ -73,7 +102,7 @@ pub struct SetMut<'a, E> {
     element: PhantomData<E>,
 }
 
-/// How the elements are read, of a set that stands alone and of one inside a store.
+/// Implements the read methods that `OrSet` and `SetRef` share.
 macro_rules! read_elements {
     () => {
         /// Returns whether the set contains an element.
@@ -192,7 +221,7 @@ impl<E: Element> OrSet<E> {
         self.store.journal_len()
     }
 
-    /// Returns the number of pruned tombstones.
+    /// Enforces the tombstone limit, if one is set. Returns the number of pruned tombstones.
     #[inline]
     fn auto_prune(&mut self) -> usize {
         self.auto_prune
@@ -257,14 +286,14 @@ impl<E: Element> Layout for OrSet<E> {
         payload.is_empty() && is_element::<E>(path)
     }
 
-    /// An add in place of others, a removal, or a clearing of the whole set.
+    /// Returns whether the path is an element, which an add or a removal targets, or the root, which `clear` targets.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_root(path) || is_element::<E>(path)
     }
 }
 
 impl<'a, E: Element> SetRef<'a, E> {
-    /// The set whose elements lie right under `path`.
+    /// Creates a view of the set whose elements are the children of `path`.
     pub(crate) fn new(store: &'a Store, path: Path) -> Self {
         Self {
             store,
@@ -287,7 +316,7 @@ impl<'a, E: Element> SetRef<'a, E> {
 }
 
 impl<'a, E: Element> SetMut<'a, E> {
-    /// The set whose elements lie right under `path`, to be written to at `now`.
+    /// Creates a handle for the set whose elements are the children of `path`. Its edits have the time `now`.
     pub(crate) fn new(store: &'a mut Store, now: Micros, path: Path) -> Self {
         Self {
             store,
@@ -335,13 +364,15 @@ impl<'a, E: Element> SetMut<'a, E> {
     }
 }
 
-/// Adds the element that a path stands for.
+/// Records an add of the element at `path`.
 fn add(store: &mut Store, now: Micros, path: Path) -> Result<Event, StoreError> {
     let event = store.record_at(now, path, Write::Put(Payload::default()))?;
     Ok(event.expect("an add always changes something"))
 }
 
-/// Prunes by number only: at time zero, no tombstone is old. Returns how many were pruned.
+/// Prunes the oldest tombstones if there are more than `max_tombstones`, and returns how many it pruned.
+///
+/// It passes zero as the current time, so that no tombstone is pruned for its age.
 fn prune_above(store: &mut Store, max_tombstones: usize) -> usize {
     let limit = PruneOptions {
         max_tombstones,
@@ -354,14 +385,14 @@ fn prune_above(store: &mut Store, max_tombstones: usize) -> usize {
     })
 }
 
-/// The elements right under `set`, each once.
+/// Iterates over the elements of the set at `set`, without duplicates.
 fn elements<'a, E: Element>(store: &'a Store, set: &'a Path) -> impl Iterator<Item = E> + 'a {
     let under = move |path: PathRef<'a>| path.relative_to(set.as_ref());
     let paths = store.paths_from(set).map_while(under);
     paths.filter_map(|path| E::from_bytes(&path.only()?))
 }
 
-/// Whether the path is that of an element within its set.
+/// Returns whether a path, relative to its set, is a single segment that encodes a valid `E`.
 fn is_element<E: Element>(path: PathRef<'_>) -> bool {
     path.only().is_some_and(|bytes| E::is_element(&bytes))
 }
