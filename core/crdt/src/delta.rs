@@ -176,7 +176,7 @@ pub enum ApplyError {
 }
 
 impl Delta {
-    /// The events that its records kill, sorted and each once.
+    /// Returns the dots that the delta's tombstones remove, sorted and without duplicates.
     pub(super) fn kills(&self) -> Kills {
         if let [only] = &self.records[..] {
             return only.kills.clone();
@@ -190,7 +190,7 @@ impl Delta {
         kills.into()
     }
 
-    /// Checks what can be checked without a table.
+    /// Runs the checks that need no membership table.
     pub(super) fn validate_shape(&self) -> Result<(), ApplyError> {
         if !self.upto.covers(&self.since) {
             return Err(ApplyError::CrossedBounds);
@@ -210,7 +210,7 @@ impl Delta {
         validate_dead(&self.records, is_live, between)
     }
 
-    /// Checks what can be checked without a state, under the table of its epoch.
+    /// Runs the checks that need no local state. `table` is the membership table of the delta's epoch.
     pub(super) fn validate(&self, table: &Table) -> Result<(), ApplyError> {
         self.validate_shape()?;
         validate_entries(&self.upto, table)?;
@@ -220,7 +220,7 @@ impl Delta {
 }
 
 impl FullState {
-    /// Checks what can be checked without a table.
+    /// Runs the checks that need no membership table.
     pub(super) fn validate_shape(&self) -> Result<(), ApplyError> {
         let is_live = |dot: &Dot| {
             self.live
@@ -230,7 +230,7 @@ impl FullState {
         self.validate_beside(self.live.iter().map(|event| event.dot), is_live)
     }
 
-    /// Checks the same where what is live is elsewhere.
+    /// Like [`validate_shape`](Self::validate_shape), but takes the live events from the caller instead of `self.live`.
     pub(super) fn validate_beside(
         &self,
         live: impl Iterator<Item = Dot>,
@@ -244,7 +244,7 @@ impl FullState {
         validate_dead(&self.records, is_live, |_| true)
     }
 
-    /// Checks what can be checked without a state, under the table of its epoch.
+    /// Runs the checks that need no local state. `table` is the membership table of the sender's epoch.
     pub(super) fn validate(&self, table: &Table) -> Result<(), ApplyError> {
         self.validate_shape()?;
         validate_entries(&self.context, table)?;
@@ -253,7 +253,7 @@ impl FullState {
         self.validate_seen(live, |dot| seen.contains(dot))
     }
 
-    /// Checks that everything it lists was seen.
+    /// Checks that the sender has seen every live dot, and every dot that a tombstone removes.
     pub(super) fn validate_seen(
         &self,
         mut live: impl Iterator<Item = Dot>,
@@ -266,11 +266,11 @@ impl FullState {
     }
 }
 
-/// Whether a dot is in an interval, for a list of dots.
+/// Returns a predicate for whether a dot is in the interval `(since, upto]`. It is fastest on sorted dots.
 fn between(since: &VersionVector, upto: &VersionVector) -> impl FnMut(Dot) -> bool {
     let mut since = Bounds::new(|replica| since.get(replica));
     let mut upto = Bounds::new(|replica| upto.get(replica));
-    // Most of what is killed is older than the interval: that needs one look-up, in this order.
+    // Most removed dots are older than the interval, so testing `since` first saves a lookup.
     move |dot| !since.contains(dot) && upto.contains(dot)
 }
 
@@ -285,8 +285,10 @@ fn validate_records(records: &[Record], inside: impl FnMut(Dot) -> bool) -> Resu
     Ok(())
 }
 
-/// What a record kills is dead. Taken in as live beside its killer, it would stay: the killer counts
-/// as seen from then on. Only what `may_be_listed` is looked for.
+/// Checks that no event is both live and removed by a tombstone. The receiver would keep such an event forever, because
+/// it would count the removal as already seen.
+///
+/// Dots for which `may_be_listed` returns false are skipped without a search.
 fn validate_dead(
     records: &[Record],
     is_live: impl Fn(&Dot) -> bool,
@@ -299,8 +301,10 @@ fn validate_dead(
     }
 }
 
-/// Vectors have entries of open replicas only. An entry of a closed one would say more than was
-/// agreed, and one of a stranger would bring in events that can never be agreed on.
+/// Checks that the version vector lists only replicas that are open in the membership table.
+///
+/// An entry for a closed replica could claim more events than the members agreed on. An entry for an unknown replica
+/// would admit events that they can never agree on.
 pub(super) fn validate_entries(vector: &VersionVector, table: &Table) -> Result<(), ApplyError> {
     let mut replicas = vector.iter().map(|(replica, _)| replica);
     match replicas.find(|&replica| !table.is_open(replica)) {
@@ -309,7 +313,8 @@ pub(super) fn validate_entries(vector: &VersionVector, table: &Table) -> Result<
     }
 }
 
-/// Kill closure: a killer's context contains what it kills, and so must the message's.
+/// Checks that the sender has seen every dot that a tombstone removes. A replica can remove only events that it has
+/// seen, so a version vector that contains a removal must also contain the removed events.
 fn validate_kills(records: &[Record], mut seen: impl FnMut(Dot) -> bool) -> Result<(), ApplyError> {
     let mut kills = records.iter().flat_map(|record| record.kills.iter());
     match kills.find(|&&dot| !seen(dot)) {
@@ -318,7 +323,7 @@ fn validate_kills(records: &[Record], mut seen: impl FnMut(Dot) -> bool) -> Resu
     }
 }
 
-/// Sorted, counted from one, and where they may be.
+/// Checks that the dots are strictly ascending, have non-zero counters, and satisfy `inside`.
 fn validate_dots(
     dots: impl Iterator<Item = Dot>,
     mut inside: impl FnMut(Dot) -> bool,

@@ -4,9 +4,9 @@ use core::fmt;
 
 use crate::NodeId;
 
-/// Random incarnations lie below: so many fit into four bytes of a varint.
+/// The exclusive upper bound of random incarnations. Smaller numbers fit into a varint of four bytes.
 const FRESH: u64 = 1 << 28;
-/// The incarnations of sessions lie between this number and its double.
+/// The first incarnation for sessions. Their range ends at twice this number.
 const SESSIONS: u64 = 1 << 48;
 
 /// The ID under which a replica writes: a node and an incarnation.
@@ -36,7 +36,7 @@ pub struct ReplicaId {
 }
 
 impl ReplicaId {
-    /// An ID that writes nothing, and sorts last.
+    /// An ID under which no replica writes. It sorts after all others.
     pub(crate) const RESERVED: Self = Self {
         node: NodeId(u64::MAX),
         incarnation: u64::MAX,
@@ -77,12 +77,12 @@ impl ReplicaId {
         let incarnation = u64::from_le_bytes(random) % FRESH;
         Self {
             node,
-            // Zero is the first life, which is given by hand.
+            // Zero is reserved for `first`, whose IDs the caller assigns.
             incarnation: if incarnation == 0 { 1 } else { incarnation },
         }
     }
 
-    /// Returns an ID under which one run of a cluster's member writes.
+    /// Returns a session ID, under which a cluster member writes until its next restart.
     pub(crate) const fn session(node: NodeId, random: u64) -> Self {
         Self {
             node,
@@ -96,7 +96,7 @@ impl ReplicaId {
 }
 
 impl fmt::Display for ReplicaId {
-    /// `n3`, or `n3~2` for a later incarnation.
+    /// Writes `n3`, or `n3~2` for a later incarnation.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.node)?;
         if self.incarnation > 0 {
@@ -126,7 +126,7 @@ impl Dot {
 }
 
 impl fmt::Display for Dot {
-    /// `n3·17`.
+    /// Writes the replica and the counter: `n3·17`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}·{}", self.replica, self.counter)
     }

@@ -5,12 +5,12 @@
 //! stay different, without an error. A [`Greeting`] therefore carries a hash of the content, and an [`Answer`] carries
 //! the times of the events that its update follows, as Raft log entries come with the term of their predecessor.
 //!
-//! When a difference in the live events is detected:
+//! The two version vectors determine when a sync detects that the live events differ:
 //!
-//! - The vectors are equal: at once.
-//! - The receiver has nothing that the sender lacks: before anything is merged.
-//! - Each has events that the other lacks: also before anything is merged, unless the receiver has removed or replaced
-//!   something that the sender still holds. Then the next exchange detects it.
+//! - If the vectors are equal, the difference is detected immediately.
+//! - If the receiver has no event that the sender lacks, it is detected before anything is merged.
+//! - If each side has events that the other lacks, it is also detected before the merge, unless the receiver has
+//!   removed or superseded an event that is still live at the sender. In that case the next sync detects it.
 //!
 //! Two cases are not detected: two events with one dot that are equal down to the microsecond, and an event that the
 //! other side has already removed by the time they sync.
@@ -106,7 +106,7 @@ pub enum ReconcileError {
 }
 
 impl News {
-    /// The membership table it was made under.
+    /// Returns the membership epoch in which the update was created.
     pub(super) fn epoch(&self) -> Epoch {
         match self {
             Self::Delta(delta) => delta.epoch,
@@ -141,13 +141,13 @@ impl News {
 }
 
 impl Delta {
-    /// The last events that were seen before, of every replica of which there are news.
+    /// Iterates over the delta's base dots: the last dot in `since` of each replica that has new events in the delta.
     pub(super) fn joints(&self) -> impl Iterator<Item = Dot> + '_ {
         joints(&self.since, &self.upto)
     }
 }
 
-/// The last events of a vector, of every replica of which another one has more.
+/// Iterates over the last dot in `since` of each replica that has further events in `upto`.
 pub(super) fn joints<'a>(
     since: &'a VersionVector,
     upto: &'a VersionVector,
@@ -157,7 +157,7 @@ pub(super) fn joints<'a>(
     before.map(|(replica, seen)| Dot::new(replica, seen))
 }
 
-/// What is different where two events have one name.
+/// Describes the symptom of a reused replica ID, for the error message.
 fn clash(dot: Option<Dot>) -> String {
     match dot {
         Some(dot) => format!("{dot} identifies two different events"),

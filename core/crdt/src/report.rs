@@ -25,7 +25,7 @@ pub struct MergeReport {
 }
 
 impl MergeReport {
-    /// A report of a merge that brings so many events.
+    /// Creates an otherwise empty report for a merge that delivers `new_events` events.
     pub(super) fn expecting(new_events: u64) -> Self {
         Self {
             new_events,

@@ -1,9 +1,9 @@
 //! The correctness rules of the CRDTs, each of which a test can disable.
 //!
-//! Most of them look like one check too many, and random histories find some only by luck. So every
-//! rule that some design once left out has a name here, with the history that needs it, and under
-//! the feature `mutants` a store or a replica can be told to break one. Without the feature no rule
-//! can be broken, `Rules` is empty, and the questions cost nothing.
+//! Most of these rules look redundant, and random tests find some violations only by luck. Every rule that an earlier
+//! design omitted therefore has a name here, and a test history that fails without it. With the feature `mutants`, a
+//! test can make a store or a replica break one rule. Without the feature, `Rules` is zero-sized and the checks cost
+//! nothing.
 
 /// A correctness rule of the CRDT implementation, named so that mutation tests can check that breaking it is detected.
 /// With the feature `mutants`, a test can disable one to inject a bug.
@@ -69,8 +69,8 @@ impl Rule {
         Self::StampsAreHybrid,
     ];
 
-    /// Those that make the agreement on a closed replica true. A kernel that is not sure of them has
-    /// no reason to check that agreement again when it enters the table.
+    /// The rules that make all members agree on the events of a closed replica. If a test disables one of them, the
+    /// agreement no longer holds, so the store does not verify it when it applies the membership change.
     pub(super) const OF_AGREEMENT: [Self; 4] = [
         Self::CloseNeedsEquality,
         Self::ReportsEndWithEpoch,
@@ -79,7 +79,7 @@ impl Rule {
     ];
 }
 
-/// Which rules are kept: all of them, or under the feature `mutants` all but one.
+/// The enabled rules: all of them or, with the feature `mutants`, all but one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Rules {
     #[cfg(feature = "mutants")]
@@ -87,19 +87,19 @@ pub(super) struct Rules {
 }
 
 impl Rules {
-    /// All but one.
+    /// Enables every rule except `rule`.
     #[cfg(feature = "mutants")]
     pub(super) fn without(rule: Rule) -> Self {
         Self { broken: Some(rule) }
     }
 
-    /// Whether a rule is kept.
+    /// Returns whether a rule is enabled.
     #[cfg(feature = "mutants")]
     pub(super) fn keep(self, rule: Rule) -> bool {
         self.broken != Some(rule)
     }
 
-    /// Whether a rule is kept: always.
+    /// Returns true, because no rule can be disabled without the feature `mutants`.
     #[cfg(not(feature = "mutants"))]
     #[expect(
         clippy::unused_self,

@@ -5,27 +5,27 @@ use alloc::vec::Vec;
 use super::integers::{narrow, sort};
 use crate::{Dot, NodeId, ReplicaId};
 
-/// An element of such a list. Its default is an empty row.
+/// An element of a list that is sorted by replica ID. The default value is an empty row.
 pub(crate) trait Row: Default {
     fn replica(&mut self) -> &mut ReplicaId;
 }
 
-/// A list of rows. It hides their type, so that the WebAssembly modules have one copy of [`add_rows`].
+/// A type-erased list of rows, so that a WebAssembly module has only one copy of [`add_rows`].
 pub(crate) trait Rows {
-    /// The replica of the row at an index; `None` beyond the end.
+    /// Returns the replica of the row at `index`, or `None` if the index is out of bounds.
     fn replica(&mut self, index: usize) -> Option<&mut ReplicaId>;
     fn count(&self) -> usize;
     fn push_empty(&mut self);
     fn exchange(&mut self, one: usize, other: usize);
 }
 
-/// Gives each of these replicas an empty row, unless it has one. They may come in any order, and repeatedly.
+/// Inserts an empty row for each of `replicas` that has no row yet. `replicas` may be unsorted and have duplicates.
 ///
 /// Inserting the rows one by one would take quadratic time.
 pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = ReplicaId>) {
     let (mut new, mut last) = (Vec::new(), None);
     for replica in replicas {
-        // Replicas often come in runs, which need one search.
+        // Consecutive items often have the same replica. Search for it only once.
         if last.replace(replica) == Some(replica) {
             continue;
         }
@@ -45,7 +45,8 @@ pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = R
     for _ in &new {
         rows.push_empty();
     }
-    // The empty rows sink to their places together, and the highest stays behind each time.
+    // Merge from the back. Swap each greater row past the block of empty rows, then assign the last row of that block
+    // to the highest new replica.
     while let Some(highest) = new.pop() {
         while unmoved > 0
             && rows
@@ -59,7 +60,7 @@ pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = R
     }
 }
 
-/// Both parts of an ID as one number, which takes half as long to compare.
+/// Packs an ID into one number with the same order, which takes half as long to compare.
 #[inline]
 pub(crate) fn rank(id: ReplicaId) -> u128 {
     u128::from(id.node.0) << 64 | u128::from(id.incarnation)
@@ -88,7 +89,7 @@ pub(crate) fn sorted_dots(dots: Vec<Dot>) -> Vec<Dot> {
     keys.into_iter().map(dot).collect()
 }
 
-/// The index of the first row whose replica is not below this one.
+/// Returns the index of the first row whose replica is at least `replica`.
 fn first_from(rows: &mut dyn Rows, replica: ReplicaId) -> usize {
     let (mut low, mut high) = (0, rows.count());
     while low < high {

@@ -1,9 +1,10 @@
-//! Remembers where the last search ended.
+//! A cache for the index at which the last search ended.
 
 use core::sync::atomic::AtomicUsize;
 use core::sync::atomic::Ordering::Relaxed;
 
-/// A guess that readers may update. It is checked before use, so any value is safe, also one from another thread.
+/// A cached index that can be updated through a shared reference. Callers verify it before use, so any value is safe,
+/// even one from another thread.
 #[derive(Debug, Default)]
 pub(crate) struct Hint(AtomicUsize);
 

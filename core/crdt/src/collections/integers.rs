@@ -1,4 +1,4 @@
-//! Sorting, narrowing and printing of integers, in less code than the standard library would add to a download.
+//! Sorting, narrowing and formatting of integers, with less WebAssembly code than the standard library needs.
 
 use alloc::format;
 use alloc::string::String;

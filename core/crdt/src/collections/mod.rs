@@ -1,4 +1,4 @@
-//! Collections and helpers that are faster, or make a smaller download, than those of the standard library.
+//! Collections and helpers that are faster, or compile to less code, than those of the standard library.
 
 pub(crate) mod by_replica;
 pub(crate) mod hint;

@@ -1,23 +1,23 @@
 //! A sorted list in which an insertion or a removal moves only a few hundred numbers.
 //!
 //! A sorted vector takes quadratic time when its elements arrive in descending order, and a `BTreeMap` adds several
-//! kilobytes to the download for each element type. Here the elements stay where they were put. Only their slot
-//! numbers are kept in order, by code that all element types share.
+//! kilobytes of WebAssembly for each element type. Here each element stays in a fixed slot. Only the slot numbers are
+//! kept in order, in pages, by code that all element types share.
 
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-/// The most slots in a page.
+/// The maximum number of slots in a page.
 const PAGE: usize = 256;
 
-/// Elements in an order that the caller defines.
+/// A list of elements in an order that the caller defines.
 #[derive(Clone, Debug)]
 pub(crate) struct Sorted<T> {
     slots: Vec<Option<T>>,
     index: Index,
 }
 
-/// The place of an element, or the place where one belongs. Valid until the list changes.
+/// The position of an element, or the position at which to insert one. It is valid until the list changes.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Spot {
     page: usize,
@@ -42,12 +42,12 @@ impl<T> Sorted<T> {
             .search(&|slot| self.slots[slot].as_ref().map_or(Ordering::Less, &compare))
     }
 
-    /// The first element at or after a spot.
+    /// Returns the first element at or after a spot.
     pub(crate) fn get(&self, spot: Spot) -> Option<&T> {
         self.slots[self.index.slot(spot)?].as_ref()
     }
 
-    /// The same for a change that keeps the order.
+    /// Like [`get`](Self::get), but mutable. The caller must not change the element's order.
     pub(crate) fn get_mut(&mut self, spot: Spot) -> Option<&mut T> {
         self.slots[self.index.slot(spot)?].as_mut()
     }
@@ -58,7 +58,7 @@ impl<T> Sorted<T> {
         self.index.advance(spot)
     }
 
-    /// The slot that the next element will get: the one that was freed last, if there is any.
+    /// Returns the slot that the next inserted element will get: the most recently freed slot, or else a new one.
     pub(crate) fn next_slot(&self) -> usize {
         self.index.free.last().copied().unwrap_or(self.slots.len())
     }
@@ -67,19 +67,19 @@ impl<T> Sorted<T> {
         &self.slots
     }
 
-    /// The element before the spot of a search that found nothing.
+    /// Returns the element before the spot that an unsuccessful search returned.
     pub(crate) fn before(&self, Spot { page, offset }: Spot) -> Option<&T> {
         let offset = offset.checked_sub(1)?;
         self.get(Spot { page, offset })
     }
 
-    /// The same for a change that keeps the order.
+    /// Like [`before`](Self::before), but mutable. The caller must not change the element's order.
     pub(crate) fn before_mut(&mut self, Spot { page, offset }: Spot) -> Option<&mut T> {
         let offset = offset.checked_sub(1)?;
         self.get_mut(Spot { page, offset })
     }
 
-    /// The elements from a spot on. The default spot is the start.
+    /// Iterates over the elements, starting at `spot`. The default spot is the start of the list.
     pub(crate) fn from(&self, mut spot: Spot) -> impl Iterator<Item = &T> + Clone {
         core::iter::from_fn(move || self.slots[self.index.advance(&mut spot)?].as_ref())
     }
@@ -118,7 +118,7 @@ impl<T> Default for Sorted<T> {
 }
 
 impl Index {
-    /// A place between two pages is reported as the end of the first.
+    /// Searches the pages. An insertion point between two pages is returned as the end of the first page.
     fn search(&self, compare: &dyn Fn(usize) -> Ordering) -> Result<Spot, Spot> {
         let [_, later @ ..] = &self.pages[..] else {
             return Err(Spot::default());
@@ -149,7 +149,8 @@ impl Index {
         Some(page[spot.offset - 1])
     }
 
-    /// Puts a free slot at a spot, or else the slot `unused`, and returns it.
+    /// Inserts a slot number at a spot and returns it. Reuses a free slot if there is one, and otherwise takes
+    /// `unused`.
     fn insert(&mut self, Spot { page, offset }: Spot, unused: usize) -> usize {
         let slot = self.free.pop().unwrap_or(unused);
         if self.pages.is_empty() {
@@ -184,7 +185,7 @@ mod tests {
     fn it_does_what_a_sorted_vector_does() {
         let (mut random, mut sorted, mut model) = (Random::new(1), Sorted::default(), Vec::new());
         for round in 0..30_000 {
-            // It grows first, and then shrinks to nothing.
+            // The list grows in the early rounds, and then shrinks until it is empty.
             let key = random.below(2_000);
             let found = sorted.search(|other: &u64| other.cmp(&key));
             let expected = model.binary_search(&key);

@@ -2,8 +2,9 @@
 
 /// Hides every method of an iterator except `next`.
 ///
-/// `Chain` and `FlatMap` compile their own loops again for each `find`, `any` and `filter` behind them. That is
-/// faster, so other targets keep them. This saves 6 kB of the gzipped documents module.
+/// `Chain` and `FlatMap` generate specialized loops for each `find`, `any` and `filter` that is applied to them. Those
+/// loops are faster, so native targets keep them. In WebAssembly, hiding them saves 6 kB of the gzipped documents
+/// module.
 #[cfg(target_family = "wasm")]
 pub(crate) fn stepwise<I: Iterator + Clone>(
     mut iterator: I,

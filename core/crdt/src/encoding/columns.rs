@@ -1,13 +1,13 @@
-//! Columns: the numbers of one field, one behind the other.
+//! Bit-packed columns of integers. A column holds the values of one field for all entries.
 //!
-//! A byte per field and entry is what rows cost at least. Within a column the numbers are alike, so
-//! they are packed in blocks of [`BLOCK`]: a byte that says how many bits each takes, then the
-//! bits. A column of zeros costs a byte per block, an outlier only its own block. Blocks of fewer
-//! than [`FEW`] are plain integers, which is shorter.
+//! A row format needs at least one byte per field and entry. The values in a column are similar, so they are packed in
+//! blocks of [`BLOCK`]: one byte for the bit width, followed by that many bits per value. A column of zeros takes one
+//! byte per block, and an outlier widens only its own block. A block of fewer than [`FEW`] values is written as
+//! varints, which is shorter.
 //!
-//! A column can so take less than a bit per entry, and a stranger could announce millions of
-//! entries in a few bytes. [`put_filled`] therefore gives every entry at least one byte, by zeros at
-//! the end. What people really write is never that short.
+//! A column can thus take less than one bit per entry, so a malicious message could announce millions of entries in a
+//! few bytes. To prevent this, [`put_filled`] pads the output with zeros to at least one byte per entry. Real data is
+//! long enough without padding.
 
 use alloc::vec::Vec;
 
@@ -20,7 +20,7 @@ pub(super) const FEW: usize = 8;
 
 const BLOCK_FORM: &str = "a block of minimal width";
 
-/// Writes numbers, without their count.
+/// Writes a column, without its length.
 pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64>) {
     let mut values = values.into_iter();
     if values.size_hint().1.is_some_and(|most| most < FEW) {
@@ -46,13 +46,13 @@ pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64
     }
 }
 
-/// A column that is written beside others, as their numbers come.
+/// Builds a column one value at a time, so that one pass over the entries can fill several columns.
 #[derive(Clone, Debug)]
 pub(super) struct Packer {
-    /// The blocks that are full.
+    /// The encoded blocks that are complete.
     packed: Vec<u8>,
     block: [u64; BLOCK],
-    /// Numbers in the block.
+    /// The number of values in `block`.
     len: usize,
 }
 
@@ -82,19 +82,19 @@ impl Packer {
     }
 }
 
-/// Numbers as they lie in a message that was checked, unpacked one at a time: a column takes no
-/// memory of its own, however many numbers a few bytes announce.
+/// An iterator over a validated column. It unpacks values directly from the message, so it allocates nothing, however
+/// many values the message announces.
 #[derive(Clone, Debug)]
 pub(super) struct Column<'a> {
-    /// Where the next block begins.
+    /// A reader at the start of the next block.
     blocks: Reader<'a>,
-    /// Numbers in the blocks from there on.
+    /// The number of values after the current block.
     behind: usize,
     /// The block that is being unpacked.
     block: Block<'a>,
 }
 
-/// Reads as many numbers. The caller has bounded how many that may be.
+/// Validates a column of `len` values and returns an iterator over it. The caller must have bounded `len`.
 pub(super) fn read_column<'a>(
     reader: &mut Reader<'a>,
     len: usize,
@@ -122,7 +122,7 @@ pub(super) fn read_column<'a>(
     })
 }
 
-/// Writes numbers below `choices`. Where there is no choice, nothing is written.
+/// Writes a column of values below `choices`. Writes nothing if only one value is possible.
 pub(super) fn put_choices(
     out: &mut Vec<u8>,
     choices: usize,
@@ -133,7 +133,7 @@ pub(super) fn put_choices(
     }
 }
 
-/// Reads what [`put_choices`] wrote. Whether a number is one of the choices, the caller checks.
+/// Reads what [`put_choices`] wrote. The caller must check that each value is below `choices`.
 pub(super) fn read_choices<'a>(
     reader: &mut Reader<'a>,
     choices: usize,
@@ -145,7 +145,7 @@ pub(super) fn read_choices<'a>(
     }
 }
 
-/// Writes the columns of `entries` entries, and zeros until there is a byte for each.
+/// Calls `write`, then pads its output with zeros to at least `entries` bytes.
 pub(super) fn put_filled(out: &mut Vec<u8>, entries: usize, write: impl FnOnce(&mut Vec<u8>)) {
     let start = out.len();
     write(out);
@@ -172,7 +172,7 @@ pub(super) fn read_filled<'a, T>(
 }
 
 impl Column<'_> {
-    /// A column that nothing had to be written for.
+    /// Creates a column of `len` zeros, for a field that the encoding omits.
     pub(super) fn zeros(len: usize) -> Self {
         Self {
             blocks: Reader::new(&[]),
@@ -184,7 +184,7 @@ impl Column<'_> {
         }
     }
 
-    /// Enters the next block, unless its numbers are plain integers.
+    /// Returns the next value after the current block: a varint, or the first value of the next packed block.
     #[inline(never)]
     fn next_block(&mut self) -> Option<u64> {
         match self.behind.min(BLOCK) {
@@ -210,7 +210,8 @@ impl Iterator for Column<'_> {
     }
 }
 
-/// What is read again. To unwrap it would bring the means to print the error into a module that people download.
+/// Unwraps the result of reading validated bytes again. `unwrap` would link the error's formatting code into the
+/// WebAssembly modules.
 fn checked<T>(read: Result<T, DecodeError>) -> T {
     let Ok(value) = read else {
         panic!("the column was checked when it was read");
@@ -218,24 +219,24 @@ fn checked<T>(read: Result<T, DecodeError>) -> T {
     value
 }
 
-/// Packed numbers.
+/// An iterator over one block of bit-packed values.
 #[derive(Clone, Debug, Default)]
 struct Block<'a> {
-    /// From the first of the packed bytes to the end of the message: so that nearly every number can
-    /// be cut out of eight bytes, whatever they are.
+    /// The message from the start of the packed values to its end. Including the bytes after the block lets nearly
+    /// every value be extracted with one eight-byte load.
     bytes: &'a [u8],
-    /// The bit at which the next number begins.
+    /// The bit offset of the next value.
     at: usize,
-    /// Bits of a number.
+    /// The number of bits per value.
     width: usize,
-    /// As many ones.
+    /// A mask of the lowest `width` bits.
     mask: u64,
-    /// Numbers that are left.
+    /// The number of remaining values.
     len: usize,
 }
 
 impl<'a> Block<'a> {
-    /// Takes a block of numbers, in more bits than they need or not.
+    /// Reads a block of `len` values, without checking that its width is minimal.
     fn read(reader: &mut Reader<'a>, len: usize) -> Result<Self, DecodeError> {
         let offset = reader.offset();
         let width = reader.byte()?;
@@ -252,7 +253,7 @@ impl<'a> Block<'a> {
         Ok(block)
     }
 
-    /// Whether some number needs as many bits, and the last byte has no others.
+    /// Returns whether the block is canonical: some value needs the full width, and the padding bits are zero.
     fn is_minimal(&self) -> bool {
         let bit = |at: usize| self.bytes[at / 8] >> (at % 8) & 1;
         let mut highest = (1..=self.len).map(|end| bit(end * self.width - 1));
@@ -284,7 +285,8 @@ impl Iterator for Block<'_> {
     }
 }
 
-/// The 64 bits behind those that are skipped, where they may lie in nine bytes or end before.
+/// Returns the 64 bits after the first `skipped` bits. This slow path handles a value that spans nine bytes, or that is
+/// near the end of the message.
 #[inline(never)]
 fn wide(rest: &[u8], skipped: usize) -> u64 {
     let mut bytes = [0; 9];
@@ -295,8 +297,7 @@ fn wide(rest: &[u8], skipped: usize) -> u64 {
     u64::from_le_bytes(low) >> skipped | high
 }
 
-/// Writes the numbers of a block. Not a part of every loop that makes some: that was a tenth of a module that people
-/// download.
+/// Writes one block. It is not inlined, because a copy in every caller made up a tenth of a WebAssembly module.
 #[inline(never)]
 fn put_numbers(out: &mut Vec<u8>, block: &[u64]) {
     if block.len() < FEW {
@@ -308,7 +309,7 @@ fn put_numbers(out: &mut Vec<u8>, block: &[u64]) {
     }
 }
 
-/// Packs numbers into the bits that the largest needs.
+/// Writes a block with the bit width of its largest value.
 fn put_block(out: &mut Vec<u8>, block: &[u64]) {
     let width = width(block);
     out.put(&[width]);
@@ -322,14 +323,14 @@ fn put_block(out: &mut Vec<u8>, block: &[u64]) {
         if filled >= u64::BITS {
             out.put(&bits.to_le_bytes());
             filled -= u64::BITS;
-            // What did not fit; nothing, where the number ended with the word.
+            // Carry over the bits that did not fit. There are none if the value ended on the word boundary.
             bits = value.checked_shr(u32::from(width) - filled).unwrap_or(0);
         }
     }
     out.put(&bits.to_le_bytes()[..filled.div_ceil(8) as usize]);
 }
 
-/// How many bits the largest takes.
+/// Returns the bit width of the largest value.
 fn width(block: &[u64]) -> u8 {
     let all = block.iter().fold(0, |all, value| all | value);
     narrow::<_, u8>(u64::BITS - all.leading_zeros())

@@ -1,7 +1,7 @@
-//! The delta of a small transaction that replaces nothing, such as the insertion of a map.
+//! A fast path for the delta of a small transaction that supersedes nothing, such as the insertion of a map.
 //!
-//! Its bytes are those that the columns would have: a column this short consists of plain integers. Setting the columns
-//! up takes longer than writing the events.
+//! It produces the same bytes as the column encoder, which writes such short columns as plain varints. Setting up that
+//! encoder takes longer than writing the events.
 
 use alloc::vec::Vec;
 
@@ -12,10 +12,11 @@ use crate::codec::put_varint;
 use crate::path::END;
 use crate::path::order::{common_prefix, order_of};
 
-/// Paths up to this long cannot use up the allowance for shared prefixes.
+/// A few paths of up to this length cannot exhaust the allowance for shared prefixes.
 const LONGEST_PATH: usize = 1_024;
 
-/// Writes a delta if it has only a few events, of one replica and at different paths.
+/// Writes a delta that has only a few events, all from one replica and at different paths. For any other delta, returns
+/// `None` and writes nothing.
 pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let (events, len) = (&delta.live[..], delta.live.len());
     let replica = events.first()?.dot.replica;
@@ -30,7 +31,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         *path = event.path.as_bytes();
         (event.dot.replica == replica && path.len() <= LONGEST_PATH).then_some(())?;
     }
-    // By path: the bytes dropped from the previous path, the length of the suffix, the counter, the payload's length.
+    // One row per event, in path order: bytes dropped from the previous path, suffix length, counter, payload length.
     let (mut rows, mut suffixes) = ([[0; 4]; FEW], [&[][..]; FEW]);
     let (order, mut previous) = (order_of(&paths[..len]), &[][..]);
     for (row, &index) in order.iter().enumerate() {
@@ -57,7 +58,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     put_header(out, delta, replica, known);
     put_varint(out, upto - known);
     put_varint(out, len as u64);
-    // Every event takes a byte at least, so there is no padding.
+    // Every event takes at least one byte, so no padding is needed.
     put_column(out, 0);
     put_column(out, 1);
     for suffix in &suffixes[..len] {

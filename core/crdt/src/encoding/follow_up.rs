@@ -1,7 +1,7 @@
-//! The message that a session carries most of the time: the next event of one replica, and nothing else.
+//! A fast path for the most common session message, the *follow-up*, which holds only the next event of one replica.
 //!
-//! It says the same in the same bytes as any other message. But where so little is new, the lists for what might be
-//! take longer than the event.
+//! It produces the same bytes as the general encoder, whose tables and lists take longer to set up than one event takes
+//! to write.
 
 use alloc::vec::Vec;
 
@@ -10,12 +10,12 @@ use super::times::Clock;
 use crate::Live;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
 
-/// No flags, and one replica of which there is news.
+/// The start of the message: no flags, and a table of one replica.
 const ONE_REPLICA: [u8; 2] = [0, 1];
-/// So many of its events are new.
+/// The difference between `upto` and `since` for that replica.
 const ONE_EVENT: u8 = 1;
 
-/// Writes all behind the number of the message. `name` is the number of the event's replica.
+/// Writes everything after the message number. `number` is the session's number for the event's replica.
 pub(super) fn put_follow_up(out: &mut Vec<u8>, name: u64, live: &Live<'_>, clock: &mut Clock) {
     out.put(&ONE_REPLICA);
     put_varint(out, name);
@@ -23,7 +23,8 @@ pub(super) fn put_follow_up(out: &mut Vec<u8>, name: u64, live: &Live<'_>, clock
     put_single(out, None, 0, live, clock);
 }
 
-/// Reads up to the event, and returns the number of its replica. `None`, and nothing is read, of another message.
+/// Reads a follow-up up to its event, and returns the number of the event's replica. For any other message, returns
+/// `None` and consumes nothing.
 #[inline]
 pub(super) fn read_follow_up(reader: &mut Reader<'_>) -> Result<Option<u64>, DecodeError> {
     if !reader.ahead().starts_with(&ONE_REPLICA) {

@@ -1,4 +1,4 @@
-//! Greetings and answers as bytes: two more messages between replicas.
+//! The encoding of sync requests ([`Greeting`]) and sync responses ([`Answer`]).
 
 use alloc::vec::Vec;
 
@@ -10,12 +10,12 @@ use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes,
 use crate::greeting::{Answer, Greeting, News};
 use crate::{Epoch, NodeId, ReplicaId};
 
-/// What tells them from the messages of [`SyncMessage`](crate::SyncMessage).
+/// The type tags start at 16, above those of [`SyncMessage`](crate::SyncMessage), which uses the same kind of frame.
 const GREETING: u8 = 16;
 const ANSWER: u8 = 17;
 
-/// An entry of a version vector that counts no events, but holds flags for the features of its sender. Releases up to
-/// 0.2.0 refuse any other addition to a sync request, and merely take this one for a replica that they do not know.
+/// A reserved version vector entry whose counter holds the sender's feature flags. Releases up to 0.2.0 reject any
+/// other extension of a sync request, but treat this entry as an unknown replica.
 const FEATURES: ReplicaId = ReplicaId {
     node: NodeId(0),
     incarnation: u64::MAX - 0x51,
@@ -130,7 +130,7 @@ impl News {
     ///
     /// Fails if the bytes are corrupt, in an unsupported format, or neither a valid delta nor a valid full state.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
-        // The third byte of a frame says what is in it.
+        // The third byte of a frame is its kind.
         if bytes.get(2) == Some(&(Kind::FullState as u8)) {
             FullState::decode(bytes).map(Self::Full)
         } else {
@@ -139,7 +139,8 @@ impl News {
     }
 }
 
-/// How many replicas a version or an update claims to name. It reads only the head, and checks nothing.
+/// Returns the declared size of the replica table in a sync request, a sync response or an update. It reads only the
+/// header, and validates nothing.
 pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
     let body = |kind, frame| Some(Frame::open(kind, frame).ok()?.unverified());
     let mut update = frame;
@@ -151,14 +152,14 @@ pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
         update = reader.take(8).and_then(|_| reader.bytes()).ok()?;
     }
     let mut reader = body(Kind::Delta, update).or_else(|| body(Kind::FullState, update))?;
-    // The sender and the epoch.
+    // Skip the sender and the epoch.
     read_replica(&mut reader)
         .and_then(|_| reader.varint())
         .ok()?;
     reader.varint().ok()
 }
 
-/// An answer with news that are bytes already.
+/// Encodes a sync response around an update that is already encoded.
 pub(super) fn put_answer(
     content: u64,
     news: &[u8],
@@ -169,7 +170,7 @@ pub(super) fn put_answer(
         out.put(&content.to_le_bytes());
         put_bytes(out, news);
         for at in follows {
-            // Zero is for what is not known.
+            // Zero means that the time is unknown.
             put_varint(out, at.and_then(|at| at.0.checked_add(1)).unwrap_or(0));
         }
     })

@@ -1,4 +1,4 @@
-//! What one replica knows beyond a vector, wherever it lies: in a delta, or still in the store.
+//! A borrowed view of a delta, taken from a [`Delta`] or directly from a store.
 
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::live::LiveDots;
 use crate::{Delta, Epoch, Live, Record, ReplicaId, Store, VersionVector};
 
-/// The parts of a [`Delta`], without a copy of what is in them.
+/// The fields of a [`Delta`], with borrowed events and tombstones.
 #[derive(Debug)]
 pub(super) struct Interval<'a> {
     pub(super) sender: ReplicaId,
@@ -18,7 +18,7 @@ pub(super) struct Interval<'a> {
 }
 
 impl<'a> Interval<'a> {
-    /// What is in a delta.
+    /// Borrows the contents of a delta.
     pub(super) fn of(delta: &'a Delta) -> Self {
         Self {
             sender: delta.sender,
@@ -30,7 +30,7 @@ impl<'a> Interval<'a> {
         }
     }
 
-    /// What is in the delta of a store without text; `None` if the journal no longer says.
+    /// Borrows the delta after `since` from a store that has no text. Returns `None` if it needs pruned tombstones.
     pub(super) fn since(store: &'a Store, since: &'a VersionVector) -> Option<Self> {
         let context = store.context();
         store.reaches(since).then(|| Self {

@@ -1,8 +1,8 @@
-//! The live dots as columns, by path and dot.
+//! The column encoding of live events, sorted by path and then by dot.
 //!
-//! Paths come first because they are the bulk, and sorted they share most of their bytes. A dot is
-//! an index and a counter above the vector that everything lies above. Times go by dot, where they
-//! rise: no order of their own has to be written, because the reader can sort the dots.
+//! Paths make up most of the data, and sorting by path lets them share long prefixes. A dot is written as a replica
+//! index and a counter relative to the version vector `since`. Times are written in dot order, in which they usually
+//! increase. That order needs no extra bytes, because the decoder can sort the dots itself.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -20,18 +20,18 @@ use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
 use crate::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
 
-/// Live dots to be written. That takes them in two orders.
+/// The live events to encode. The encoder visits them both in path order and in dot order.
 #[derive(Clone, Debug)]
 pub(super) enum LiveDots<'a> {
-    /// All of a store, which has both.
+    /// All live events of a store, which already keeps both orders.
     All(&'a Store),
-    /// Some, by dot.
+    /// A list of events, sorted by dot.
     Some(Vec<Live<'a>>),
-    /// A single one.
+    /// A single event.
     One(Live<'a>),
 }
 
-/// Writes live dots.
+/// Writes live events, with their counters relative to `since`.
 pub(super) fn put_live(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
@@ -51,7 +51,7 @@ pub(super) fn put_live(
         let mut paths = PathColumns::new();
         let [mut indices, mut counters, mut lengths] = [const { Packer::new() }; 3];
         let mut payloads = Vec::new();
-        // All columns in one walk: what is live lies all over the memory.
+        // Fill all columns in one pass, because the events are scattered in memory and each pass misses the cache.
         dots.each_by_path(&mut |some| {
             for run in some.chunk_by(|one, next| one.dot.replica == next.dot.replica) {
                 let replica = run[0].dot.replica;
@@ -78,7 +78,7 @@ pub(super) fn put_live(
     });
 }
 
-/// Reads what [`put_live`] wrote. The paths stay in `paths`.
+/// Reads what [`put_live`] wrote. The returned events borrow their paths from `paths`.
 pub(super) fn read_live<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     paths: &'a mut PathBytes,
@@ -106,7 +106,7 @@ pub(super) fn read_live<'a, 'message: 'a>(
     })
 }
 
-/// Reads what [`put_live`] wrote where nothing behind it refers to the paths.
+/// Reads what [`put_live`] wrote into owned events. Use it if no tombstones follow, since they would need the paths.
 pub(super) fn read_events(
     reader: &mut Reader<'_>,
     table: &mut NamedReplicas,
@@ -128,7 +128,7 @@ pub(super) fn read_events(
 }
 
 impl<'a> LiveDots<'a> {
-    /// Some, by dot.
+    /// Collects events that are sorted by dot.
     pub(super) fn of(mut live: impl Iterator<Item = Live<'a>>) -> Self {
         match (live.next(), live.next()) {
             (Some(only), None) => Self::One(only),
@@ -136,7 +136,7 @@ impl<'a> LiveDots<'a> {
         }
     }
 
-    /// All of a store. If it has text, they are put into `copies` first.
+    /// Takes all live events of a store. If the store has text, the events are first copied into `copies`.
     pub(super) fn of_store(store: &'a Store, copies: &'a mut Vec<LiveEvent>) -> Self {
         if store.texts.is_empty() {
             return Self::All(store);
@@ -153,7 +153,7 @@ impl<'a> LiveDots<'a> {
         }
     }
 
-    /// Hands them out by path and dot, some at a time.
+    /// Passes the events to `visit` in batches, sorted by path and then by dot.
     fn each_by_path(&self, take: &mut dyn FnMut(&[Live<'a>])) {
         match self {
             Self::All(store) => store.each(take),
@@ -171,7 +171,7 @@ impl<'a> LiveDots<'a> {
         }
     }
 
-    /// Their paths, sorted, each once.
+    /// Returns the distinct paths in ascending order.
     pub(super) fn paths(&self) -> Vec<&'a [u8]> {
         let mut paths = Vec::with_capacity(self.len());
         self.each_by_path(&mut |some| paths.extend(some.iter().map(|live| live.path.as_bytes())));
@@ -187,7 +187,7 @@ impl<'a> LiveDots<'a> {
         }
     }
 
-    /// Adds the replicas that made them to a table.
+    /// Adds the authors of the events to a replica table.
     pub(super) fn put_replicas_into(&self, table: &mut ReplicaTable) {
         match self {
             Self::All(store) => table.add(store.live_replicas()),
@@ -197,13 +197,13 @@ impl<'a> LiveDots<'a> {
     }
 }
 
-/// The names of live dots by path, as they were read.
+/// The decoded columns that hold the dots of the live events, in path order.
 struct DotColumns<'a> {
-    /// Where they begin, for errors.
+    /// The byte offset of the columns, for errors.
     offset: usize,
     /// Indices into the table of replicas.
     indices: Column<'a>,
-    /// How many counters lie between each and what is known.
+    /// For each dot, the number of counters skipped since its replica's entry in `since`.
     above: Column<'a>,
     len: usize,
 }
@@ -222,19 +222,21 @@ impl<'a> DotColumns<'a> {
         })
     }
 
-    /// The index of the replica and the counter above what is known, by path.
+    /// Iterates, in path order, over each dot's replica index and number of skipped counters.
     fn iter(&self) -> impl Iterator<Item = (usize, u64)> + use<'a> {
         let indices = self.indices.clone();
         let indices = indices.map(|index| usize::try_from(index).unwrap_or(usize::MAX));
         indices.zip(self.above.clone())
     }
 
-    /// The positions of the dots, ordered by dot. `ends` comes from [`read_dots`], which has validated the indices.
+    /// Returns the positions of the events, sorted by dot. `counter_spans` comes from [`read_dots`], which has
+    /// validated the replica indices.
     fn by_dot(&self, mut ends: Vec<u64>) -> Vec<u32> {
         if self.len == 1 {
             return vec![0];
         }
-        // Most of the time there are hardly more counters than dots: each has its place, and none is sorted.
+        // Counters are usually dense. Give every possible dot a slot in one array, which orders the dots without a
+        // sort.
         let mut counters = 0;
         for end in &mut ends {
             counters = end.saturating_add(counters);
@@ -256,7 +258,7 @@ impl<'a> DotColumns<'a> {
         places
     }
 
-    /// The same where counters are far apart. What is sorted is one number for each.
+    /// The fallback of [`by_dot`](Self::by_dot) for sparse or duplicate dots. It sorts one integer key per dot.
     fn sorted(&self) -> Vec<u32> {
         let rank = |(at, (index, above)): (u32, (usize, u64))| {
             (index as u128) << 96 | u128::from(above) << 32 | u128::from(at)
@@ -268,8 +270,8 @@ impl<'a> DotColumns<'a> {
     }
 }
 
-/// The dots by path, still without their times. For each replica of the table, `ends` receives how far its highest
-/// counter lies above `since`.
+/// Reads the live events in path order, without their times. For each replica in the table, `counter_spans` receives
+/// the distance from `since` to its highest counter.
 fn read_dots<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     names: &DotColumns<'_>,

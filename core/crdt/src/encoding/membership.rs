@@ -1,9 +1,8 @@
-//! Tables, log entries and prune certificates as canonical bytes.
+//! The canonical encoding of membership tables, membership log entries and prune certificates.
 //!
-//! An entry travels in a consensus log and a table in an answer to a replica that is behind, so
-//! both are read from strangers. What can be checked of a value alone is checked here; whether an
-//! entry fits the table is decided by [`Table::apply`], and whether a certificate is true by
-//! [`PruneCertificate::verify`].
+//! Entries arrive through a consensus log, and tables arrive in the reply to a replica that is behind, so both are
+//! untrusted input. This module runs the checks that need only the value itself. [`Table::apply`] checks an entry
+//! against the table, and [`PruneCertificate::verify`] checks a certificate's claims.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -129,7 +128,7 @@ fn read_entry(reader: &mut Reader<'_>) -> Result<Entry, DecodeError> {
 const UNMANAGED: u8 = 0;
 const MANAGED: u8 = 1;
 
-/// Without a list there is nothing more to say; the epoch is zero.
+/// Writes a membership table. An unmanaged table is only a tag, because it has no members and its epoch is zero.
 pub(super) fn put_table(out: &mut impl Sink, table: &Table) {
     let Some(members) = &table.members else {
         out.put(&[UNMANAGED]);
@@ -162,7 +161,7 @@ fn read_members(reader: &mut Reader<'_>) -> Result<Table, DecodeError> {
         let replica = read_next_replica(reader, last)?;
         members.insert(replica, read_member(reader, epoch)?);
     }
-    // The last active replica is never fenced.
+    // No log produces a table without an active member, because the last active replica is never fenced.
     let has_active = members.values().any(|&member| member == Member::Active);
     if epoch > Epoch(0) && !has_active {
         return Err(Reader::bad_value(start, "a table with an active replica"));
@@ -196,7 +195,7 @@ fn put_member(out: &mut impl Sink, member: Member) {
     }
 }
 
-/// A member as it can be in a table of `epoch`.
+/// Reads a member's status, and checks that it is possible in a table of `epoch`.
 fn read_member(reader: &mut Reader<'_>, epoch: Epoch) -> Result<Member, DecodeError> {
     let offset = reader.offset();
     let tag = reader.byte()?;

@@ -1,12 +1,14 @@
-//! Stores, deltas, full states and sessions as canonical bytes.
+//! The canonical binary encoding of stores, deltas, full states and session messages.
 //!
-//! Row by row, every live dot costs some fifteen bytes: lengths, an index, a counter, a time, most of
-//! them nearly the same as in the row before. So every field is a column of its own ([`columns`]),
-//! and in a column what is alike costs next to nothing.
+//! Written row by row, a live event would take about fifteen bytes for its lengths, replica index, counter and time,
+//! although most of these barely differ from the previous row. Each field is therefore a separate column, in which
+//! similar values take very little space. See [`columns`].
 //!
-//! The state comes first, in bytes of its own: a table of the replicas it names, the context, what
-//! is live. Replicas that have seen and show the same have the same bytes there. What a replica merely
-//! remembers, its floor and its journal, follows apart.
+//! The replicated state comes first: a table of replica IDs, the version vector and the live events. Replicas with
+//! equal states produce identical bytes for this part. The history follows it: the pruning horizon and the journal of
+//! tombstones, which can differ between such replicas.
+//!
+//! `docs/reference/formats/crdt.md` specifies the formats.
 
 mod columns;
 mod compat;
@@ -68,7 +70,8 @@ pub enum EncodingError {
     Content(#[from] ApplyError),
 }
 
-/// Adds omitted events to a state and takes its text events out, given the dots that it has seen.
+/// A function that adds the omitted events to a decoded list of live events, and extracts the text events from it. Its
+/// last argument tells whether the store has seen a dot.
 type ReadText = for<'a> fn(
     &mut LiveList<'a>,
     &'a LiveBuffer,
@@ -98,12 +101,13 @@ impl Store {
         self.encode_above(self.floor())
     }
 
-    /// The image that the store would have after pruning up to `horizon`, which lies between its own and its version.
+    /// Encodes the store as if it were pruned up to `horizon`, which must lie between the store's pruning horizon and
+    /// its version vector.
     pub(super) fn encode_above(&self, horizon: &VersionVector) -> Vec<u8> {
         self.encode_image(&LiveDots::of_store(self, &mut Vec::new()), horizon)
     }
 
-    /// The image without some live events, which have to be passed to [`decode_with`](Self::decode_with).
+    /// Encodes the store without some live events. The caller must supply them to [`decode_with`](Self::decode_with).
     pub(super) fn encode_without(
         &self,
         is_omitted: &dyn Fn(Dot) -> bool,
@@ -190,8 +194,10 @@ impl Store {
         )
     }
 
-    /// Passes the live events of a current image to `read`, without decoding the rest. With `needs_text`, an image
-    /// without text is not even checked.
+    /// Passes the live events of an image (a saved store) to `read`, without decoding the tombstones.
+    ///
+    /// Returns `None` if the image is invalid, is in an older format, or has more than `most_events` live events. If
+    /// `needs_text` is set and the image has no text, it returns `None` without validating anything.
     pub(super) fn skim(
         bytes: &[u8],
         needs_text: bool,
@@ -211,7 +217,8 @@ impl Store {
         )
     }
 
-    /// `omitted` returns the live events that are not in the image, given its version vector.
+    /// Decodes an image. `omitted` receives the image's version vector, and returns the live events that
+    /// [`encode_without`](Self::encode_without) left out.
     pub(super) fn decode_with(
         bytes: &[u8],
         omitted: &mut dyn FnMut(&VersionVector) -> Result<LiveBuffer, DecodeError>,
@@ -254,7 +261,8 @@ impl Delta {
         self.encode_trying(|_, _| None)
     }
 
-    /// The same bytes, written faster if the delta is small. Only documents call this, so other programs lack its code.
+    /// Like [`encode`](Self::encode), but faster for a delta with a few events. Only documents call this, so other
+    /// programs do not link the fast path.
     pub(super) fn encode_step(&self) -> Vec<u8> {
         self.encode_trying(few_events::put)
     }
@@ -400,7 +408,8 @@ impl FullState {
 const SOUND: u8 = 0;
 const SUPERSEDED: u8 = 1;
 
-/// Reads a current image up to its live events. Returns the rest, its replicas and its version vector.
+/// Reads an image in the current format, up to its live events. Returns a reader at that position, the replica table
+/// and the version vector.
 fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, NamedReplicas, VersionVector)> {
     let mut reader = codec::unframe(Kind::Image, bytes).ok()?;
     read_replica(&mut reader).ok()?;
@@ -412,7 +421,7 @@ fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, NamedReplicas, VersionVector)
     Some((reader, table, context))
 }
 
-/// Whether the id of an image's replica is used up. Version 2 did not say so.
+/// Reads whether the image's replica ID is superseded, and so can no longer write. Version 2 lacks this byte.
 fn read_standing(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
     let offset = reader.offset();
     match reader.byte()? {
@@ -422,7 +431,7 @@ fn read_standing(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
     }
 }
 
-/// The table of all replicas that the vectors and the live dots name.
+/// Builds the table of all replicas that occur in the version vectors or in the live events.
 fn table_of_state(vectors: &[&VersionVector], live: &LiveDots<'_>) -> ReplicaTable {
     let entries = vectors.iter().flat_map(|vector| vector.iter());
     let mut table = ReplicaTable::of(entries.map(|(replica, _)| replica));
@@ -430,7 +439,7 @@ fn table_of_state(vectors: &[&VersionVector], live: &LiveDots<'_>) -> ReplicaTab
     table
 }
 
-/// The body of a delta. Returns the table and the clock that a next one may build on.
+/// Writes the body of a delta. Returns the replica table and the clock, which the next message of a session builds on.
 fn put_interval(out: &mut Vec<u8>, interval: &Interval<'_>) -> (ReplicaTable, Clock) {
     let (since, upto) = (&*interval.since, interval.upto);
     let (live, records) = (&interval.live, &interval.records);
@@ -459,7 +468,7 @@ fn put_state(
     put_live(out, table, &nothing, clock, live);
 }
 
-/// A state, and what its replica remembers beyond it.
+/// Writes the replicated state, followed by the pruning horizon and the tombstones.
 fn put_remembered(
     out: &mut Vec<u8>,
     mut table: ReplicaTable,
@@ -474,7 +483,8 @@ fn put_remembered(
     put_journal(out, &mut table, floor, &mut clock, live, records);
 }
 
-/// What is live, whose paths stay in `paths`, and a full state without it.
+/// Reads what [`put_remembered`] wrote. Returns the live events, which borrow from `paths`, and a full state that holds
+/// everything else.
 fn read_remembered<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     paths: &'a mut PathBytes,
@@ -500,7 +510,7 @@ fn read_remembered<'a, 'message: 'a>(
     Ok((live, rest))
 }
 
-/// The replicas that only records name, and the records, all of which lie above `since`.
+/// Writes the extra replicas, which occur only in tombstones, and then the tombstones. These must be above `since`.
 fn put_journal(
     out: &mut Vec<u8>,
     table: &mut ReplicaTable,

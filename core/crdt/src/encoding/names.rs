@@ -1,4 +1,4 @@
-//! Numbers for replicas that both sides of a session have heard of: one byte in place of an id.
+//! The numbers that a session assigns to replicas, so that a message can use one byte instead of a full ID.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -6,15 +6,16 @@ use alloc::vec::Vec;
 use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader};
 
-/// The replicas that both sides can call by a number.
+/// The replicas that both sides of a session have numbered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Names {
-    /// By number.
+    /// The replicas, indexed by number.
     pub(super) replicas: Vec<ReplicaId>,
     pub(super) numbers: BTreeMap<ReplicaId, u64>,
 }
 
-/// A peer that talks of new replicas for ever must start anew now and then.
+/// A session must restart when it has numbered more replicas than this. Otherwise a peer that keeps introducing
+/// replicas could grow the numbering without bound.
 const MOST_NAMES: usize = 1 << 16;
 
 impl Names {
@@ -26,7 +27,7 @@ impl Names {
         self.replicas.len() > MOST_NAMES
     }
 
-    /// The replica of a number that was read at `offset`.
+    /// Returns the replica with this number. `offset` is the position to report if the number is unknown.
     pub(super) fn get(&self, number: u64, offset: usize) -> Result<ReplicaId, DecodeError> {
         let number = usize::try_from(number).ok();
         let replica = number.and_then(|number| self.replicas.get(number));

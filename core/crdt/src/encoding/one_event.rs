@@ -1,7 +1,7 @@
-//! The most common delta: the next event of one replica, which replaces at most one event.
+//! A fast path for the most common delta: the next event of one replica, which supersedes at most one event.
 //!
-//! Its bytes are those that the columns would have. Setting the columns up takes several times as long as writing
-//! one event.
+//! It produces the same bytes as the column encoder. Setting up that encoder takes several times as long as writing one
+//! event.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -13,14 +13,15 @@ use super::times::Clock;
 use crate::codec::{Reader, put_varint};
 use crate::{Delta, Dot, Epoch, Record, ReplicaId, VersionVector};
 
-/// Follows the event: no further replicas, and no records.
+/// An empty journal: no extra replicas and no tombstones.
 pub(super) const NO_RECORD: [u8; 2] = [0, 0];
-/// No further replicas, and one record with the path of the event.
+/// The start of a journal with no extra replicas and one tombstone, which reuses the event's path.
 const ONE_RECORD: [u8; 3] = [0, 1, 0];
-/// The record has the counter and the time of the event, and kills one event.
+/// The tombstone's next fields: it has the same counter and time as the event, and removes exactly one dot.
 const ONE_KILL: [u8; 3] = [0, 0, 0];
 
-/// Writes a delta if it has this form, and names so few replicas that their columns consist of plain integers.
+/// Writes a delta of one event, if it has so few replicas that its columns are plain varints. For any other delta,
+/// returns `None` and writes nothing.
 pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let ([event], len @ ..FEW) = (&delta.live[..], delta.upto.len()) else {
         return None;
@@ -81,7 +82,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     Some(())
 }
 
-/// Writes the start of a delta that names one replica, up to its counter in `since`.
+/// Writes the start of a delta whose table has one replica, up to and including that replica's counter in `since`.
 pub(super) fn put_header(out: &mut Vec<u8>, delta: &Delta, replica: ReplicaId, known: u64) {
     put_replica(out, delta.sender);
     put_varint(out, delta.epoch.0);
@@ -90,7 +91,8 @@ pub(super) fn put_header(out: &mut Vec<u8>, delta: &Delta, replica: ReplicaId, k
     put_varint(out, known);
 }
 
-/// Reads a whole body if it has this form and is valid. The general decoder says what is wrong with any other.
+/// Reads the whole body of a valid delta of one event. Returns `None` for any other input, which the general decoder
+/// then reads or rejects with an error.
 pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
     let reader = &mut reader;
     let mut delta = Delta {
@@ -132,7 +134,8 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
     Some(delta)
 }
 
-/// Reads the replicas and their counters in `since`. Returns the index of the only one that advances, by one event.
+/// Reads the replica table and `since` into `rows`, and then reads `upto`. Exactly one replica must advance, by one
+/// event. Returns its index.
 fn read_rows(reader: &mut Reader<'_>, rows: &mut [(ReplicaId, u64)]) -> Option<usize> {
     let (mut previous, mut author) = (None, None);
     for row in &mut *rows {

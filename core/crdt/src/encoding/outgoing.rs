@@ -1,8 +1,8 @@
-//! What others lack, written down from where it lies.
+//! Encodes updates and sync responses directly from a store.
 //!
-//! A [`Delta`](crate::Delta) and a [`FullState`](crate::FullState) are copies of all that is in them,
-//! to be looked at, cut or told in a session. Where they are only written down, making and freeing the copy takes
-//! half as long as the writing.
+//! A [`Delta`](crate::Delta) or a [`FullState`](crate::FullState) owns copies of its events, so that it can be
+//! inspected, split or sent in a session. This module skips the copies for an update that only needs encoding, because
+//! creating and freeing them takes half as long as the encoding itself.
 
 use alloc::vec::Vec;
 

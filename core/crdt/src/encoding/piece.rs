@@ -1,4 +1,4 @@
-//! The pieces of a snapshot as bytes. The log or the message around them has the checksum.
+//! The encoding of snapshot pieces. They have no checksum, because the enclosing log or message has one.
 
 use alloc::vec::Vec;
 

@@ -1,7 +1,8 @@
-//! The journal as columns, by dot.
+//! The column encoding of tombstones, sorted by dot.
 //!
-//! The same few elements come and go, so a path is written once and named by an index; one that is
-//! live is not written at all. Nearly every record kills one dot.
+//! The same few elements tend to be added and removed repeatedly, so each path is written once and referred to by
+//! index. A path that has a live event is not written again. The format is optimized for tombstones that remove exactly
+//! one dot, as nearly all do.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -19,13 +20,14 @@ use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
 use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
 
-/// What goes before: the live dots, whose paths are known already, and what the records lie above.
+/// The earlier parts of a message that the tombstones are encoded against: the live events, whose paths they reuse, and
+/// the version vector that their dots are above.
 pub(super) struct Known<'a> {
     pub(super) live: &'a LiveDots<'a>,
     pub(super) since: &'a VersionVector,
 }
 
-/// Writes records that are sorted by dot.
+/// Writes tombstones that are sorted by dot.
 pub(super) fn put_records(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
@@ -73,7 +75,8 @@ pub(super) fn read_records(
     })
 }
 
-/// The paths that are not live, and for every record an index into those that are and these.
+/// Writes the paths that have no live event. Then writes each tombstone's path as an index into the live paths followed
+/// by those paths.
 fn put_record_paths(out: &mut Vec<u8>, live: &[&[u8]], records: &[&Record]) {
     let paths: Vec<&[u8]> = records
         .iter()
@@ -117,7 +120,8 @@ fn read_record_paths(
     if is_repeated || have_common(&others, live) {
         return Err(Reader::bad_value(offset, "a list of new paths"));
     }
-    // Records of one path share it. Most of what is live has none.
+    // Tombstones at the same path share one `Path`. It is created on first use, because most live paths have no
+    // tombstone.
     let mut named: Vec<Option<Path>> = vec![None; live.len() + others.len()];
     let choice = |index: u64| {
         let index = usize::try_from(index).ok()?;
@@ -139,7 +143,7 @@ fn read_record_paths(
     }
 }
 
-/// Whether two sorted lists share a path.
+/// Returns whether two sorted lists have a path in common.
 fn have_common(paths: &[&[u8]], others: &[&[u8]]) -> bool {
     let mut others = others.iter().peekable();
     paths.iter().any(|path| {
@@ -148,7 +152,7 @@ fn have_common(paths: &[&[u8]], others: &[&[u8]]) -> bool {
     })
 }
 
-/// Sorted dots: how far the index moves, and how many counters of the replica are left out.
+/// Writes the dots of the tombstones as two columns: the increase in replica index, and the number of skipped counters.
 fn put_sorted_dots(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
@@ -200,7 +204,8 @@ fn read_sorted_dots(
     Ok(dots)
 }
 
-/// How many kills there are beyond one per record; if there are, how many each has; the dots.
+/// Writes the dots that the tombstones remove. First comes their total minus the number of tombstones. Unless that is
+/// zero, each tombstone's count minus one follows. The dots come last.
 fn put_kills(out: &mut Vec<u8>, table: &ReplicaTable, records: &[&Record]) {
     let beyond_one = |record: &&Record| (record.kills.len() as u64).wrapping_sub(1);
     let surplus = records

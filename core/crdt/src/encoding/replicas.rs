@@ -1,8 +1,8 @@
-//! Replica ids, the vectors over them, and the table that lets a dot say an index in place of an id.
+//! The encoding of replica IDs and version vectors, and the replica table, which lets a dot use an index for its ID.
 //!
-//! The obvious table is that of the context's replicas. But a membership table takes closed replicas
-//! out of the context, and their dots may still be live or killed. So the table names every replica
-//! that anything in the encoding refers to, and no other: there is one table for one content.
+//! The replicas in the version vector are not enough for the table. A closed replica has no entry in the vector, but
+//! its dots can still be live or occur in tombstones. The table therefore lists exactly the replicas that the encoded
+//! data refers to, so equal data always has the same table.
 
 use alloc::vec::Vec;
 
@@ -13,25 +13,26 @@ use crate::collections::by_replica::add_rows;
 use crate::version_vector::position;
 use crate::{ReplicaId, VersionVector};
 
-/// The replicas that an encoding names.
+/// The replica table of a message that is being encoded.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ReplicaTable {
-    /// Those of the state, sorted, then the strangers, sorted.
+    /// The replicas of the state, sorted, followed by the extra replicas, sorted. Extra replicas occur only in
+    /// tombstones.
     replicas: Vec<ReplicaId>,
-    /// How many are of the state.
+    /// The number of replicas before the extra ones.
     of_state: usize,
 }
 
-/// A table that was read, and which of its replicas were referred to since.
+/// A decoded replica table. It tracks which entries the message uses, because an unused entry is invalid.
 #[derive(Clone, Debug)]
 pub(super) struct NamedReplicas {
     replicas: Vec<Named>,
     of_state: usize,
-    /// Where the table starts.
+    /// The byte offset of the table, for errors.
     offset: usize,
 }
 
-/// A replica of a table, and whether anything referred to it.
+/// An entry of a decoded table, and whether the message has referred to it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Named {
     replica: ReplicaId,
@@ -45,7 +46,7 @@ impl ReplicaTable {
         table
     }
 
-    /// Of replicas in their order.
+    /// Creates a table from replicas that are already sorted.
     pub(super) fn of_sorted(replicas: impl Iterator<Item = ReplicaId>) -> Self {
         let replicas: Vec<ReplicaId> = replicas.collect();
         Self {
@@ -54,26 +55,26 @@ impl ReplicaTable {
         }
     }
 
-    /// Adds replicas of the state, before there are strangers.
+    /// Adds replicas of the state. It must not be called after extra replicas were added.
     pub(super) fn add(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
         add_rows(&mut self.replicas, &mut replicas.into_iter());
         self.of_state = self.replicas.len();
     }
 
-    /// Adds those that only the journal names, behind the others, so that the state's part of the
-    /// bytes is the same whatever the journal says.
+    /// Appends the replicas that occur only in tombstones. They come last, so that the encoding of the state does not
+    /// depend on the tombstones.
     pub(super) fn admit_strangers(&mut self, named: impl IntoIterator<Item = ReplicaId>) {
         let mut strangers = Self::of(named).replicas;
         strangers.retain(|&replica| place(&self.replicas, replica).is_none());
         self.replicas.extend(strangers);
     }
 
-    /// All of them, in the order of their indices.
+    /// Returns all replicas in index order.
     pub(super) fn replicas(&self) -> &[ReplicaId] {
         &self.replicas
     }
 
-    /// How many are of the state.
+    /// Returns the number of replicas, excluding the extra ones.
     pub(super) fn of_state(&self) -> usize {
         self.of_state
     }
@@ -82,7 +83,7 @@ impl ReplicaTable {
         self.replicas.len()
     }
 
-    /// The place of a replica that the table was made of.
+    /// Returns the index of a replica, which must be in the table.
     pub(super) fn index(&self, replica: ReplicaId) -> u64 {
         let (state, strangers) = self.replicas.split_at(self.of_state);
         let stranger = || Some(self.of_state + place(strangers, replica)?);
@@ -105,7 +106,7 @@ impl NamedReplicas {
         Ok(Self::from_sorted(read_replicas(reader)?, offset))
     }
 
-    /// A table that came in another way, of sorted replicas.
+    /// Creates a table from sorted replicas that the caller has decoded at `offset`.
     pub(super) fn from_sorted(replicas: Vec<Named>, offset: usize) -> Self {
         Self {
             of_state: replicas.len(),
@@ -114,7 +115,8 @@ impl NamedReplicas {
         }
     }
 
-    /// A replica that was not named by now is unknown, and has no place before them.
+    /// Reads the extra replicas. Fails if an earlier entry is still unused, because a replica that only tombstones use
+    /// must be listed as an extra one.
     pub(super) fn read_strangers(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         self.check_named()?;
         let offset = reader.offset();
@@ -131,23 +133,23 @@ impl NamedReplicas {
         self.replicas.len()
     }
 
-    /// How many are of the state.
+    /// Returns the number of replicas, excluding the extra ones.
     pub(super) fn of_state(&self) -> usize {
         self.of_state
     }
 
-    /// All of them, in the order of their indices.
+    /// Iterates over all replicas in index order.
     pub(super) fn replicas(&self) -> impl Iterator<Item = ReplicaId> {
         self.replicas.iter().map(|named| named.replica)
     }
 
-    /// The index of a replica of the state.
+    /// Returns the index of a replica, or `None` if it is absent or an extra replica.
     pub(super) fn place(&self, replica: ReplicaId) -> Option<usize> {
         let state = &self.replicas[..self.of_state];
         position(state, replica, |named| named.replica).ok()
     }
 
-    /// The replica at an index that was read at `offset`.
+    /// Returns the replica at `index` and marks it as used. `offset` is the position to report if the index is invalid.
     pub(super) fn get(&mut self, index: u64, offset: usize) -> Result<ReplicaId, DecodeError> {
         let named = usize::try_from(index).ok();
         let named = named.and_then(|index| self.replicas.get_mut(index));
@@ -156,7 +158,7 @@ impl NamedReplicas {
         Ok(named.replica)
     }
 
-    /// A vector as [`put_counters`] wrote it, above `since`, which it contains.
+    /// Reads a version vector that [`put_counters`] wrote relative to `since`. The result covers `since`.
     pub(super) fn read_vector(
         &mut self,
         reader: &mut Reader<'_>,
@@ -165,10 +167,10 @@ impl NamedReplicas {
         let offset = reader.offset();
         let counters = read_column(reader, self.of_state)?;
         let mut vector = since.clone();
-        // In order: one by one, many names between those of `since` would take their square.
+        // Collect the replicas that `since` lacks, and join them at once. Inserting each would take quadratic time.
         let mut new = VersionVector::new();
         for (named, above) in self.replicas.iter_mut().zip(counters) {
-            // Nothing beyond what is known names no replica.
+            // A zero does not count as a use of the replica.
             if above > 0 {
                 let known = since.get(named.replica);
                 let counter = known.checked_add(above);
@@ -185,7 +187,7 @@ impl NamedReplicas {
         Ok(vector)
     }
 
-    /// Refuses a table with a replica that nothing refers to: it could as well be left out.
+    /// Rejects a table with an unused entry, because the canonical encoding would omit it.
     pub(super) fn finish(self) -> Result<(), DecodeError> {
         self.check_named()
     }
@@ -200,12 +202,12 @@ impl NamedReplicas {
     }
 }
 
-/// The place of a replica in a sorted list.
+/// Returns the index of a replica in a sorted list.
 fn place(sorted: &[ReplicaId], replica: ReplicaId) -> Option<usize> {
     position(sorted, replica, |&replica| replica).ok()
 }
 
-/// One counter above `since` per replica of the state, zeros included.
+/// Writes a column with `vector` minus `since` for each replica of the state, including zeros.
 pub(super) fn put_counters(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
@@ -253,7 +255,7 @@ pub(crate) fn read_replica(reader: &mut Reader<'_>) -> Result<ReplicaId, DecodeE
     })
 }
 
-/// The next key of a sorted list.
+/// Reads the next replica of a sorted list, and checks that it is greater than `previous`.
 pub(crate) fn read_next_replica(
     reader: &mut Reader<'_>,
     previous: Option<ReplicaId>,
@@ -266,7 +268,7 @@ pub(crate) fn read_next_replica(
     Ok(replica)
 }
 
-/// A vector that stands alone, without a table.
+/// Writes a version vector with full replica IDs, so that it needs no replica table.
 pub(crate) fn put_vector(out: &mut impl Sink, vector: &VersionVector) {
     put_varint(out, vector.len() as u64);
     for (replica, counter) in vector.iter() {

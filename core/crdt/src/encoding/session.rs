@@ -1,14 +1,13 @@
-//! Deltas between two replicas that have been talking: each message builds on the one before.
+//! A stream of deltas between two replicas, in which each message is encoded relative to the previous one.
 //!
-//! A delta that stands alone spends most of its bytes on what the receiver has just been told: ids,
-//! the vectors, the time. Leaving them out is only safe if both sides mean the same "before". So
-//! messages are numbered, and the checksum of each covers the hash of the one before it: what was
-//! lost, came twice or out of order is told by its number, and a message of another session by its
-//! checksum. The receiver then says so and changes nothing, and the sender starts anew with a
-//! message that stands alone.
+//! A self-contained delta spends most of its bytes on data that the receiver has just seen: replica IDs, version
+//! vectors and the time. Omitting this data is safe only if both sides agree on the previous message. Messages are
+//! therefore numbered, and each checksum covers the hash of the previous message. The number reveals a lost, duplicate
+//! or reordered message, and the checksum reveals a message from another session. The receiver then returns an error
+//! and changes nothing, and the sender restarts with a self-contained message.
 //!
-//! The guard of a delta stays: `since` is left out only where it is the last `upto`, and is otherwise
-//! written as its difference.
+//! A decoded delta always has its exact `since`, so the receiver still detects missing events. A message omits `since`
+//! if it equals the previous `upto`, and otherwise holds the difference.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -52,11 +51,11 @@ use crate::{
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Session {
-    /// Which start this is. Of two starts the one with the higher number counts.
+    /// Increases with each reset. The receiver accepts a restart only if it has a higher generation.
     generation: u64,
-    /// The number of the next message; zero is a start.
+    /// The number of the next message. Message 0 starts the session.
     next: u64,
-    /// What the last message left behind; of a session that has not begun, nothing.
+    /// The state after the last message, or the default before the first message.
     base: Base,
 }
 
@@ -93,24 +92,24 @@ pub enum SessionError {
     Encoding(EncodingError),
 }
 
-/// What a message can build on.
+/// The state that both sides share after a message. The next message is encoded relative to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Base {
     /// The hash of the last message.
     hash: u64,
     sender: ReplicaId,
     epoch: Epoch,
-    /// The last `upto`.
+    /// The `upto` of the last message.
     upto: VersionVector,
     clock: Clock,
     names: Names,
 }
 
-/// `since` is not the last `upto`.
+/// Message flag: `since` differs from the previous `upto`.
 const OTHER_SINCE: u8 = 1;
-/// There are replicas that have no number yet.
+/// Message flag: the message introduces replicas that have no number yet.
 const NEW_NAMES: u8 = 2;
-/// There are records.
+/// Message flag: the message has tombstones.
 const RECORDS: u8 = 4;
 
 impl Session {
@@ -162,8 +161,8 @@ impl Session {
         Some(self.encode_interval(&news))
     }
 
-    /// The event that is all that the store has beyond the last message, if there is one such event, behind the
-    /// number of its replica.
+    /// Checks for the fast path: the store is ahead of the last message by exactly one live event, which left no
+    /// tombstone. Returns the number of the event's replica, and the event.
     fn follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
         let (sender, epoch) = (store.replica(), store.epoch());
         let goes_on = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
@@ -276,7 +275,7 @@ impl Session {
         let (live, records) = (&news.live, &news.records);
         let table = table_of_message(news);
         let has_other_since = *news.since != self.base.upto;
-        // Those of the last `upto` have their numbers.
+        // The replicas of the previous `upto` already have numbers, so `since` matters only if it differs.
         let since = news.since.iter().filter(|_| has_other_since);
         let mentioned = table.replicas().iter().copied();
         let mentioned = mentioned.chain(since.map(|(replica, _)| replica));
@@ -310,7 +309,7 @@ impl Session {
         bytes
     }
 
-    /// Extends the names even if it fails later.
+    /// Decodes a message after the first. It may number new replicas before it fails, which the caller must undo.
     fn decode_next(&mut self, mut reader: Reader<'_>, hash: u64) -> Result<Delta, SessionError> {
         let known = self.base.names.replicas.len();
         let offset = reader.offset();
@@ -355,7 +354,7 @@ impl Session {
         Ok(delta)
     }
 
-    /// A delta of the next event of a replica, and no other.
+    /// Decodes a message that holds only the next event of one replica.
     fn decode_follow_up(
         &mut self,
         mut reader: Reader<'_>,
@@ -368,7 +367,7 @@ impl Session {
         let mut clock = self.base.clock;
         let event = Single::read(&mut reader, false, &mut clock)?;
         reader.finish()?;
-        // It is the one that `upto` has beyond `since`.
+        // The message advances `upto` by one, so its event must directly follow `since`.
         let event = event.next_of(replica, self.base.upto.get(replica));
         let event = event.ok_or(Reader::bad_value(offset, "the next event of its replica"))?;
         (delta.sender, delta.epoch) = (self.base.sender, self.base.epoch);
@@ -381,7 +380,7 @@ impl Session {
         Ok(())
     }
 
-    /// Goes on from a message of the next event of a replica.
+    /// Advances the session past a message that held only `event`.
     fn follow(&mut self, event: Dot, hash: u64, clock: Clock) {
         self.next += 1;
         self.base.hash = hash;
@@ -408,7 +407,7 @@ impl Session {
         Ok(())
     }
 
-    /// `since`, as its differences to the last `upto`, by the numbers of the replicas.
+    /// Writes `since` as its differences from the previous `upto`, sorted by replica number.
     fn put_since(&self, out: &mut Vec<u8>, since: &VersionVector) {
         let upto = &self.base.upto;
         let entries = since.iter().chain(upto.iter());
@@ -468,7 +467,7 @@ impl Session {
     }
 }
 
-/// The live dots and the records of a message that has some.
+/// Reads the live events and the tombstones of a message that has the tombstone flag.
 fn read_all(
     reader: &mut Reader<'_>,
     table: &mut NamedReplicas,
@@ -485,7 +484,7 @@ fn read_all(
     Ok((live.to_events(), records))
 }
 
-/// The replicas of which a message says something beyond `since`.
+/// Builds the table of the replicas that advance beyond `since`, or that occur in an event or a tombstone.
 fn table_of_message(news: &Interval<'_>) -> ReplicaTable {
     let mut since = news.since.ascending();
     let changed = news

@@ -1,7 +1,7 @@
-//! A single live dot, which is what most messages bring.
+//! A fast path for a single live event, which is what most messages hold.
 //!
-//! Its bytes are those that its columns would have, without the columns: each of them sets aside room for a block of
-//! numbers.
+//! It produces the same bytes as the column encoder, but does not set up the columns, each of which reserves room for a
+//! whole block of values.
 
 use alloc::vec::Vec;
 
@@ -11,18 +11,18 @@ use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
 use crate::{Dot, Live, LiveEvent, Path, Payload, ReplicaId};
 
-/// A live dot as it was read.
+/// A decoded live event whose dot is not yet resolved.
 pub(super) struct Single {
-    /// The index of its replica, zero where there is no choice.
+    /// The index of the event's replica in the table, or zero if the table has only one replica.
     pub(super) index: u64,
-    /// How many counters lie between it and what is known.
+    /// The number of counters skipped between the replica's entry in `since` and this event.
     pub(super) above: u64,
     at: Micros,
     path: Path,
     payload: Payload,
 }
 
-/// Writes that there is one live dot, and the dot. Its replica has an index where there is a choice.
+/// Writes a count of one, followed by the event. `index` is `None` if the table has only one replica.
 pub(super) fn put_single(
     out: &mut Vec<u8>,
     index: Option<u64>,
@@ -41,7 +41,7 @@ pub(super) fn put_single(
     clock.put(out, live.at.0);
 }
 
-/// Whether the next of the live dots' sections has a single one.
+/// Returns whether the reader is at a list of exactly one live event.
 pub(super) fn is_single(reader: &Reader<'_>) -> bool {
     reader.ahead().first() == Some(&1)
 }
@@ -64,13 +64,13 @@ impl Single {
         })
     }
 
-    /// The same if it is the first one behind those that are known.
+    /// Like [`event`](Self::event), but returns `None` unless the event directly follows the counter `known`.
     #[inline]
     pub(super) fn next_of(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
         (self.above == 0).then(|| self.event(replica, known))?
     }
 
-    /// The event, once it is known whose it is and how many of its replica's are known.
+    /// Resolves the dot, given the event's replica and its counter in `since`. Returns `None` if the counter overflows.
     pub(super) fn event(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
         let counter = known.checked_add(self.above)?.checked_add(1)?;
         Some(LiveEvent {

@@ -1,7 +1,7 @@
-//! What replicas tell each other, as bytes.
+//! The encoding of the messages between replicas.
 //!
-//! A delta or a full state keeps the frame it has on its own: a program that stores messages can tell what
-//! is in them, and a change of their format changes nothing here.
+//! A delta or a full state is embedded with its own frame. A program that stores messages can therefore identify their
+//! contents, and the format of updates can change without affecting this one.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

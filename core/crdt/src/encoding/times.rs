@@ -1,4 +1,4 @@
-//! Times, by dot: within one replica they hardly ever fall, so differences are small.
+//! Delta encoding of event times, in dot order. One replica's times rarely decrease, so the differences are small.
 
 use alloc::vec::Vec;
 
@@ -7,7 +7,7 @@ use crate::Micros;
 use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader, put_varint};
 
-/// The time that the next section counts from: where the one before it began.
+/// The base for the first time of the next section (live events or tombstones): the first time of the previous section.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Clock(u64);
 
@@ -18,15 +18,17 @@ impl Clock {
         self.0 = first;
     }
 
-    /// Reads it.
+    /// Reads the first time of a section.
     pub(super) fn read(&mut self, reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
         self.0 = self.0.wrapping_add(unzigzag(reader.varint()?));
         Ok(self.0)
     }
 }
 
-/// Times of sorted dots that are written: the first as a difference to the clock, the others to the one
-/// before of the same replica, or to the first.
+/// An encoder for the times of events that are sorted by dot.
+///
+/// The first time is relative to the [`Clock`]. Each later time is relative to the previous time of the same replica
+/// or, if there is none, to the first time.
 #[derive(Debug)]
 pub(super) struct Times {
     first: Option<u64>,
@@ -35,7 +37,7 @@ pub(super) struct Times {
 }
 
 impl Times {
-    /// The times of dots in their order.
+    /// Collects the replicas and times of events that are sorted by dot.
     pub(super) fn of(dots: impl Iterator<Item = (ReplicaId, Micros)>) -> Self {
         let mut times = Self::new();
         dots.for_each(|(replica, at)| times.push(replica, at));
@@ -71,18 +73,18 @@ impl Times {
     }
 }
 
-/// The times of sorted dots, as [`Times`] wrote them, one after the other.
+/// A decoder for the times that [`Times`] wrote.
 #[derive(Clone, Debug)]
 pub(super) struct TimeColumn<'a> {
     first: u64,
-    /// Of all but the first.
+    /// One difference for each time after the first.
     differences: Column<'a>,
-    /// The replica and the time of the dot before.
+    /// The replica and the time of the previous event.
     previous: Option<(ReplicaId, u64)>,
 }
 
 impl<'a> TimeColumn<'a> {
-    /// Reads the times of so many dots.
+    /// Reads the times of `len` events.
     pub(super) fn read(
         reader: &mut Reader<'a>,
         clock: &mut Clock,
@@ -98,7 +100,7 @@ impl<'a> TimeColumn<'a> {
         })
     }
 
-    /// The time of the next dot, which is of this replica.
+    /// Returns the time of the next event, whose author is `replica`.
     pub(super) fn next_of(&mut self, replica: ReplicaId) -> Micros {
         let at = match self.previous {
             None => self.first,

@@ -1,6 +1,7 @@
-//! Live dots in both of their orders, to be taken in at once.
+//! Batches of live events, for loading a store in bulk.
 //!
-//! One by one, each would be looked for among the paths. Here their order is known.
+//! Inserting events one at a time needs a search among the paths for each. A batch is already sorted both by path and
+//! by dot, so it needs none.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -42,22 +43,22 @@ impl LiveBuffer {
     }
 }
 
-/// Live dots in both of their orders.
+/// Live events, sorted both by path and by dot.
 #[derive(Clone, Debug)]
 pub(crate) struct LiveList<'a> {
-    /// By path and dot.
+    /// The events, sorted by path and then by dot.
     pub(crate) by_path: Vec<Live<'a>>,
-    /// Their places there, by dot.
+    /// Indices into `by_path`, sorted by the dots of their events.
     pub(crate) by_dot: Vec<u32>,
 }
 
 impl<'a> LiveList<'a> {
-    /// Of events that are sorted by dot.
+    /// Creates a list from owned events that are sorted by dot.
     pub(crate) fn of(events: &[&'a LiveEvent]) -> Self {
         Self::of_borrowed(&events.iter().map(|&event| event.into()).collect::<Vec<_>>())
     }
 
-    /// Of events that are sorted by dot.
+    /// Creates a list from borrowed events that are sorted by dot.
     pub(crate) fn of_borrowed(events: &[Live<'a>]) -> Self {
         let paths: Vec<&[u8]> = events.iter().map(|event| event.path.as_bytes()).collect();
         let mut by_dot = vec![0; events.len()];
@@ -88,23 +89,23 @@ impl<'a> LiveList<'a> {
         }
     }
 
-    /// Their names, in order.
+    /// Iterates over the dots in ascending order.
     pub(crate) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
         self.by_dot.iter().map(|&at| self.by_path[at as usize].dot)
     }
 
-    /// Whether the one at a place of `by_path` is the first at its path.
+    /// Returns whether `by_path[index]` is the first event at its path.
     pub(crate) fn is_first(&self, at: u32) -> bool {
         let at = at as usize;
         at == 0 || self.by_path[at - 1].path != self.by_path[at].path
     }
 
-    /// Their paths, sorted, each once.
+    /// Returns the distinct paths in ascending order.
     pub(crate) fn paths(&self) -> Vec<&'a [u8]> {
         let mut paths: Vec<&[u8]> = Vec::with_capacity(self.by_path.len());
         for live in &self.by_path {
             let path = live.path.as_bytes();
-            // The decoder gives the events at one path the same bytes, which then need no comparison.
+            // Decoded events at the same path share one slice, so a pointer comparison usually suffices.
             if paths
                 .last()
                 .is_none_or(|&last| !ptr::eq(last, path) && last != path)
@@ -115,7 +116,10 @@ impl<'a> LiveList<'a> {
         paths
     }
 
-    /// Copies, by dot. Decoded events at one path share it: a message can repeat a long path at almost no cost.
+    /// Returns owned copies of the events, sorted by dot.
+    ///
+    /// Decoded events at the same path share one allocation for it. A message can repeat a long path in very few bytes,
+    /// so a copy for each event could exhaust memory.
     pub(crate) fn to_events(&self) -> Vec<LiveEvent> {
         let mut paths = Vec::<Path>::with_capacity(self.by_path.len());
         let mut previous = &[][..];

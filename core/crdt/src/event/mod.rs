@@ -88,7 +88,7 @@ enum Inner {
     #[default]
     None,
     One([Dot; 1]),
-    /// Shared, because records are copied from replica to replica.
+    /// Reference-counted, because tombstones are cloned from one replica to another.
     Many(Arc<[Dot]>),
 }
 
@@ -111,7 +111,7 @@ impl From<Dot> for Kills {
 }
 
 impl From<Vec<Dot>> for Kills {
-    /// Takes the dots as they are: the decoder checks their order.
+    /// Takes the dots without sorting them. The order of decoded dots is checked during validation.
     fn from(dots: Vec<Dot>) -> Self {
         match dots[..] {
             [] => Self::default(),
@@ -122,7 +122,7 @@ impl From<Vec<Dot>> for Kills {
 }
 
 impl FromIterator<Dot> for Kills {
-    /// Sorts the dots.
+    /// Collects and sorts the dots.
     fn from_iter<I: IntoIterator<Item = Dot>>(dots: I) -> Self {
         let mut dots = dots.into_iter();
         match (dots.next(), dots.next()) {

@@ -1,4 +1,4 @@
-//! Values by path, such as the lists and the texts of a document.
+//! A sorted map with paths as keys, used for example for the lists and texts of a document.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -8,22 +8,22 @@ use crate::collections::sorted::{Sorted, Spot};
 use crate::path::order::Probe;
 use crate::{Path, PathRef};
 
-/// Values by path.
+/// A map from paths to values, sorted by path.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ByPath<V> {
     paths: Paths,
-    /// By the slot of their path. A free slot has the default value.
+    /// The values, indexed by the slot of their path. A free slot holds the default value.
     values: Vec<V>,
 }
 
-/// The part that all types of value share, so that a WebAssembly module has its code only once.
+/// The keys of a [`ByPath`]. This type is not generic, so that a WebAssembly module has its code only once.
 #[derive(Clone, Debug, Default)]
 struct Paths {
     sorted: Sorted<Path>,
-    /// The slot that a path probably has, by its bucket. Nested paths share long prefixes, which a search would compare
-    /// again at every step.
+    /// A cache from a path's hash bucket to its probable slot. It avoids a binary search, which would compare the long
+    /// common prefixes of nested paths at every step.
     hints: Vec<usize>,
-    /// The slot that was found last. One edit asks for the same path up to ten times.
+    /// The slot of the last successful lookup. One edit looks up the same path up to ten times.
     last: Hint,
 }
 
@@ -40,7 +40,7 @@ impl<V: Default> ByPath<V> {
         self.values.get(self.paths.slot(path).ok()?)
     }
 
-    /// The entries at and under a path.
+    /// Iterates over the entries at and under a path.
     pub(crate) fn under<'a>(
         &'a self,
         path: &Path,
@@ -53,13 +53,13 @@ impl<V: Default> ByPath<V> {
         })
     }
 
-    /// The value at a path, which is made if there is none.
+    /// Returns the value at a path, first inserting the default value if there is none.
     pub(crate) fn make(&mut self, path: PathRef<'_>) -> &mut V {
         let slot = self.paths.make(path, None);
         self.fill(slot)
     }
 
-    /// The same without a copy of the path's bytes.
+    /// Like [`make`](Self::make), but a new key shares the bytes of `path` instead of copying them.
     pub(crate) fn make_shared(&mut self, path: &Path) -> &mut V {
         let slot = self.paths.make(path.as_ref(), Some(path));
         self.fill(slot)
@@ -80,7 +80,7 @@ impl<V: Default> ByPath<V> {
 }
 
 impl Paths {
-    /// The slot of a path, or the spot where it belongs.
+    /// Returns the slot of a path, or the spot at which to insert it.
     fn slot(&self, path: PathRef<'_>) -> Result<usize, Spot> {
         if let Some(Some(found)) = self.sorted.slots().get(self.last.get())
             && found.as_ref() == path
@@ -119,7 +119,7 @@ impl Paths {
         })
     }
 
-    /// Returns the slot that becomes free.
+    /// Removes a path, and returns the slot that it occupied.
     fn remove(&mut self, path: PathRef<'_>) -> Option<usize> {
         self.sorted.remove(self.find(path).ok()?);
         Some(self.sorted.next_slot())

@@ -32,7 +32,8 @@ use crate::path::order::{compare, is_equal, order_of, strip_prefix};
 #[derive(Clone)]
 pub struct Path(Bytes);
 
-/// The bytes of a path. To allocate those of a short one takes longer than most of what is done with it.
+/// The encoded bytes of a path. A short path is stored inline, because an allocation would cost more than most
+/// operations on it.
 #[derive(Clone)]
 enum Bytes {
     Short { len: u8, bytes: [u8; IN_PLACE] },
@@ -51,13 +52,13 @@ pub struct PathError {
     pub offset: usize,
 }
 
-/// Ends a segment. The first byte never occurs unescaped within one.
+/// The terminator of a segment. A zero byte never occurs unescaped inside a segment.
 pub(crate) const END: [u8; 2] = [0, 1];
-/// Stands for a zero byte within a segment; sorts after [`END`].
+/// The escape sequence for a zero byte inside a segment. It sorts after [`END`].
 const ZERO: [u8; 2] = [0, 0xff];
-/// The longest path that lies in place: what is left of three words.
+/// The length of the longest inline path: three 64-bit words, minus the enum tag and the length byte.
 const IN_PLACE: usize = 22;
-/// The longest path that is put together on the stack.
+/// The length of the longest path that is assembled in a stack buffer.
 const SHORT: usize = 64;
 
 impl Path {
@@ -81,7 +82,7 @@ impl Path {
         self.as_ref().child(segment)
     }
 
-    /// Bytes that came from outside, of a path that lacks the end of its last segment.
+    /// Parses untrusted bytes that encode a path without the terminator of its last segment.
     pub(crate) fn from_open(bytes: &[u8]) -> Result<Self, PathError> {
         let path = Self::closed(&[], bytes);
         if first_zero(bytes).is_some() {
@@ -90,7 +91,7 @@ impl Path {
         Ok(path)
     }
 
-    /// Two pieces and the end of the last segment. Most paths are short and put together without a vector.
+    /// Concatenates `parent`, `rest` and a terminator. Most paths are short enough to need no temporary vector.
     fn closed(parent: &[u8], rest: &[u8]) -> Self {
         let len = parent.len() + rest.len() + END.len();
         if let Ok(short) = u8::try_from(len)
@@ -168,7 +169,7 @@ impl Path {
 }
 
 impl<'a> PathRef<'a> {
-    /// Takes bytes that were a path before.
+    /// Wraps bytes that are known to be a valid encoded path, without checking them.
     pub(crate) fn trusted(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
@@ -188,7 +189,7 @@ impl<'a> PathRef<'a> {
         strip_prefix(self.0, prefix.0).map(Self)
     }
 
-    /// What follows a prefix that this path is known to have.
+    /// Returns the rest of the path after `prefix`. The path must start with `prefix`.
     pub(crate) fn after(self, prefix: PathRef<'_>) -> Self {
         debug_assert!(self.is_under(prefix));
         Self(&self.0[prefix.0.len()..])
@@ -203,12 +204,12 @@ impl<'a> PathRef<'a> {
         Some(Self(rest))
     }
 
-    /// The path without its last segments; the root if it has no more.
+    /// Returns the path without its last `segments` segments, or the root if it has no more than that.
     pub(crate) fn above(self, segments: usize) -> Self {
         let (mut len, mut left) = (self.0.len(), segments);
         while left > 0 && len > 0 {
             len -= 1;
-            // The end of a segment occurs nowhere else.
+            // Escaping ensures that these two bytes occur only as a terminator.
             if len == 0 || len > 1 && self.0[len - 1] == END[1] && self.0[len - 2] == END[0] {
                 left -= 1;
             }
@@ -216,13 +217,13 @@ impl<'a> PathRef<'a> {
         Self(&self.0[..len])
     }
 
-    /// The first segment as it lies in the path, with its zero bytes escaped, and what follows it.
+    /// Splits the path into its first segment, still escaped but without the terminator, and the rest.
     pub(crate) fn split_escaped(self) -> Option<(&'a [u8], Self)> {
         let (segment, rest) = self.0.split_at(segment_len(self.0)?);
         Some((&segment[..segment.len() - END.len()], Self(rest)))
     }
 
-    /// The first segment as a path, and what follows it.
+    /// Splits the path into a path of its first segment, and the rest.
     pub(crate) fn split_first(self) -> Option<(Self, Self)> {
         let (first, rest) = self.0.split_at(split_segment(self.0)?.1);
         Some((Self(first), Self(rest)))
@@ -253,7 +254,7 @@ impl<'a> PathRef<'a> {
         let (inner, &END) = self.0.split_last_chunk()? else {
             return None;
         };
-        // A zero byte is escaped or ends a segment.
+        // Without another zero byte, there is neither an escape nor a second segment.
         if first_zero(inner).is_none() {
             return Some(Cow::Borrowed(inner));
         }
@@ -262,7 +263,7 @@ impl<'a> PathRef<'a> {
         segments.next().is_none().then_some(only)
     }
 
-    /// This path and one more segment.
+    /// Returns this path with `segment` appended.
     pub(crate) fn child(self, segment: &[u8]) -> Path {
         if first_zero(segment).is_none() {
             return Path::closed(self.0, segment);
@@ -272,8 +273,8 @@ impl<'a> PathRef<'a> {
         Path::new(&bytes)
     }
 
-    /// The path's bucket in a cache that has `buckets` of them. Collisions are easy to provoke, so they must cost no
-    /// more than a miss.
+    /// Hashes the path to an index below `buckets`. Collisions are easy to provoke, so use it only where a collision
+    /// costs no more than a cache miss.
     pub(crate) fn bucket(self, buckets: usize) -> usize {
         let mix = |hash: u64, word: u64| {
             (hash.rotate_left(29) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15)
@@ -294,7 +295,8 @@ impl<'a> PathRef<'a> {
     }
 }
 
-/// Where the first zero byte is. Eight bytes at a time: nothing is read as often as a path.
+/// Returns the index of the first zero byte. It scans eight bytes at a time, because paths are read more than any other
+/// data.
 pub(crate) fn first_zero(bytes: &[u8]) -> Option<usize> {
     const ONES: u64 = u64::from_ne_bytes([1; 8]);
     let Some(last) = bytes.last_chunk() else {
@@ -302,13 +304,13 @@ pub(crate) fn first_zero(bytes: &[u8]) -> Option<usize> {
     };
     let among = |at: usize, eight: &[u8; 8]| {
         let eight = u64::from_le_bytes(*eight);
-        // The highest bit of every zero, and perhaps of bytes behind the first one.
+        // This sets the high bit of every zero byte. False positives occur only after the first zero byte.
         let zeros = eight.wrapping_sub(ONES) & !eight & ONES << 7;
         (zeros != 0).then(|| at + zeros.trailing_zeros() as usize / 8)
     };
     let mut eights = bytes.as_chunks().0.iter().enumerate();
     let found = eights.find_map(|(at, eight)| among(8 * at, eight));
-    // The last eight overlap those that have none.
+    // Check the tail with the last eight bytes. Their overlap with earlier words is known to have no zero.
     found.or_else(|| among(bytes.len() - 8, last))
 }
 
@@ -323,7 +325,7 @@ pub(crate) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
     bytes.extend_from_slice(&END);
 }
 
-/// Checks that every segment ends and every zero in it is escaped. O(bytes), without a copy.
+/// Checks that every segment is terminated and that its zero bytes are escaped. O(bytes), without a copy.
 pub(crate) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
     let (mut offset, mut at) = (0, 0);
     while let Some(zero) = first_zero(&bytes[at..]) {
@@ -341,7 +343,8 @@ pub(crate) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
     }
 }
 
-/// How many bytes the first segment takes with its end. Most segments of a nested path have a few.
+/// Returns the encoded length of the first segment, including its terminator. It scans byte by byte, because most
+/// segments of a nested path are only a few bytes long.
 fn segment_len(bytes: &[u8]) -> Option<usize> {
     let mut at = 1;
     while at < bytes.len() {
@@ -353,7 +356,7 @@ fn segment_len(bytes: &[u8]) -> Option<usize> {
     None
 }
 
-/// The first segment, and how many bytes it took. `None` if the bytes end within it.
+/// Returns the first segment, unescaped, and its encoded length. Returns `None` if it is not terminated.
 fn split_segment(bytes: &[u8]) -> Option<(Cow<'_, [u8]>, usize)> {
     let zero = first_zero(bytes)?;
     if bytes.get(zero + 1) == Some(&END[1]) {
@@ -363,7 +366,7 @@ fn split_segment(bytes: &[u8]) -> Option<(Cow<'_, [u8]>, usize)> {
     Some((Cow::Owned(segment), len))
 }
 
-/// The same of a segment with a zero byte in it.
+/// The slow path of [`split_segment`], for a segment that contains a zero byte.
 fn unescape(bytes: &[u8]) -> Option<(Vec<u8>, usize)> {
     let (mut segment, mut at) = (Vec::new(), 0);
     loop {
@@ -450,7 +453,7 @@ impl fmt::Display for Path {
 }
 
 impl fmt::Display for PathRef<'_> {
-    /// `cart/milk`; a segment that cannot be printed is given as its bytes: `visits/P/0x0000002a`.
+    /// Writes the segments with slashes: `cart/milk`. An unprintable segment is in hexadecimal: `visits/P/0x0000002a`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (i, segment) in self.segments().enumerate() {
             if i > 0 {

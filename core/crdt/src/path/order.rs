@@ -1,4 +1,4 @@
-//! Paths in their order, without comparing two of them at a time.
+//! Fast sorting and comparison of paths and other byte strings.
 
 use alloc::vec::Vec;
 use core::cell::Cell;
@@ -6,22 +6,22 @@ use core::cmp::Ordering;
 
 use crate::collections::integers::{narrow, sort};
 
-/// The places of byte strings, such as paths, in their order. Equal ones stay in the order in which they came.
+/// Returns the indices of `paths` in sorted order. The sort is stable.
 ///
-/// To compare two paths is to wait for two far pieces of memory. So eight bytes of each, those
-/// behind what all share, are sorted with the place in one number. Where these are the same, the
-/// next eight decide.
+/// Comparing two paths directly costs two cache misses. This function therefore skips the common prefix, packs the next
+/// eight bytes of each path and its index into one integer key, and sorts the keys. Paths that tie are then sorted by
+/// their following eight bytes.
 pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
     if paths.len() <= FEW {
         return order_of_few(paths);
     }
-    // The targets and the drafts of a step are nearly always in order.
+    // The paths from one editing step of a document are nearly always sorted already.
     if (1..paths.len()).all(|next| compare(paths[next - 1], paths[next]).is_le()) {
         return (0..paths.len()).collect();
     }
     let place = |rank: &u128| narrow::<_, usize>(rank & LOW);
     let mut ranks: Vec<u128> = (0..paths.len()).map(|place| place as u128).collect();
-    // Ranges still to be sorted, and how many bytes all paths in each share at least.
+    // A stack of the ranges that remain to be sorted, each with the length of a prefix that all its paths share.
     let mut unsorted = Vec::from([(0..paths.len(), 0)]);
     while let Some((range, known)) = unsorted.pop() {
         let mut at = range.start;
@@ -52,10 +52,11 @@ pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
 
 /// Up to this many paths, as in the update of one edit, an insertion sort is faster.
 const FEW: usize = 8;
-/// A rank is eight bytes of a path, one byte for how many of them it has, and its place.
+/// The width of the index in a sort key. From high to low, a key has eight bytes of the path, one byte for the
+/// remaining length of the path, and the index.
 const PLACE_BITS: u32 = 56;
 const LOW: u128 = (1 << PLACE_BITS) - 1;
-/// The length in the rank of a path that goes on after the eight bytes.
+/// The length that a sort key holds if the path continues after the key's eight bytes.
 const LONGER: usize = 9;
 
 fn order_of_few(paths: &[&[u8]]) -> Vec<usize> {
@@ -70,7 +71,7 @@ fn order_of_few(paths: &[&[u8]]) -> Vec<usize> {
     order
 }
 
-/// The first eight bytes, zeros behind the end, as a number that does not fall where paths rise.
+/// Returns the first eight bytes, padded with zeros, as a big-endian number. A greater path never has a smaller number.
 fn head(path: &[u8]) -> u64 {
     if let Some(eight) = path.first_chunk() {
         return u64::from_be_bytes(*eight);
@@ -80,7 +81,7 @@ fn head(path: &[u8]) -> u64 {
     u64::from_be_bytes(eight)
 }
 
-/// The order of two byte strings. In WebAssembly, the standard comparison takes one byte at a time.
+/// Compares two byte strings. In WebAssembly it avoids the standard comparison, which takes one byte at a time.
 #[inline]
 pub(crate) fn compare(a: &[u8], b: &[u8]) -> Ordering {
     if cfg!(target_family = "wasm") {
@@ -100,7 +101,7 @@ pub(crate) fn is_equal(a: &[u8], b: &[u8]) -> bool {
     }
 }
 
-/// Like the method of slices, which is slow in WebAssembly for the same reason.
+/// Like `strip_prefix` on a slice, but avoids the standard byte-by-byte comparison in WebAssembly.
 #[inline]
 pub(crate) fn strip_prefix<'a>(bytes: &'a [u8], prefix: &[u8]) -> Option<&'a [u8]> {
     if cfg!(target_family = "wasm") {
@@ -112,7 +113,7 @@ pub(crate) fn strip_prefix<'a>(bytes: &'a [u8], prefix: &[u8]) -> Option<&'a [u8
     }
 }
 
-/// How many bytes both start with, eight at a time where there are as many.
+/// Returns the length of the common prefix. Compares eight bytes at a time where possible.
 #[inline]
 pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     if cfg!(target_family = "wasm") {
@@ -131,15 +132,15 @@ pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
             return 8 * at + same(a, b);
         }
     }
-    // The last eight overlap those that were found to be the same.
+    // Compare the tail with the last eight bytes. Their overlap with earlier words is known to be equal.
     len - 8 + same(last_a, last_b)
 }
 
-/// The same for builds that are optimized for size, where each iterator and each slice costs a call.
+/// A version of [`common_prefix`] for size-optimized builds, where each iterator step and slice operation is a call.
 #[inline(never)]
 fn common_prefix_without_calls(mut a: &[u8], mut b: &[u8]) -> usize {
     let len = a.len();
-    // Nested paths share a hundred bytes and more.
+    // Nested paths often share a hundred bytes or more, so start with 32 bytes at a time.
     while let (Some((head_a, rest_a)), Some((head_b, rest_b))) =
         (a.split_first_chunk::<32>(), b.split_first_chunk::<32>())
         && differ::<0>(head_a, head_b)
@@ -167,7 +168,7 @@ fn common_prefix_without_calls(mut a: &[u8], mut b: &[u8]) -> usize {
     len - a.len()
 }
 
-/// The bits in which the eight bytes from `AT` on differ.
+/// Returns the XOR of the eight bytes at offset `AT` in `a` and in `b`.
 #[expect(clippy::inline_always, reason = "a build for size would call it")]
 #[inline(always)]
 fn differ<const AT: usize>(a: &[u8; 32], b: &[u8; 32]) -> u64 {
@@ -180,12 +181,13 @@ fn differ<const AT: usize>(a: &[u8; 32], b: &[u8; 32]) -> u64 {
     }
 }
 
-/// Compares the elements that one search visits with its target, and skips the bytes that all elements between its
-/// bounds must share with the target. The range of the search may only shrink.
+/// The comparator for one binary search. Every element between the current bounds shares a known prefix with the
+/// target, and the comparator skips that prefix. It is correct only while the search range keeps shrinking.
 pub(crate) struct Probe<'a> {
     target: &'a [u8],
-    /// What the target shares with the last element below it, and with the last above it.
+    /// The length of the prefix that the target shares with the last visited element below it.
     below: Cell<usize>,
+    /// The length of the prefix that the target shares with the last visited element above it.
     above: Cell<usize>,
 }
 
@@ -200,7 +202,7 @@ impl<'a> Probe<'a> {
 
     #[inline]
     pub(crate) fn compare(&self, element: &[u8]) -> Ordering {
-        // Natively, so few bytes are compared at once.
+        // On native targets, the standard comparison handles so few bytes in one step.
         if cfg!(not(target_family = "wasm")) && self.target.len() <= 32 {
             return element.cmp(self.target);
         }

@@ -1,8 +1,10 @@
 //! The methods that all standalone CRDTs share.
 //!
-//! Such a type has a field `store`, and a function `of` that makes it of a store whose events are all its own.
+//! The macros expect a field `store`. `stands_alone!` also expects a function `of`, which wraps a store whose events
+//! are all valid for the type.
 
-/// Reading a type from bytes, and comparing two values: equal states are equal, whatever is kept beside them.
+/// Implements `load`, `decode` and equality for a standalone CRDT. Equality compares only the replicated state, and
+/// ignores other fields such as a clock.
 macro_rules! stands_alone {
     ($type:ident $(<$element:ident>)?) => {
         impl $(<$element: $crate::Element>)? $type $(<$element>)? {
@@ -44,7 +46,7 @@ macro_rules! stands_alone {
     };
 }
 
-/// The store of a [`Replicated`](crate::Replicated) type.
+/// Implements `store` and `store_mut` of [`Replicated`](crate::Replicated).
 macro_rules! own_store {
     () => {
         fn store(&self) -> &$crate::Store {

@@ -1,23 +1,22 @@
-//! The counter that can be reset, as a map has them.
+//! The resettable counter that maps use.
 //!
-//! With rows, a reset kills the sums it has seen. A replica that counts on concurrently would write
-//! its whole sum anew, in an event that the reset has not seen: everything from before the reset is
-//! back. So here every increment is an event of its own, with nothing but its own amount. It kills
-//! nothing, and a reset takes away exactly the increments that it has seen.
+//! A counter with one [row](super::row) per replica cannot be reset. The reset would remove the rows that it has seen,
+//! but a replica that counts concurrently would write its whole total again in a new event. That would restore
+//! everything from before the reset. Here each increment is a separate event, which holds only its own amount and
+//! supersedes nothing. A reset therefore removes exactly the increments that it has seen.
 //!
-//! The price is a live dot per increment until the next reset: a host that counts often adds up
-//! first and writes now and then. (Adding up amounts in the store, once every replica has them, is left
-//! out: that a stale replica's unseen reset may name a part of such a sum has no checked answer.)
+//! The cost is one live event per increment until the next reset, so a host that counts often should batch its
+//! increments. The store does not fold increments into one sum, even when every replica has them: a reset from a stale
+//! replica could cover only part of that sum, and there is no verified way to handle this.
 
 use alloc::boxed::Box;
 
 use crate::Micros;
 use crate::{Event, Path, Store, StoreError, Write};
 
-/// The counter at `path`: the sum of all amounts that no reset took away.
+/// Returns the value of the counter at `path`: the sum of its live increments. O(increments since the last reset).
 ///
-/// 128 bits hold the sum of any number of 64-bit amounts there can be. O(increments since the last
-/// reset).
+/// No store can hold enough 64-bit amounts to overflow the 128-bit sum.
 pub(crate) fn value(store: &Store, path: &Path) -> i128 {
     store
         .live_at(path)
@@ -26,7 +25,7 @@ pub(crate) fn value(store: &Store, path: &Path) -> i128 {
         .sum()
 }
 
-/// Adds an amount to the counter at `path`; nothing is no event.
+/// Adds `by` to the counter at `path`. Makes no event if `by` is zero.
 pub(crate) fn increment(
     store: &mut Store,
     now: Micros,
@@ -39,7 +38,7 @@ pub(crate) fn increment(
     store.record(now, path, Write::Append(Box::from(by.to_le_bytes())))
 }
 
-/// The amount that an event carries.
+/// Decodes the amount in the payload of an increment.
 pub(super) fn parse(payload: &[u8]) -> Option<i64> {
     payload.try_into().ok().map(i64::from_le_bytes)
 }

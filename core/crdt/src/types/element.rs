@@ -1,8 +1,8 @@
 //! The canonical byte encoding of elements, keys and values.
 //!
-//! The store knows bytes only. A general serializer would do, but most have several forms of one
-//! value (hash maps in any order, numbers in any width), and then one element would be two. So a
-//! type says what its bytes are, and that they are the only ones.
+//! The store holds only bytes. Most general serializers can encode one value in several ways, for example by varying
+//! the order of a hash map or the width of a number. One element would then appear as two. Each element type therefore
+//! defines its single valid encoding.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -66,7 +66,7 @@ impl Element for String {
     }
 
     fn is_element(bytes: &[u8]) -> bool {
-        // Asked first because it is quicker, and most text is.
+        // Most text is ASCII, which is faster to check than UTF-8.
         bytes.is_ascii() || core::str::from_utf8(bytes).is_ok()
     }
 }
@@ -86,7 +86,7 @@ impl Element for Vec<u8> {
 }
 
 impl Element for bool {
-    /// One byte, zero or one.
+    /// Encodes the value as one byte, 0 or 1.
     fn to_bytes(&self) -> Cow<'_, [u8]> {
         Cow::Borrowed(if *self { &[1] } else { &[0] })
     }
@@ -101,7 +101,7 @@ impl Element for bool {
 }
 
 impl Element for u32 {
-    /// Big endian, so that the order of the bytes is the order of the numbers.
+    /// Encodes the number big-endian, so that byte order equals numeric order.
     fn to_bytes(&self) -> Cow<'_, [u8]> {
         Cow::Owned(self.to_be_bytes().to_vec())
     }
@@ -112,7 +112,7 @@ impl Element for u32 {
 }
 
 impl Element for u64 {
-    /// Big endian, so that the order of the bytes is the order of the numbers.
+    /// Encodes the number big-endian, so that byte order equals numeric order.
     fn to_bytes(&self) -> Cow<'_, [u8]> {
         Cow::Owned(self.to_be_bytes().to_vec())
     }
@@ -123,7 +123,7 @@ impl Element for u64 {
 }
 
 impl Element for u128 {
-    /// Big endian, so that the order of the bytes is the order of the numbers.
+    /// Encodes the number big-endian, so that byte order equals numeric order.
     fn to_bytes(&self) -> Cow<'_, [u8]> {
         Cow::Owned(self.to_be_bytes().to_vec())
     }
@@ -133,12 +133,11 @@ impl Element for u128 {
     }
 }
 
-/// Two's complement sorts the negative numbers last; with the sign bit flipped they come first.
+/// The sign bit. In two's complement, negative numbers sort last. Flipping this bit makes them sort first.
 const SIGN: u64 = 1 << 63;
 
 impl Element for i64 {
-    /// Big endian with the sign bit flipped, so that the order of the bytes is the order of the
-    /// numbers.
+    /// Encodes the number big-endian with the sign bit flipped, so that byte order equals numeric order.
     fn to_bytes(&self) -> Cow<'_, [u8]> {
         Cow::Owned((self.cast_unsigned() ^ SIGN).to_be_bytes().to_vec())
     }

@@ -1,8 +1,8 @@
 //! The enable-wins flag.
 //!
-//! Two replicas set a flag, one to true and one to false, without knowing of each other. By time, the
-//! outcome depends on two clocks. Here a disabling takes away the enablings that it has seen, and
-//! another one keeps the flag up.
+//! If one replica enables a flag while another disables it, last-writer-wins makes the result depend on their clocks.
+//! Here disabling removes only the enable events that the replica has seen, so a concurrent enable event keeps the flag
+//! enabled.
 
 use super::alone::{own_store, stands_alone};
 use super::layout::{Layout, is_root};
@@ -83,18 +83,18 @@ impl Layout for EwFlag {
     }
 }
 
-/// Whether the flag at `path` is up.
+/// Returns whether the flag at `path` is enabled.
 pub(crate) fn is_enabled(store: &Store, path: &Path) -> bool {
     store.live_at(path).next().is_some()
 }
 
-/// Puts the flag at `path` up.
+/// Enables the flag at `path`.
 pub(crate) fn enable(store: &mut Store, now: Micros, path: &Path) -> Result<Event, StoreError> {
     let event = store.record(now, path, Write::Put(Payload::default()))?;
     Ok(event.expect("an enabling always changes something"))
 }
 
-/// Takes the flag at `path` down; `None` if it was down.
+/// Disables the flag at `path`. Returns `None` if it was already disabled.
 pub(crate) fn disable(
     store: &mut Store,
     now: Micros,

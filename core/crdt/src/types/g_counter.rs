@@ -1,4 +1,4 @@
-//! The grow-only counter. How its rows work is in [`row`](super::row).
+//! The grow-only counter. [`row`](super::row) explains its per-replica entries.
 
 use alloc::boxed::Box;
 
@@ -31,7 +31,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 #[derive(Clone, Debug)]
 pub struct GCounter {
     store: Store,
-    /// Not part of the value.
+    /// The baseline for recovering from a reused replica ID. It is not part of the replicated state.
     known: KnownRow,
 }
 
@@ -91,12 +91,12 @@ impl Layout for GCounter {
     }
 }
 
-/// The counter at `path`: what all its rows sum up to.
+/// Returns the value of the counter at `path`: the sum of its rows.
 pub(crate) fn value(store: &Store, path: &Path) -> u128 {
     rows(store, path).filter_map(parse).map(u128::from).sum()
 }
 
-/// Adds to the row of the store's own replica in the counter at `path`.
+/// Adds `by` to this replica's row in the counter at `path`.
 pub(crate) fn increment(
     store: &mut Store,
     now: Micros,

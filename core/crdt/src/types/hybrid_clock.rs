@@ -1,9 +1,9 @@
-//! A clock for last-writer-wins that never goes back.
+//! A monotonic clock for last-writer-wins registers.
 //!
-//! A plain wall clock does: it is set back, it is read twice within a microsecond, and a peer's runs
-//! ahead of it. A write stamped by it loses against the very write that it replaces. A hybrid clock
-//! (Kulkarni et al., *Logical physical clocks*, 2014) takes the wall clock as long as that moves on,
-//! and counts where it does not.
+//! Wall-clock timestamps can make a write lose against the write that it replaces: the clock can be set back, can
+//! return the same microsecond twice, or can lag behind a peer's clock. A hybrid logical clock (Kulkarni et al.,
+//! *Logical physical clocks*, 2014) follows the wall clock while that advances, and otherwise increments a logical
+//! counter.
 
 use core::fmt;
 
@@ -35,7 +35,7 @@ pub struct Stamp {
 /// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct HybridClock {
-    /// The highest stamp given or seen.
+    /// The highest timestamp issued or observed.
     last: Stamp,
 }
 
@@ -54,10 +54,10 @@ impl Stamp {
         logical: u32::MAX,
     };
 
-    /// How many bytes it takes.
+    /// The length of an encoded timestamp in bytes.
     pub(super) const LEN: usize = 12;
 
-    /// Big endian, so that the order of the bytes is the order of the stamps.
+    /// Encodes the timestamp big-endian, so that byte order equals timestamp order.
     pub(super) fn to_bytes(self) -> [u8; Self::LEN] {
         let mut bytes = [0; Self::LEN];
         bytes[..8].copy_from_slice(&self.time.0.to_be_bytes());
@@ -119,7 +119,8 @@ impl HybridClock {
 }
 
 impl Stamp {
-    /// The next one. After the last number of an instant comes the next instant.
+    /// Returns the next timestamp, or `None` after the maximum. An overflow of the logical counter carries into the
+    /// time.
     fn next(self) -> Option<Self> {
         if let Some(logical) = self.logical.checked_add(1) {
             return Some(Self { logical, ..self });
@@ -130,7 +131,7 @@ impl Stamp {
 }
 
 impl fmt::Display for Stamp {
-    /// `12.384+1`: seconds, and the number if it is not zero.
+    /// Writes the time in seconds, followed by the logical counter unless it is zero: `12.384+1`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.time)?;
         if self.logical > 0 {

@@ -1,9 +1,9 @@
-//! Telling what a replica counted from what another program counted under its id.
+//! Recovery of a counter after two programs have counted under the same replica ID.
 //!
-//! A row is one sum, so two rows of one name cannot be joined: either of them contains what both started
-//! from. The replica therefore remembers its row as it was when the two parted: as it was read from a
-//! disk, or as another replica was last seen to have it. What came since it can make anew under a new
-//! id, and take the other row for the rest.
+//! A [row](super::row) is a running total. Two rows with the same ID cannot simply be added, because both include the
+//! total from before the programs diverged. A replica therefore remembers a baseline: its row as it was loaded from
+//! disk, or as another replica last confirmed it. To recover, the replica accepts the other program's row, and writes
+//! what it has counted since the baseline under a new ID.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -16,17 +16,19 @@ use crate::{
     Write,
 };
 
-/// The own row of a counter, as others may have it. 40 bytes in memory, and nothing in a saved state.
+/// The baseline: the last version of this replica's row that other programs may also have. It takes 40 bytes of memory
+/// and is not saved.
 #[derive(Clone, Debug, Default)]
 pub(super) struct KnownRow {
-    /// Its event; zero if there was no row.
+    /// The counter of the row's dot, or zero if there was no row.
     counter: u64,
     at: Micros,
-    /// Sums of 64 bits.
+    /// The row's totals, 64 bits each.
     payload: Payload,
 }
 
-/// What a counter is whose rows are sums: it has the fields `store` and `known`.
+/// Implements the constructors and `Replicated` for a row-based counter, which must have the fields `store` and
+/// `known`.
 macro_rules! replicated_counter {
     ($counter:ident) => {
         $crate::types::alone::stands_alone!($counter);
@@ -41,9 +43,11 @@ macro_rules! replicated_counter {
         impl $crate::Replicated for $counter {
             $crate::types::alone::own_store!();
 
-            /// What was counted here since the counter was read, or since another replica had the same, is
-            /// made anew under the new id. Where that cannot be told from the rest any more,
-            /// [an error](crate::ReconcileError::Rows) names both values.
+            /// Recovers from a reused replica ID and continues under the new ID `replica`.
+            ///
+            /// The amount that this replica counted since it was loaded, or since a sync last showed another replica
+            /// with the same state, is written again under the new ID. If that amount can no longer be determined, [the
+            /// error](crate::ReconcileError::Rows) reports the totals of both sides.
             fn reconcile(
                 &mut self,
                 now: $crate::Micros,
@@ -67,15 +71,15 @@ macro_rules! replicated_counter {
 pub(super) use replicated_counter;
 
 impl KnownRow {
-    /// The own row as it is.
+    /// Returns this replica's current row.
     pub(super) fn of(store: &Store) -> Self {
         let path = row_path(&Path::root(), store.replica());
         let row = store.live_at(&path).next();
         row.map_or_else(Self::default, |live| Self::from(&live.into()))
     }
 
-    /// Joins the whole state of another replica. If it has another row under the own id, the store goes on
-    /// as `replica`, which takes over what was counted here since this row.
+    /// Merges another replica's full state. If another program wrote rows under this replica's ID, the store continues
+    /// under the ID `replica`, whose row receives the amount counted here since the last common row.
     pub(super) fn reconcile(
         &self,
         store: &mut Store,
@@ -100,7 +104,8 @@ impl KnownRow {
         Ok(())
     }
 
-    /// The last own row that both sides have, if another program made rows under the own id.
+    /// Returns the last version of this replica's row that both sides share, or `None` if no other program has written
+    /// under this replica's ID.
     fn common_with(
         &self,
         store: &Store,
@@ -123,7 +128,7 @@ impl KnownRow {
                     }
                 }
                 Some(_) if is_own && counter > self.counter => is_taken = true,
-                // An older row than the one here. Nothing is left to compare it with.
+                // The other side has an older row whose tombstone was pruned here, so it cannot be compared.
                 None if !is_own || counter <= self.counter => {}
                 _ => return Err(two_rows(store, row)),
             }
@@ -131,7 +136,7 @@ impl KnownRow {
         Ok(is_taken.then_some(common))
     }
 
-    /// What a store holds without the own events after this row.
+    /// Returns the state of `store`, with this replica's row and version vector entry rolled back to `self`.
     fn restored_in(&self, store: &Store) -> FullState {
         let own = store.replica();
         let mut context = VersionVector::new();
@@ -161,7 +166,7 @@ impl KnownRow {
         }
     }
 
-    /// By how much the sums of a later row are higher.
+    /// Returns the amounts by which the totals of `later` exceed those of `self`, encoded as a row.
     fn sums_since(&self, later: &Self) -> Payload {
         let before = sums(&self.payload).chain(iter::repeat(0));
         let grown = sums(&later.payload).zip(before);
@@ -180,13 +185,13 @@ impl From<&LiveEvent> for KnownRow {
     }
 }
 
-/// The sums in a row: increments, and decrements if the counter has them.
+/// Iterates over a row's totals: the increments, then the decrements if the counter has them.
 fn sums(payload: &[u8]) -> impl Iterator<Item = u64> + '_ {
     let sums = payload.as_chunks::<8>().0.iter();
     sums.map(|&sum| u64::from_le_bytes(sum))
 }
 
-/// What a row adds to the counter.
+/// Returns a row's contribution to the counter's value.
 fn value(payload: &[u8]) -> i128 {
     let mut sums = sums(payload).map(i128::from);
     let increments = sums.next().unwrap_or(0);

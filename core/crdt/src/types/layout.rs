@@ -1,17 +1,16 @@
 //! Validation of events against a CRDT type.
 //!
-//! A store's bytes say nothing of the type that wrote them. Those of a set, taken for a counter,
-//! would be a counter at zero that goes on counting in another replica's state; a delta that came to
-//! the wrong type would put events into a set that no method ever shows. So a type says what its
-//! events look like, and what comes from outside is held against that: saved bytes by every `decode`,
-//! messages by [`Replicated`](crate::Replicated), before anything of them is joined.
+//! An encoded store does not record which CRDT type wrote it. Without validation, a saved set could be loaded as a
+//! counter, which would read zero and then write its events into the set's state. A delta sent to the wrong type would
+//! add events that no method ever shows. Each type therefore describes its valid events, and all input is checked
+//! before any of it is merged: saved states by `load` and `decode`, and updates by [`Replicated`](crate::Replicated).
 
 use crate::{
     Delta, Dot, EncodingError, ForeignEvent, FullState, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, VersionVector,
 };
 
-/// What is expected at a path that has an owner, for messages.
+/// The value of [`ForeignEvent::expected`] for an event at a path that another replica owns.
 pub(crate) const OWN_EVENT: &str = "an event of the entry's owner";
 
 /// The rules for which events are valid for a CRDT type, used to check updates and saved states.
@@ -29,7 +28,7 @@ pub trait Layout {
 
     /// Returns the only replica that may write at this path, or `None` if any replica may.
     ///
-    /// An owner reads its entry back and builds on it, so it would take another replica's write there for its own.
+    /// The owner computes each write from its current entry, so it would mistake another replica's write for its own.
     fn owner(_path: PathRef<'_>) -> Option<ReplicaId> {
         None
     }
@@ -64,7 +63,7 @@ pub enum LoadError {
     Foreign(ForeignEvent),
 }
 
-/// Checks what another store has beyond `seen`, before it is merged. O(that).
+/// Checks the events and tombstones of `store` that `seen` does not contain, before a merge. O(their number).
 pub(super) fn check_beyond<T: Layout + ?Sized>(
     store: &Store,
     seen: &VersionVector,
@@ -77,12 +76,12 @@ pub(super) fn check_beyond<T: Layout + ?Sized>(
     }
 }
 
-/// Reads a store all of whose events are of the type, to go on under the same id.
+/// Decodes a store, checks it against the layout of `T`, and keeps the saved replica ID.
 pub(crate) fn read<T: Layout + ?Sized>(bytes: &[u8]) -> Result<Store, LoadError> {
     check_store::<T>(Store::decode(bytes).map_err(LoadError::Encoding)?)
 }
 
-/// Reads a store all of whose events are of the type, to go on under another id.
+/// Decodes a store, checks it against the layout of `T`, and continues under the new ID `replica`.
 pub(crate) fn load<T: Layout + ?Sized>(
     bytes: &[u8],
     replica: ReplicaId,
@@ -97,7 +96,7 @@ pub(crate) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, Loa
     }
 }
 
-/// Whether the path has no segment: where a type that stands alone keeps its only value.
+/// Returns whether the path is the root, where a standalone flag or register keeps its value.
 pub(super) fn is_root(path: PathRef<'_>) -> bool {
     path.as_bytes().is_empty()
 }
@@ -116,7 +115,7 @@ pub(crate) fn check<T: Layout + ?Sized>(
     }
 }
 
-/// The first live event that is none of the type's.
+/// Returns the error for the first live event that is invalid for `T`.
 fn first_misfit<'a, T: Layout + ?Sized>(
     mut live: impl Iterator<Item = Live<'a>>,
 ) -> Option<ForeignEvent> {
@@ -126,7 +125,7 @@ fn first_misfit<'a, T: Layout + ?Sized>(
     })
 }
 
-/// What should be at the path of a live event instead; `None` if it may be there.
+/// Returns `None` if a live event is valid for `T`, and otherwise a description of the event that was expected.
 pub(crate) fn misfit<T: Layout + ?Sized>(
     dot: Dot,
     path: PathRef<'_>,
@@ -138,12 +137,12 @@ pub(crate) fn misfit<T: Layout + ?Sized>(
     trespasses::<T>(dot, path).then_some(OWN_EVENT)
 }
 
-/// Whether the path is another replica's own.
+/// Returns whether the path is owned by a replica other than the author of `dot`.
 fn trespasses<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>) -> bool {
     T::owner(path).is_some_and(|owner| owner != dot.replica)
 }
 
-/// The first record at a path where the type kills nothing, or where its replica may not.
+/// Returns the error for the first tombstone at a path where `T` never removes events, or that another replica owns.
 pub(crate) fn misplaced<'a, T: Layout + ?Sized>(
     records: impl IntoIterator<Item = &'a Record>,
 ) -> Option<ForeignEvent> {

@@ -1,14 +1,14 @@
 //! The last-writer-wins register.
 //!
-//! The usual one compares two wall clocks inside the merge, refuses the other side if it looks too
-//! far ahead, and then the two sides of one merge disagree for ever. Three rules avoid that:
+//! A register that compares wall clocks during the merge, and rejects a write that looks too far ahead, can leave two
+//! replicas diverged forever. Three rules prevent that:
 //!
-//! - **A total order.** Of concurrent writes the one with the highest stamp shows, then that of the
-//!   highest replica, then the highest bytes. No two different writes are equal in it.
-//! - **A merge reads no clock.** Whether a stamp is too far ahead is judged on a whole message on
-//!   arrival, before any of it is merged; [`newest_stamp`] says what to judge.
-//! - **The losers stay**, until a write or a removal has seen them. A removal that saw only the winner
-//!   must leave the loser in its place, as it does where the loser arrives later.
+//! - **Writes are totally ordered.** Concurrent writes are compared by timestamp, then by replica ID, then by value.
+//!   The highest wins, and different writes never tie.
+//! - **A merge reads no clock.** The host checks a whole message for clock skew before it merges any of it.
+//!   [`newest_stamp`] returns the timestamp to check.
+//! - **Losing writes stay live** until a write or a removal has seen them. A removal that saw only the winner must
+//!   expose the loser, because that also happens on a replica that receives the loser after the removal.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -51,7 +51,7 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct LwwRegister<V> {
     store: Store,
-    /// Above every stamp seen. Not part of the value: it is found again when a state is read.
+    /// Issues timestamps later than all seen so far. It is not part of the replicated state, and is rebuilt on load.
     clock: HybridClock,
     value: PhantomData<V>,
 }
@@ -157,7 +157,7 @@ impl<V: Element> Layout for LwwRegister<V> {
 }
 
 impl Winner<&[u8]> {
-    /// The same with a value of a type; `None` if the bytes are none.
+    /// Decodes the value as a `V`. Returns `None` if the bytes are not a valid `V`.
     fn typed<V: Element>(self) -> Option<Winner<V>> {
         Some(Winner {
             value: V::from_bytes(self.value)?,
@@ -184,12 +184,12 @@ pub fn newest_stamp(
         .max()
 }
 
-/// The last value of the register at `path`; `None` if there is none, or if it is no `V`.
+/// Returns the value of the register at `path`, or `None` if the register is empty or its value is not a valid `V`.
 pub(crate) fn value<V: Element>(store: &Store, path: &Path) -> Option<V> {
     winner(store, path).and_then(|winner| V::from_bytes(winner.value))
 }
 
-/// The write that shows at `path`: the highest by stamp, replica and bytes.
+/// Returns the winning write at `path`: the highest by timestamp, then by replica ID, then by value.
 pub(crate) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a [u8]>> {
     store
         .live_at(path)
@@ -197,7 +197,7 @@ pub(crate) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a 
         .max_by_key(|write| (write.stamp, write.dot.replica, write.value))
 }
 
-/// Writes to the register at `path`, with a stamp above all that are there.
+/// Writes to the register at `path`, with a timestamp later than those of its live writes.
 pub(crate) fn write(
     store: &mut Store,
     clock: &mut HybridClock,
@@ -220,12 +220,12 @@ pub(crate) fn write(
     let event = store
         .record(now, path, Write::Put(Box::from(payload)))
         .map_err(WriteError::Store)?;
-    // Only now, so that a refused write leaves the clock as it was.
+    // Update the clock last, so that a rejected write leaves it unchanged.
     *clock = ticked;
     Ok(event.expect("a write always changes something"))
 }
 
-/// Takes note of the stamps in a message that was joined.
+/// Advances the clock to the latest register timestamp among the events of a merged update.
 pub(crate) fn observe_events(
     clock: &mut HybridClock,
     live: &[LiveEvent],
@@ -242,7 +242,7 @@ fn observe_siblings(clock: &mut HybridClock, store: &Store, path: &Path) {
     }
 }
 
-/// The write that a live dot is; `None` if it carries no stamp.
+/// Splits a live event into a timestamp and a value. Returns `None` if the payload is too short for a timestamp.
 fn parse(live: Live<'_>) -> Option<Winner<&[u8]>> {
     let (stamp, value) = Stamp::split(live.payload)?;
     Some(Winner {

@@ -1,22 +1,21 @@
 //! The standalone CRDTs: a set, counters, registers, a flag and a map.
 //!
-//! A type is a way to read and write events under a path; what it *means* is written once, as
-//! functions over a [`Store`](super::Store) and a [`Path`](super::Path). A type that stands alone is
-//! such a path at the root of a store of its own; a field of a map is one further down. Had each of
-//! the two its own merge, as libraries of such types usually have, there would be two to get right,
-//! and two contexts where they meet.
+//! Each type's semantics are implemented once, as functions that read and write events under a [`Path`](super::Path) in
+//! a [`Store`](super::Store). A standalone value uses the root path of its own store, and a map field uses a nested
+//! path. Both therefore share one merge and one version vector. Separate implementations would need two correct merges,
+//! and would have to keep two version vectors consistent.
 //!
-//! | type | an update | what shows |
+//! | Type | Effect of a write | Value |
 //! |---|---|---|
-//! | [`OrSet`] | an add replaces the adds seen of its element | elements with an add that no removal saw |
-//! | [`GCounter`], [`PnCounter`] | replaces the own row | the sum of all rows |
-//! | a map's counter | adds an amount, replaces nothing | the sum of the amounts that no removal saw |
-//! | [`LwwRegister`] | replaces the writes seen | of those left, the last by stamp |
-//! | [`MvRegister`] | replaces the writes seen | those left |
-//! | [`EwFlag`] | replaces the enablings seen | whether one is left |
-//! | [`OrMap`] | that of the field | keys with something live under them |
+//! | [`OrSet`] | An add supersedes the observed adds of its element | The elements that have a live add |
+//! | [`GCounter`], [`PnCounter`] | Supersedes the author's row | The sum of all rows |
+//! | A map's counter | Adds an amount and supersedes nothing | The sum of the live amounts |
+//! | [`LwwRegister`] | Supersedes the observed writes | The live write with the latest timestamp |
+//! | [`MvRegister`] | Supersedes the observed writes | All live writes |
+//! | [`EwFlag`] | Supersedes the observed enable events | Whether an enable event is live |
+//! | [`OrMap`] | Depends on the field's type | The keys that have a live event under them |
 //!
-//! Which events fit which type is in [`layout`].
+//! [`layout`] checks that an event is valid for a type.
 
 pub(super) mod alone;
 pub(super) mod counter;

@@ -1,8 +1,7 @@
 //! The multi-value register.
 //!
-//! Last-writer-wins throws one of two concurrent writes away, and no program is told. Here a write
-//! replaces the writes it has seen; those that did not see each other are all there, to be shown or
-//! to be merged by a program that knows what they mean.
+//! Last-writer-wins silently discards one of two concurrent writes. Here a write supersedes only the writes that its
+//! replica has seen. Concurrent writes all remain, so the application can display or merge them.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -120,7 +119,7 @@ impl<V: Element> Layout for MvRegister<V> {
 }
 
 impl Sibling<&[u8]> {
-    /// The same with a value of a type; `None` if the bytes are none.
+    /// Decodes the value as a `V`. Returns `None` if the bytes are not a valid `V`.
     fn typed<V: Element>(self) -> Option<Sibling<V>> {
         Some(Sibling {
             value: V::from_bytes(self.value)?,
@@ -130,7 +129,7 @@ impl Sibling<&[u8]> {
     }
 }
 
-/// The writes at `path` that no other write has seen, in the order of values, then of dots.
+/// Returns the live writes at `path`, sorted by value and then by dot.
 pub(crate) fn siblings<'a>(store: &'a Store, path: &'a Path) -> Vec<Sibling<&'a [u8]>> {
     let mut siblings: Vec<Sibling<&[u8]>> = store
         .live_at(path)
@@ -144,7 +143,7 @@ pub(crate) fn siblings<'a>(store: &'a Store, path: &'a Path) -> Vec<Sibling<&'a 
     siblings
 }
 
-/// The values of the register at `path`, in the order of their bytes; equal ones once.
+/// Returns the distinct values of the register at `path`, in byte order.
 pub(crate) fn values<V: Element>(store: &Store, path: &Path) -> Vec<V> {
     let mut siblings = siblings(store, path);
     siblings.dedup_by_key(|sibling| sibling.value);

@@ -1,7 +1,7 @@
 //! The counter with increments and decrements. [`row`](super::row) explains its per-replica entries.
 //!
-//! One signed sum per row would do, as only its owner writes it. Two sums that only grow keep what
-//! happened: ten up and ten down is not nothing.
+//! One signed total per row would be enough, because only its owner writes it. Separate totals of increments and
+//! decrements keep more information: adding ten and subtracting ten differs from never having counted.
 
 use alloc::boxed::Box;
 
@@ -35,11 +35,11 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 #[derive(Clone, Debug)]
 pub struct PnCounter {
     store: Store,
-    /// Not part of the value.
+    /// The baseline for recovering from a reused replica ID. It is not part of the replicated state.
     known: KnownRow,
 }
 
-/// What a replica contributed.
+/// One replica's totals.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct Row {
     increments: u64,
@@ -96,7 +96,7 @@ impl Layout for PnCounter {
     }
 }
 
-/// The counter at `path`: what all its rows sum up to.
+/// Returns the value of the counter at `path`: the sum of its rows.
 pub(crate) fn value(store: &Store, path: &Path) -> i128 {
     rows(store, path)
         .filter_map(Row::parse)
@@ -104,7 +104,7 @@ pub(crate) fn value(store: &Store, path: &Path) -> i128 {
         .sum()
 }
 
-/// Adds to the increments of the store's own replica in the counter at `path`.
+/// Adds `by` to this replica's total of increments in the counter at `path`.
 pub(crate) fn increment(
     store: &mut Store,
     now: Micros,
@@ -119,7 +119,7 @@ pub(crate) fn increment(
     replace(store, now, path, row, grown)
 }
 
-/// Adds to the decrements of the store's own replica in the counter at `path`.
+/// Adds `by` to this replica's total of decrements in the counter at `path`.
 pub(crate) fn decrement(
     store: &mut Store,
     now: Micros,

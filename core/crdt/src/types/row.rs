@@ -1,21 +1,21 @@
-//! Rows: what each replica contributes to a counter that only its owner can change.
+//! Rows: the per-replica entries of a [`GCounter`](super::GCounter) or a [`PnCounter`](super::PnCounter).
 //!
-//! A single number with a merge by maximum loses one of two concurrent increments, and a merge by
-//! sum counts an increment again whenever it arrives again. So each replica writes a row of its own,
-//! its sum so far, and the counter is the sum of the rows. A row is an event that supersedes the row
-//! before, so it follows the rules of every other event and needs none of its own.
+//! A counter cannot be a single number. Merging by maximum would lose one of two concurrent increments, and merging by
+//! sum would count an increment each time it is delivered. Each replica therefore writes its running total in its own
+//! row, and the counter's value is the sum of the rows. A row is an ordinary event that supersedes the replica's
+//! previous row, so it needs no special merge rule.
 //!
-//! Only its owner writes a row; one that comes under a dot of another replica is refused. A replica
-//! that lost rows it had shown must come back under a new [`ReplicaId`], with a new row, or increments
-//! are lost; the old row stays. Rows are never folded into one.
+//! Only the owner may write a row, and a row with another replica's dot is rejected. A replica that loses rows that it
+//! has already sent must continue under a new [`ReplicaId`], or increments are lost. Its old row stays, because rows
+//! are never combined.
 
 use crate::NodeId;
 use crate::{Path, PathRef, ReplicaId, Store};
 
-/// A node and an incarnation, eight bytes each.
+/// The length of a row's path segment: a node and an incarnation, eight bytes each.
 const SEGMENT: usize = 16;
 
-/// Where the row of a replica lies in the counter at `counter`.
+/// Returns the path of a replica's row in the counter at `counter`.
 pub(crate) fn row_path(counter: &Path, replica: ReplicaId) -> Path {
     let mut segment = [0; SEGMENT];
     segment[..8].copy_from_slice(&replica.node.0.to_be_bytes());
@@ -23,12 +23,12 @@ pub(crate) fn row_path(counter: &Path, replica: ReplicaId) -> Path {
     counter.child(&segment)
 }
 
-/// Whether the path is that of a row within its counter.
+/// Returns whether a path, relative to its counter, is the path of a row.
 pub(super) fn is_row(path: PathRef<'_>) -> bool {
     owner(path).is_some()
 }
 
-/// Whose row it is that lies at the path within its counter; `None` if the path is not that of a row.
+/// Returns the owner of the row at a path relative to its counter, or `None` if it is not the path of a row.
 pub(super) fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
     let segment = path.only()?;
     let (node, incarnation) = segment.split_first_chunk()?;
@@ -38,7 +38,7 @@ pub(super) fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
     })
 }
 
-/// The rows of the counter at `counter`. What is no row, from a program that is wrong, is skipped.
+/// Iterates over the payloads of a counter's rows. Skips other events, which only a faulty program would write.
 pub(super) fn rows<'a>(store: &'a Store, counter: &'a Path) -> impl Iterator<Item = &'a [u8]> + 'a {
     store.live_under(counter).filter_map(|live| {
         let row = live.path.relative_to(counter.as_ref())?;
@@ -46,7 +46,7 @@ pub(super) fn rows<'a>(store: &'a Store, counter: &'a Path) -> impl Iterator<Ite
     })
 }
 
-/// What the row of the store's own replica says; `None` if it wrote none yet.
+/// Returns this replica's row, decoded with `parse`, or `None` if it has not written one.
 pub(super) fn own_row<R>(
     store: &Store,
     counter: &Path,

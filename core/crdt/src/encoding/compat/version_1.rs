@@ -1,7 +1,7 @@
-//! Reading version 1: rows in place of columns, live events without times, no membership table.
+//! The decoder for format version 1, which uses rows instead of columns and has no membership table.
 //!
-//! Nothing writes it any more. Its events read as made at time zero, which is what was known of
-//! them; their names, paths and payloads are all there.
+//! No current code writes this version. It did not store the times of live events, so they are read as zero. Their
+//! dots, paths and payloads are complete.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -28,7 +28,7 @@ pub(in crate::encoding) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, 
     })
 }
 
-/// The part that images and full states share.
+/// Reads the part that is the same in an image and in a full state.
 pub(in crate::encoding) fn read_full(
     reader: &mut Reader<'_>,
     sender: ReplicaId,
@@ -45,10 +45,10 @@ pub(in crate::encoding) fn read_full(
     })
 }
 
-/// The replicas of the context, to which dots refer by index.
+/// The replicas of the version vector, to which dots refer by index.
 struct Replicas(Vec<ReplicaId>);
 
-/// There were no other epochs: tables did not change yet.
+/// Reads the epoch and the version vector. The epoch must be zero, because membership could not change in version 1.
 fn read_context(reader: &mut Reader<'_>) -> Result<(Epoch, VersionVector), DecodeError> {
     let offset = reader.offset();
     let epoch = Epoch(reader.varint()?);
@@ -113,8 +113,8 @@ impl Replicas {
         Ok(self.by_dot(events))
     }
 
-    /// Events in the order of their dots. Each is moved once: what is sorted is one number for each,
-    /// made of the place of its replica among all replicas, its counter, and its own place.
+    /// Sorts events by dot, moving each only once. It sorts integer keys that consist of the replica's index, the
+    /// counter and the event's position.
     fn by_dot(&self, events: Vec<LiveEvent>) -> Vec<LiveEvent> {
         let few = "live dots and replicas were counted when they were read";
         let rank = |(place, event): (usize, &LiveEvent)| {
@@ -132,7 +132,7 @@ impl Replicas {
         sorted.collect()
     }
 
-    /// The live dots of a path.
+    /// Reads the live events at `path`, and appends them to `events`.
     fn read_dots(
         &self,
         reader: &mut Reader<'_>,
@@ -184,10 +184,11 @@ impl Replicas {
     }
 }
 
-/// Bytes of all paths. A prefix could be shared without limit, which is why version 2 has one.
+/// The total size of the decoded paths. Version 1 does not limit prefix sharing, as later versions do, so a small input
+/// could otherwise expand enormously.
 struct Expanded(usize);
 
-/// No image of version 1 has more.
+/// The limit on that size, in bytes. No version 1 image exceeds it.
 const MOST_EXPANDED: usize = 256 << 20;
 
 impl Expanded {
@@ -209,7 +210,7 @@ fn read_path(reader: &mut Reader<'_>, previous: Option<&Path>) -> Result<Path, D
     let suffix = reader.bytes()?;
     let prefix = previous.get(..shared).ok_or(refused("a shared prefix"))?;
     let bytes = [prefix, suffix].concat();
-    // One form only: what could have been shared must have been.
+    // The encoding is canonical only if each path shares the longest possible prefix.
     let common = previous.iter().zip(&bytes).take_while(|(a, b)| a == b);
     if common.count() != shared {
         return Err(refused("the longest shared prefix"));

@@ -1,15 +1,14 @@
 //! The field types of a map, and their paths in the store.
 //!
-//! If the kind were a property of the key, two replicas that create one key with two kinds would
-//! have to agree on one, and one of them would lose what it wrote. So the kind is part of a field's
-//! name, as in Riak's maps: the two are two fields, removed together with their key.
+//! If each key had only one kind, two replicas that create the same key with different kinds would have to agree on
+//! one, and the other's writes would be lost. As in Riak's maps, a field is therefore identified by its key and its
+//! kind. The two writes create two fields, and removing the key removes both.
 //!
-//! ```text
-//! field   = key, kind, value          one path segment each; `value` as the kind needs it:
-//! set     : the element
-//! counter, registers, flag: nothing, all is in the payload
-//! map     : a field
-//! ```
+//! A field's path is one segment for the key and one for the kind, followed by:
+//!
+//! - for a set, one segment for the element;
+//! - for a map, the path of a nested field;
+//! - for a counter, a register or a flag, nothing, because the payload holds the value.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -71,7 +70,7 @@ impl Kind {
         }
     }
 
-    /// Whether a map has fields at or under such a path: they may be removed together.
+    /// Returns whether a removal can target this path: the whole map, or a key, field or set element at any depth.
     pub(super) fn leads_to_field(path: PathRef<'_>) -> bool {
         let mut segments = path.segments();
         while segments.next().is_some() {
@@ -86,7 +85,7 @@ impl Kind {
         true
     }
 
-    /// The kind that a segment stands for.
+    /// Parses the path segment that holds a field's kind.
     pub(crate) fn of_segment(segment: &[u8]) -> Option<Self> {
         let [byte] = *segment else {
             return None;
@@ -94,25 +93,25 @@ impl Kind {
         Self::ALL.into_iter().find(|&kind| kind as u8 == byte)
     }
 
-    /// Where the field of this kind lies in the map at `map`.
+    /// Returns the path of the field with this kind and `key`, in the map at `map`.
     pub(crate) fn field<K>(self, map: &Path, key: &(impl AsElement<K> + ?Sized)) -> Path {
         map.child(&key.element_bytes()).child(&[self as u8])
     }
 
-    /// Whether a live event of a field of this kind can carry the payload.
+    /// Returns whether the payload is valid for a live event in a field of this kind.
     pub(super) fn fits(self, payload: &[u8]) -> bool {
         match self {
             Self::Set | Self::Flag => payload.is_empty(),
             Self::Counter => counter::parse(payload).is_some(),
             Self::Register => Stamp::split(payload).is_some(),
             Self::MultiRegister => true,
-            // A map has no value but that of its fields.
+            // A map has no events of its own. Only its fields do.
             Self::Map => false,
         }
     }
 }
 
-/// The key and the kind of the field of the map at `map` that an event belongs to.
+/// Returns the key and kind of the field that contains `path`, among the direct fields of the map at `map`.
 pub(super) fn name_of(path: PathRef<'_>, map: &Path) -> Option<(Vec<u8>, Kind)> {
     Kind::of_path(path.relative_to(map.as_ref())?)?;
     let mut segments = path.relative_to(map.as_ref())?.segments();

@@ -1,12 +1,12 @@
 //! The map of replicated values.
 //!
-//! A map whose keys each have a context of their own loses it when a key is removed. The key is made
-//! again, its counter of events starts again, and two events have one name. A map that keeps the
-//! contexts of removed keys grows for ever. Here the whole map, with all maps within it, is one
-//! store: one version vector, one journal, one floor. A key is nothing but what is live under it.
+//! If each key had its own version vector, removing a key would discard it. Recreating the key would restart its event
+//! counters, and two events would get the same dot. Keeping the vectors of removed keys would make the map grow
+//! forever. Here the map and all its nested maps share one store, with one version vector, one journal of tombstones
+//! and one pruning horizon. A key exists only while there are live events under it.
 //!
-//! - [`kind`]: what kinds of field there are, and their paths.
-//! - [`read`], [`write`]: the views.
+//! - [`kind`] defines the field types and their paths.
+//! - [`read`] and [`write`] define the handles for reading and editing.
 
 mod kind;
 mod read;
@@ -66,7 +66,7 @@ pub use write::MapMut;
 #[derive(Clone, Debug)]
 pub struct OrMap<K> {
     store: Store,
-    /// Above every stamp seen. Not part of the value: it is found again when a state is read.
+    /// Issues timestamps later than all seen so far. It is not part of the replicated state, and is rebuilt on load.
     clock: HybridClock,
     key: PhantomData<K>,
 }
@@ -159,7 +159,8 @@ impl<K: Element> Layout for OrMap<K> {
             && Kind::of_path(path).is_some_and(|kind| kind.fits(payload))
     }
 
-    /// A write to a field, or a removal of anything from a field to the whole map.
+    /// Returns whether the path is the whole map, a key, a field or a set element, which a write or a removal can
+    /// target.
     fn may_kill(path: PathRef<'_>) -> bool {
         let key = path.segments().next();
         key.is_none_or(|key| K::is_element(&key)) && Kind::leads_to_field(path)

@@ -20,7 +20,7 @@ pub struct MapRef<'a, K> {
 }
 
 impl<'a, K: Element> MapRef<'a, K> {
-    /// The map whose keys lie right under `path`.
+    /// Creates a view of the map whose keys are the children of `path`.
     pub(crate) fn new(store: &'a Store, path: Path) -> Self {
         Self {
             store,
@@ -100,7 +100,7 @@ impl<'a, K: Element> MapRef<'a, K> {
         MapRef::new(self.store, Kind::Map.field(&self.path, key))
     }
 
-    /// The names of the fields that are present, as bytes, each once.
+    /// Iterates over the encoded key and the kind of each existing field, without duplicates.
     fn names(&self) -> impl Iterator<Item = (Vec<u8>, Kind)> + '_ {
         let mut previous = None;
         self.store.live_under(&self.path).filter_map(move |live| {

@@ -18,7 +18,7 @@ use crate::{Event, Path, Store, StoreError, Write};
 #[derive(Debug)]
 pub struct MapMut<'a, K> {
     store: &'a mut Store,
-    /// One for all registers of the store.
+    /// The clock that all registers in the store share.
     clock: &'a mut HybridClock,
     now: Micros,
     path: Path,
@@ -26,7 +26,7 @@ pub struct MapMut<'a, K> {
 }
 
 impl<'a, K: Element> MapMut<'a, K> {
-    /// The map whose keys lie right under `path`, to be written to at `now`.
+    /// Creates a handle for the map whose keys are the children of `path`. Its edits have the time `now`.
     pub(crate) fn new(
         store: &'a mut Store,
         clock: &'a mut HybridClock,
