@@ -18,7 +18,7 @@ mod greeting;
 mod interval;
 mod live;
 mod membership;
-mod names;
+mod numbering;
 mod one_event;
 mod outgoing;
 mod paths;

@@ -16,7 +16,7 @@ use super::columns::{unzigzag, zigzag};
 use super::follow_up::{put_follow_up, read_follow_up};
 use super::interval::Interval;
 use super::live::{put_live, read_events, read_live};
-use super::names::Names;
+use super::numbering::Names;
 use super::paths::PathBytes;
 use super::records::{Known, put_records, read_records};
 use super::replicas::{Named, NamedReplicas, ReplicaTable, put_counters};

@@ -4,8 +4,8 @@
 //! Here disabling removes only the enable events that the replica has seen, so a concurrent enable event keeps the flag
 //! enabled.
 
-use super::alone::{own_store, stands_alone};
 use super::layout::{Layout, is_root};
+use super::standalone::{own_store, stands_alone};
 use crate::Micros;
 use crate::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
 

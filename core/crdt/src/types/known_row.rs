@@ -31,7 +31,7 @@ pub(super) struct KnownRow {
 /// `known`.
 macro_rules! replicated_counter {
     ($counter:ident) => {
-        $crate::types::alone::stands_alone!($counter);
+        $crate::types::standalone::stands_alone!($counter);
 
         impl $counter {
             fn of(store: $crate::Store) -> Self {
@@ -41,7 +41,7 @@ macro_rules! replicated_counter {
         }
 
         impl $crate::Replicated for $counter {
-            $crate::types::alone::own_store!();
+            $crate::types::standalone::own_store!();
 
             /// Recovers from a reused replica ID and continues under the new ID `replica`.
             ///

@@ -14,10 +14,10 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use super::alone::{own_store, stands_alone};
 use super::element::{AsElement, Element};
 use super::hybrid_clock::{ClockExhausted, HybridClock, Stamp};
 use super::layout::{Layout, is_root};
+use super::standalone::{own_store, stands_alone};
 use crate::Micros;
 use crate::{
     Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Rule, Store, StoreError,

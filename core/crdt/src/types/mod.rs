@@ -17,7 +17,6 @@
 //!
 //! [`layout`] checks that an event is valid for a type.
 
-pub(super) mod alone;
 pub(super) mod counter;
 pub(super) mod ew_flag;
 pub(super) mod g_counter;
@@ -27,6 +26,7 @@ pub(super) mod mv_register;
 pub(super) mod or_map;
 pub(super) mod or_set;
 pub(super) mod pn_counter;
+pub(super) mod standalone;
 
 mod element;
 mod known_row;

@@ -7,9 +7,9 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use super::alone::{own_store, stands_alone};
 use super::element::{AsElement, Element};
 use super::layout::{Layout, is_root};
+use super::standalone::{own_store, stands_alone};
 use crate::Micros;
 use crate::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
 

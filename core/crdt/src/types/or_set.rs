@@ -7,9 +7,9 @@
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use super::alone::stands_alone;
 use super::element::{AsElement, Element};
 use super::layout::{Layout, check_beyond, is_root};
+use super::standalone::stands_alone;
 use crate::Micros;
 use crate::{
     ApplyError, Delta, Dot, Event, FullState, MergeReport, Path, PathRef, Payload, PruneOptions,

@@ -15,7 +15,7 @@ use crate::doc::{Doc, DocRule};
 use crate::path::order::common_prefix;
 use crate::store::Amounts;
 use crate::text::{Listener, Spans, distinct};
-use crate::types::alone::own_store;
+use crate::types::standalone::own_store;
 use crate::{
     Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
     News, Path, ReconcileError, ReplicaId, Replicated, Store, VersionVector,

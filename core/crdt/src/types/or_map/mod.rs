@@ -14,11 +14,11 @@ mod write;
 
 use core::marker::PhantomData;
 
-use super::alone::{own_store, stands_alone};
 use super::element::{AsElement, Element};
 use super::hybrid_clock::{HybridClock, Stamp};
 use super::layout::Layout;
 use super::lww_register::observe_events;
+use super::standalone::{own_store, stands_alone};
 use crate::Micros;
 use crate::store::Amounts;
 use crate::{
