@@ -177,17 +177,17 @@ pub enum ApplyError {
 
 impl Delta {
     /// Returns the dots that the delta's tombstones remove, sorted and without duplicates.
-    pub(super) fn kills(&self) -> Kills {
+    pub(super) fn removed_dots(&self) -> Kills {
         if let [only] = &self.records[..] {
             return only.kills.clone();
         }
-        let mut kills = Vec::new();
+        let mut dots = Vec::new();
         for record in &self.records {
-            kills.extend_from_slice(&record.kills);
+            dots.extend_from_slice(&record.kills);
         }
-        let mut kills = Kills::from_iter(kills).to_vec();
-        kills.dedup();
-        kills.into()
+        let mut dots = Kills::from_iter(dots).to_vec();
+        dots.dedup();
+        dots.into()
     }
 
     /// Runs the checks that need no membership table.
@@ -196,18 +196,18 @@ impl Delta {
             return Err(ApplyError::CrossedBounds);
         }
         let live = self.live.iter().map(|event| event.dot);
-        validate_dots(live, between(&self.since, &self.upto))?;
+        validate_dots(live, in_interval(&self.since, &self.upto))?;
         if self.records.is_empty() {
             return Ok(());
         }
-        validate_records(&self.records, between(&self.since, &self.upto))?;
-        let between = between(&self.since, &self.upto);
+        validate_records(&self.records, in_interval(&self.since, &self.upto))?;
+        let in_interval = in_interval(&self.since, &self.upto);
         let is_live = |dot: &Dot| {
             self.live
                 .binary_search_by_key(dot, |event| event.dot)
                 .is_ok_and(|index| !self.live[index].is_text())
         };
-        validate_dead(&self.records, is_live, between)
+        validate_removed_not_live(&self.records, is_live, in_interval)
     }
 
     /// Runs the checks that need no local state. `table` is the membership table of the delta's epoch.
@@ -215,7 +215,7 @@ impl Delta {
         self.validate_shape()?;
         validate_entries(&self.upto, table)?;
         let mut seen = Bounds::new(|replica| table.seen_upto(replica, &self.upto));
-        validate_kills(&self.records, |dot| seen.contains(dot))
+        validate_removed_are_seen(&self.records, |dot| seen.contains(dot))
     }
 }
 
@@ -240,8 +240,8 @@ impl FullState {
             return Err(ApplyError::CrossedBounds);
         }
         validate_dots(live, |_| true)?;
-        validate_records(&self.records, between(&self.floor, &self.context))?;
-        validate_dead(&self.records, is_live, |_| true)
+        validate_records(&self.records, in_interval(&self.floor, &self.context))?;
+        validate_removed_not_live(&self.records, is_live, |_| true)
     }
 
     /// Runs the checks that need no local state. `table` is the membership table of the sender's epoch.
@@ -261,13 +261,13 @@ impl FullState {
     ) -> Result<(), ApplyError> {
         match live.find(|&dot| !seen(dot)) {
             Some(dot) => Err(ApplyError::OutsideContext { dot }),
-            None => validate_kills(&self.records, seen),
+            None => validate_removed_are_seen(&self.records, seen),
         }
     }
 }
 
 /// Returns a predicate for whether a dot is in the interval `(since, upto]`. It is fastest on sorted dots.
-fn between(since: &VersionVector, upto: &VersionVector) -> impl FnMut(Dot) -> bool {
+fn in_interval(since: &VersionVector, upto: &VersionVector) -> impl FnMut(Dot) -> bool {
     let mut since = Bounds::new(|replica| since.get(replica));
     let mut upto = Bounds::new(|replica| upto.get(replica));
     // Most removed dots are older than the interval, so testing `since` first saves a lookup.
@@ -289,13 +289,13 @@ fn validate_records(records: &[Record], inside: impl FnMut(Dot) -> bool) -> Resu
 /// it would count the removal as already seen.
 ///
 /// Dots for which `may_be_listed` returns false are skipped without a search.
-fn validate_dead(
+fn validate_removed_not_live(
     records: &[Record],
     is_live: impl Fn(&Dot) -> bool,
     mut may_be_listed: impl FnMut(Dot) -> bool,
 ) -> Result<(), ApplyError> {
-    let mut kills = records.iter().flat_map(|record| record.kills.iter());
-    match kills.find(|&dot| may_be_listed(*dot) && is_live(dot)) {
+    let mut removed = records.iter().flat_map(|record| record.kills.iter());
+    match removed.find(|&dot| may_be_listed(*dot) && is_live(dot)) {
         Some(&dot) => Err(ApplyError::KilledLive { dot }),
         None => Ok(()),
     }
@@ -315,9 +315,12 @@ pub(super) fn validate_entries(vector: &VersionVector, table: &Table) -> Result<
 
 /// Checks that the sender has seen every dot that a tombstone removes. A replica can remove only events that it has
 /// seen, so a version vector that contains a removal must also contain the removed events.
-fn validate_kills(records: &[Record], mut seen: impl FnMut(Dot) -> bool) -> Result<(), ApplyError> {
-    let mut kills = records.iter().flat_map(|record| record.kills.iter());
-    match kills.find(|&&dot| !seen(dot)) {
+fn validate_removed_are_seen(
+    records: &[Record],
+    mut seen: impl FnMut(Dot) -> bool,
+) -> Result<(), ApplyError> {
+    let mut removed = records.iter().flat_map(|record| record.kills.iter());
+    match removed.find(|&&dot| !seen(dot)) {
         Some(&dot) => Err(ApplyError::OutsideContext { dot }),
         None => Ok(()),
     }

@@ -5,9 +5,9 @@ use core::fmt;
 use crate::NodeId;
 
 /// The exclusive upper bound of random incarnations. Smaller numbers fit into a varint of four bytes.
-const FRESH: u64 = 1 << 28;
+const FRESH_LIMIT: u64 = 1 << 28;
 /// The first incarnation for sessions. Their range ends at twice this number.
-const SESSIONS: u64 = 1 << 48;
+const FIRST_SESSION: u64 = 1 << 48;
 
 /// The ID under which a replica writes: a node and an incarnation.
 ///
@@ -74,7 +74,7 @@ impl ReplicaId {
     /// assert_eq!(session.to_string(), "n7~180150000");
     /// ```
     pub const fn fresh(node: NodeId, random: [u8; 8]) -> Self {
-        let incarnation = u64::from_le_bytes(random) % FRESH;
+        let incarnation = u64::from_le_bytes(random) % FRESH_LIMIT;
         Self {
             node,
             // Zero is reserved for `first`, whose IDs the caller assigns.
@@ -86,12 +86,12 @@ impl ReplicaId {
     pub(crate) const fn session(node: NodeId, random: u64) -> Self {
         Self {
             node,
-            incarnation: SESSIONS + random % SESSIONS,
+            incarnation: FIRST_SESSION + random % FIRST_SESSION,
         }
     }
 
     pub(crate) const fn is_session(self) -> bool {
-        self.incarnation / SESSIONS == 1
+        self.incarnation / FIRST_SESSION == 1
     }
 }
 

@@ -69,7 +69,7 @@ pub enum AnswerError {
     /// [`Replicated::reconcile`](super::Replicated::reconcile).
     #[error(
         "{}: two programs used the same replica ID; reconcile with the other side's full state",
-        clash(*.dot)
+        describe_clash(*.dot)
     )]
     Clash {
         /// The ID that the two events share, if it is known.
@@ -143,22 +143,22 @@ impl News {
 impl Delta {
     /// Iterates over the delta's base dots: the last dot in `since` of each replica that has new events in the delta.
     pub(super) fn joints(&self) -> impl Iterator<Item = Dot> + '_ {
-        joints(&self.since, &self.upto)
+        base_dots(&self.since, &self.upto)
     }
 }
 
 /// Iterates over the last dot in `since` of each replica that has further events in `upto`.
-pub(super) fn joints<'a>(
+pub(super) fn base_dots<'a>(
     since: &'a VersionVector,
     upto: &'a VersionVector,
 ) -> impl Iterator<Item = Dot> + 'a {
-    let has_news = |&(replica, seen): &(ReplicaId, u64)| upto.get(replica) > seen;
-    let before = since.iter().filter(has_news);
+    let has_new_events = |&(replica, seen): &(ReplicaId, u64)| upto.get(replica) > seen;
+    let before = since.iter().filter(has_new_events);
     before.map(|(replica, seen)| Dot::new(replica, seen))
 }
 
 /// Describes the symptom of a reused replica ID, for the error message.
-fn clash(dot: Option<Dot>) -> String {
+fn describe_clash(dot: Option<Dot>) -> String {
     match dot {
         Some(dot) => format!("{dot} identifies two different events"),
         None => "equal versions with different contents".into(),

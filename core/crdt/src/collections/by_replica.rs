@@ -16,7 +16,7 @@ pub(crate) trait Rows {
     fn replica(&mut self, index: usize) -> Option<&mut ReplicaId>;
     fn count(&self) -> usize;
     fn push_empty(&mut self);
-    fn exchange(&mut self, one: usize, other: usize);
+    fn swap_rows(&mut self, one: usize, other: usize);
 }
 
 /// Inserts an empty row for each of `replicas` that has no row yet. `replicas` may be unsorted and have duplicates.
@@ -29,13 +29,13 @@ pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = R
         if last.replace(replica) == Some(replica) {
             continue;
         }
-        let index = first_from(rows, replica);
+        let index = lower_bound(rows, replica);
         match rows.replica(index) {
             Some(found) if *found == replica => {}
             Some(_) => new.push(rank(replica)),
             None => {
                 rows.push_empty();
-                name(rows, index, rank(replica));
+                set_replica(rows, index, rank(replica));
             }
         }
     }
@@ -54,9 +54,9 @@ pub(crate) fn add_rows(rows: &mut dyn Rows, replicas: &mut dyn Iterator<Item = R
                 .is_some_and(|old| rank(*old) > highest)
         {
             unmoved -= 1;
-            rows.exchange(unmoved, unmoved + new.len() + 1);
+            rows.swap_rows(unmoved, unmoved + new.len() + 1);
         }
-        name(rows, unmoved + new.len(), highest);
+        set_replica(rows, unmoved + new.len(), highest);
     }
 }
 
@@ -90,7 +90,7 @@ pub(crate) fn sorted_dots(dots: Vec<Dot>) -> Vec<Dot> {
 }
 
 /// Returns the index of the first row whose replica is at least `replica`.
-fn first_from(rows: &mut dyn Rows, replica: ReplicaId) -> usize {
+fn lower_bound(rows: &mut dyn Rows, replica: ReplicaId) -> usize {
     let (mut low, mut high) = (0, rows.count());
     while low < high {
         let middle = low.midpoint(high);
@@ -107,7 +107,7 @@ fn first_from(rows: &mut dyn Rows, replica: ReplicaId) -> usize {
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "a rank has two halves")]
-fn name(rows: &mut dyn Rows, index: usize, rank: u128) {
+fn set_replica(rows: &mut dyn Rows, index: usize, rank: u128) {
     if let Some(replica) = rows.replica(index) {
         (replica.node, replica.incarnation) = (NodeId((rank >> 64) as u64), rank as u64);
     }
@@ -126,7 +126,7 @@ impl<T: Row> Rows for Vec<T> {
         self.push(T::default());
     }
 
-    fn exchange(&mut self, one: usize, other: usize) {
+    fn swap_rows(&mut self, one: usize, other: usize) {
         self.swap(one, other);
     }
 }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 /// The maximum number of slots in a page.
-const PAGE: usize = 256;
+const PAGE_LEN: usize = 256;
 
 /// A list of elements in an order that the caller defines.
 #[derive(Clone, Debug)]
@@ -158,9 +158,9 @@ impl Index {
         }
         let slots = &mut self.pages[page];
         slots.insert(offset, slot);
-        if slots.len() > PAGE {
-            let half = slots[PAGE / 2..].to_vec();
-            slots.truncate(PAGE / 2);
+        if slots.len() > PAGE_LEN {
+            let half = slots[PAGE_LEN / 2..].to_vec();
+            slots.truncate(PAGE_LEN / 2);
             self.pages.insert(page + 1, half);
         }
         slot
@@ -182,7 +182,7 @@ mod tests {
     use crate::Random;
 
     #[test]
-    fn it_does_what_a_sorted_vector_does() {
+    fn it_behaves_like_a_sorted_vector() {
         let (mut random, mut sorted, mut model) = (Random::new(1), Sorted::default(), Vec::new());
         for round in 0..30_000 {
             // The list grows in the early rounds, and then shrinks until it is empty.

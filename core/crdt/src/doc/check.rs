@@ -80,7 +80,9 @@ mod tests {
     #[should_panic(expected = "is outdated")]
     fn an_item_that_the_store_lacks_breaks_the_invariants() {
         let (mut doc, list) = with_item("list");
-        doc.lists.make(list.path.as_ref()).place(b"a", Some(b"a"));
+        doc.lists
+            .get_or_insert(list.path.as_ref())
+            .place(b"a", Some(b"a"));
         doc.check_invariants();
     }
 }

@@ -1,12 +1,12 @@
 //! Bit-packed columns of integers. A column holds the values of one field for all entries.
 //!
 //! A row format needs at least one byte per field and entry. The values in a column are similar, so they are packed in
-//! blocks of [`BLOCK`]: one byte for the bit width, followed by that many bits per value. A column of zeros takes one
-//! byte per block, and an outlier widens only its own block. A block of fewer than [`FEW`] values is written as
+//! blocks of [`BLOCK_LEN`]: one byte for the bit width, followed by that many bits per value. A column of zeros takes one
+//! byte per block, and an outlier widens only its own block. A block of fewer than [`MIN_PACKED_LEN`] values is written as
 //! varints, which is shorter.
 //!
 //! A column can thus take less than one bit per entry, so a malicious message could announce millions of entries in a
-//! few bytes. To prevent this, [`put_filled`] pads the output with zeros to at least one byte per entry. Real data is
+//! few bytes. To prevent this, [`put_padded`] pads the output with zeros to at least one byte per entry. Real data is
 //! long enough without padding.
 
 use alloc::vec::Vec;
@@ -15,32 +15,32 @@ use crate::codec::{DecodeError, Reader, Sink, put_varint};
 pub(crate) use crate::codec::{unzigzag, zigzag};
 use crate::collections::integers::narrow;
 
-const BLOCK: usize = 64;
-pub(super) const FEW: usize = 8;
+const BLOCK_LEN: usize = 64;
+pub(super) const MIN_PACKED_LEN: usize = 8;
 
-const BLOCK_FORM: &str = "a block of minimal width";
+const EXPECTED_BLOCK: &str = "a block of minimal width";
 
 /// Writes a column, without its length.
 pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64>) {
     let mut values = values.into_iter();
-    if values.size_hint().1.is_some_and(|most| most < FEW) {
-        let mut few = [0; FEW];
+    if values.size_hint().1.is_some_and(|max| max < MIN_PACKED_LEN) {
+        let mut few = [0; MIN_PACKED_LEN];
         let len = few
             .iter_mut()
             .zip(values)
-            .map(|(place, value)| *place = value)
+            .map(|(slot, value)| *slot = value)
             .count();
         return put_numbers(out, &few[..len]);
     }
     loop {
-        let mut block = [0; BLOCK];
+        let mut block = [0; BLOCK_LEN];
         let mut len = 0;
-        for (place, value) in block.iter_mut().zip(&mut values) {
-            *place = value;
+        for (slot, value) in block.iter_mut().zip(&mut values) {
+            *slot = value;
             len += 1;
         }
         put_numbers(out, &block[..len]);
-        if len < BLOCK {
+        if len < BLOCK_LEN {
             return;
         }
     }
@@ -51,7 +51,7 @@ pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64
 pub(super) struct Packer {
     /// The encoded blocks that are complete.
     packed: Vec<u8>,
-    block: [u64; BLOCK],
+    block: [u64; BLOCK_LEN],
     /// The number of values in `block`.
     len: usize,
 }
@@ -60,14 +60,14 @@ impl Packer {
     pub(super) const fn new() -> Self {
         Self {
             packed: Vec::new(),
-            block: [0; BLOCK],
+            block: [0; BLOCK_LEN],
             len: 0,
         }
     }
 
     #[inline]
     pub(super) fn push(&mut self, value: u64) {
-        if self.len >= BLOCK {
+        if self.len >= BLOCK_LEN {
             put_numbers(&mut self.packed, &self.block);
             self.len = 0;
         }
@@ -89,7 +89,7 @@ pub(super) struct Column<'a> {
     /// A reader at the start of the next block.
     blocks: Reader<'a>,
     /// The number of values after the current block.
-    behind: usize,
+    remaining: usize,
     /// The block that is being unpacked.
     block: Block<'a>,
 }
@@ -102,22 +102,22 @@ pub(super) fn read_column<'a>(
     let blocks = reader.clone();
     let mut left = len;
     while left > 0 {
-        let len = left.min(BLOCK);
-        if len < FEW {
+        let len = left.min(BLOCK_LEN);
+        if len < MIN_PACKED_LEN {
             for _ in 0..len {
                 reader.varint()?;
             }
         } else {
             let offset = reader.offset();
             if !Block::read(reader, len)?.is_minimal() {
-                return Err(Reader::bad_value(offset, BLOCK_FORM));
+                return Err(Reader::bad_value(offset, EXPECTED_BLOCK));
             }
         }
         left -= len;
     }
     Ok(Column {
         blocks,
-        behind: len,
+        remaining: len,
         block: Block::default(),
     })
 }
@@ -146,7 +146,7 @@ pub(super) fn read_choices<'a>(
 }
 
 /// Calls `write`, then pads its output with zeros to at least `entries` bytes.
-pub(super) fn put_filled(out: &mut Vec<u8>, entries: usize, write: impl FnOnce(&mut Vec<u8>)) {
+pub(super) fn put_padded(out: &mut Vec<u8>, entries: usize, write: impl FnOnce(&mut Vec<u8>)) {
     let start = out.len();
     write(out);
     if out.len() < start + entries {
@@ -154,8 +154,8 @@ pub(super) fn put_filled(out: &mut Vec<u8>, entries: usize, write: impl FnOnce(&
     }
 }
 
-/// Reads what [`put_filled`] wrote.
-pub(super) fn read_filled<'a, T>(
+/// Reads what [`put_padded`] wrote.
+pub(super) fn read_padded<'a, T>(
     reader: &mut Reader<'a>,
     entries: usize,
     read: impl FnOnce(&mut Reader<'a>) -> Result<T, DecodeError>,
@@ -176,7 +176,7 @@ impl Column<'_> {
     pub(super) fn zeros(len: usize) -> Self {
         Self {
             blocks: Reader::new(&[]),
-            behind: 0,
+            remaining: 0,
             block: Block {
                 len,
                 ..Block::default()
@@ -187,15 +187,15 @@ impl Column<'_> {
     /// Returns the next value after the current block: a varint, or the first value of the next packed block.
     #[inline(never)]
     fn next_block(&mut self) -> Option<u64> {
-        match self.behind.min(BLOCK) {
+        match self.remaining.min(BLOCK_LEN) {
             0 => None,
-            1..FEW => {
-                self.behind -= 1;
-                Some(checked(self.blocks.varint()))
+            1..MIN_PACKED_LEN => {
+                self.remaining -= 1;
+                Some(expect_valid(self.blocks.varint()))
             }
             len => {
-                self.behind -= len;
-                self.block = checked(Block::read(&mut self.blocks, len));
+                self.remaining -= len;
+                self.block = expect_valid(Block::read(&mut self.blocks, len));
                 self.block.next()
             }
         }
@@ -212,7 +212,7 @@ impl Iterator for Column<'_> {
 
 /// Unwraps the result of reading validated bytes again. `unwrap` would link the error's formatting code into the
 /// WebAssembly modules.
-fn checked<T>(read: Result<T, DecodeError>) -> T {
+fn expect_valid<T>(read: Result<T, DecodeError>) -> T {
     let Ok(value) = read else {
         panic!("the column was checked when it was read");
     };
@@ -226,7 +226,7 @@ struct Block<'a> {
     /// every value be extracted with one eight-byte load.
     bytes: &'a [u8],
     /// The bit offset of the next value.
-    at: usize,
+    bit_offset: usize,
     /// The number of bits per value.
     width: usize,
     /// A mask of the lowest `width` bits.
@@ -241,10 +241,10 @@ impl<'a> Block<'a> {
         let offset = reader.offset();
         let width = reader.byte()?;
         let unused = 64_u32.checked_sub(width.into());
-        let unused = unused.ok_or(Reader::bad_value(offset, BLOCK_FORM))?;
+        let unused = unused.ok_or(Reader::bad_value(offset, EXPECTED_BLOCK))?;
         let block = Self {
             bytes: reader.ahead(),
-            at: 0,
+            bit_offset: 0,
             width: width.into(),
             mask: u64::MAX.checked_shr(unused).unwrap_or(0),
             len,
@@ -255,11 +255,11 @@ impl<'a> Block<'a> {
 
     /// Returns whether the block is canonical: some value needs the full width, and the padding bits are zero.
     fn is_minimal(&self) -> bool {
-        let bit = |at: usize| self.bytes[at / 8] >> (at % 8) & 1;
-        let mut highest = (1..=self.len).map(|end| bit(end * self.width - 1));
-        let is_narrow = self.width == 0 || highest.any(|bit| bit == 1);
-        let behind = self.bits()..self.bits().next_multiple_of(8);
-        is_narrow && behind.map(bit).all(|bit| bit == 0)
+        let bit = |bit_offset: usize| self.bytes[bit_offset / 8] >> (bit_offset % 8) & 1;
+        let mut top_bits = (1..=self.len).map(|end| bit(end * self.width - 1));
+        let is_narrow = self.width == 0 || top_bits.any(|bit| bit == 1);
+        let padding = self.bits()..self.bits().next_multiple_of(8);
+        is_narrow && padding.map(bit).all(|bit| bit == 0)
     }
 
     fn bits(&self) -> usize {
@@ -275,11 +275,14 @@ impl Iterator for Block<'_> {
         if self.mask == 0 {
             return Some(0);
         }
-        let ((_, rest), skipped) = (self.bytes.split_at_checked(self.at / 8)?, self.at % 8);
-        self.at += self.width;
+        let ((_, rest), skipped) = (
+            self.bytes.split_at_checked(self.bit_offset / 8)?,
+            self.bit_offset % 8,
+        );
+        self.bit_offset += self.width;
         let bits = match rest.first_chunk() {
             Some(eight) if self.width <= 57 => u64::from_le_bytes(*eight) >> skipped,
-            _ => wide(rest, skipped),
+            _ => read_wide(rest, skipped),
         };
         Some(bits & self.mask)
     }
@@ -288,7 +291,7 @@ impl Iterator for Block<'_> {
 /// Returns the 64 bits after the first `skipped` bits. This slow path handles a value that spans nine bytes, or that is
 /// near the end of the message.
 #[inline(never)]
-fn wide(rest: &[u8], skipped: usize) -> u64 {
+fn read_wide(rest: &[u8], skipped: usize) -> u64 {
     let mut bytes = [0; 9];
     let len = rest.len().min(bytes.len());
     bytes[..len].copy_from_slice(&rest[..len]);
@@ -300,7 +303,7 @@ fn wide(rest: &[u8], skipped: usize) -> u64 {
 /// Writes one block. It is not inlined, because a copy in every caller made up a tenth of a WebAssembly module.
 #[inline(never)]
 fn put_numbers(out: &mut Vec<u8>, block: &[u64]) {
-    if block.len() < FEW {
+    if block.len() < MIN_PACKED_LEN {
         for &value in block {
             put_varint(out, value);
         }
@@ -356,18 +359,18 @@ mod tests {
     }
 
     #[test]
-    fn columns_of_every_length_and_width_come_back() {
+    fn columns_of_every_length_and_width_round_trip() {
         for len in [0, 1, 7, 8, 9, 63, 64, 65, 71, 72, 128, 200] {
             for width in 0..=64_u32 {
                 let largest = u64::MAX.checked_shr(64 - width).unwrap_or(0);
-                let value = |at: u64| at.wrapping_mul(0x9e37_79b9_7f4a_7c15) & largest;
+                let value = |index: u64| index.wrapping_mul(0x9e37_79b9_7f4a_7c15) & largest;
                 round_trip(&(0..len).map(value).collect::<Vec<_>>());
             }
         }
     }
 
     #[test]
-    fn alike_costs_little_and_one_outlier_its_own_block() {
+    fn small_values_pack_tightly_and_an_outlier_widens_only_its_block() {
         assert_eq!(round_trip(&[0; 640]), 10);
         assert_eq!(round_trip(&[1; 640]), 10 * 9);
         let mut values = [1; 640];
@@ -376,28 +379,28 @@ mod tests {
     }
 
     #[test]
-    fn a_block_has_one_form() {
+    fn a_non_canonical_block_is_rejected() {
         let refused = |body: &[u8]| {
             let bytes = frame(Kind::State, |out| out.put(body));
             let mut reader = unframe(Kind::State, &bytes).unwrap();
             read_column(&mut reader, 9).is_err()
         };
         assert!(!refused(&[1, 0xff, 1]));
-        assert!(refused(&[2, 0x55, 0x55, 1]), "a bit more than needed");
-        assert!(refused(&[1, 0xff, 3]), "a bit behind the last");
-        assert!(refused(&[65]), "no such width");
+        assert!(refused(&[2, 0x55, 0x55, 1]), "the width is not minimal");
+        assert!(refused(&[1, 0xff, 3]), "a padding bit is set");
+        assert!(refused(&[65]), "the width exceeds 64");
     }
 
     #[test]
-    fn every_entry_has_a_byte_and_what_fills_up_is_zero() {
+    fn padding_is_zeros_up_to_one_byte_per_entry() {
         let filled = frame(Kind::State, |out| {
-            put_filled(out, 9, |out| put_column(out, [0; 9]));
+            put_padded(out, 9, |out| put_column(out, [0; 9]));
         });
         assert_eq!(filled.len(), 8 + 9);
         let read = |body: &[u8]| {
             let bytes = frame(Kind::State, |out| out.put(body));
             let mut reader = unframe(Kind::State, &bytes).unwrap();
-            let read = read_filled(&mut reader, 9, |reader| read_column(reader, 9));
+            let read = read_padded(&mut reader, 9, |reader| read_column(reader, 9));
             read.is_ok() && reader.finish().is_ok()
         };
         assert!(read(&[0; 9]));
@@ -407,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn differences_come_back_whatever_their_sign() {
+    fn zigzag_round_trips_both_signs() {
         for difference in [0, 1, 2, u64::MAX, 1 << 63, u64::MAX >> 1] {
             assert_eq!(unzigzag(zigzag(difference)), difference);
         }

@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use super::columns::{FEW, zigzag};
+use super::columns::{MIN_PACKED_LEN, zigzag};
 use super::one_event::{NO_RECORD, put_header};
 use crate::Delta;
 use crate::codec::put_varint;
@@ -21,18 +21,18 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let (events, len) = (&delta.live[..], delta.live.len());
     let replica = events.first()?.dot.replica;
     let (known, upto) = (delta.since.get(replica), delta.upto.get(replica));
-    let is_small = len < FEW
+    let is_small = len < MIN_PACKED_LEN
         && delta.records.is_empty()
         && (delta.upto.len(), delta.since.len()) == (1, usize::from(known > 0))
         && known < upto;
     is_small.then_some(())?;
-    let mut paths = [&[][..]; FEW];
+    let mut paths = [&[][..]; MIN_PACKED_LEN];
     for (path, event) in paths.iter_mut().zip(events) {
         *path = event.path.as_bytes();
         (event.dot.replica == replica && path.len() <= LONGEST_PATH).then_some(())?;
     }
     // One row per event, in path order: bytes dropped from the previous path, suffix length, counter, payload length.
-    let (mut rows, mut suffixes) = ([[0; 4]; FEW], [&[][..]; FEW]);
+    let (mut rows, mut suffixes) = ([[0; 4]; MIN_PACKED_LEN], [&[][..]; MIN_PACKED_LEN]);
     let (order, mut previous) = (order_of(&paths[..len]), &[][..]);
     for (row, &index) in order.iter().enumerate() {
         let ((path, _), event) = (
@@ -87,7 +87,7 @@ mod tests {
     use crate::{Micros, NodeId, Path, Random, ReplicaId, Store, Write};
 
     #[test]
-    fn it_writes_what_the_columns_do() {
+    fn the_fast_path_agrees_with_the_column_encoder() {
         let (mut random, mut written) = (Random::new(1), 0);
         let long = "x".repeat(20_000);
         let segments = ["", "a", "a\0", "b", "a longer segment", &long[..900], &long];

@@ -16,9 +16,9 @@ const ONE_REPLICA: [u8; 2] = [0, 1];
 const ONE_EVENT: u8 = 1;
 
 /// Writes everything after the message number. `number` is the session's number for the event's replica.
-pub(super) fn put_follow_up(out: &mut Vec<u8>, name: u64, live: &Live<'_>, clock: &mut Clock) {
+pub(super) fn put_follow_up(out: &mut Vec<u8>, number: u64, live: &Live<'_>, clock: &mut Clock) {
     out.put(&ONE_REPLICA);
-    put_varint(out, name);
+    put_varint(out, number);
     out.put(&[ONE_EVENT]);
     put_single(out, None, 0, live, clock);
 }
@@ -32,10 +32,10 @@ pub(super) fn read_follow_up(reader: &mut Reader<'_>) -> Result<Option<u64>, Dec
     }
     let mut ahead = reader.clone();
     ahead.take(ONE_REPLICA.len())?;
-    let name = ahead.varint()?;
+    let number = ahead.varint()?;
     if ahead.byte()? != ONE_EVENT || !is_single(&ahead) {
         return Ok(None);
     }
     *reader = ahead;
-    Ok(Some(name))
+    Ok(Some(number))
 }

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::replicas::{NamedReplicas, ReplicaTable, put_counters, read_replica};
+use super::replicas::{DecodedTable, ReplicaTable, put_counters, read_replica};
 use super::sync::read_hash;
 use super::{Delta, EncodingError, FullState, VersionVector};
 use crate::Micros;
@@ -54,7 +54,7 @@ impl Greeting {
         expect(&mut reader, GREETING, "a sync request")?;
         let epoch = Epoch(reader.varint()?);
         let content = read_hash(&mut reader)?;
-        let mut table = NamedReplicas::read(&mut reader)?;
+        let mut table = DecodedTable::read(&mut reader)?;
         let seen = table.read_vector(&mut reader, &VersionVector::new())?;
         table.finish()?;
         reader.finish()?;
@@ -93,12 +93,12 @@ impl Answer {
         expect(&mut reader, ANSWER, "a sync response")?;
         let content = read_hash(&mut reader)?;
         let news = News::decode(reader.bytes()?)?;
-        let joints = match &news {
+        let base_times = match &news {
             News::Delta(delta) => delta.joints().count(),
             News::Full(_) => 0,
         };
         let mut follows = Vec::new();
-        for _ in 0..joints {
+        for _ in 0..base_times {
             follows.push(reader.varint()?.checked_sub(1).map(Micros));
         }
         reader.finish()?;
@@ -162,13 +162,13 @@ pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
 /// Encodes a sync response around an update that is already encoded.
 pub(super) fn put_answer(
     content: u64,
-    news: &[u8],
+    update: &[u8],
     follows: impl Iterator<Item = Option<Micros>>,
 ) -> Vec<u8> {
     codec::frame(Kind::Sync, |out| {
         out.put(&[ANSWER]);
         out.put(&content.to_le_bytes());
-        put_bytes(out, news);
+        put_bytes(out, update);
         for at in follows {
             // Zero means that the time is unknown.
             put_varint(out, at.and_then(|at| at.0.checked_add(1)).unwrap_or(0));

@@ -8,9 +8,9 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::columns::{Column, Packer, put_filled, read_choices, read_column, read_filled};
+use super::columns::{Column, Packer, put_padded, read_choices, read_column, read_padded};
 use super::paths::{PathBytes, PathColumns};
-use super::replicas::{NamedReplicas, ReplicaTable};
+use super::replicas::{DecodedTable, ReplicaTable};
 use super::single::{Single, is_single, put_single};
 use super::times::{Clock, TimeColumn, Times};
 use crate::Micros;
@@ -41,19 +41,19 @@ pub(super) fn put_live(
 ) {
     if let LiveDots::One(live) = dots {
         let Dot { replica, counter } = live.dot;
-        let index = (table.of_state() > 1).then(|| table.index(replica));
-        let above = counter.wrapping_sub(since.get(replica)).wrapping_sub(1);
-        return put_single(out, index, above, live, clock);
+        let index = (table.state_len() > 1).then(|| table.index(replica));
+        let skipped = counter.wrapping_sub(since.get(replica)).wrapping_sub(1);
+        return put_single(out, index, skipped, live, clock);
     }
     let len = dots.len();
     put_varint(out, len as u64);
-    put_filled(out, len, |out| {
+    put_padded(out, len, |out| {
         let mut paths = PathColumns::new();
         let [mut indices, mut counters, mut lengths] = [const { Packer::new() }; 3];
         let mut payloads = Vec::new();
         // Fill all columns in one pass, because the events are scattered in memory and each pass misses the cache.
-        dots.each_by_path(&mut |some| {
-            for run in some.chunk_by(|one, next| one.dot.replica == next.dot.replica) {
+        dots.each_by_path(&mut |batch| {
+            for run in batch.chunk_by(|one, next| one.dot.replica == next.dot.replica) {
                 let replica = run[0].dot.replica;
                 let (index, first) = (table.index(replica), since.get(replica).wrapping_add(1));
                 for live in run {
@@ -68,7 +68,7 @@ pub(super) fn put_live(
             }
         });
         paths.put(out);
-        if table.of_state() > 1 {
+        if table.state_len() > 1 {
             indices.put(out);
         }
         counters.put(out);
@@ -82,7 +82,7 @@ pub(super) fn put_live(
 pub(super) fn read_live<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     paths: &'a mut PathBytes,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     since: &VersionVector,
     clock: &mut Clock,
 ) -> Result<LiveList<'a>, DecodeError> {
@@ -91,15 +91,15 @@ pub(super) fn read_live<'a, 'message: 'a>(
     if u32::try_from(len.max(table.len())).is_err() {
         return Err(Reader::bad_value(offset, "a dot count below 2^32"));
     }
-    read_filled(reader, len, |reader| {
+    read_padded(reader, len, |reader| {
         *paths = PathBytes::read(reader, len)?;
-        let names = DotColumns::read(reader, table, len)?;
-        let mut ends = vec![0; table.len()];
-        let mut by_path = read_dots(reader, &names, since, paths, table, &mut ends)?;
-        let by_dot = names.by_dot(ends);
+        let columns = DotColumns::read(reader, table, len)?;
+        let mut counter_spans = vec![0; table.len()];
+        let mut by_path = read_dots(reader, &columns, since, paths, table, &mut counter_spans)?;
+        let by_dot = columns.by_dot(counter_spans);
         let mut times = TimeColumn::read(reader, clock, len)?;
-        for &at in &by_dot {
-            let live = &mut by_path[at as usize];
+        for &position in &by_dot {
+            let live = &mut by_path[position as usize];
             live.at = times.next_of(live.dot.replica);
         }
         Ok(LiveList { by_path, by_dot })
@@ -109,7 +109,7 @@ pub(super) fn read_live<'a, 'message: 'a>(
 /// Reads what [`put_live`] wrote into owned events. Use it if no tombstones follow, since they would need the paths.
 pub(super) fn read_events(
     reader: &mut Reader<'_>,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     since: &VersionVector,
     clock: &mut Clock,
 ) -> Result<Vec<LiveEvent>, DecodeError> {
@@ -117,7 +117,7 @@ pub(super) fn read_events(
         let offset = reader.offset();
         let single = Single::read(reader, table.len() > 1, clock)?;
         let replica = table.get(single.index, offset)?;
-        let event = single.event(replica, since.get(replica));
+        let event = single.into_event(replica, since.get(replica));
         return Ok(vec![
             event.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?,
         ]);
@@ -154,18 +154,18 @@ impl<'a> LiveDots<'a> {
     }
 
     /// Passes the events to `visit` in batches, sorted by path and then by dot.
-    fn each_by_path(&self, take: &mut dyn FnMut(&[Live<'a>])) {
+    fn each_by_path(&self, visit: &mut dyn FnMut(&[Live<'a>])) {
         match self {
-            Self::All(store) => store.each(take),
-            Self::One(live) => take(&[*live]),
-            Self::Some(live) if live.is_sorted_by_key(|live| live.path) => take(live),
+            Self::All(store) => store.each(visit),
+            Self::One(live) => visit(&[*live]),
+            Self::Some(live) if live.is_sorted_by_key(|live| live.path) => visit(live),
             Self::Some(live) => {
                 let paths: Vec<&[u8]> = live.iter().map(|live| live.path.as_bytes()).collect();
-                let mut some = Vec::new();
-                for places in order_of(&paths).chunks(256) {
-                    some.clear();
-                    some.extend(places.iter().map(|&at| live[at]));
-                    take(&some);
+                let mut batch = Vec::new();
+                for positions in order_of(&paths).chunks(256) {
+                    batch.clear();
+                    batch.extend(positions.iter().map(|&position| live[position]));
+                    visit(&batch);
                 }
             }
         }
@@ -174,7 +174,7 @@ impl<'a> LiveDots<'a> {
     /// Returns the distinct paths in ascending order.
     pub(super) fn paths(&self) -> Vec<&'a [u8]> {
         let mut paths = Vec::with_capacity(self.len());
-        self.each_by_path(&mut |some| paths.extend(some.iter().map(|live| live.path.as_bytes())));
+        self.each_by_path(&mut |batch| paths.extend(batch.iter().map(|live| live.path.as_bytes())));
         paths.dedup();
         paths
     }
@@ -204,20 +204,20 @@ struct DotColumns<'a> {
     /// Indices into the table of replicas.
     indices: Column<'a>,
     /// For each dot, the number of counters skipped since its replica's entry in `since`.
-    above: Column<'a>,
+    skipped: Column<'a>,
     len: usize,
 }
 
 impl<'a> DotColumns<'a> {
     fn read(
         reader: &mut Reader<'a>,
-        table: &NamedReplicas,
+        table: &DecodedTable,
         len: usize,
     ) -> Result<Self, DecodeError> {
         Ok(Self {
             offset: reader.offset(),
             indices: read_choices(reader, table.len(), len)?,
-            above: read_column(reader, len)?,
+            skipped: read_column(reader, len)?,
             len,
         })
     }
@@ -226,47 +226,48 @@ impl<'a> DotColumns<'a> {
     fn iter(&self) -> impl Iterator<Item = (usize, u64)> + use<'a> {
         let indices = self.indices.clone();
         let indices = indices.map(|index| usize::try_from(index).unwrap_or(usize::MAX));
-        indices.zip(self.above.clone())
+        indices.zip(self.skipped.clone())
     }
 
     /// Returns the positions of the events, sorted by dot. `counter_spans` comes from [`read_dots`], which has
     /// validated the replica indices.
-    fn by_dot(&self, mut ends: Vec<u64>) -> Vec<u32> {
+    fn by_dot(&self, counter_spans: Vec<u64>) -> Vec<u32> {
         if self.len == 1 {
             return vec![0];
         }
         // Counters are usually dense. Give every possible dot a slot in one array, which orders the dots without a
         // sort.
+        let mut range_ends = counter_spans;
         let mut counters = 0;
-        for end in &mut ends {
+        for end in &mut range_ends {
             counters = end.saturating_add(counters);
             *end = counters;
         }
         if counters > 4 * self.len as u64 {
             return self.sorted();
         }
-        let place = |counter: u64| narrow::<_, usize>(counter);
-        let mut places = vec![u32::MAX; place(counters)];
-        for (at, (index, above)) in (0..).zip(self.iter()) {
-            let begin = index.checked_sub(1).map_or(0, |before| ends[before]);
-            let taken = mem::replace(&mut places[place(begin + above)], at);
+        let to_index = |counter: u64| narrow::<_, usize>(counter);
+        let mut slots = vec![u32::MAX; to_index(counters)];
+        for (position, (index, skipped)) in (0..).zip(self.iter()) {
+            let begin = index.checked_sub(1).map_or(0, |before| range_ends[before]);
+            let taken = mem::replace(&mut slots[to_index(begin + skipped)], position);
             if taken != u32::MAX {
                 return self.sorted();
             }
         }
-        places.retain(|&at| at != u32::MAX);
-        places
+        slots.retain(|&position| position != u32::MAX);
+        slots
     }
 
     /// The fallback of [`by_dot`](Self::by_dot) for sparse or duplicate dots. It sorts one integer key per dot.
     fn sorted(&self) -> Vec<u32> {
-        let rank = |(at, (index, above)): (u32, (usize, u64))| {
-            (index as u128) << 96 | u128::from(above) << 32 | u128::from(at)
+        let key = |(position, (index, skipped)): (u32, (usize, u64))| {
+            (index as u128) << 96 | u128::from(skipped) << 32 | u128::from(position)
         };
-        let mut ranks: Vec<u128> = (0..).zip(self.iter()).map(rank).collect();
-        sort(&mut ranks);
-        let place = |rank| narrow::<_, u32>(rank & u128::from(u32::MAX));
-        ranks.into_iter().map(place).collect()
+        let mut keys: Vec<u128> = (0..).zip(self.iter()).map(key).collect();
+        sort(&mut keys);
+        let position_of = |key| narrow::<_, u32>(key & u128::from(u32::MAX));
+        keys.into_iter().map(position_of).collect()
     }
 }
 
@@ -274,26 +275,26 @@ impl<'a> DotColumns<'a> {
 /// the distance from `since` to its highest counter.
 fn read_dots<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
-    names: &DotColumns<'_>,
+    columns: &DotColumns<'_>,
     since: &VersionVector,
     paths: &'a PathBytes,
-    table: &mut NamedReplicas,
-    ends: &mut [u64],
+    table: &mut DecodedTable,
+    counter_spans: &mut [u64],
 ) -> Result<Vec<Live<'a>>, DecodeError> {
-    let lengths = read_column(reader, names.len)?;
-    let mut dots: Vec<Live<'a>> = Vec::with_capacity(names.len);
+    let lengths = read_column(reader, columns.len)?;
+    let mut dots: Vec<Live<'a>> = Vec::with_capacity(columns.len);
     let mut known = 0;
-    for ((path, (index, above)), len) in paths.iter().zip(names.iter()).zip(lengths) {
-        let replica = table.get(index as u64, names.offset)?;
-        ends[index] = above.saturating_add(1).max(ends[index]);
-        let counter = above.checked_add(1);
+    for ((path, (index, skipped)), len) in paths.iter().zip(columns.iter()).zip(lengths) {
+        let replica = table.get(index as u64, columns.offset)?;
+        counter_spans[index] = skipped.saturating_add(1).max(counter_spans[index]);
+        let counter = skipped.checked_add(1);
         let since = match dots.last() {
             Some(last) if last.dot.replica == replica => known,
             _ => since.get(replica),
         };
         known = since;
-        let counter = counter.and_then(|above| since.checked_add(above));
-        let counter = counter.ok_or(Reader::bad_value(names.offset, "a 64-bit counter"))?;
+        let counter = counter.and_then(|distance| since.checked_add(distance));
+        let counter = counter.ok_or(Reader::bad_value(columns.offset, "a 64-bit counter"))?;
         let dot = Dot { replica, counter };
         let path = PathRef::trusted(path);
         if let Some(last) = dots.last()

@@ -47,8 +47,8 @@ use interval::Interval;
 use live::{LiveDots, put_live, read_live};
 use membership::{put_table, read_table};
 use paths::PathBytes;
-use records::{Known, put_records, read_records};
-use replicas::{NamedReplicas, ReplicaTable, put_counters};
+use records::{Preceding, put_records, read_records};
+use replicas::{DecodedTable, ReplicaTable, put_counters};
 use times::Clock;
 
 use super::text::Texts;
@@ -132,11 +132,11 @@ impl Store {
                 self.retired().map_or(0, |since| since.0.saturating_add(1)),
             );
             out.put(&[if self.is_superseded() {
-                SUPERSEDED
+                ID_SUPERSEDED
             } else {
-                SOUND
+                ID_USABLE
             }]);
-            put_remembered(out, table, self.context(), live, horizon, &records);
+            put_state_and_history(out, table, self.context(), live, horizon, &records);
         });
         codec::mark_text(frame, !self.texts.is_empty())
     }
@@ -196,22 +196,22 @@ impl Store {
 
     /// Passes the live events of an image (a saved store) to `read`, without decoding the tombstones.
     ///
-    /// Returns `None` if the image is invalid, is in an older format, or has more than `most_events` live events. If
+    /// Returns `None` if the image is invalid, is in an older format, or has more than `max_events` live events. If
     /// `needs_text` is set and the image has no text, it returns `None` without validating anything.
     pub(super) fn skim(
         bytes: &[u8],
         needs_text: bool,
-        most_events: usize,
+        max_events: usize,
         read: &mut dyn FnMut(&[Live<'_>]) -> Option<Self>,
     ) -> Option<Self> {
         (!needs_text || codec::has_text(bytes)).then_some(())?;
         let bytes = codec::expand(bytes).ok()?;
         let (mut reader, mut table, _) = open_image(&bytes)?;
-        (reader.clone().count(1).ok()? <= most_events).then_some(())?;
-        let (reader, nothing) = (&mut reader, VersionVector::new());
+        (reader.clone().count(1).ok()? <= max_events).then_some(())?;
+        let (reader, empty_vector) = (&mut reader, VersionVector::new());
         let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
         read(
-            &read_live(reader, &mut paths, &mut table, &nothing, &mut clock)
+            &read_live(reader, &mut paths, &mut table, &empty_vector, &mut clock)
                 .ok()?
                 .by_path,
         )
@@ -238,9 +238,10 @@ impl Store {
         }
         let table = Arc::new(read_table(&mut reader)?);
         let retired = reader.varint()?.checked_sub(1).map(Epoch);
-        let is_superseded = version > 2 && read_standing(&mut reader)?;
+        let is_superseded = version > 2 && read_id_status(&mut reader)?;
         let mut paths = PathBytes::default();
-        let (mut live, rest) = read_remembered(&mut reader, &mut paths, replica, table.epoch())?;
+        let (mut live, rest) =
+            read_state_and_history(&mut reader, &mut paths, replica, table.epoch())?;
         reader.finish()?;
         let omitted = omitted(&rest.context)?;
         let texts = read_text(&mut live, &omitted, &|dot| {
@@ -258,18 +259,18 @@ impl Store {
 impl Delta {
     /// Encodes the delta as a self-contained message. A [`Session`] encodes a stream of deltas in fewer bytes.
     pub fn encode(&self) -> Vec<u8> {
-        self.encode_trying(|_, _| None)
+        self.encode_with_fast_path(|_, _| None)
     }
 
     /// Like [`encode`](Self::encode), but faster for a delta with a few events. Only documents call this, so other
     /// programs do not link the fast path.
     pub(super) fn encode_step(&self) -> Vec<u8> {
-        self.encode_trying(few_events::put)
+        self.encode_with_fast_path(few_events::put)
     }
 
-    fn encode_trying(&self, shortcut: fn(&mut Vec<u8>, &Self) -> Option<()>) -> Vec<u8> {
+    fn encode_with_fast_path(&self, fast_path: fn(&mut Vec<u8>, &Self) -> Option<()>) -> Vec<u8> {
         let frame = codec::frame(Kind::Delta, |out| {
-            if self.live.len() < 2 || shortcut(out, self).is_none() {
+            if self.live.len() < 2 || fast_path(out, self).is_none() {
                 self.put(out);
             }
         });
@@ -314,7 +315,7 @@ impl Delta {
         let mut clock = Clock::default();
         let sender = read_replica(reader)?;
         let epoch = Epoch(reader.varint()?);
-        let mut table = NamedReplicas::read(reader)?;
+        let mut table = DecodedTable::read(reader)?;
         let since = table.read_vector(reader, &VersionVector::new())?;
         let upto = table.read_vector(reader, &since)?;
         let mut paths = PathBytes::default();
@@ -361,7 +362,7 @@ impl FullState {
         } else {
             let epoch = Epoch(reader.varint()?);
             let mut paths = PathBytes::default();
-            let (live, rest) = read_remembered(&mut reader, &mut paths, sender, epoch)?;
+            let (live, rest) = read_state_and_history(&mut reader, &mut paths, sender, epoch)?;
             FullState {
                 live: live.to_events(),
                 ..rest
@@ -375,12 +376,13 @@ impl FullState {
     /// Decodes the output of [`Store::encode_state`], as the state of a replica that has pruned every tombstone.
     pub(crate) fn decode_state(bytes: &[u8]) -> Result<Self, EncodingError> {
         let (_, mut reader) = codec::unframe_any(Kind::State, bytes)?;
-        let (reader, nothing) = (&mut reader, VersionVector::new());
+        let (reader, empty_vector) = (&mut reader, VersionVector::new());
         let epoch = Epoch(reader.varint()?);
-        let mut table = NamedReplicas::read(reader)?;
-        let context = table.read_vector(reader, &nothing)?;
+        let mut table = DecodedTable::read(reader)?;
+        let context = table.read_vector(reader, &empty_vector)?;
         let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
-        let live = read_live(reader, &mut paths, &mut table, &nothing, &mut clock)?.to_events();
+        let live =
+            read_live(reader, &mut paths, &mut table, &empty_vector, &mut clock)?.to_events();
         table.finish()?;
         reader.clone().finish()?;
         let full = Self {
@@ -401,32 +403,32 @@ impl FullState {
         let live = LiveDots::Some(self.live.iter().map(Live::from).collect());
         let records: Vec<&Record> = self.records.iter().collect();
         let table = table_of_state(&[&self.context, &self.floor], &live);
-        put_remembered(out, table, &self.context, &live, &self.floor, &records);
+        put_state_and_history(out, table, &self.context, &live, &self.floor, &records);
     }
 }
 
-const SOUND: u8 = 0;
-const SUPERSEDED: u8 = 1;
+const ID_USABLE: u8 = 0;
+const ID_SUPERSEDED: u8 = 1;
 
 /// Reads an image in the current format, up to its live events. Returns a reader at that position, the replica table
 /// and the version vector.
-fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, NamedReplicas, VersionVector)> {
+fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, DecodedTable, VersionVector)> {
     let mut reader = codec::unframe(Kind::Image, bytes).ok()?;
     read_replica(&mut reader).ok()?;
     read_table(&mut reader).ok()?;
     reader.varint().ok()?;
-    read_standing(&mut reader).ok()?;
-    let mut table = NamedReplicas::read(&mut reader).ok()?;
+    read_id_status(&mut reader).ok()?;
+    let mut table = DecodedTable::read(&mut reader).ok()?;
     let context = table.read_vector(&mut reader, &VersionVector::new()).ok()?;
     Some((reader, table, context))
 }
 
 /// Reads whether the image's replica ID is superseded, and so can no longer write. Version 2 lacks this byte.
-fn read_standing(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
+fn read_id_status(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
     let offset = reader.offset();
     match reader.byte()? {
-        SOUND => Ok(false),
-        SUPERSEDED => Ok(true),
+        ID_USABLE => Ok(false),
+        ID_SUPERSEDED => Ok(true),
         _ => Err(Reader::bad_value(offset, "a replica ID status")),
     }
 }
@@ -462,14 +464,14 @@ fn put_state(
     clock: &mut Clock,
     live: &LiveDots<'_>,
 ) {
-    let nothing = VersionVector::new();
+    let empty_vector = VersionVector::new();
     table.put(out);
-    put_counters(out, table, context, &nothing);
-    put_live(out, table, &nothing, clock, live);
+    put_counters(out, table, context, &empty_vector);
+    put_live(out, table, &empty_vector, clock, live);
 }
 
 /// Writes the replicated state, followed by the pruning horizon and the tombstones.
-fn put_remembered(
+fn put_state_and_history(
     out: &mut Vec<u8>,
     mut table: ReplicaTable,
     context: &VersionVector,
@@ -483,20 +485,20 @@ fn put_remembered(
     put_journal(out, &mut table, floor, &mut clock, live, records);
 }
 
-/// Reads what [`put_remembered`] wrote. Returns the live events, which borrow from `paths`, and a full state that holds
+/// Reads what [`put_state_and_history`] wrote. Returns the live events, which borrow from `paths`, and a full state that holds
 /// everything else.
-fn read_remembered<'a, 'message: 'a>(
+fn read_state_and_history<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     paths: &'a mut PathBytes,
     sender: ReplicaId,
     epoch: Epoch,
 ) -> Result<(LiveList<'a>, FullState), DecodeError> {
-    let nothing = VersionVector::new();
+    let empty_vector = VersionVector::new();
     let mut clock = Clock::default();
-    let mut table = NamedReplicas::read(reader)?;
-    let context = table.read_vector(reader, &nothing)?;
-    let live = read_live(reader, paths, &mut table, &nothing, &mut clock)?;
-    let floor = table.read_vector(reader, &nothing)?;
+    let mut table = DecodedTable::read(reader)?;
+    let context = table.read_vector(reader, &empty_vector)?;
+    let live = read_live(reader, paths, &mut table, &empty_vector, &mut clock)?;
+    let floor = table.read_vector(reader, &empty_vector)?;
     let records = read_journal(reader, &mut table, &floor, &mut clock, &live)?;
     table.finish()?;
     let rest = FullState {
@@ -522,18 +524,18 @@ fn put_journal(
     let dots = records
         .iter()
         .flat_map(|record| record.kills.iter().chain([&record.dot]));
-    table.admit_strangers(dots.map(|dot| dot.replica));
-    table.put_strangers(out);
-    put_records(out, table, &Known { live, since }, clock, records);
+    table.add_extras(dots.map(|dot| dot.replica));
+    table.put_extras(out);
+    put_records(out, table, &Preceding { live, since }, clock, records);
 }
 
 fn read_journal(
     reader: &mut Reader<'_>,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     since: &VersionVector,
     clock: &mut Clock,
     live: &LiveList<'_>,
 ) -> Result<Vec<Record>, DecodeError> {
-    table.read_strangers(reader)?;
+    table.read_extras(reader)?;
     read_records(reader, table, live, since, clock)
 }

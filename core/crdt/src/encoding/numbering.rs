@@ -8,7 +8,7 @@ use crate::codec::{DecodeError, Reader};
 
 /// The replicas that both sides of a session have numbered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Names {
+pub(super) struct ReplicaNumbering {
     /// The replicas, indexed by number.
     pub(super) replicas: Vec<ReplicaId>,
     pub(super) numbers: BTreeMap<ReplicaId, u64>,
@@ -16,15 +16,15 @@ pub(super) struct Names {
 
 /// A session must restart when it has numbered more replicas than this. Otherwise a peer that keeps introducing
 /// replicas could grow the numbering without bound.
-const MOST_NAMES: usize = 1 << 16;
+const MAX_REPLICAS: usize = 1 << 16;
 
-impl Names {
-    pub(super) fn contain(&self, replica: ReplicaId) -> bool {
+impl ReplicaNumbering {
+    pub(super) fn contains(&self, replica: ReplicaId) -> bool {
         self.numbers.contains_key(&replica)
     }
 
-    pub(super) fn are_too_many(&self) -> bool {
-        self.replicas.len() > MOST_NAMES
+    pub(super) fn is_over_limit(&self) -> bool {
+        self.replicas.len() > MAX_REPLICAS
     }
 
     /// Returns the replica with this number. `offset` is the position to report if the number is unknown.

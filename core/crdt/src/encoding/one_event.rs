@@ -6,7 +6,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::columns::FEW;
+use super::columns::MIN_PACKED_LEN;
 use super::replicas::{put_replica, read_next_replica, read_replica};
 use super::single::{Single, is_single, put_single};
 use super::times::Clock;
@@ -18,40 +18,40 @@ pub(super) const NO_RECORD: [u8; 2] = [0, 0];
 /// The start of a journal with no extra replicas and one tombstone, which reuses the event's path.
 const ONE_RECORD: [u8; 3] = [0, 1, 0];
 /// The tombstone's next fields: it has the same counter and time as the event, and removes exactly one dot.
-const ONE_KILL: [u8; 3] = [0, 0, 0];
+const ONE_REMOVED_DOT: [u8; 3] = [0, 0, 0];
 
 /// Writes a delta of one event, if it has so few replicas that its columns are plain varints. For any other delta,
 /// returns `None` and writes nothing.
 pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
-    let ([event], len @ ..FEW) = (&delta.live[..], delta.upto.len()) else {
+    let ([event], len @ ..MIN_PACKED_LEN) = (&delta.live[..], delta.upto.len()) else {
         return None;
     };
     let Dot { replica, counter } = event.dot;
-    let killed = match &delta.records[..] {
+    let superseded = match &delta.records[..] {
         [] => None,
         [record]
             if (record.dot, record.at) == (event.dot, event.at) && record.path == event.path =>
         {
             match record.kills[..] {
-                [killed] => Some(killed),
+                [superseded] => Some(superseded),
                 _ => return None,
             }
         }
         _ => return None,
     };
-    let (mut known, mut since) = ([0; FEW], delta.since.iter());
-    let (mut author, mut victim) = (None, None);
+    let (mut known, mut since) = ([0; MIN_PACKED_LEN], delta.since.iter());
+    let (mut author, mut superseded_author) = (None, None);
     for (index, (id, upto)) in delta.upto.iter().enumerate() {
         known[index] = upto;
         if id == replica && upto == counter {
             (author, known[index]) = (Some(index), upto.checked_sub(1)?);
         }
-        if killed.is_none_or(|killed| killed.replica == id) {
-            victim = Some(index);
+        if superseded.is_none_or(|superseded| superseded.replica == id) {
+            superseded_author = Some(index);
         }
         (known[index] == 0 || since.next()? == (id, known[index])).then_some(())?;
     }
-    let (author, victim, None) = (author?, victim?, since.next()) else {
+    let (author, superseded_author, None) = (author?, superseded_author?, since.next()) else {
         return None;
     };
     put_replica(out, delta.sender);
@@ -68,17 +68,17 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     }
     let choice = (len > 1).then_some(author as u64);
     put_single(out, choice, 0, &event.into(), &mut Clock::default());
-    let Some(killed) = killed else {
+    let Some(superseded) = superseded else {
         out.extend_from_slice(&NO_RECORD);
         return Some(());
     };
-    for (bytes, index) in [(&ONE_RECORD, author), (&ONE_KILL, victim)] {
+    for (bytes, index) in [(&ONE_RECORD, author), (&ONE_REMOVED_DOT, superseded_author)] {
         out.extend_from_slice(bytes);
         if len > 1 {
             put_varint(out, index as u64);
         }
     }
-    put_varint(out, killed.counter.wrapping_sub(1));
+    put_varint(out, superseded.counter.wrapping_sub(1));
     Some(())
 }
 
@@ -100,12 +100,12 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
         epoch: Epoch(reader.varint().ok()?),
         ..Delta::default()
     };
-    let mut rows = [(delta.sender, 0); FEW - 1];
+    let mut rows = [(delta.sender, 0); MIN_PACKED_LEN - 1];
     let rows = rows.get_mut(..reader.byte().ok()?.into())?;
     let author = read_rows(reader, rows).filter(|_| is_single(reader))?;
     let single = Single::read(reader, rows.len() > 1, &mut Clock::default()).ok()?;
     (single.index == author as u64).then_some(())?;
-    let event = single.next_of(rows[author].0, rows[author].1)?;
+    let event = single.into_next_event(rows[author].0, rows[author].1)?;
     if reader.ahead() != NO_RECORD {
         let mut index_after = |bytes: [u8; 3]| {
             (reader.take(bytes.len()).ok()? == bytes).then_some(())?;
@@ -117,13 +117,13 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
             Some(usize::from(index))
         };
         (index_after(ONE_RECORD)? == author).then_some(())?;
-        let &(victim, known) = rows.get(index_after(ONE_KILL)?)?;
+        let &(superseded_author, known) = rows.get(index_after(ONE_REMOVED_DOT)?)?;
         let below = reader.varint().ok().filter(|below| *below < known)?;
         reader.ahead().is_empty().then_some(())?;
         delta.records = vec![Record {
             dot: event.dot,
             path: event.path.clone(),
-            kills: Dot::new(victim, below + 1).into(),
+            kills: Dot::new(superseded_author, below + 1).into(),
             at: event.at,
         }];
     }
@@ -163,10 +163,10 @@ mod tests {
     use crate::{Path, Store, Write};
 
     #[test]
-    fn it_writes_and_reads_what_the_columns_do() {
+    fn the_fast_path_agrees_with_the_column_codec() {
         let mut random = Random::new(1);
         let mut store = Store::new(ReplicaId::fresh(NodeId(700), [9; 8]));
-        for round in 1..300 * (FEW - 1) {
+        for round in 1..300 * (MIN_PACKED_LEN - 1) {
             if round % 300 == 0 {
                 let next = ReplicaId::fresh(NodeId(random.below(1_400)), [9; 8]);
                 store = store.continued_as(next).expect("a new ID");

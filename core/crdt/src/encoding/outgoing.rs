@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use super::greeting::put_answer;
 use super::interval::Interval;
 use super::live::LiveDots;
-use super::{put_interval, put_remembered, put_replica, table_of_state};
+use super::{put_interval, put_replica, put_state_and_history, table_of_state};
 use crate::codec::{self, Kind, put_varint};
-use crate::greeting::{Greeting, joints};
+use crate::greeting::{Greeting, base_dots};
 use crate::{Record, Store, VersionVector};
 
 /// An encoded update: a delta or a full state, alone or inside a sync response.
@@ -33,16 +33,16 @@ impl Store {
             return None;
         }
         let since = self.basis(greeting);
-        let news = self.news_since(since);
-        let since = since.filter(|_| !news.is_full);
+        let update = self.news_since(since);
+        let since = since.filter(|_| !update.is_full);
         let follows = since.map(|since| since.meet(self.context()));
         let follows = follows
             .iter()
-            .flat_map(|since| joints(since, self.context()));
+            .flat_map(|since| base_dots(since, self.context()));
         let follows = follows.map(|dot| self.made_at(dot));
         Some(NewsBytes {
-            bytes: put_answer(self.greeting().content, &news.bytes, follows),
-            ..news
+            bytes: put_answer(self.greeting().content, &update.bytes, follows),
+            ..update
         })
     }
 
@@ -58,22 +58,22 @@ impl Store {
                 bytes: delta.map_or_else(|| self.full_state().encode(), |delta| delta.encode()),
             };
         }
-        let news = since.and_then(|since| Interval::since(self, since));
-        let kind = news.as_ref().map_or(Kind::FullState, |_| Kind::Delta);
+        let interval = since.and_then(|since| Interval::since(self, since));
+        let kind = interval.as_ref().map_or(Kind::FullState, |_| Kind::Delta);
         let bytes = codec::frame(kind, |out| {
-            if let Some(news) = &news {
-                put_interval(out, news);
+            if let Some(interval) = &interval {
+                put_interval(out, interval);
             } else {
                 put_replica(out, self.replica());
                 put_varint(out, self.epoch().0);
                 let live = LiveDots::All(self);
                 let records: Vec<&Record> = self.journal().collect();
                 let table = table_of_state(&[self.context(), self.floor()], &live);
-                put_remembered(out, table, self.context(), &live, self.floor(), &records);
+                put_state_and_history(out, table, self.context(), &live, self.floor(), &records);
             }
         });
         NewsBytes {
-            is_full: news.is_none(),
+            is_full: interval.is_none(),
             bytes,
         }
     }

@@ -8,11 +8,11 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::columns::{
-    Column, put_choices, put_column, put_filled, read_choices, read_column, read_filled,
+    Column, put_choices, put_column, put_padded, read_choices, read_column, read_padded,
 };
 use super::live::LiveDots;
 use super::paths::{PathBytes, PathColumns};
-use super::replicas::{NamedReplicas, ReplicaTable};
+use super::replicas::{DecodedTable, ReplicaTable};
 use super::times::{Clock, TimeColumn, Times};
 use crate::codec::{DecodeError, Reader, put_varint};
 use crate::collections::integers::narrow;
@@ -22,7 +22,7 @@ use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
 
 /// The earlier parts of a message that the tombstones are encoded against: the live events, whose paths they reuse, and
 /// the version vector that their dots are above.
-pub(super) struct Known<'a> {
+pub(super) struct Preceding<'a> {
     pub(super) live: &'a LiveDots<'a>,
     pub(super) since: &'a VersionVector,
 }
@@ -31,18 +31,18 @@ pub(super) struct Known<'a> {
 pub(super) fn put_records(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
-    known: &Known<'_>,
+    preceding: &Preceding<'_>,
     clock: &mut Clock,
     records: &[&Record],
 ) {
     put_varint(out, records.len() as u64);
-    put_filled(out, records.len(), |out| {
+    put_padded(out, records.len(), |out| {
         if !records.is_empty() {
-            put_record_paths(out, &known.live.paths(), records);
-            put_sorted_dots(out, table, known.since, records);
+            put_record_paths(out, &preceding.live.paths(), records);
+            put_sorted_dots(out, table, preceding.since, records);
             let times = records.iter().map(|record| (record.dot.replica, record.at));
             Times::of(times).put(out, clock);
-            put_kills(out, table, records);
+            put_removed_dots(out, table, records);
         }
     });
 }
@@ -50,20 +50,20 @@ pub(super) fn put_records(
 /// Reads what [`put_records`] wrote.
 pub(super) fn read_records(
     reader: &mut Reader<'_>,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     live: &LiveList<'_>,
     since: &VersionVector,
     clock: &mut Clock,
 ) -> Result<Vec<Record>, DecodeError> {
     let len = reader.count(1)?;
-    read_filled(reader, len, |reader| {
+    read_padded(reader, len, |reader| {
         if len == 0 {
             return Ok(Vec::new());
         }
         let paths = read_record_paths(reader, &live.paths(), len)?;
         let dots = read_sorted_dots(reader, table, since, len)?;
         let mut times = TimeColumn::read(reader, clock, len)?;
-        let kills = read_kills(reader, table, len)?;
+        let kills = read_removed_dots(reader, table, len)?;
         let rows = dots.into_iter().zip(paths).zip(kills);
         let records = rows.map(|((dot, path), kills)| Record {
             dot,
@@ -85,11 +85,11 @@ fn put_record_paths(out: &mut Vec<u8>, live: &[&[u8]], records: &[&Record]) {
     let mut others: Vec<&[u8]> = Vec::new();
     let mut choices = vec![0; records.len()];
     let mut rest = live.iter().enumerate().peekable();
-    for place in order_of(&paths) {
-        let path = paths[place];
+    for position in order_of(&paths) {
+        let path = paths[position];
         while rest.next_if(|(_, live)| **live < path).is_some() {}
-        choices[place] = match rest.peek() {
-            Some(&(at, &live)) if live == path => at as u64,
+        choices[position] = match rest.peek() {
+            Some(&(index, &live)) if live == path => index as u64,
             _ => {
                 if others.last() != Some(&path) {
                     others.push(path);
@@ -122,10 +122,10 @@ fn read_record_paths(
     }
     // Tombstones at the same path share one `Path`. It is created on first use, because most live paths have no
     // tombstone.
-    let mut named: Vec<Option<Path>> = vec![None; live.len() + others.len()];
+    let mut shared_paths: Vec<Option<Path>> = vec![None; live.len() + others.len()];
     let choice = |index: u64| {
         let index = usize::try_from(index).ok()?;
-        let path = named.get_mut(index)?;
+        let path = shared_paths.get_mut(index)?;
         let bytes = || match index.checked_sub(live.len()) {
             None => live[index],
             Some(other) => others[other],
@@ -136,7 +136,7 @@ fn read_record_paths(
     let choices = read_choices(reader, live.len() + others.len(), len)?;
     let paths: Option<Vec<Path>> = choices.map(choice).collect();
     let paths = paths.ok_or(Reader::bad_value(offset, "a path index"))?;
-    if named[live.len()..].iter().all(Option::is_some) {
+    if shared_paths[live.len()..].iter().all(Option::is_some) {
         Ok(paths)
     } else {
         Err(Reader::bad_value(offset, "a list of used paths"))
@@ -159,14 +159,14 @@ fn put_sorted_dots(
     since: &VersionVector,
     records: &[&Record],
 ) {
-    let mut at = 0;
-    let moves = records.iter().map(|record| {
+    let mut previous_index = 0;
+    let index_steps = records.iter().map(|record| {
         let index = table.index(record.dot.replica);
-        let by = index.wrapping_sub(at);
-        at = index;
-        by
+        let step = index.wrapping_sub(previous_index);
+        previous_index = index;
+        step
     });
-    put_choices(out, table.of_state(), moves);
+    put_choices(out, table.state_len(), index_steps);
     let mut previous: Option<Dot> = None;
     let gaps = records.iter().map(|record| {
         let dot = record.dot;
@@ -180,18 +180,18 @@ fn put_sorted_dots(
 
 fn read_sorted_dots(
     reader: &mut Reader<'_>,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     since: &VersionVector,
     len: usize,
 ) -> Result<Vec<Dot>, DecodeError> {
     let offset = reader.offset();
-    let moves = read_choices(reader, table.of_state(), len)?;
+    let index_steps = read_choices(reader, table.state_len(), len)?;
     let gaps = read_column(reader, len)?;
     let mut dots: Vec<Dot> = Vec::with_capacity(len);
     let mut index = 0_u64;
-    for (by, gap) in moves.zip(gaps) {
-        index = index.saturating_add(by);
-        if index >= table.of_state() as u64 {
+    for (step, gap) in index_steps.zip(gaps) {
+        index = index.saturating_add(step);
+        if index >= table.state_len() as u64 {
             return Err(Reader::bad_value(offset, "a replica index"));
         }
         let replica = table.get(index, offset)?;
@@ -206,7 +206,7 @@ fn read_sorted_dots(
 
 /// Writes the dots that the tombstones remove. First comes their total minus the number of tombstones. Unless that is
 /// zero, each tombstone's count minus one follows. The dots come last.
-fn put_kills(out: &mut Vec<u8>, table: &ReplicaTable, records: &[&Record]) {
+fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, records: &[&Record]) {
     let beyond_one = |record: &&Record| (record.kills.len() as u64).wrapping_sub(1);
     let surplus = records
         .iter()
@@ -216,17 +216,17 @@ fn put_kills(out: &mut Vec<u8>, table: &ReplicaTable, records: &[&Record]) {
     if surplus > 0 {
         put_column(out, records.iter().map(beyond_one));
     }
-    let kills = || records.iter().flat_map(|record| record.kills.iter());
-    put_filled(out, kills().count(), |out| {
-        let indices = kills().map(|dot| table.index(dot.replica));
+    let removed = || records.iter().flat_map(|record| record.kills.iter());
+    put_padded(out, removed().count(), |out| {
+        let indices = removed().map(|dot| table.index(dot.replica));
         put_choices(out, table.len(), indices);
-        put_column(out, kills().map(|dot| dot.counter.wrapping_sub(1)));
+        put_column(out, removed().map(|dot| dot.counter.wrapping_sub(1)));
     });
 }
 
-fn read_kills(
+fn read_removed_dots(
     reader: &mut Reader<'_>,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     records: usize,
 ) -> Result<Vec<Kills>, DecodeError> {
     let surplus = reader.count(1)?;
@@ -240,7 +240,7 @@ fn read_kills(
         return Err(Reader::bad_value(offset, "the declared number of dots"));
     }
     let len = records + surplus;
-    let dots = read_filled(reader, len, |reader| {
+    let dots = read_padded(reader, len, |reader| {
         let indices = read_choices(reader, table.len(), len)?;
         let counters = read_column(reader, len)?;
         let dots = indices.zip(counters).map(|(index, below)| {
@@ -253,7 +253,9 @@ fn read_kills(
     })?;
     let mut dots = dots.into_iter();
     let kills = counts.map(|beyond_one| {
-        let first = dots.next().expect("as many were read as are counted");
+        let first = dots
+            .next()
+            .expect("the counts add up to the number of dots read");
         match narrow::<_, usize>(beyond_one) {
             0 => Kills::from(first),
             more => Kills::from(

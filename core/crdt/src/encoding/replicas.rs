@@ -20,23 +20,23 @@ pub(super) struct ReplicaTable {
     /// tombstones.
     replicas: Vec<ReplicaId>,
     /// The number of replicas before the extra ones.
-    of_state: usize,
+    state_len: usize,
 }
 
 /// A decoded replica table. It tracks which entries the message uses, because an unused entry is invalid.
 #[derive(Clone, Debug)]
-pub(super) struct NamedReplicas {
-    replicas: Vec<Named>,
-    of_state: usize,
+pub(super) struct DecodedTable {
+    replicas: Vec<TableEntry>,
+    state_len: usize,
     /// The byte offset of the table, for errors.
     offset: usize,
 }
 
 /// An entry of a decoded table, and whether the message has referred to it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Named {
+pub(super) struct TableEntry {
     replica: ReplicaId,
-    is_named: bool,
+    is_used: bool,
 }
 
 impl ReplicaTable {
@@ -50,7 +50,7 @@ impl ReplicaTable {
     pub(super) fn of_sorted(replicas: impl Iterator<Item = ReplicaId>) -> Self {
         let replicas: Vec<ReplicaId> = replicas.collect();
         Self {
-            of_state: replicas.len(),
+            state_len: replicas.len(),
             replicas,
         }
     }
@@ -58,15 +58,15 @@ impl ReplicaTable {
     /// Adds replicas of the state. It must not be called after extra replicas were added.
     pub(super) fn add(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
         add_rows(&mut self.replicas, &mut replicas.into_iter());
-        self.of_state = self.replicas.len();
+        self.state_len = self.replicas.len();
     }
 
     /// Appends the replicas that occur only in tombstones. They come last, so that the encoding of the state does not
     /// depend on the tombstones.
-    pub(super) fn admit_strangers(&mut self, named: impl IntoIterator<Item = ReplicaId>) {
-        let mut strangers = Self::of(named).replicas;
-        strangers.retain(|&replica| place(&self.replicas, replica).is_none());
-        self.replicas.extend(strangers);
+    pub(super) fn add_extras(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
+        let mut extras = Self::of(replicas).replicas;
+        extras.retain(|&replica| index_of(&self.replicas, replica).is_none());
+        self.replicas.extend(extras);
     }
 
     /// Returns all replicas in index order.
@@ -75,8 +75,8 @@ impl ReplicaTable {
     }
 
     /// Returns the number of replicas, excluding the extra ones.
-    pub(super) fn of_state(&self) -> usize {
-        self.of_state
+    pub(super) fn state_len(&self) -> usize {
+        self.state_len
     }
 
     pub(super) fn len(&self) -> usize {
@@ -85,31 +85,31 @@ impl ReplicaTable {
 
     /// Returns the index of a replica, which must be in the table.
     pub(super) fn index(&self, replica: ReplicaId) -> u64 {
-        let (state, strangers) = self.replicas.split_at(self.of_state);
-        let stranger = || Some(self.of_state + place(strangers, replica)?);
-        let at = place(state, replica).or_else(stranger);
-        at.expect("the table was made of all that is written") as u64
+        let (state, extras) = self.replicas.split_at(self.state_len);
+        let extra = || Some(self.state_len + index_of(extras, replica)?);
+        let index = index_of(state, replica).or_else(extra);
+        index.expect("the table has every replica that is encoded") as u64
     }
 
     pub(super) fn put(&self, out: &mut impl Sink) {
-        put_replicas(out, &self.replicas[..self.of_state]);
+        put_replicas(out, &self.replicas[..self.state_len]);
     }
 
-    pub(super) fn put_strangers(&self, out: &mut impl Sink) {
-        put_replicas(out, &self.replicas[self.of_state..]);
+    pub(super) fn put_extras(&self, out: &mut impl Sink) {
+        put_replicas(out, &self.replicas[self.state_len..]);
     }
 }
 
-impl NamedReplicas {
+impl DecodedTable {
     pub(super) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let offset = reader.offset();
         Ok(Self::from_sorted(read_replicas(reader)?, offset))
     }
 
     /// Creates a table from sorted replicas that the caller has decoded at `offset`.
-    pub(super) fn from_sorted(replicas: Vec<Named>, offset: usize) -> Self {
+    pub(super) fn from_sorted(replicas: Vec<TableEntry>, offset: usize) -> Self {
         Self {
-            of_state: replicas.len(),
+            state_len: replicas.len(),
             replicas,
             offset,
         }
@@ -117,15 +117,15 @@ impl NamedReplicas {
 
     /// Reads the extra replicas. Fails if an earlier entry is still unused, because a replica that only tombstones use
     /// must be listed as an extra one.
-    pub(super) fn read_strangers(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
-        self.check_named()?;
+    pub(super) fn read_extras(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
+        self.check_all_used()?;
         let offset = reader.offset();
-        let strangers = read_replicas(reader)?;
-        let is_known = |stranger: &Named| self.place(stranger.replica).is_some();
-        if strangers.iter().any(is_known) {
+        let extras = read_replicas(reader)?;
+        let is_known = |extra: &TableEntry| self.index_of(extra.replica).is_some();
+        if extras.iter().any(is_known) {
             return Err(Reader::bad_value(offset, "a list of new replicas"));
         }
-        self.replicas.extend(strangers);
+        self.replicas.extend(extras);
         Ok(())
     }
 
@@ -134,28 +134,28 @@ impl NamedReplicas {
     }
 
     /// Returns the number of replicas, excluding the extra ones.
-    pub(super) fn of_state(&self) -> usize {
-        self.of_state
+    pub(super) fn state_len(&self) -> usize {
+        self.state_len
     }
 
     /// Iterates over all replicas in index order.
     pub(super) fn replicas(&self) -> impl Iterator<Item = ReplicaId> {
-        self.replicas.iter().map(|named| named.replica)
+        self.replicas.iter().map(|entry| entry.replica)
     }
 
     /// Returns the index of a replica, or `None` if it is absent or an extra replica.
-    pub(super) fn place(&self, replica: ReplicaId) -> Option<usize> {
-        let state = &self.replicas[..self.of_state];
-        position(state, replica, |named| named.replica).ok()
+    pub(super) fn index_of(&self, replica: ReplicaId) -> Option<usize> {
+        let state = &self.replicas[..self.state_len];
+        position(state, replica, |entry| entry.replica).ok()
     }
 
     /// Returns the replica at `index` and marks it as used. `offset` is the position to report if the index is invalid.
     pub(super) fn get(&mut self, index: u64, offset: usize) -> Result<ReplicaId, DecodeError> {
-        let named = usize::try_from(index).ok();
-        let named = named.and_then(|index| self.replicas.get_mut(index));
-        let named = named.ok_or(Reader::bad_value(offset, "a replica index"))?;
-        named.is_named = true;
-        Ok(named.replica)
+        let entry = usize::try_from(index).ok();
+        let entry = entry.and_then(|index| self.replicas.get_mut(index));
+        let entry = entry.ok_or(Reader::bad_value(offset, "a replica index"))?;
+        entry.is_used = true;
+        Ok(entry.replica)
     }
 
     /// Reads a version vector that [`put_counters`] wrote relative to `since`. The result covers `since`.
@@ -165,20 +165,20 @@ impl NamedReplicas {
         since: &VersionVector,
     ) -> Result<VersionVector, DecodeError> {
         let offset = reader.offset();
-        let counters = read_column(reader, self.of_state)?;
+        let counters = read_column(reader, self.state_len)?;
         let mut vector = since.clone();
         // Collect the replicas that `since` lacks, and join them at once. Inserting each would take quadratic time.
         let mut new = VersionVector::new();
-        for (named, above) in self.replicas.iter_mut().zip(counters) {
+        for (entry, above) in self.replicas.iter_mut().zip(counters) {
             // A zero does not count as a use of the replica.
             if above > 0 {
-                let known = since.get(named.replica);
+                let known = since.get(entry.replica);
                 let counter = known.checked_add(above);
                 let counter = counter.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?;
                 let is_new = known == 0;
                 let vector = if is_new { &mut new } else { &mut vector };
-                vector.raise(named.replica, counter);
-                named.is_named = true;
+                vector.raise(entry.replica, counter);
+                entry.is_used = true;
             }
         }
         if !new.is_empty() {
@@ -189,12 +189,12 @@ impl NamedReplicas {
 
     /// Rejects a table with an unused entry, because the canonical encoding would omit it.
     pub(super) fn finish(self) -> Result<(), DecodeError> {
-        self.check_named()
+        self.check_all_used()
     }
 
-    fn check_named(&self) -> Result<(), DecodeError> {
+    fn check_all_used(&self) -> Result<(), DecodeError> {
         let expected = "a list of used replicas";
-        if self.replicas.iter().all(|named| named.is_named) {
+        if self.replicas.iter().all(|entry| entry.is_used) {
             Ok(())
         } else {
             Err(Reader::bad_value(self.offset, expected))
@@ -203,7 +203,7 @@ impl NamedReplicas {
 }
 
 /// Returns the index of a replica in a sorted list.
-fn place(sorted: &[ReplicaId], replica: ReplicaId) -> Option<usize> {
+fn index_of(sorted: &[ReplicaId], replica: ReplicaId) -> Option<usize> {
     position(sorted, replica, |&replica| replica).ok()
 }
 
@@ -215,7 +215,7 @@ pub(super) fn put_counters(
     since: &VersionVector,
 ) {
     let above = |&replica| vector.get(replica).wrapping_sub(since.get(replica));
-    put_column(out, table.replicas[..table.of_state].iter().map(above));
+    put_column(out, table.replicas[..table.state_len].iter().map(above));
 }
 
 fn put_replicas(out: &mut impl Sink, replicas: &[ReplicaId]) {
@@ -225,20 +225,20 @@ fn put_replicas(out: &mut impl Sink, replicas: &[ReplicaId]) {
     }
 }
 
-fn read_replicas(reader: &mut Reader<'_>) -> Result<Vec<Named>, DecodeError> {
-    let mut replicas: Vec<Named> = Vec::new();
+fn read_replicas(reader: &mut Reader<'_>) -> Result<Vec<TableEntry>, DecodeError> {
+    let mut replicas: Vec<TableEntry> = Vec::new();
     for _ in 0..reader.count(2)? {
-        let last = replicas.last().map(|named| named.replica);
+        let last = replicas.last().map(|entry| entry.replica);
         replicas.push(read_next_replica(reader, last)?.into());
     }
     Ok(replicas)
 }
 
-impl From<ReplicaId> for Named {
+impl From<ReplicaId> for TableEntry {
     fn from(replica: ReplicaId) -> Self {
         Self {
             replica,
-            is_named: false,
+            is_used: false,
         }
     }
 }

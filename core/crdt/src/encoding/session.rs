@@ -16,10 +16,10 @@ use super::columns::{unzigzag, zigzag};
 use super::follow_up::{put_follow_up, read_follow_up};
 use super::interval::Interval;
 use super::live::{put_live, read_events, read_live};
-use super::numbering::Names;
+use super::numbering::ReplicaNumbering;
 use super::paths::PathBytes;
-use super::records::{Known, put_records, read_records};
-use super::replicas::{Named, NamedReplicas, ReplicaTable, put_counters};
+use super::records::{Preceding, put_records, read_records};
+use super::replicas::{DecodedTable, ReplicaTable, TableEntry, put_counters};
 use super::single::Single;
 use super::times::Clock;
 use super::{EncodingError, put_interval};
@@ -102,15 +102,15 @@ struct Base {
     /// The `upto` of the last message.
     upto: VersionVector,
     clock: Clock,
-    names: Names,
+    numbering: ReplicaNumbering,
 }
 
 /// Message flag: `since` differs from the previous `upto`.
 const OTHER_SINCE: u8 = 1;
 /// Message flag: the message introduces replicas that have no number yet.
-const NEW_NAMES: u8 = 2;
+const NEW_REPLICAS: u8 = 2;
 /// Message flag: the message has tombstones.
-const RECORDS: u8 = 4;
+const HAS_TOMBSTONES: u8 = 4;
 
 impl Session {
     /// Creates a stateful codec that compresses a one-way stream of CRDT deltas between two replicas, starting with a
@@ -154,47 +154,47 @@ impl Session {
         if !store.texts.is_empty() {
             return Some(self.encode(&store.delta_since(since)?));
         }
-        if let Some((name, event)) = self.follow_up(store, since) {
-            return Some(self.encode_follow_up(name, event));
+        if let Some((number, event)) = self.follow_up(store, since) {
+            return Some(self.encode_follow_up(number, event));
         }
-        let news = Interval::since(store, since)?;
-        Some(self.encode_interval(&news))
+        let interval = Interval::since(store, since)?;
+        Some(self.encode_interval(&interval))
     }
 
     /// Checks for the fast path: the store is ahead of the last message by exactly one live event, which left no
     /// tombstone. Returns the number of the event's replica, and the event.
     fn follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
         let (sender, epoch) = (store.replica(), store.epoch());
-        let goes_on = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
-        if !goes_on || self.base.upto != *since || !store.reaches(since) {
+        let continues = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
+        if !continues || self.base.upto != *since || !store.reaches(since) {
             return None;
         }
         let dot = store.context().only_event_beyond(since)?;
-        let names = &self.base.names;
-        if names.are_too_many() || store.has_record(dot) {
+        let numbering = &self.base.numbering;
+        if numbering.is_over_limit() || store.has_record(dot) {
             return None;
         }
-        Some((*names.numbers.get(&dot.replica)?, store.get(dot)?))
+        Some((*numbering.numbers.get(&dot.replica)?, store.get(dot)?))
     }
 
-    fn encode_follow_up(&mut self, name: u64, live: Live<'_>) -> Vec<u8> {
+    fn encode_follow_up(&mut self, number: u64, live: Live<'_>) -> Vec<u8> {
         let mut clock = self.base.clock;
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
-            put_follow_up(out, name, &live, &mut clock);
+            put_follow_up(out, number, &live, &mut clock);
         });
-        self.follow(live.dot, hash, clock);
+        self.advance_by_event(live.dot, hash, clock);
         bytes
     }
 
-    fn encode_interval(&mut self, news: &Interval<'_>) -> Vec<u8> {
-        let continues = news.sender == self.base.sender && news.epoch == self.base.epoch;
-        if !continues || self.base.names.are_too_many() {
+    fn encode_interval(&mut self, interval: &Interval<'_>) -> Vec<u8> {
+        let continues = interval.sender == self.base.sender && interval.epoch == self.base.epoch;
+        if !continues || self.base.numbering.is_over_limit() {
             self.reset();
         }
         match self.next {
-            0 => self.encode_start(news),
-            _ => self.encode_next(news),
+            0 => self.encode_start(interval),
+            _ => self.encode_next(interval),
         }
     }
 
@@ -226,30 +226,30 @@ impl Session {
             found if found < expected => return Err(SessionError::Repeated { expected, found }),
             _ => {
                 let (_, hash) = frame.verify(self.base.hash)?;
-                if let Some(name) = read_follow_up(&mut reader)? {
-                    return self.decode_follow_up(reader, name, hash, delta);
+                if let Some(number) = read_follow_up(&mut reader)? {
+                    return self.decode_follow_up(reader, number, hash, delta);
                 }
-                let known = self.base.names.replicas.len();
+                let known = self.base.numbering.replicas.len();
                 let decoded = self.decode_next(reader, hash);
-                decoded.inspect_err(|_| self.base.names.truncate(known))?
+                decoded.inspect_err(|_| self.base.numbering.truncate(known))?
             }
         };
         Ok(())
     }
 
-    fn encode_start(&mut self, news: &Interval<'_>) -> Vec<u8> {
-        let mut names = Names::default();
+    fn encode_start(&mut self, interval: &Interval<'_>) -> Vec<u8> {
+        let mut numbering = ReplicaNumbering::default();
         let mut clock = Clock::default();
         let (bytes, hash) = codec::frame_after(0, Kind::Session, |out| {
             put_varint(out, 0);
             put_varint(out, self.generation);
-            let (table, last) = put_interval(out, news);
-            names.extend(table.replicas().iter().copied());
+            let (table, last) = put_interval(out, interval);
+            numbering.extend(table.replicas().iter().copied());
             clock = last;
         });
-        self.base.names = names;
-        (self.base.sender, self.base.epoch) = (news.sender, news.epoch);
-        self.advance(news.upto, hash, clock);
+        self.base.numbering = numbering;
+        (self.base.sender, self.base.epoch) = (interval.sender, interval.epoch);
+        self.advance(interval.upto, hash, clock);
         bytes
     }
 
@@ -265,60 +265,60 @@ impl Session {
         reader.finish()?;
         delta.validate_shape()?;
         *self = Self::new(found);
-        self.base.names.extend(replicas);
+        self.base.numbering.extend(replicas);
         (self.base.sender, self.base.epoch) = (delta.sender, delta.epoch);
         self.advance(&delta.upto, hash, clock);
         Ok(delta)
     }
 
-    fn encode_next(&mut self, news: &Interval<'_>) -> Vec<u8> {
-        let (live, records) = (&news.live, &news.records);
-        let table = table_of_message(news);
-        let has_other_since = *news.since != self.base.upto;
+    fn encode_next(&mut self, interval: &Interval<'_>) -> Vec<u8> {
+        let (live, records) = (&interval.live, &interval.records);
+        let table = table_of_message(interval);
+        let has_other_since = *interval.since != self.base.upto;
         // The replicas of the previous `upto` already have numbers, so `since` matters only if it differs.
-        let since = news.since.iter().filter(|_| has_other_since);
+        let since = interval.since.iter().filter(|_| has_other_since);
         let mentioned = table.replicas().iter().copied();
         let mentioned = mentioned.chain(since.map(|(replica, _)| replica));
-        let names = &mut self.base.names;
-        let new = ReplicaTable::of(mentioned.filter(|&replica| !names.contain(replica)));
-        names.extend(new.replicas().iter().copied());
+        let numbering = &mut self.base.numbering;
+        let new = ReplicaTable::of(mentioned.filter(|&replica| !numbering.contains(replica)));
+        numbering.extend(new.replicas().iter().copied());
         let mut clock = self.base.clock;
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
             out.put(&[flag(has_other_since, OTHER_SINCE)
-                | flag(new.len() > 0, NEW_NAMES)
-                | flag(!records.is_empty(), RECORDS)]);
+                | flag(new.len() > 0, NEW_REPLICAS)
+                | flag(!records.is_empty(), HAS_TOMBSTONES)]);
             if new.len() > 0 {
                 new.put(out);
             }
             if has_other_since {
-                self.put_since(out, &news.since);
+                self.put_since(out, &interval.since);
             }
             put_varint(out, table.len() as u64);
             for replica in table.replicas() {
-                put_varint(out, self.base.names.numbers[replica]);
+                put_varint(out, self.base.numbering.numbers[replica]);
             }
-            put_counters(out, &table, news.upto, &news.since);
-            put_live(out, &table, &news.since, &mut clock, live);
+            put_counters(out, &table, interval.upto, &interval.since);
+            put_live(out, &table, &interval.since, &mut clock, live);
             if !records.is_empty() {
-                let since = &news.since;
-                put_records(out, &table, &Known { live, since }, &mut clock, records);
+                let since = &interval.since;
+                put_records(out, &table, &Preceding { live, since }, &mut clock, records);
             }
         });
-        self.advance(news.upto, hash, clock);
+        self.advance(interval.upto, hash, clock);
         bytes
     }
 
     /// Decodes a message after the first. It may number new replicas before it fails, which the caller must undo.
     fn decode_next(&mut self, mut reader: Reader<'_>, hash: u64) -> Result<Delta, SessionError> {
-        let known = self.base.names.replicas.len();
+        let known = self.base.numbering.replicas.len();
         let offset = reader.offset();
         let flags = reader.byte()?;
-        if flags > OTHER_SINCE | NEW_NAMES | RECORDS {
+        if flags > OTHER_SINCE | NEW_REPLICAS | HAS_TOMBSTONES {
             return Err(Reader::bad_value(offset, "a set of message flags").into());
         }
-        if flags & NEW_NAMES != 0 {
-            self.read_names(&mut reader)?;
+        if flags & NEW_REPLICAS != 0 {
+            self.read_new_replicas(&mut reader)?;
         }
         let since = match flags & OTHER_SINCE {
             0 => self.base.upto.clone(),
@@ -327,17 +327,18 @@ impl Session {
         let mut clock = self.base.clock;
         let offset = reader.offset();
         let mut table = self.read_table(&mut reader)?;
-        let is_named = |&name: &ReplicaId| since.get(name) > 0 || table.place(name).is_some();
-        if !self.base.names.replicas[known..].iter().all(is_named) {
+        let is_used =
+            |&replica: &ReplicaId| since.get(replica) > 0 || table.index_of(replica).is_some();
+        if !self.base.numbering.replicas[known..].iter().all(is_used) {
             return Err(Reader::bad_value(offset, "a table with all new replicas").into());
         }
         let upto = table.read_vector(&mut reader, &since)?;
-        let (live, records) = match flags & RECORDS {
+        let (live, records) = match flags & HAS_TOMBSTONES {
             0 => (
                 read_events(&mut reader, &mut table, &since, &mut clock)?,
                 Vec::new(),
             ),
-            _ => read_all(&mut reader, &mut table, &since, &mut clock)?,
+            _ => read_events_and_tombstones(&mut reader, &mut table, &since, &mut clock)?,
         };
         table.finish()?;
         reader.finish()?;
@@ -358,21 +359,21 @@ impl Session {
     fn decode_follow_up(
         &mut self,
         mut reader: Reader<'_>,
-        name: u64,
+        number: u64,
         hash: u64,
         delta: &mut Delta,
     ) -> Result<(), SessionError> {
         let offset = reader.offset();
-        let replica = self.base.names.get(name, offset)?;
+        let replica = self.base.numbering.get(number, offset)?;
         let mut clock = self.base.clock;
         let event = Single::read(&mut reader, false, &mut clock)?;
         reader.finish()?;
         // The message advances `upto` by one, so its event must directly follow `since`.
-        let event = event.next_of(replica, self.base.upto.get(replica));
+        let event = event.into_next_event(replica, self.base.upto.get(replica));
         let event = event.ok_or(Reader::bad_value(offset, "the next event of its replica"))?;
         (delta.sender, delta.epoch) = (self.base.sender, self.base.epoch);
         delta.since.clone_from(&self.base.upto);
-        self.follow(event.dot, hash, clock);
+        self.advance_by_event(event.dot, hash, clock);
         delta.upto.clone_from(&self.base.upto);
         delta.records.clear();
         delta.live.clear();
@@ -381,7 +382,7 @@ impl Session {
     }
 
     /// Advances the session past a message that held only `event`.
-    fn follow(&mut self, event: Dot, hash: u64, clock: Clock) {
+    fn advance_by_event(&mut self, event: Dot, hash: u64, clock: Clock) {
         self.next += 1;
         self.base.hash = hash;
         self.base.upto.raise(event.replica, event.counter);
@@ -395,15 +396,15 @@ impl Session {
         self.base.clock = clock;
     }
 
-    fn read_names(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
+    fn read_new_replicas(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         let offset = reader.offset();
-        let new = NamedReplicas::read(reader)?;
-        let names = &mut self.base.names;
-        let is_known = |replica| names.contain(replica);
-        if new.len() == 0 || names.are_too_many() || new.replicas().any(is_known) {
+        let new = DecodedTable::read(reader)?;
+        let numbering = &mut self.base.numbering;
+        let is_known = |replica| numbering.contains(replica);
+        if new.len() == 0 || numbering.is_over_limit() || new.replicas().any(is_known) {
             return Err(Reader::bad_value(offset, "a list of new replicas"));
         }
-        names.extend(new.replicas());
+        numbering.extend(new.replicas());
         Ok(())
     }
 
@@ -414,7 +415,7 @@ impl Session {
         let mut differences: Vec<(u64, u64)> = entries
             .map(|(replica, _)| {
                 let difference = since.get(replica).wrapping_sub(upto.get(replica));
-                (self.base.names.numbers[&replica], difference)
+                (self.base.numbering.numbers[&replica], difference)
             })
             .filter(|&(_, difference)| difference != 0)
             .collect();
@@ -439,7 +440,7 @@ impl Session {
         for _ in 0..count {
             let offset = reader.offset();
             let number = reader.varint()?;
-            let replica = self.base.names.get(number, offset)?;
+            let replica = self.base.numbering.get(number, offset)?;
             let difference = unzigzag(reader.varint()?);
             if last >= Some(number) || difference == 0 {
                 return Err(Reader::bad_value(offset, "a difference in ascending order"));
@@ -450,27 +451,27 @@ impl Session {
         Ok(changed.into_iter().collect())
     }
 
-    fn read_table(&self, reader: &mut Reader<'_>) -> Result<NamedReplicas, DecodeError> {
+    fn read_table(&self, reader: &mut Reader<'_>) -> Result<DecodedTable, DecodeError> {
         let start = reader.offset();
-        let mut replicas: Vec<Named> = Vec::new();
+        let mut replicas: Vec<TableEntry> = Vec::new();
         let mut last = None;
         for _ in 0..reader.count(1)? {
             let offset = reader.offset();
-            let replica = self.base.names.get(reader.varint()?, offset)?;
+            let replica = self.base.numbering.get(reader.varint()?, offset)?;
             if last >= Some(replica) {
                 return Err(Reader::bad_value(offset, "a replica in ascending order"));
             }
             last = Some(replica);
             replicas.push(replica.into());
         }
-        Ok(NamedReplicas::from_sorted(replicas, start))
+        Ok(DecodedTable::from_sorted(replicas, start))
     }
 }
 
 /// Reads the live events and the tombstones of a message that has the tombstone flag.
-fn read_all(
+fn read_events_and_tombstones(
     reader: &mut Reader<'_>,
-    table: &mut NamedReplicas,
+    table: &mut DecodedTable,
     since: &VersionVector,
     clock: &mut Clock,
 ) -> Result<(Vec<LiveEvent>, Vec<Record>), DecodeError> {
@@ -485,15 +486,15 @@ fn read_all(
 }
 
 /// Builds the table of the replicas that advance beyond `since`, or that occur in an event or a tombstone.
-fn table_of_message(news: &Interval<'_>) -> ReplicaTable {
-    let mut since = news.since.ascending();
-    let changed = news
+fn table_of_message(interval: &Interval<'_>) -> ReplicaTable {
+    let mut since = interval.since.ascending_lookup();
+    let changed = interval
         .upto
         .iter()
         .filter(|&(replica, counter)| counter != since(replica));
     let mut table = ReplicaTable::of_sorted(changed.map(|(replica, _)| replica));
-    news.live.put_replicas_into(&mut table);
-    let dots = news
+    interval.live.put_replicas_into(&mut table);
+    let dots = interval
         .records
         .iter()
         .flat_map(|record| record.kills.iter().chain([&record.dot]));

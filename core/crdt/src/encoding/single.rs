@@ -16,7 +16,7 @@ pub(super) struct Single {
     /// The index of the event's replica in the table, or zero if the table has only one replica.
     pub(super) index: u64,
     /// The number of counters skipped between the replica's entry in `since` and this event.
-    pub(super) above: u64,
+    pub(super) skipped: u64,
     at: Micros,
     path: Path,
     payload: Payload,
@@ -26,7 +26,7 @@ pub(super) struct Single {
 pub(super) fn put_single(
     out: &mut Vec<u8>,
     index: Option<u64>,
-    above: u64,
+    skipped: u64,
     live: &Live<'_>,
     clock: &mut Clock,
 ) {
@@ -35,7 +35,7 @@ pub(super) fn put_single(
     if let Some(index) = index {
         put_varint(out, index);
     }
-    put_varint(out, above);
+    put_varint(out, skipped);
     put_varint(out, live.payload.len() as u64);
     out.put(live.payload);
     clock.put(out, live.at.0);
@@ -57,22 +57,22 @@ impl Single {
         let path = read_only_path(reader)?;
         Ok(Self {
             index: if has_index { reader.varint()? } else { 0 },
-            above: reader.varint()?,
+            skipped: reader.varint()?,
             path,
             payload: reader.bytes()?.into(),
             at: Micros(clock.read(reader)?),
         })
     }
 
-    /// Like [`event`](Self::event), but returns `None` unless the event directly follows the counter `known`.
+    /// Like [`into_event`](Self::into_event), but returns `None` unless the event directly follows the counter `known`.
     #[inline]
-    pub(super) fn next_of(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
-        (self.above == 0).then(|| self.event(replica, known))?
+    pub(super) fn into_next_event(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
+        (self.skipped == 0).then(|| self.into_event(replica, known))?
     }
 
     /// Resolves the dot, given the event's replica and its counter in `since`. Returns `None` if the counter overflows.
-    pub(super) fn event(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
-        let counter = known.checked_add(self.above)?.checked_add(1)?;
+    pub(super) fn into_event(self, replica: ReplicaId, known: u64) -> Option<LiveEvent> {
+        let counter = known.checked_add(self.skipped)?.checked_add(1)?;
         Some(LiveEvent {
             dot: Dot { replica, counter },
             at: self.at,

@@ -56,8 +56,12 @@ impl Times {
     #[inline]
     pub(super) fn push(&mut self, replica: ReplicaId, at: Micros) {
         if let Some(first) = self.first {
-            let (of, previous) = self.previous;
-            let base = if replica == of { previous } else { first };
+            let (previous_replica, previous) = self.previous;
+            let base = if replica == previous_replica {
+                previous
+            } else {
+                first
+            };
             self.differences.push(zigzag(at.0.wrapping_sub(base)));
         } else {
             self.first = Some(at.0);
@@ -104,9 +108,16 @@ impl<'a> TimeColumn<'a> {
     pub(super) fn next_of(&mut self, replica: ReplicaId) -> Micros {
         let at = match self.previous {
             None => self.first,
-            Some((of, previous)) => {
-                let base = if replica == of { previous } else { self.first };
-                let difference = self.differences.next().expect("as many dots as were read");
+            Some((previous_replica, previous)) => {
+                let base = if replica == previous_replica {
+                    previous
+                } else {
+                    self.first
+                };
+                let difference = self
+                    .differences
+                    .next()
+                    .expect("the column has a time for each event");
                 base.wrapping_add(unzigzag(difference))
             }
         };

@@ -63,18 +63,18 @@ impl<'a> LiveList<'a> {
         let paths: Vec<&[u8]> = events.iter().map(|event| event.path.as_bytes()).collect();
         let mut by_dot = vec![0; events.len()];
         let mut by_path = Vec::with_capacity(events.len());
-        for (place, at) in (0..).zip(order_of(&paths)) {
-            by_dot[at] = place;
-            by_path.push(events[at]);
+        for (position, index) in (0..).zip(order_of(&paths)) {
+            by_dot[index] = position;
+            by_path.push(events[index]);
         }
         Self { by_path, by_dot }
     }
 
     /// Removes the text events without sorting again.
     pub(crate) fn drop_text(&mut self) {
-        let mut places = vec![u32::MAX; self.by_path.len()];
+        let mut new_indices = vec![u32::MAX; self.by_path.len()];
         let mut kept = 0;
-        for (old, new) in places.iter_mut().enumerate() {
+        for (old, new) in new_indices.iter_mut().enumerate() {
             if !self.by_path[old].is_text() {
                 self.by_path[kept as usize] = self.by_path[old];
                 *new = kept;
@@ -83,21 +83,23 @@ impl<'a> LiveList<'a> {
         }
         self.by_path.truncate(kept as usize);
         for &old in &core::mem::take(&mut self.by_dot) {
-            if places[old as usize] < kept {
-                self.by_dot.push(places[old as usize]);
+            if new_indices[old as usize] < kept {
+                self.by_dot.push(new_indices[old as usize]);
             }
         }
     }
 
     /// Iterates over the dots in ascending order.
     pub(crate) fn dots(&self) -> impl Iterator<Item = Dot> + '_ {
-        self.by_dot.iter().map(|&at| self.by_path[at as usize].dot)
+        self.by_dot
+            .iter()
+            .map(|&index| self.by_path[index as usize].dot)
     }
 
     /// Returns whether `by_path[index]` is the first event at its path.
-    pub(crate) fn is_first(&self, at: u32) -> bool {
-        let at = at as usize;
-        at == 0 || self.by_path[at - 1].path != self.by_path[at].path
+    pub(crate) fn is_first(&self, index: u32) -> bool {
+        let index = index as usize;
+        index == 0 || self.by_path[index - 1].path != self.by_path[index].path
     }
 
     /// Returns the distinct paths in ascending order.
@@ -131,12 +133,12 @@ impl<'a> LiveList<'a> {
             previous = live.path.as_bytes();
         }
         let mut events = Vec::with_capacity(paths.len());
-        for &at in &self.by_dot {
-            let live = &self.by_path[at as usize];
+        for &index in &self.by_dot {
+            let live = &self.by_path[index as usize];
             events.push(LiveEvent {
                 dot: live.dot,
                 at: live.at,
-                path: paths[at as usize].clone(),
+                path: paths[index as usize].clone(),
                 payload: live.payload.into(),
             });
         }

@@ -247,7 +247,7 @@ impl<'a> Builder<'a> {
         let is_empty = self.doc.store().texts.visible(text).is_empty();
         let bytes = if is_empty { 0 } else { bytes };
         self.index.credit(mark.dot, mark.at, bytes);
-        *self.mark_bytes.make(text.as_ref()) += bytes;
+        *self.mark_bytes.get_or_insert(text.as_ref()) += bytes;
     }
 
     fn add(&mut self, event: Live<'a>, mut bytes: usize) {

@@ -45,27 +45,27 @@ impl<V: Default> ByPath<V> {
         &'a self,
         path: &Path,
     ) -> impl Iterator<Item = (&'a Path, &'a V)> + Clone + use<'a, V> {
-        let (Ok(mut at) | Err(mut at)) = self.paths.find(path.as_ref());
+        let (Ok(mut spot) | Err(mut spot)) = self.paths.find(path.as_ref());
         let path = path.clone();
         core::iter::from_fn(move || {
-            let (found, slot) = self.paths.next_under(&mut at, &path)?;
+            let (found, slot) = self.paths.next_under(&mut spot, &path)?;
             Some((found, self.values.get(slot)?))
         })
     }
 
     /// Returns the value at a path, first inserting the default value if there is none.
-    pub(crate) fn make(&mut self, path: PathRef<'_>) -> &mut V {
-        let slot = self.paths.make(path, None);
-        self.fill(slot)
+    pub(crate) fn get_or_insert(&mut self, path: PathRef<'_>) -> &mut V {
+        let slot = self.paths.slot_or_insert(path, None);
+        self.value_in_slot(slot)
     }
 
-    /// Like [`make`](Self::make), but a new key shares the bytes of `path` instead of copying them.
-    pub(crate) fn make_shared(&mut self, path: &Path) -> &mut V {
-        let slot = self.paths.make(path.as_ref(), Some(path));
-        self.fill(slot)
+    /// Like [`get_or_insert`](Self::get_or_insert), but a new key shares the bytes of `path` instead of copying them.
+    pub(crate) fn get_or_insert_shared(&mut self, path: &Path) -> &mut V {
+        let slot = self.paths.slot_or_insert(path.as_ref(), Some(path));
+        self.value_in_slot(slot)
     }
 
-    fn fill(&mut self, slot: usize) -> &mut V {
+    fn value_in_slot(&mut self, slot: usize) -> &mut V {
         if slot == self.values.len() {
             self.values.push(V::default());
         }
@@ -98,21 +98,21 @@ impl Paths {
         {
             return Ok(slot);
         }
-        let mut at = self.find(path)?;
-        self.sorted.advance(&mut at).ok_or(at)
+        let mut spot = self.find(path)?;
+        self.sorted.advance(&mut spot).ok_or(spot)
     }
 
-    fn next_under(&self, at: &mut Spot, under: &Path) -> Option<(&Path, usize)> {
-        let slot = self.sorted.advance(at)?;
+    fn next_under(&self, spot: &mut Spot, under: &Path) -> Option<(&Path, usize)> {
+        let slot = self.sorted.advance(spot)?;
         let path = self.sorted.slots().get(slot)?.as_ref()?;
         path.is_under(under).then_some((path, slot))
     }
 
-    fn make(&mut self, path: PathRef<'_>, owned: Option<&Path>) -> usize {
-        self.slot(path).unwrap_or_else(|at| {
+    fn slot_or_insert(&mut self, path: PathRef<'_>, owned: Option<&Path>) -> usize {
+        self.slot(path).unwrap_or_else(|spot| {
             let slot = self.sorted.next_slot();
             self.sorted
-                .insert(at, owned.map_or_else(|| path.to_path(), Path::clone));
+                .insert(spot, owned.map_or_else(|| path.to_path(), Path::clone));
             self.add_hint(slot);
             self.last.set(slot);
             slot

@@ -36,7 +36,10 @@ pub struct Path(Bytes);
 /// operations on it.
 #[derive(Clone)]
 enum Bytes {
-    Short { len: u8, bytes: [u8; IN_PLACE] },
+    Short {
+        len: u8,
+        bytes: [u8; MAX_INLINE_LEN],
+    },
     Long(Arc<[u8]>),
 }
 
@@ -55,11 +58,11 @@ pub struct PathError {
 /// The terminator of a segment. A zero byte never occurs unescaped inside a segment.
 pub(crate) const END: [u8; 2] = [0, 1];
 /// The escape sequence for a zero byte inside a segment. It sorts after [`END`].
-const ZERO: [u8; 2] = [0, 0xff];
+const ESCAPED_ZERO: [u8; 2] = [0, 0xff];
 /// The length of the longest inline path: three 64-bit words, minus the enum tag and the length byte.
-const IN_PLACE: usize = 22;
+const MAX_INLINE_LEN: usize = 22;
 /// The length of the longest path that is assembled in a stack buffer.
-const SHORT: usize = 64;
+const MAX_STACK_LEN: usize = 64;
 
 impl Path {
     /// Returns the root path, which has no segments. Every path is under it.
@@ -69,7 +72,7 @@ impl Path {
 
     /// Creates the path of a replicated value from its nested keys, outermost first, such as `["cart", "milk"]`.
     pub fn of<S: AsRef<[u8]>>(segments: impl IntoIterator<Item = S>) -> Self {
-        let mut bytes = Vec::with_capacity(SHORT);
+        let mut bytes = Vec::with_capacity(MAX_STACK_LEN);
         for segment in segments {
             push_segment(&mut bytes, segment.as_ref());
         }
@@ -83,8 +86,8 @@ impl Path {
     }
 
     /// Parses untrusted bytes that encode a path without the terminator of its last segment.
-    pub(crate) fn from_open(bytes: &[u8]) -> Result<Self, PathError> {
-        let path = Self::closed(&[], bytes);
+    pub(crate) fn from_unterminated(bytes: &[u8]) -> Result<Self, PathError> {
+        let path = Self::terminated(&[], bytes);
         if first_zero(bytes).is_some() {
             check_segments(path.as_bytes())?;
         }
@@ -92,21 +95,21 @@ impl Path {
     }
 
     /// Concatenates `parent`, `rest` and a terminator. Most paths are short enough to need no temporary vector.
-    fn closed(parent: &[u8], rest: &[u8]) -> Self {
+    fn terminated(parent: &[u8], rest: &[u8]) -> Self {
         let len = parent.len() + rest.len() + END.len();
         if let Ok(short) = u8::try_from(len)
-            && len <= IN_PLACE
+            && len <= MAX_INLINE_LEN
             && parent.is_empty()
         {
-            let mut bytes = [0; IN_PLACE];
+            let mut bytes = [0; MAX_INLINE_LEN];
             bytes[..rest.len()].copy_from_slice(rest);
             bytes[rest.len()..len].copy_from_slice(&END);
             return Self(Bytes::Short { len: short, bytes });
         }
-        if len > SHORT {
+        if len > MAX_STACK_LEN {
             return Self::new(&[parent, rest, &END].concat());
         }
-        let mut short = [0; SHORT];
+        let mut short = [0; MAX_STACK_LEN];
         short[..parent.len()].copy_from_slice(parent);
         short[parent.len()..len - END.len()].copy_from_slice(rest);
         short[len - END.len()..len].copy_from_slice(&END);
@@ -114,10 +117,10 @@ impl Path {
     }
 
     fn new(bytes: &[u8]) -> Self {
-        if bytes.len() > IN_PLACE {
+        if bytes.len() > MAX_INLINE_LEN {
             return Self(Bytes::Long(Arc::from(bytes)));
         }
-        let mut short = [0; IN_PLACE];
+        let mut short = [0; MAX_INLINE_LEN];
         short[..bytes.len()].copy_from_slice(bytes);
         let len = narrow::<_, u8>(bytes.len());
         Self(Bytes::Short { len, bytes: short })
@@ -164,7 +167,7 @@ impl Path {
     /// Iterates over `paths` in sorted order, comparing them segment by segment.
     pub fn in_order(paths: &[Self]) -> impl Iterator<Item = &Self> {
         let bytes: Vec<&[u8]> = paths.iter().map(Self::as_bytes).collect();
-        order_of(&bytes).into_iter().map(|place| &paths[place])
+        order_of(&bytes).into_iter().map(|index| &paths[index])
     }
 }
 
@@ -266,7 +269,7 @@ impl<'a> PathRef<'a> {
     /// Returns this path with `segment` appended.
     pub(crate) fn child(self, segment: &[u8]) -> Path {
         if first_zero(segment).is_none() {
-            return Path::closed(self.0, segment);
+            return Path::terminated(self.0, segment);
         }
         let mut bytes = Vec::from(self.0);
         push_segment(&mut bytes, segment);
@@ -302,23 +305,23 @@ pub(crate) fn first_zero(bytes: &[u8]) -> Option<usize> {
     let Some(last) = bytes.last_chunk() else {
         return bytes.iter().position(|&byte| byte == 0);
     };
-    let among = |at: usize, eight: &[u8; 8]| {
-        let eight = u64::from_le_bytes(*eight);
+    let zero_in_word = |index: usize, word: &[u8; 8]| {
+        let word = u64::from_le_bytes(*word);
         // This sets the high bit of every zero byte. False positives occur only after the first zero byte.
-        let zeros = eight.wrapping_sub(ONES) & !eight & ONES << 7;
-        (zeros != 0).then(|| at + zeros.trailing_zeros() as usize / 8)
+        let zeros = word.wrapping_sub(ONES) & !word & ONES << 7;
+        (zeros != 0).then(|| index + zeros.trailing_zeros() as usize / 8)
     };
-    let mut eights = bytes.as_chunks().0.iter().enumerate();
-    let found = eights.find_map(|(at, eight)| among(8 * at, eight));
+    let mut words = bytes.as_chunks().0.iter().enumerate();
+    let found = words.find_map(|(index, word)| zero_in_word(8 * index, word));
     // Check the tail with the last eight bytes. Their overlap with earlier words is known to have no zero.
-    found.or_else(|| among(bytes.len() - 8, last))
+    found.or_else(|| zero_in_word(bytes.len() - 8, last))
 }
 
 pub(crate) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
     let mut rest = segment;
     while let Some(zero) = first_zero(rest) {
         bytes.extend_from_slice(&rest[..zero]);
-        bytes.extend_from_slice(&ZERO);
+        bytes.extend_from_slice(&ESCAPED_ZERO);
         rest = &rest[zero + 1..];
     }
     bytes.extend_from_slice(rest);
@@ -327,11 +330,11 @@ pub(crate) fn push_segment(bytes: &mut Vec<u8>, segment: &[u8]) {
 
 /// Checks that every segment is terminated and that its zero bytes are escaped. O(bytes), without a copy.
 pub(crate) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
-    let (mut offset, mut at) = (0, 0);
-    while let Some(zero) = first_zero(&bytes[at..]) {
-        at += zero + 2;
-        match bytes.get(at - 1) {
-            Some(1) => offset = at,
+    let (mut offset, mut index) = (0, 0);
+    while let Some(zero) = first_zero(&bytes[index..]) {
+        index += zero + 2;
+        match bytes.get(index - 1) {
+            Some(1) => offset = index,
             Some(0xff) => {}
             _ => return Err(PathError { offset }),
         }
@@ -346,12 +349,12 @@ pub(crate) fn check_segments(bytes: &[u8]) -> Result<(), PathError> {
 /// Returns the encoded length of the first segment, including its terminator. It scans byte by byte, because most
 /// segments of a nested path are only a few bytes long.
 fn segment_len(bytes: &[u8]) -> Option<usize> {
-    let mut at = 1;
-    while at < bytes.len() {
-        if bytes[at] == END[1] && bytes[at - 1] == END[0] {
-            return Some(at + 1);
+    let mut index = 1;
+    while index < bytes.len() {
+        if bytes[index] == END[1] && bytes[index - 1] == END[0] {
+            return Some(index + 1);
         }
-        at += 1;
+        index += 1;
     }
     None
 }
@@ -368,13 +371,13 @@ fn split_segment(bytes: &[u8]) -> Option<(Cow<'_, [u8]>, usize)> {
 
 /// The slow path of [`split_segment`], for a segment that contains a zero byte.
 fn unescape(bytes: &[u8]) -> Option<(Vec<u8>, usize)> {
-    let (mut segment, mut at) = (Vec::new(), 0);
+    let (mut segment, mut index) = (Vec::new(), 0);
     loop {
-        let zero = at + first_zero(&bytes[at..])?;
-        segment.extend_from_slice(&bytes[at..zero]);
-        at = zero + END.len();
+        let zero = index + first_zero(&bytes[index..])?;
+        segment.extend_from_slice(&bytes[index..zero]);
+        index = zero + END.len();
         match *bytes.get(zero + 1)? {
-            1 => return Some((segment, at)),
+            1 => return Some((segment, index)),
             0xff => segment.push(0),
             _ => return None,
         }
@@ -482,7 +485,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn order_and_nesting_are_those_of_the_segments() {
+    fn paths_sort_and_nest_by_segment() {
         let nested = Path::of(["a", "b"]);
         assert!(nested.is_under(&Path::of(["a"])));
         assert!(nested.is_under(&Path::root()));
@@ -495,7 +498,9 @@ mod tests {
     fn the_first_zero_is_found_wherever_it_is() {
         for len in 0..20 {
             for zero in 0..len {
-                let bytes: Vec<u8> = (0..len).map(|at| u8::from(at < zero) * 0x81).collect();
+                let bytes: Vec<u8> = (0..len)
+                    .map(|index| u8::from(index < zero) * 0x81)
+                    .collect();
                 assert_eq!(first_zero(&bytes), Some(zero));
             }
             assert_eq!(first_zero(&[1; 20][..len]), None);
@@ -503,7 +508,7 @@ mod tests {
     }
 
     #[test]
-    fn the_only_segment_is_that_of_a_path_with_one() {
+    fn only_requires_exactly_one_segment() {
         let only = |segments: &[&[u8]]| Path::of(segments).as_ref().only().map(Cow::into_owned);
         for segment in [&b"a"[..], b"", b"\0", b"a\0b", b"a\0", b"\0\x01"] {
             assert_eq!(only(&[segment]).as_deref(), Some(segment));
@@ -514,7 +519,7 @@ mod tests {
     }
 
     #[test]
-    fn a_path_is_printed_in_letters_or_in_digits() {
+    fn a_path_is_printed_as_text_or_in_hexadecimal() {
         let printed = |segments: &[&[u8]]| Path::of(segments).to_string();
         assert_eq!(printed(&[b"cart", "käse".as_bytes()]), "cart/käse");
         assert_eq!(printed(&[b"", b"a b", b"7"]), "/a b/7");

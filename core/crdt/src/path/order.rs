@@ -12,55 +12,55 @@ use crate::collections::integers::{narrow, sort};
 /// eight bytes of each path and its index into one integer key, and sorts the keys. Paths that tie are then sorted by
 /// their following eight bytes.
 pub(crate) fn order_of(paths: &[&[u8]]) -> Vec<usize> {
-    if paths.len() <= FEW {
+    if paths.len() <= MAX_INSERTION_SORT {
         return order_of_few(paths);
     }
     // The paths from one editing step of a document are nearly always sorted already.
     if (1..paths.len()).all(|next| compare(paths[next - 1], paths[next]).is_le()) {
         return (0..paths.len()).collect();
     }
-    let place = |rank: &u128| narrow::<_, usize>(rank & LOW);
-    let mut ranks: Vec<u128> = (0..paths.len()).map(|place| place as u128).collect();
+    let index_of = |key: &u128| narrow::<_, usize>(key & INDEX_MASK);
+    let mut keys: Vec<u128> = (0..paths.len()).map(|index| index as u128).collect();
     // A stack of the ranges that remain to be sorted, each with the length of a prefix that all its paths share.
     let mut unsorted = Vec::from([(0..paths.len(), 0)]);
     while let Some((range, known)) = unsorted.pop() {
-        let mut at = range.start;
-        let ranks = &mut ranks[range];
-        let rest = |rank: &u128| &paths[place(rank)][known..];
-        let Some(first) = ranks.first().map(rest) else {
+        let mut start = range.start;
+        let keys = &mut keys[range];
+        let rest = |key: &u128| &paths[index_of(key)][known..];
+        let Some(first) = keys.first().map(rest) else {
             continue;
         };
-        let shared = ranks.iter().fold(first.len(), |shared, rank| {
-            common_prefix(&first[..shared], rest(rank))
+        let shared = keys.iter().fold(first.len(), |shared, key| {
+            common_prefix(&first[..shared], rest(key))
         });
-        for rank in &mut *ranks {
-            let rest = &rest(rank)[shared..];
-            let len = rest.len().min(LONGER) as u128;
-            *rank = u128::from(head(rest)) << 64 | len << PLACE_BITS | *rank & LOW;
+        for key in &mut *keys {
+            let rest = &rest(key)[shared..];
+            let len = rest.len().min(LEN_CONTINUES) as u128;
+            *key = u128::from(first_word(rest)) << 64 | len << INDEX_BITS | *key & INDEX_MASK;
         }
-        sort(ranks);
-        for same in ranks.chunk_by(|a, b| a >> PLACE_BITS == b >> PLACE_BITS) {
-            let end = at + same.len();
-            if same.len() > 1 && same[0] >> PLACE_BITS & 0xff == LONGER as u128 {
-                unsorted.push((at..end, known + shared + size_of::<u64>()));
+        sort(keys);
+        for tied in keys.chunk_by(|a, b| a >> INDEX_BITS == b >> INDEX_BITS) {
+            let end = start + tied.len();
+            if tied.len() > 1 && tied[0] >> INDEX_BITS & 0xff == LEN_CONTINUES as u128 {
+                unsorted.push((start..end, known + shared + size_of::<u64>()));
             }
-            at = end;
+            start = end;
         }
     }
-    ranks.iter().map(place).collect()
+    keys.iter().map(index_of).collect()
 }
 
 /// Up to this many paths, as in the update of one edit, an insertion sort is faster.
-const FEW: usize = 8;
+const MAX_INSERTION_SORT: usize = 8;
 /// The width of the index in a sort key. From high to low, a key has eight bytes of the path, one byte for the
 /// remaining length of the path, and the index.
-const PLACE_BITS: u32 = 56;
-const LOW: u128 = (1 << PLACE_BITS) - 1;
+const INDEX_BITS: u32 = 56;
+const INDEX_MASK: u128 = (1 << INDEX_BITS) - 1;
 /// The length that a sort key holds if the path continues after the key's eight bytes.
-const LONGER: usize = 9;
+const LEN_CONTINUES: usize = 9;
 
 fn order_of_few(paths: &[&[u8]]) -> Vec<usize> {
-    let mut order = Vec::<usize>::with_capacity(FEW);
+    let mut order = Vec::<usize>::with_capacity(MAX_INSERTION_SORT);
     for (next, path) in paths.iter().enumerate() {
         let mut index = next;
         while index > 0 && compare(paths[order[index - 1]], path).is_gt() {
@@ -72,13 +72,13 @@ fn order_of_few(paths: &[&[u8]]) -> Vec<usize> {
 }
 
 /// Returns the first eight bytes, padded with zeros, as a big-endian number. A greater path never has a smaller number.
-fn head(path: &[u8]) -> u64 {
-    if let Some(eight) = path.first_chunk() {
-        return u64::from_be_bytes(*eight);
+fn first_word(path: &[u8]) -> u64 {
+    if let Some(word) = path.first_chunk() {
+        return u64::from_be_bytes(*word);
     }
-    let mut eight = [0; 8];
-    eight[..path.len()].copy_from_slice(path);
-    u64::from_be_bytes(eight)
+    let mut word = [0; 8];
+    word[..path.len()].copy_from_slice(path);
+    u64::from_be_bytes(word)
 }
 
 /// Compares two byte strings. In WebAssembly it avoids the standard comparison, which takes one byte at a time.
@@ -124,16 +124,16 @@ pub(crate) fn common_prefix(a: &[u8], b: &[u8]) -> usize {
     let (Some(last_a), Some(last_b)) = (a.last_chunk(), b.last_chunk()) else {
         return a.iter().zip(b).take_while(|(a, b)| a == b).count();
     };
-    let same = |a: &[u8; 8], b: &[u8; 8]| {
+    let equal_bytes = |a: &[u8; 8], b: &[u8; 8]| {
         (u64::from_le_bytes(*a) ^ u64::from_le_bytes(*b)).trailing_zeros() as usize / 8
     };
-    for (at, (a, b)) in a.as_chunks().0.iter().zip(b.as_chunks().0).enumerate() {
+    for (index, (a, b)) in a.as_chunks().0.iter().zip(b.as_chunks().0).enumerate() {
         if a != b {
-            return 8 * at + same(a, b);
+            return 8 * index + equal_bytes(a, b);
         }
     }
     // Compare the tail with the last eight bytes. Their overlap with earlier words is known to be equal.
-    len - 8 + same(last_a, last_b)
+    len - 8 + equal_bytes(last_a, last_b)
 }
 
 /// A version of [`common_prefix`] for size-optimized builds, where each iterator step and slice operation is a call.
@@ -215,14 +215,14 @@ impl<'a> Probe<'a> {
             return compare(element, self.target);
         };
         let more = common_prefix(own, target);
-        let rank = |bytes: &[u8]| {
+        let next_byte = |bytes: &[u8]| {
             if more < bytes.len() {
                 i32::from(bytes[more])
             } else {
                 -1
             }
         };
-        let order = rank(own).cmp(&rank(target));
+        let order = next_byte(own).cmp(&next_byte(target));
         debug_assert_eq!(order, element.cmp(self.target));
         match order {
             Ordering::Less => self.below.set(known + more),
@@ -250,13 +250,13 @@ mod tests {
             let strings: Vec<Vec<u8>> = (0..count).map(&mut string).collect();
             let strings: Vec<&[u8]> = strings.iter().map(Vec::as_slice).collect();
             let mut expected: Vec<usize> = (0..count).collect();
-            expected.sort_by_key(|&place| strings[place]);
+            expected.sort_by_key(|&index| strings[index]);
             assert_eq!(order_of(&strings), expected);
         }
     }
 
     #[test]
-    fn the_order_of_paths_is_that_of_a_stable_sort() {
+    fn order_of_agrees_with_a_stable_sort() {
         let mut random = Random::new(1);
         for alphabet in [2, 3, 250] {
             for shared in ["", "abc", "a long prefix, longer than a word"] {
@@ -269,7 +269,7 @@ mod tests {
                 let names: Vec<Path> = (0..300).map(&mut name).collect();
                 let paths: Vec<&[u8]> = names.iter().map(Path::as_bytes).collect();
                 let mut expected: Vec<usize> = (0..paths.len()).collect();
-                expected.sort_by_key(|&place| paths[place]);
+                expected.sort_by_key(|&index| paths[index]);
                 assert_eq!(order_of(&paths), expected);
             }
         }

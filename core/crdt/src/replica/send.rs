@@ -264,7 +264,7 @@ fn omit_idle_sessions(delta: &mut Delta, acked: &VersionVector) {
             needed.raise(dot.replica, delta.upto.get(dot.replica));
         }
     }
-    let mut acked = acked.ascending();
+    let mut acked = acked.ascending_lookup();
     for (replica, upto) in delta.upto.iter() {
         if !replica.is_session() || upto > acked(replica) {
             needed.raise(replica, upto);

@@ -264,7 +264,7 @@ impl SyncedDoc {
             return Ok(());
         }
         let kills = match update.news() {
-            News::Delta(delta) => delta.kills(),
+            News::Delta(delta) => delta.removed_dots(),
             News::Full(full) => store.not_listed(full, store.table(), &|_| false),
         };
         let removed = kills.iter().filter_map(|&dot| store.get(dot));

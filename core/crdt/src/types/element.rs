@@ -150,35 +150,37 @@ impl Element for i64 {
 
 #[cfg(test)]
 mod tests {
+    use alloc::borrow::ToOwned;
+
     use super::*;
 
-    fn survives<E: Element + PartialEq + core::fmt::Debug>(elements: &[E]) {
+    fn assert_round_trip<E: Element + PartialEq + core::fmt::Debug>(elements: &[E]) {
         for element in elements {
             assert_eq!(E::from_bytes(&element.to_bytes()).as_ref(), Some(element));
         }
     }
 
-    fn is_sorted<E: Element>(elements: &[E]) {
+    fn assert_sorted<E: Element>(elements: &[E]) {
         assert!(elements.is_sorted_by(|a, b| a.to_bytes() < b.to_bytes()));
     }
 
     #[test]
-    fn every_element_survives_its_bytes() {
-        survives(&[String::new(), "milk".into(), "a\0b".into()]);
-        survives(&[Vec::new(), b"\xff\0".to_vec()]);
-        survives(&[false, true]);
-        survives(&[0, 1, u32::MAX]);
-        survives(&[0, 1, u64::MAX]);
-        survives(&[0, 1, u128::MAX]);
-        survives(&[i64::MIN, -1, 0, 1, i64::MAX]);
+    fn every_element_round_trips() {
+        assert_round_trip(&[String::new(), "milk".into(), "a\0b".into()]);
+        assert_round_trip(&[Vec::new(), b"\xff\0".to_vec()]);
+        assert_round_trip(&[false, true]);
+        assert_round_trip(&[0, 1, u32::MAX]);
+        assert_round_trip(&[0, 1, u64::MAX]);
+        assert_round_trip(&[0, 1, u128::MAX]);
+        assert_round_trip(&[i64::MIN, -1, 0, 1, i64::MAX]);
     }
 
     #[test]
-    fn numbers_are_walked_in_their_order() {
-        is_sorted(&[0_u32, 1, 255, 256, u32::MAX]);
-        is_sorted(&[0_u64, 1, 255, 256, u64::MAX]);
-        is_sorted(&[0_u128, 1, 255, 256, u128::MAX]);
-        is_sorted(&[i64::MIN, -256, -1, 0, 1, 256, i64::MAX]);
+    fn byte_order_equals_numeric_order() {
+        assert_sorted(&[0_u32, 1, 255, 256, u32::MAX]);
+        assert_sorted(&[0_u64, 1, 255, 256, u64::MAX]);
+        assert_sorted(&[0_u128, 1, 255, 256, u128::MAX]);
+        assert_sorted(&[i64::MIN, -256, -1, 0, 1, 256, i64::MAX]);
     }
 
     #[test]
@@ -190,11 +192,9 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_for_an_element_has_its_bytes() {
+    fn a_borrowed_form_has_the_same_encoding() {
         let text: Cow<'_, [u8]> = "milk".element_bytes();
         assert_eq!(text, "milk".to_owned().to_bytes());
         assert_eq!(b"milk".element_bytes(), b"milk".to_vec().to_bytes());
     }
-
-    use alloc::borrow::ToOwned;
 }

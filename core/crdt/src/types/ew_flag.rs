@@ -5,7 +5,7 @@
 //! enabled.
 
 use super::layout::{Layout, is_root};
-use super::standalone::{own_store, stands_alone};
+use super::standalone::{impl_standalone, store_accessors};
 use crate::Micros;
 use crate::{Event, Path, PathRef, Payload, ReplicaId, Replicated, Store, StoreError, Write};
 
@@ -34,7 +34,7 @@ pub struct EwFlag {
 impl EwFlag {
     /// Creates a disabled flag that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Enables the flag. This wins over a concurrent disabling even if the flag was already enabled.
@@ -60,15 +60,15 @@ impl EwFlag {
         is_enabled(&self.store, &Path::root())
     }
 
-    fn of(store: Store) -> Self {
+    fn from_store(store: Store) -> Self {
         Self { store }
     }
 }
 
-stands_alone!(EwFlag);
+impl_standalone!(EwFlag);
 
 impl Replicated for EwFlag {
-    own_store!();
+    store_accessors!();
 }
 
 impl Layout for EwFlag {

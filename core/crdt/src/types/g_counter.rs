@@ -2,7 +2,7 @@
 
 use alloc::boxed::Box;
 
-use super::known_row::{KnownRow, replicated_counter};
+use super::known_row::{KnownRow, impl_row_counter};
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
@@ -55,7 +55,7 @@ pub enum CounterError {
 impl GCounter {
     /// Creates a counter at zero that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Adds `by` to the counter. Returns `None` if `by` is zero.
@@ -73,7 +73,7 @@ impl GCounter {
     }
 }
 
-replicated_counter!(GCounter);
+impl_row_counter!(GCounter);
 
 impl Layout for GCounter {
     const EVENT: &'static str = "a counter entry";

@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_wall_clock_is_taken_as_long_as_it_moves_on() {
+    fn the_clock_follows_an_advancing_wall_clock() {
         let mut clock = HybridClock::new();
         for now in [3, 4, 900] {
             let stamp = clock.tick(Micros(now)).unwrap();
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn the_number_carries_into_the_time_and_the_end_of_time_is_an_error() {
+    fn the_logical_counter_carries_into_the_time_and_fails_at_the_maximum() {
         let mut clock = HybridClock::new();
         let full = Stamp {
             time: Micros(7),
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_are_ordered_like_the_stamps_and_short_ones_are_none() {
+    fn encoding_preserves_order_and_short_input_is_rejected() {
         let stamp = |time, logical| Stamp {
             time: Micros(time),
             logical,

@@ -29,19 +29,19 @@ pub(super) struct KnownRow {
 
 /// Implements the constructors and `Replicated` for a row-based counter, which must have the fields `store` and
 /// `known`.
-macro_rules! replicated_counter {
+macro_rules! impl_row_counter {
     ($counter:ident) => {
-        $crate::types::standalone::stands_alone!($counter);
+        $crate::types::standalone::impl_standalone!($counter);
 
         impl $counter {
-            fn of(store: $crate::Store) -> Self {
+            fn from_store(store: $crate::Store) -> Self {
                 let known = KnownRow::of(&store);
                 Self { store, known }
             }
         }
 
         impl $crate::Replicated for $counter {
-            $crate::types::standalone::own_store!();
+            $crate::types::standalone::store_accessors!();
 
             /// Recovers from a reused replica ID and continues under the new ID `replica`.
             ///
@@ -68,7 +68,7 @@ macro_rules! replicated_counter {
     };
 }
 
-pub(super) use replicated_counter;
+pub(super) use impl_row_counter;
 
 impl KnownRow {
     /// Returns this replica's current row.
@@ -87,18 +87,18 @@ impl KnownRow {
         replica: ReplicaId,
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
-        let Some(common) = self.common_with(store, theirs)? else {
+        let Some(common) = self.last_common_row(store, theirs)? else {
             store.apply_full(theirs)?;
             return Ok(());
         };
         store.check_unused(replica, theirs)?;
         let mut joined = Store::new(replica);
-        joined.apply_full(&common.restored_in(store))?;
+        joined.apply_full(&common.rolled_back_state(store))?;
         joined.apply_full(theirs)?;
-        let made = common.sums_since(&Self::of(store));
-        if made.iter().any(|&byte| byte > 0) {
+        let counted_here = common.sums_since(&Self::of(store));
+        if counted_here.iter().any(|&byte| byte > 0) {
             let path = row_path(&Path::root(), replica);
-            joined.record(now, &path, Write::Put(made))?;
+            joined.record(now, &path, Write::Put(counted_here))?;
         }
         *store = joined;
         Ok(())
@@ -106,18 +106,18 @@ impl KnownRow {
 
     /// Returns the last version of this replica's row that both sides share, or `None` if no other program has written
     /// under this replica's ID.
-    fn common_with(
+    fn last_common_row(
         &self,
         store: &Store,
         theirs: &FullState,
     ) -> Result<Option<Self>, ReconcileError> {
         let (own, mut common) = (store.replica(), self.clone());
-        let mut is_taken = store.is_superseded();
+        let mut is_id_reused = store.is_superseded();
         for row in &theirs.live {
             let Dot { replica, counter } = row.dot;
             let is_own = replica == own;
             if counter > store.context().get(replica) {
-                is_taken |= is_own;
+                is_id_reused |= is_own;
                 continue;
             }
             let here = store.get(row.dot);
@@ -127,17 +127,17 @@ impl KnownRow {
                         common = row.into();
                     }
                 }
-                Some(_) if is_own && counter > self.counter => is_taken = true,
+                Some(_) if is_own && counter > self.counter => is_id_reused = true,
                 // The other side has an older row whose tombstone was pruned here, so it cannot be compared.
                 None if !is_own || counter <= self.counter => {}
-                _ => return Err(two_rows(store, row)),
+                _ => return Err(conflicting_rows(store, row)),
             }
         }
-        Ok(is_taken.then_some(common))
+        Ok(is_id_reused.then_some(common))
     }
 
     /// Returns the state of `store`, with this replica's row and version vector entry rolled back to `self`.
-    fn restored_in(&self, store: &Store) -> FullState {
+    fn rolled_back_state(&self, store: &Store) -> FullState {
         let own = store.replica();
         let mut context = VersionVector::new();
         for (replica, seen) in store.context().iter() {
@@ -198,7 +198,7 @@ fn value(payload: &[u8]) -> i128 {
     increments - sums.next().unwrap_or(0)
 }
 
-fn two_rows(store: &Store, there: &LiveEvent) -> ReconcileError {
+fn conflicting_rows(store: &Store, there: &LiveEvent) -> ReconcileError {
     let here = store.live_at(&there.path).next();
     ReconcileError::Rows {
         replica: there.dot.replica,

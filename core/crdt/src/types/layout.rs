@@ -64,12 +64,12 @@ pub enum LoadError {
 }
 
 /// Checks the events and tombstones of `store` that `seen` does not contain, before a merge. O(their number).
-pub(super) fn check_beyond<T: Layout + ?Sized>(
+pub(super) fn check_unseen<T: Layout + ?Sized>(
     store: &Store,
     seen: &VersionVector,
 ) -> Result<(), ForeignEvent> {
-    match first_misfit::<T>(store.live_beyond(seen))
-        .or_else(|| misplaced::<T>(store.records_beyond(seen)))
+    match first_invalid_event::<T>(store.live_beyond(seen))
+        .or_else(|| first_invalid_tombstone::<T>(store.records_beyond(seen)))
     {
         Some(event) => Err(event),
         None => Ok(()),
@@ -90,7 +90,9 @@ pub(crate) fn load<T: Layout + ?Sized>(
 }
 
 pub(crate) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
-    match first_misfit::<T>(store.iter_by_dot()).or_else(|| misplaced::<T>(store.journal())) {
+    match first_invalid_event::<T>(store.iter_by_dot())
+        .or_else(|| first_invalid_tombstone::<T>(store.journal()))
+    {
         Some(event) => Err(LoadError::Foreign(event)),
         None => Ok(store),
     }
@@ -105,28 +107,28 @@ pub(crate) fn check<T: Layout + ?Sized>(
     live: &[LiveEvent],
     records: &[Record],
 ) -> Result<(), ForeignEvent> {
-    let misfit = live.iter().find_map(|event| {
-        let expected = misfit::<T>(event.dot, event.path.as_ref(), &event.payload)?;
-        Some(foreign(event.dot, event.path.clone(), expected))
+    let invalid = live.iter().find_map(|event| {
+        let expected = layout_violation::<T>(event.dot, event.path.as_ref(), &event.payload)?;
+        Some(foreign_event(event.dot, event.path.clone(), expected))
     });
-    match misfit.or_else(|| misplaced::<T>(records)) {
+    match invalid.or_else(|| first_invalid_tombstone::<T>(records)) {
         Some(event) => Err(event),
         None => Ok(()),
     }
 }
 
 /// Returns the error for the first live event that is invalid for `T`.
-fn first_misfit<'a, T: Layout + ?Sized>(
+fn first_invalid_event<'a, T: Layout + ?Sized>(
     mut live: impl Iterator<Item = Live<'a>>,
 ) -> Option<ForeignEvent> {
     live.find_map(|live| {
-        let expected = misfit::<T>(live.dot, live.path, live.payload)?;
-        Some(foreign(live.dot, live.path.to_path(), expected))
+        let expected = layout_violation::<T>(live.dot, live.path, live.payload)?;
+        Some(foreign_event(live.dot, live.path.to_path(), expected))
     })
 }
 
 /// Returns `None` if a live event is valid for `T`, and otherwise a description of the event that was expected.
-pub(crate) fn misfit<T: Layout + ?Sized>(
+pub(crate) fn layout_violation<T: Layout + ?Sized>(
     dot: Dot,
     path: PathRef<'_>,
     payload: &[u8],
@@ -134,32 +136,32 @@ pub(crate) fn misfit<T: Layout + ?Sized>(
     if !T::fits(path, payload) {
         return Some(T::EVENT);
     }
-    trespasses::<T>(dot, path).then_some(OWN_EVENT)
+    is_owned_by_another::<T>(dot, path).then_some(OWN_EVENT)
 }
 
 /// Returns whether the path is owned by a replica other than the author of `dot`.
-fn trespasses<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>) -> bool {
+fn is_owned_by_another<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>) -> bool {
     T::owner(path).is_some_and(|owner| owner != dot.replica)
 }
 
 /// Returns the error for the first tombstone at a path where `T` never removes events, or that another replica owns.
-pub(crate) fn misplaced<'a, T: Layout + ?Sized>(
+pub(crate) fn first_invalid_tombstone<'a, T: Layout + ?Sized>(
     records: impl IntoIterator<Item = &'a Record>,
 ) -> Option<ForeignEvent> {
     records.into_iter().find_map(|record| {
         let path = record.path.as_ref();
         let expected = if !T::may_kill(path) {
             T::EVENT
-        } else if trespasses::<T>(record.dot, path) {
+        } else if is_owned_by_another::<T>(record.dot, path) {
             OWN_EVENT
         } else {
             return None;
         };
-        Some(foreign(record.dot, record.path.clone(), expected))
+        Some(foreign_event(record.dot, record.path.clone(), expected))
     })
 }
 
-fn foreign(dot: Dot, path: Path, expected: &'static str) -> ForeignEvent {
+fn foreign_event(dot: Dot, path: Path, expected: &'static str) -> ForeignEvent {
     ForeignEvent {
         dot,
         path,

@@ -17,7 +17,7 @@ use core::marker::PhantomData;
 use super::element::{AsElement, Element};
 use super::hybrid_clock::{ClockExhausted, HybridClock, Stamp};
 use super::layout::{Layout, is_root};
-use super::standalone::{own_store, stands_alone};
+use super::standalone::{impl_standalone, store_accessors};
 use crate::Micros;
 use crate::{
     Dot, Event, Live, LiveEvent, Path, PathRef, ReplicaId, Replicated, Rule, Store, StoreError,
@@ -82,7 +82,7 @@ pub enum WriteError {
 impl<V: Element> LwwRegister<V> {
     /// Creates an empty register that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Sets the value.
@@ -123,7 +123,7 @@ impl<V: Element> LwwRegister<V> {
         self.clock.last()
     }
 
-    fn of(store: Store) -> Self {
+    fn from_store(store: Store) -> Self {
         let mut clock = HybridClock::new();
         observe_siblings(&mut clock, &store, &Path::root());
         Self {
@@ -134,10 +134,10 @@ impl<V: Element> LwwRegister<V> {
     }
 }
 
-stands_alone!(LwwRegister<V>);
+impl_standalone!(LwwRegister<V>);
 
 impl<V: Element> Replicated for LwwRegister<V> {
-    own_store!();
+    store_accessors!();
 
     fn observe(&mut self, live: &[LiveEvent]) {
         observe_events(&mut self.clock, live, is_root);

@@ -9,7 +9,7 @@ use core::marker::PhantomData;
 
 use super::element::{AsElement, Element};
 use super::layout::{Layout, is_root};
-use super::standalone::{own_store, stands_alone};
+use super::standalone::{impl_standalone, store_accessors};
 use crate::Micros;
 use crate::{Dot, Event, Path, PathRef, ReplicaId, Replicated, Store, StoreError, Write};
 
@@ -54,7 +54,7 @@ pub struct Sibling<V> {
 impl<V: Element> MvRegister<V> {
     /// Creates an empty register that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Replaces all current values with one value.
@@ -92,7 +92,7 @@ impl<V: Element> MvRegister<V> {
             .collect()
     }
 
-    fn of(store: Store) -> Self {
+    fn from_store(store: Store) -> Self {
         Self {
             store,
             value: PhantomData,
@@ -100,10 +100,10 @@ impl<V: Element> MvRegister<V> {
     }
 }
 
-stands_alone!(MvRegister<V>);
+impl_standalone!(MvRegister<V>);
 
 impl<V: Element> Replicated for MvRegister<V> {
-    own_store!();
+    store_accessors!();
 }
 
 impl<V: Element> Layout for MvRegister<V> {

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use core::marker::PhantomData;
 
 use super::element::{AsElement, Element};
-use super::layout::{Layout, check_beyond, is_root};
-use super::standalone::stands_alone;
+use super::layout::{Layout, check_unseen, is_root};
+use super::standalone::impl_standalone;
 use crate::Micros;
 use crate::{
     ApplyError, Delta, Dot, Event, FullState, MergeReport, Path, PathRef, Payload, PruneOptions,
@@ -74,7 +74,7 @@ pub struct OrSet<E> {
     store: Store,
     /// Whether `store_mut` was ever called. If so, the store may hold events that are not elements, and another set
     /// must validate them before it merges this one.
-    is_open: bool,
+    is_store_exposed: bool,
     /// The tombstone limit and the function that enforces it. The function is a pointer so that a program that sets no
     /// limit does not link the pruning code.
     auto_prune: Option<(usize, Pruner)>,
@@ -132,7 +132,7 @@ macro_rules! read_elements {
 impl<E: Element> OrSet<E> {
     /// Creates an empty set that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Prunes the oldest tombstones whenever a merge or an edit leaves more than `max_tombstones`.
@@ -228,15 +228,15 @@ impl<E: Element> OrSet<E> {
             .map_or(0, |(limit, prune)| prune(&mut self.store, limit))
     }
 
-    fn merged(&mut self, mut report: MergeReport) -> MergeReport {
+    fn prune_after_merge(&mut self, mut report: MergeReport) -> MergeReport {
         report.records_pruned += self.auto_prune();
         report
     }
 
-    fn of(store: Store) -> Self {
+    fn from_store(store: Store) -> Self {
         Self {
             store,
-            is_open: false,
+            is_store_exposed: false,
             auto_prune: None,
             path: Path::root(),
             element: PhantomData,
@@ -244,7 +244,7 @@ impl<E: Element> OrSet<E> {
     }
 }
 
-stands_alone!(OrSet<E>);
+impl_standalone!(OrSet<E>);
 
 impl<E: Element> Replicated for OrSet<E> {
     fn store(&self) -> &Store {
@@ -252,30 +252,32 @@ impl<E: Element> Replicated for OrSet<E> {
     }
 
     fn store_mut(&mut self) -> &mut Store {
-        self.is_open = true;
+        self.is_store_exposed = true;
         &mut self.store
     }
 
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         Self::check_delta(delta)?;
-        self.store.apply(delta).map(|report| self.merged(report))
+        self.store
+            .apply(delta)
+            .map(|report| self.prune_after_merge(report))
     }
 
     fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         Self::check_full(full)?;
         self.store
             .apply_full(full)
-            .map(|report| self.merged(report))
+            .map(|report| self.prune_after_merge(report))
     }
 
     /// Merges another replica of the set directly, without building a delta.
     fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
-        if other.is_open {
-            check_beyond::<Self>(&other.store, self.store.context())?;
+        if other.is_store_exposed {
+            check_unseen::<Self>(&other.store, self.store.context())?;
         }
         self.store
             .merge(&other.store)
-            .map(|report| self.merged(report))
+            .map(|report| self.prune_after_merge(report))
     }
 }
 

@@ -6,7 +6,7 @@
 use alloc::boxed::Box;
 
 use super::g_counter::CounterError;
-use super::known_row::{KnownRow, replicated_counter};
+use super::known_row::{KnownRow, impl_row_counter};
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
@@ -49,7 +49,7 @@ struct Row {
 impl PnCounter {
     /// Creates a counter at zero that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Adds `by` to the counter. Returns `None` if `by` is zero.
@@ -78,7 +78,7 @@ impl PnCounter {
     }
 }
 
-replicated_counter!(PnCounter);
+impl_row_counter!(PnCounter);
 
 impl Layout for PnCounter {
     const EVENT: &'static str = "a PN-counter entry";

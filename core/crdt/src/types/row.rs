@@ -13,11 +13,11 @@ use crate::NodeId;
 use crate::{Path, PathRef, ReplicaId, Store};
 
 /// The length of a row's path segment: a node and an incarnation, eight bytes each.
-const SEGMENT: usize = 16;
+const SEGMENT_LEN: usize = 16;
 
 /// Returns the path of a replica's row in the counter at `counter`.
 pub(crate) fn row_path(counter: &Path, replica: ReplicaId) -> Path {
-    let mut segment = [0; SEGMENT];
+    let mut segment = [0; SEGMENT_LEN];
     segment[..8].copy_from_slice(&replica.node.0.to_be_bytes());
     segment[8..].copy_from_slice(&replica.incarnation.to_be_bytes());
     counter.child(&segment)

@@ -1,11 +1,11 @@
 //! The methods that all standalone CRDTs share.
 //!
-//! The macros expect a field `store`. `stands_alone!` also expects a function `of`, which wraps a store whose events
+//! The macros expect a field `store`. `impl_standalone!` also expects a function `from_store`, which wraps a store whose events
 //! are all valid for the type.
 
 /// Implements `load`, `decode` and equality for a standalone CRDT. Equality compares only the replicated state, and
 /// ignores other fields such as a clock.
-macro_rules! stands_alone {
+macro_rules! impl_standalone {
     ($type:ident $(<$element:ident>)?) => {
         impl $(<$element: $crate::Element>)? $type $(<$element>)? {
             /// Loads a state that [`encode`](crate::Replicated::encode) saved, and continues under a new replica ID.
@@ -20,7 +20,7 @@ macro_rules! stands_alone {
                 bytes: &[u8],
                 replica: $crate::ReplicaId,
             ) -> Result<Self, $crate::LoadError> {
-                $crate::types::layout::load::<Self>(bytes, replica).map(Self::of)
+                $crate::types::layout::load::<Self>(bytes, replica).map(Self::from_store)
             }
 
             /// Loads a state that [`encode`](crate::Replicated::encode) saved, with the replica ID stored in it.
@@ -32,7 +32,7 @@ macro_rules! stands_alone {
             ///
             /// Fails if the bytes are damaged, in a newer format or of another type.
             pub fn decode(bytes: &[u8]) -> Result<Self, $crate::LoadError> {
-                $crate::types::layout::read::<Self>(bytes).map(Self::of)
+                $crate::types::layout::read::<Self>(bytes).map(Self::from_store)
             }
         }
 
@@ -47,7 +47,7 @@ macro_rules! stands_alone {
 }
 
 /// Implements `store` and `store_mut` of [`Replicated`](crate::Replicated).
-macro_rules! own_store {
+macro_rules! store_accessors {
     () => {
         fn store(&self) -> &$crate::Store {
             &self.store
@@ -59,4 +59,4 @@ macro_rules! own_store {
     };
 }
 
-pub(crate) use {own_store, stands_alone};
+pub(crate) use {impl_standalone, store_accessors};

@@ -119,7 +119,7 @@ impl Doc {
                         || self.has_contents(&Place::in_entry(&entry, shape)))
             };
             let new = Shape::ALL.into_iter().find(shows);
-            let old = core::mem::replace(self.undone.shown.make(entry.as_ref()), new);
+            let old = core::mem::replace(self.undone.shown.get_or_insert(entry.as_ref()), new);
             if markers.is_empty() {
                 self.undone.shown.remove(entry.as_ref());
             }

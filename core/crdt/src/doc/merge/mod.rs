@@ -15,7 +15,7 @@ use crate::doc::{Doc, DocRule};
 use crate::path::order::common_prefix;
 use crate::store::Amounts;
 use crate::text::{Listener, Spans, distinct};
-use crate::types::standalone::own_store;
+use crate::types::standalone::store_accessors;
 use crate::{
     Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
     News, Path, ReconcileError, ReplicaId, Replicated, Store, VersionVector,
@@ -24,7 +24,7 @@ use crate::{
 type Merge<'a> = &'a dyn Fn(&mut Store, Listener<'_>) -> Result<MergeReport, ApplyError>;
 
 impl Replicated for Doc {
-    own_store!();
+    store_accessors!();
 
     fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.merge_delta(delta).inspect(|_| self.repair_merge())
@@ -274,7 +274,7 @@ impl Doc {
     fn merge_delta(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         Self::check_delta(delta)?;
         check_times(&delta.live)?;
-        let removed = self.copies(&delta.kills());
+        let removed = self.copies(&delta.removed_dots());
         let report = self.merge_text(&|store, listener| store.apply_with_text(delta, listener))?;
         debug_assert!(self.store.table().is_managed() || self.context().covers(&delta.upto));
         self.merged(&report, &removed);

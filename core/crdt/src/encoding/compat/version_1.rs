@@ -116,18 +116,20 @@ impl Replicas {
     /// Sorts events by dot, moving each only once. It sorts integer keys that consist of the replica's index, the
     /// counter and the event's position.
     fn by_dot(&self, events: Vec<LiveEvent>) -> Vec<LiveEvent> {
-        let few = "live dots and replicas were counted when they were read";
-        let rank = |(place, event): (usize, &LiveEvent)| {
+        let key = |(position, event): (usize, &LiveEvent)| {
             let Dot { replica, counter } = event.dot;
-            let replica = self.0.binary_search(&replica).expect(few);
-            (replica as u128) << 96 | u128::from(counter) << 32 | place as u128
+            let replica = self
+                .0
+                .binary_search(&replica)
+                .expect("the dot was read from this table");
+            (replica as u128) << 96 | u128::from(counter) << 32 | position as u128
         };
-        let mut ranks: Vec<u128> = events.iter().enumerate().map(rank).collect();
-        sort(&mut ranks);
+        let mut keys: Vec<u128> = events.iter().enumerate().map(key).collect();
+        sort(&mut keys);
         let mut events: Vec<Option<LiveEvent>> = events.into_iter().map(Some).collect();
-        let sorted = ranks.into_iter().map(|rank| {
-            let place = narrow::<_, usize>(rank & u128::from(u32::MAX));
-            events[place].take().expect("every place comes once")
+        let sorted = keys.into_iter().map(|key| {
+            let position = narrow::<_, usize>(key & u128::from(u32::MAX));
+            events[position].take().expect("each position occurs once")
         });
         sorted.collect()
     }
@@ -189,12 +191,12 @@ impl Replicas {
 struct Expanded(usize);
 
 /// The limit on that size, in bytes. No version 1 image exceeds it.
-const MOST_EXPANDED: usize = 256 << 20;
+const MAX_EXPANDED_BYTES: usize = 256 << 20;
 
 impl Expanded {
     fn add(&mut self, path: &Path, offset: usize) -> Result<(), DecodeError> {
         self.0 += path.as_bytes().len();
-        if self.0 <= MOST_EXPANDED {
+        if self.0 <= MAX_EXPANDED_BYTES {
             Ok(())
         } else {
             Err(Reader::bad_value(offset, "within the 256 MiB path limit"))

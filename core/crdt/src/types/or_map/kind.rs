@@ -71,7 +71,7 @@ impl Kind {
     }
 
     /// Returns whether a removal can target this path: the whole map, or a key, field or set element at any depth.
-    pub(super) fn leads_to_field(path: PathRef<'_>) -> bool {
+    pub(super) fn is_removable_path(path: PathRef<'_>) -> bool {
         let mut segments = path.segments();
         while segments.next().is_some() {
             match segments.next().map(|kind| Self::of_segment(&kind)) {
@@ -112,7 +112,7 @@ impl Kind {
 }
 
 /// Returns the key and kind of the field that contains `path`, among the direct fields of the map at `map`.
-pub(super) fn name_of(path: PathRef<'_>, map: &Path) -> Option<(Vec<u8>, Kind)> {
+pub(super) fn field_of(path: PathRef<'_>, map: &Path) -> Option<(Vec<u8>, Kind)> {
     Kind::of_path(path.relative_to(map.as_ref())?)?;
     let mut segments = path.relative_to(map.as_ref())?.segments();
     let key = segments.next()?;
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_path_that_no_map_writes_has_none() {
+    fn a_path_that_no_map_writes_has_no_kind() {
         for path in [
             &[][..],
             &["cart"],

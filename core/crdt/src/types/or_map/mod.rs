@@ -18,7 +18,7 @@ use super::element::{AsElement, Element};
 use super::hybrid_clock::{HybridClock, Stamp};
 use super::layout::Layout;
 use super::lww_register::observe_events;
-use super::standalone::{own_store, stands_alone};
+use super::standalone::{impl_standalone, store_accessors};
 use crate::Micros;
 use crate::store::Amounts;
 use crate::{
@@ -74,7 +74,7 @@ pub struct OrMap<K> {
 impl<K: Element> OrMap<K> {
     /// Creates an empty map that writes under the ID `replica`.
     pub fn new(replica: ReplicaId) -> Self {
-        Self::of(Store::new(replica))
+        Self::from_store(Store::new(replica))
     }
 
     /// Returns a view for reading the map.
@@ -102,7 +102,7 @@ impl<K: Element> OrMap<K> {
         self.clock.last()
     }
 
-    fn of(store: Store) -> Self {
+    fn from_store(store: Store) -> Self {
         let mut clock = HybridClock::new();
         for live in store.iter() {
             if is_register(live.path)
@@ -119,10 +119,10 @@ impl<K: Element> OrMap<K> {
     }
 }
 
-stands_alone!(OrMap<K>);
+impl_standalone!(OrMap<K>);
 
 impl<K: Element> Replicated for OrMap<K> {
-    own_store!();
+    store_accessors!();
 
     fn observe(&mut self, live: &[LiveEvent]) {
         observe_events(&mut self.clock, live, is_register);
@@ -163,7 +163,7 @@ impl<K: Element> Layout for OrMap<K> {
     /// target.
     fn may_kill(path: PathRef<'_>) -> bool {
         let key = path.segments().next();
-        key.is_none_or(|key| K::is_element(&key)) && Kind::leads_to_field(path)
+        key.is_none_or(|key| K::is_element(&key)) && Kind::is_removable_path(path)
     }
 }
 

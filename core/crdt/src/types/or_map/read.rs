@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use super::kind::{Kind, name_of};
+use super::kind::{Kind, field_of};
 use crate::types::element::{AsElement, Element};
 use crate::types::or_set::SetRef;
 use crate::types::{counter, ew_flag, lww_register, mv_register};
@@ -43,7 +43,7 @@ impl<'a, K: Element> MapRef<'a, K> {
     /// Iterates over the keys in byte order, skipping any that do not decode as `K`. Scans all live events in the map.
     pub fn keys(&self) -> impl Iterator<Item = K> + '_ {
         let mut previous = None;
-        self.names().filter_map(move |(key, _)| {
+        self.encoded_fields().filter_map(move |(key, _)| {
             if previous.as_ref() == Some(&key) {
                 return None;
             }
@@ -55,7 +55,7 @@ impl<'a, K: Element> MapRef<'a, K> {
 
     /// Iterates over the key and type of each field, ordered by key and then by type. Scans all live events in the map.
     pub fn fields(&self) -> impl Iterator<Item = (K, Kind)> + '_ {
-        self.names()
+        self.encoded_fields()
             .filter_map(|(key, kind)| Some((K::from_bytes(&key)?, kind)))
     }
 
@@ -101,15 +101,15 @@ impl<'a, K: Element> MapRef<'a, K> {
     }
 
     /// Iterates over the encoded key and the kind of each existing field, without duplicates.
-    fn names(&self) -> impl Iterator<Item = (Vec<u8>, Kind)> + '_ {
+    fn encoded_fields(&self) -> impl Iterator<Item = (Vec<u8>, Kind)> + '_ {
         let mut previous = None;
         self.store.live_under(&self.path).filter_map(move |live| {
-            let name = name_of(live.path, &self.path);
-            if name.is_none() || name == previous {
+            let field = field_of(live.path, &self.path);
+            if field.is_none() || field == previous {
                 return None;
             }
-            previous.clone_from(&name);
-            name
+            previous.clone_from(&field);
+            field
         })
     }
 }

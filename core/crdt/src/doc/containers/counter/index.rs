@@ -45,7 +45,10 @@ impl CounterIndex {
             let counter = parent(event.path, 2).to_path();
             let key = key_of(&counter, group_of(event));
             if self.has(&counter) {
-                self.tallies.make(key.as_ref()).dots.push(event.dot);
+                self.tallies
+                    .get_or_insert(key.as_ref())
+                    .dots
+                    .push(event.dot);
             }
             self.outdated.push(key);
         }
@@ -69,7 +72,7 @@ impl CounterIndex {
                     .nth(FEW_EVENTS + changes)
                     .is_some()
                 {
-                    self.tallies.make(counter.as_ref());
+                    self.tallies.get_or_insert(counter.as_ref());
                     for row in rows(store, &counter) {
                         self.touch(row);
                     }
@@ -88,7 +91,7 @@ impl CounterIndex {
 
     pub(super) fn set_own_sum(&mut self, counter: &Path, name: u64) {
         if self.has(counter) {
-            self.tallies.make(counter.as_ref()).own_sum = Some(name);
+            self.tallies.get_or_insert(counter.as_ref()).own_sum = Some(name);
         }
     }
 
@@ -101,7 +104,7 @@ impl CounterIndex {
             if tally.dots.is_empty() {
                 let rows = rows(store, path);
                 assert_eq!(tally.total(), total(path, &rows), "{path} is outdated");
-                rebuilt.tallies.make(path.as_ref());
+                rebuilt.tallies.get_or_insert(path.as_ref());
                 for row in rows {
                     rebuilt.touch(row);
                 }
@@ -116,7 +119,7 @@ impl CounterIndex {
     }
 
     fn recount(&mut self, store: &Store, counter: &Path, key: &Path) {
-        let group = self.tallies.make(key.as_ref());
+        let group = self.tallies.get_or_insert(key.as_ref());
         let old = core::mem::take(group);
         let mut events = Vec::new();
         for dot in sorted_dots(old.dots) {
@@ -131,7 +134,7 @@ impl CounterIndex {
         if events.is_empty() {
             self.tallies.remove(key.as_ref());
         }
-        let whole = self.tallies.make(counter.as_ref());
+        let whole = self.tallies.get_or_insert(counter.as_ref());
         whole.value += value - old.value;
         whole.counting = whole.counting + counting - old.counting;
     }

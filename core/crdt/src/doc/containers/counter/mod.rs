@@ -137,7 +137,7 @@ impl Doc {
             self.adder.tag = Some(session_tag(self.session_number(now)));
         }
         if sum.session.is_some() && sum.session != self.adder.tag {
-            *self.adder.inherited.make(counter.as_ref()) = sum;
+            *self.adder.inherited.get_or_insert(counter.as_ref()) = sum;
         }
         let label = Label::Rest {
             name: sum.name,

@@ -38,7 +38,7 @@ impl Doc {
             Some(value_at(&self.store, &moved_path(&entry)).unwrap_or(name))
         });
         self.cache.trail.forget(list);
-        let items = self.lists.make(list);
+        let items = self.lists.get_or_insert(list);
         if items.place(name, position)
             && let Some(positions) = &mut self.positions
         {
@@ -57,7 +57,7 @@ impl Doc {
             && let Some(name) = key.only().as_deref().and_then(item_of)
         {
             self.cache.trail.forget(list);
-            self.lists.make(list).place(name, Some(name));
+            self.lists.get_or_insert(list).place(name, Some(name));
         }
     }
 
@@ -102,7 +102,7 @@ impl<'a> Orders<'a> {
 
     fn close(&mut self, list: OpenList<'_>) {
         if !list.items.is_empty() {
-            *self.closed.make(list.path) = Sequence::of(list.items);
+            *self.closed.get_or_insert(list.path) = Sequence::of(list.items);
         }
     }
 }

@@ -268,7 +268,7 @@ fn key_of(text: &Path, name: &str) -> Path {
 }
 
 fn update(indexes: &mut ByPath<MarkIndex>, key: &Path, mark: &Arc<Mark>, is_added: bool) {
-    let index = indexes.make(key.as_ref());
+    let index = indexes.get_or_insert(key.as_ref());
     if is_added {
         index.insert(mark);
     } else {
