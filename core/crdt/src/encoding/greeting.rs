@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
+use super::error::EncodingError;
 use super::replicas::{DecodedTable, ReplicaTable, put_counters, read_replica};
 use super::sync::read_hash;
-use super::{Delta, EncodingError, FullState, VersionVector};
 use crate::Micros;
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes, put_varint};
 use crate::greeting::{Answer, Greeting, News};
-use crate::{Epoch, NodeId, ReplicaId};
+use crate::{Delta, Epoch, FullState, NodeId, ReplicaId, VersionVector};
 
 /// The type tags start at 16, above those of [`SyncMessage`](crate::SyncMessage), which uses the same kind of frame.
 const GREETING: u8 = 16;

@@ -12,6 +12,7 @@
 
 mod columns;
 mod compat;
+mod error;
 mod few_events;
 mod follow_up;
 mod greeting;
@@ -33,6 +34,7 @@ mod times;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+pub use error::EncodingError;
 pub use outgoing::NewsBytes;
 pub use session::{Session, SessionError};
 
@@ -58,17 +60,6 @@ use super::{
 };
 use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
 use crate::event::live_list::{LiveBuffer, LiveList};
-
-/// An error from decoding a store, an update or a sync message.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum EncodingError {
-    /// The bytes are malformed.
-    #[error(transparent)]
-    Decode(#[from] DecodeError),
-    /// The bytes are well-formed, but their content is inconsistent or cannot be accepted.
-    #[error(transparent)]
-    Content(#[from] ApplyError),
-}
 
 /// A function that adds the omitted events to a decoded list of live events, and extracts the text events from it. Its
 /// last argument tells whether the store has seen a dot.

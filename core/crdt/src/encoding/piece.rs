@@ -2,7 +2,8 @@
 
 use alloc::vec::Vec;
 
-use super::{EncodingError, put_replica, put_vector, read_replica, read_vector};
+use super::error::EncodingError;
+use super::replicas::{put_replica, put_vector, read_replica, read_vector};
 use crate::Delta;
 use crate::codec::{DecodeError, Reader, put_varint};
 use crate::store::Piece;

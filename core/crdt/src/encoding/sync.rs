@@ -6,7 +6,8 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{EncodingError, put_vector, read_vector};
+use super::error::EncodingError;
+use super::replicas::{put_vector, read_vector};
 use crate::codec::{self, Kind, Reader, Sink as _, put_bytes, put_varint};
 use crate::{Delta, Digest, Epoch, FullState, SyncMessage, Table};
 
