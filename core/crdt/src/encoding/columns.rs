@@ -1,9 +1,9 @@
 //! Bit-packed columns of integers. A column holds the values of one field for all entries.
 //!
 //! A row format needs at least one byte per field and entry. The values in a column are similar, so they are packed in
-//! blocks of [`BLOCK_LEN`]: one byte for the bit width, followed by that many bits per value. A column of zeros takes one
-//! byte per block, and an outlier widens only its own block. A block of fewer than [`MIN_PACKED_LEN`] values is written as
-//! varints, which is shorter.
+//! blocks of [`BLOCK_LEN`]: one byte for the bit width, followed by that many bits per value. A column of zeros takes
+//! one byte per block, and an outlier widens only its own block. A block of fewer than [`MIN_PACKED_LEN`] values is
+//! written as varints, which is shorter.
 //!
 //! A column can thus take less than one bit per entry, so a malicious message could announce millions of entries in a
 //! few bytes. To prevent this, [`put_padded`] pads the output with zeros to at least one byte per entry. Real data is

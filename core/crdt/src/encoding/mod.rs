@@ -476,8 +476,8 @@ fn put_state_and_history(
     put_journal(out, &mut table, floor, &mut clock, live, records);
 }
 
-/// Reads what [`put_state_and_history`] wrote. Returns the live events, which borrow from `paths`, and a full state that holds
-/// everything else.
+/// Reads what [`put_state_and_history`] wrote. Returns the live events, which borrow from `paths`, and a full state
+/// that holds everything else.
 fn read_state_and_history<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     paths: &'a mut PathBytes,

@@ -3,7 +3,7 @@
 //! A [row](super::row) is a running total. Two rows with the same ID cannot simply be added, because both include the
 //! total from before the programs diverged. A replica therefore remembers a baseline: its row as it was loaded from
 //! disk, or as another replica last confirmed it. To recover, the replica accepts the other program's row, and writes
-//! what it has counted since the baseline under a new ID.
+//! the amount counted since the baseline under a new ID.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;

@@ -1,7 +1,7 @@
 //! The methods that all standalone CRDTs share.
 //!
-//! The macros expect a field `store`. `impl_standalone!` also expects a function `from_store`, which wraps a store whose events
-//! are all valid for the type.
+//! The macros expect a field `store`. `impl_standalone!` also expects a function `from_store`, which wraps a store
+//! whose events are all valid for the type.
 
 /// Implements `load`, `decode` and equality for a standalone CRDT. Equality compares only the replicated state, and
 /// ignores other fields such as a clock.
