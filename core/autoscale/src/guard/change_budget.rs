@@ -11,7 +11,7 @@
 
 use alloc::vec::Vec;
 
-use super::answer::Answer;
+use super::proposal::Answer;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;

@@ -13,8 +13,8 @@
 //! before the first observation is not known and not counted. All of it is integer arithmetic in
 //! node-microseconds.
 
-use super::answer::Answer;
 use super::calendar::{Calendar, CostPeriod, DAY, HOUR};
+use super::proposal::Answer;
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;

@@ -13,8 +13,8 @@
 
 use alloc::vec::Vec;
 
-use super::answer::Answer;
 use super::doubt::Doubt;
+use super::proposal::Answer;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;

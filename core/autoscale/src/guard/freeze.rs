@@ -4,9 +4,9 @@
 //! Windows are data: once, from a moment to a moment, or every day or week, in UTC, and each says
 //! whether it forbids removals, additions or both.
 
-use super::answer::Answer;
 use super::calendar::Calendar;
 use super::freeze_direction::FreezeDirection;
+use super::proposal::Answer;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::{Action, Rule};

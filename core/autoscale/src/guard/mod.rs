@@ -41,7 +41,6 @@
 //! Build [`Guards`] from [`GuardSettings`]; the error types report invalid settings. [`GuardRecord`] and its verdicts
 //! are for tools that explain a decision. [`GuardState`] is the state that the guards keep between evaluations.
 
-mod answer;
 mod bounds;
 mod calendar;
 mod change_budget;
@@ -51,13 +50,13 @@ mod doubt;
 mod flaps;
 mod freeze;
 mod freeze_direction;
+mod proposal;
 mod ready_share;
 mod reason;
 mod record;
 mod settings;
 mod state;
 
-pub use answer::GuardInput;
 pub use bounds::{Bounds, BoundsError};
 pub use calendar::CostPeriod;
 pub use change_budget::{ChangeBudget, ChangeBudgetError, ChangeLimit, ChangeWindow};
@@ -69,6 +68,7 @@ pub use doubt::Doubt;
 pub use flaps::{FlapBudget, FlapError, FlapSettings};
 pub use freeze::{FreezeError, FreezeSchedule, FreezeWindow};
 pub use freeze_direction::FreezeDirection;
+pub use proposal::GuardInput;
 pub use ready_share::{ReadyShare, ReadyShareError};
 pub use reason::GuardReason;
 pub use record::{GuardNumbers, GuardRecord, GuardVerdict};
@@ -77,9 +77,9 @@ pub use state::GuardState;
 
 use alloc::vec::Vec;
 
-use self::answer::Answer;
 use self::calendar::Calendar;
 use self::cost::Books;
+use self::proposal::Answer;
 use super::Rule;
 
 impl Guards {

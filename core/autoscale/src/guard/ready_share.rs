@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use super::answer::{Answer, GuardInput};
+use super::proposal::{Answer, GuardInput};
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::NodeId;
 use crate::{NodeState, Observation, Rule};

@@ -28,9 +28,9 @@ pub mod wpa;
 #[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
 mod double;
 mod input;
-mod memory;
 mod record;
 mod signal;
+mod state;
 mod strategy;
 
 pub use record::{SizeDoubt, SizeRecord, StrategyRecord, StrategyRule};
@@ -38,7 +38,7 @@ pub use signal::{Seen, Signal};
 pub use strategy::Strategy;
 
 pub(super) use input::Input;
-pub(super) use memory::StrategyState;
+pub(super) use state::StrategyState;
 
 use self::quorate::Quorate;
 #[cfg(feature = "mutants")]
