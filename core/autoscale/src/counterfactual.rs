@@ -8,7 +8,7 @@
 //! Where a guard was binding, its own limit or the time at which it lets go is tried. Where the
 //! strategy was, the time after which it acts by itself, then the smallest change of the load.
 
-use super::ordered::Size;
+use super::ordered::CurrentSize;
 use super::policy::threshold::{Reading, Threshold, ThresholdRecord};
 use super::policy::{Strategy, StrategyRecord};
 use super::{
@@ -19,37 +19,37 @@ use crate::Micros;
 
 /// An evaluation that has been made, and what it was made of.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Made<'a> {
+pub(super) struct CounterfactualSearch<'a> {
     pub(super) policy: &'a Policy,
     /// The state before the evaluation.
-    pub(super) before: &'a State,
+    pub(super) state_before: &'a State,
     pub(super) observation: &'a Observation,
     pub(super) now: Micros,
     pub(super) evaluation: &'a Evaluation,
 }
 
-impl Made<'_> {
+impl CounterfactualSearch<'_> {
     /// A small change that leads to another answer. Runs the rules again, at most some dozens of
     /// times.
-    pub(super) fn counterfactual(&self) -> Option<Counterfactual> {
+    pub(super) fn run(&self) -> Option<Counterfactual> {
         if let Some(verdict) = self.evaluation.chain.guards.binding() {
-            return self.without_guard(verdict.reason, verdict.frees_at);
+            return self.for_binding_guard(verdict.reason, verdict.frees_at);
         }
         match (&self.policy.strategy, &self.evaluation.chain.strategy) {
             (Strategy::Threshold(threshold), StrategyRecord::Threshold(record)) => {
-                self.of_threshold(threshold, record)
+                self.for_threshold(threshold, record)
             }
-            _ => self.after_waiting().or_else(|| self.under_other_load()),
+            _ => self.after_waiting().or_else(|| self.with_other_load()),
         }
     }
 
-    fn of_threshold(
+    fn for_threshold(
         &self,
         threshold: &Threshold,
         record: &ThresholdRecord,
     ) -> Option<Counterfactual> {
         let since = self
-            .before
+            .state_before
             .last_action()
             .map(|last| self.now.since(last.at));
         let reading = Reading {
@@ -58,16 +58,17 @@ impl Made<'_> {
         };
         let bounds = self.policy.bounds();
         let (change, nodes) = threshold.after_smallest_change(&reading, record, bounds)?;
-        let mut ordered = self.before.ordered;
+        let mut ordered = self.state_before.ordered;
         let fleet = &self.evaluation.chain.fleet;
-        let size = Size::of(&mut ordered, self.observation, fleet, self.now);
-        let target = self.guarded(size.answer(nodes, bounds));
-        let waits = matches!(change, Change::CooldownOver { .. });
-        (waits || target != self.evaluation.target).then_some(Counterfactual { change, target })
+        let size = CurrentSize::of(&mut ordered, self.observation, fleet, self.now);
+        let target = self.apply_guards(size.adjust(nodes, bounds));
+        let is_cooldown = matches!(change, Change::CooldownOver { .. });
+        (is_cooldown || target != self.evaluation.target)
+            .then_some(Counterfactual { change, target })
     }
 
     /// What the guards make of another proposal.
-    fn guarded(&self, proposed: u32) -> u32 {
+    fn apply_guards(&self, proposed: u32) -> u32 {
         let input = GuardInput {
             observation: self.observation,
             fleet: &self.evaluation.chain.fleet,
@@ -75,28 +76,28 @@ impl Made<'_> {
             proposed,
             now: self.now,
         };
-        let mut state = self.before.guards.clone();
+        let mut state = self.state_before.guards.clone();
         self.policy.guards.apply(&mut state, &input).target()
     }
 
     /// What happens once the guard lets go, or without it.
-    fn without_guard(
+    fn for_binding_guard(
         &self,
         reason: GuardReason,
         frees_at: Option<Micros>,
     ) -> Option<Counterfactual> {
         let later = frees_at.filter(|&at| at > self.now).and_then(|at| {
             let after = at.since(self.now);
-            self.offered(Change::Later { after }, self.target_later(after))
+            self.if_target_differs(Change::Later { after }, self.target_after(after))
         });
         later.or_else(|| {
-            let (change, policy) = self.relaxed(reason)?;
-            self.offered(change, self.target(&policy, self.observation))
+            let (change, policy) = self.relax_guard(reason)?;
+            self.if_target_differs(change, self.target(&policy, self.observation))
         })
     }
 
     /// The policy without the limit that was binding.
-    fn relaxed(&self, reason: GuardReason) -> Option<(Change, Policy)> {
+    fn relax_guard(&self, reason: GuardReason) -> Option<(Change, Policy)> {
         let bounds = self.policy.bounds();
         let evaluation = self.evaluation;
         let proposed = evaluation.chain.proposed();
@@ -109,8 +110,8 @@ impl Made<'_> {
                 )
             }
             GuardReason::MinNodes => {
-                let floor = u32::from(self.policy.strategy.needs_a_node());
-                let nodes = proposed.max(floor);
+                let lowest_allowed = u32::from(self.policy.strategy.needs_a_node());
+                let nodes = proposed.max(lowest_allowed);
                 (
                     Change::MinNodes(nodes),
                     Bounds::new(nodes, bounds.max_nodes()),
@@ -131,14 +132,14 @@ impl Made<'_> {
     fn after_waiting(&self) -> Option<Counterfactual> {
         const HORIZON: Micros = Micros::from_secs(3_600);
         let interval = self.policy.evaluation_interval();
-        let steps = (HORIZON.0 / interval.0).clamp(1, self.affordable_steps());
-        let mut state = self.before.clone();
+        let steps = (HORIZON.0 / interval.0).clamp(1, self.max_lookahead_steps());
+        let mut state = self.state_before.clone();
         let mut observation = self.observation.clone();
         let mut at = self.now;
         evaluate(self.policy, &mut state, &observation, at);
         for _ in 0..steps {
             at = at + interval;
-            observation.pass(interval);
+            observation.advance_sample_times(interval);
             let Evaluation {
                 current, target, ..
             } = evaluate(self.policy, &mut state, &observation, at);
@@ -157,74 +158,74 @@ impl Made<'_> {
 
     /// How many evaluations ahead are looked at: an answer that took longer than the interval
     /// until the next one would be of no use.
-    fn affordable_steps(&self) -> u64 {
-        const MOST_STEPS: u64 = 240;
-        const MOST_SAMPLES: u64 = 1_000_000;
+    fn max_lookahead_steps(&self) -> u64 {
+        const MAX_STEPS: u64 = 240;
+        const MAX_SAMPLES: u64 = 1_000_000;
         let samples = self.observation.nodes().len().max(1) as u64;
-        (MOST_SAMPLES / samples).clamp(4, MOST_STEPS)
+        (MAX_SAMPLES / samples).clamp(4, MAX_STEPS)
     }
 
     /// The smallest change of the load, in thousandths, that changes the answer: less of it if
     /// nodes are added, more otherwise; the other way if that leads nowhere.
-    fn under_other_load(&self) -> Option<Counterfactual> {
+    fn with_other_load(&self) -> Option<Counterfactual> {
         let mut copy = self.observation.clone();
         let mut target_under = |permille| {
-            copy.put_under_load(self.observation, permille);
+            copy.scale_load_from(self.observation, permille);
             self.target(self.policy, &copy)
         };
         let action = Action::between(self.evaluation.current, self.evaluation.target);
         let directions = if action == Action::Out {
-            [least_of_less, least_of_more]
+            [smallest_decrease, smallest_increase]
         } else {
-            [least_of_more, least_of_less]
+            [smallest_increase, smallest_decrease]
         };
         let target = self.evaluation.target;
         directions.into_iter().find_map(|search| {
             let permille = search(&mut |permille| target_under(permille) != target)?;
-            self.offered(Change::Load { permille }, target_under(permille))
+            self.if_target_differs(Change::Load { permille }, target_under(permille))
         })
     }
 
     fn target(&self, policy: &Policy, observation: &Observation) -> u32 {
-        let mut state = self.before.clone();
+        let mut state = self.state_before.clone();
         evaluate(policy, &mut state, observation, self.now).target
     }
 
-    fn target_later(&self, after: Micros) -> u32 {
-        let mut state = self.before.clone();
+    fn target_after(&self, after: Micros) -> u32 {
+        let mut state = self.state_before.clone();
         let mut observation = self.observation.clone();
         evaluate(self.policy, &mut state, &observation, self.now);
-        observation.pass(after);
+        observation.advance_sample_times(after);
         evaluate(self.policy, &mut state, &observation, self.now + after).target
     }
 
-    fn offered(&self, change: Change, target: u32) -> Option<Counterfactual> {
+    fn if_target_differs(&self, change: Change, target: u32) -> Option<Counterfactual> {
         (target != self.evaluation.target).then_some(Counterfactual { change, target })
     }
 }
 
 /// The least load above the present one, in thousandths of it, for which `differs` is true.
-fn least_of_more(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
-    const MOST: u32 = 64_000;
+fn smallest_increase(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
+    const MAX_PERMILLE: u32 = 64_000;
     let mut same = 1_000;
     let mut other = 1_001;
     while !differs(other) {
-        if other == MOST {
+        if other == MAX_PERMILLE {
             return None;
         }
         same = other;
-        other = (1_000 + (other - 1_000) * 2).min(MOST);
+        other = (1_000 + (other - 1_000) * 2).min(MAX_PERMILLE);
     }
-    Some(bisected(same, other, differs))
+    Some(bisect(same, other, differs))
 }
 
 /// The same below the present one.
-fn least_of_less(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
-    differs(0).then(|| bisected(1_000, 0, differs))
+fn smallest_decrease(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
+    differs(0).then(|| bisect(1_000, 0, differs))
 }
 
 /// The load nearest to `same` at which the answer differs, by halving the way from `other`.
-fn bisected(mut same: u32, mut other: u32, differs: &mut dyn FnMut(u32) -> bool) -> u32 {
+fn bisect(mut same: u32, mut other: u32, differs: &mut dyn FnMut(u32) -> bool) -> u32 {
     while same.abs_diff(other) > 1 {
         let middle = same.midpoint(other);
         if differs(middle) {

@@ -1,6 +1,6 @@
 //! Evaluation of one observation: the strategy proposes a size, and the guards limit it.
 
-use super::ordered::Size;
+use super::ordered::CurrentSize;
 use super::policy::Input;
 use super::{
     Chain, Evaluation, Fleet, GuardInput, Observation, Policy, Rule, State, StrategyRecord,
@@ -24,13 +24,13 @@ pub fn evaluate(
         now,
         |state, input, size, strategy| {
             let guards = policy.guards.apply(&mut state.guards, input);
-            state.evaluated(input.current, guards.target(), now);
+            state.record_evaluation(input.current, guards.target(), now);
             Evaluation {
                 current: input.current,
                 target: guards.target(),
                 chain: Chain {
                     fleet: *input.fleet,
-                    strategy: size.settle(strategy, policy.bounds()),
+                    strategy: size.adjust_record(strategy, policy.bounds()),
                     guards,
                 },
             }
@@ -44,7 +44,7 @@ pub fn evaluate(
 pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now: Micros) -> u32 {
     propose(policy, state, observation, now, |state, input, _, _| {
         let target = policy.guards.target(&mut state.guards, input);
-        state.evaluated(input.current, target, now);
+        state.record_evaluation(input.current, target, now);
         target
     })
 }
@@ -56,21 +56,21 @@ fn propose<T>(
     state: &mut State,
     observation: &Observation,
     now: Micros,
-    guard: impl FnOnce(&mut State, &GuardInput<'_>, Size, StrategyRecord) -> T,
+    guard: impl FnOnce(&mut State, &GuardInput<'_>, CurrentSize, StrategyRecord) -> T,
 ) -> T {
     state.correct_early_change(policy, now);
     let corrected;
-    let observation = if observation.is_ahead_of(now)
+    let observation = if observation.has_samples_after(now)
         && policy.rules().keep(Rule::ReadingsFromTheFutureAreStale)
     {
-        corrected = observation.as_of(now);
+        corrected = observation.with_future_samples_stale(now);
         &corrected
     } else {
         observation
     };
     let fleet = Fleet::of(observation);
     let was_stopped = observation.ordered() == Some(0) && state.expects_nodes();
-    let size = Size::of(&mut state.ordered, observation, &fleet, now);
+    let size = CurrentSize::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
     let last_action = state.last_action();
     let strategy = policy.strategy.evaluate(
@@ -92,7 +92,7 @@ fn propose<T>(
         observation,
         fleet: &fleet,
         current,
-        proposed: size.answer(strategy.nodes(), policy.bounds()),
+        proposed: size.adjust(strategy.nodes(), policy.bounds()),
         now,
     };
     guard(state, &input, size, strategy)

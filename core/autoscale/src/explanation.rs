@@ -70,7 +70,7 @@ impl Decision {
             Change::HighOnesFall => {
                 format!(
                     "With {}, {outcome}.",
-                    self.of_threshold(ThresholdRecord::fallen)
+                    self.threshold_text(ThresholdRecord::fallen)
                 )
             }
             Change::Rises { resource, level } => {
@@ -81,7 +81,7 @@ impl Decision {
                 )
             }
             Change::AllLow => {
-                let lowered = self.of_threshold(ThresholdRecord::lowered);
+                let lowered = self.threshold_text(ThresholdRecord::lowered);
                 format!("With {lowered} on every ready node, {outcome}.")
             }
             Change::MaxNodes(nodes) => format!("With max_nodes set to {nodes}, {outcome}."),
@@ -105,13 +105,13 @@ impl Decision {
             ready if stale > 0 => format!("{}, {ready} last known to be ready", Nodes(nodes)),
             ready => format!("{}, {ready} ready", Nodes(nodes)),
         };
-        let levels = [fleet.cpu, fleet.memory, fleet.queue_total].map(Known::of);
-        for (known, words) in Known::WORDS.into_iter().filter(|_| fleet.ready > 0) {
+        let levels = [fleet.cpu, fleet.memory, fleet.queue_total].map(Coverage::of);
+        for (coverage, label) in Coverage::LABELS.into_iter().filter(|_| fleet.ready > 0) {
             let resources = Resource::ALL.into_iter().zip(levels);
-            let resources = resources.filter(|(_, level)| *level == known);
+            let resources = resources.filter(|(_, level)| *level == coverage);
             let list = join(resources.map(|(resource, _)| resource.to_string()), ", ");
             if !list.is_empty() {
-                detail.extend(["; ", words, " ", &list]);
+                detail.extend(["; ", label, " ", &list]);
             }
         }
         if stale > 0 {
@@ -124,12 +124,12 @@ impl Decision {
     fn classified_step(&self) -> (String, String) {
         let fleet = self.chain.fleet;
         // A node that has crashed keeps its last state until the host reports another.
-        let doubt = match fleet.samples.stale {
+        let qualifier = match fleet.samples.stale {
             0 => "",
             _ => " last known to be",
         };
         let mut detail = format!(
-            "{}{doubt} ready, {} starting, {} draining",
+            "{}{qualifier} ready, {} starting, {} draining",
             fleet.ready, fleet.starting, fleet.draining
         );
         for (nodes, state) in [(fleet.unready, "unready"), (fleet.gone, "gone")] {
@@ -156,9 +156,9 @@ impl Decision {
     }
 
     /// What the threshold rule says; nothing if another strategy decided.
-    fn of_threshold(&self, words: impl FnOnce(&ThresholdRecord) -> String) -> String {
+    fn threshold_text(&self, describe: impl FnOnce(&ThresholdRecord) -> String) -> String {
         match &self.chain.strategy {
-            StrategyRecord::Threshold(record) => words(record),
+            StrategyRecord::Threshold(record) => describe(record),
             _ => String::new(),
         }
     }
@@ -206,8 +206,10 @@ impl fmt::Display for Decision {
         }
         // A countdown belongs only to a rule that holds the fleet back.
         let is_held = current == target || matches!(self.binding, BindingRule::Guard(_));
-        let waits = self.counterfactual.and_then(|other| other.change.waits());
-        if let Some(left) = waits.filter(|_| is_held) {
+        let wait_time = self
+            .counterfactual
+            .and_then(|other| other.change.wait_time());
+        if let Some(left) = wait_time.filter(|_| is_held) {
             write!(f, " ({} left)", Span(left))?;
         }
         f.write_str(".")
@@ -216,7 +218,7 @@ impl fmt::Display for Decision {
 
 impl Change {
     /// The time that must pass, if nothing else has to change.
-    const fn waits(self) -> Option<Micros> {
+    const fn wait_time(self) -> Option<Micros> {
         match self {
             Self::CooldownOver { remaining } => Some(remaining),
             Self::Later { after } => Some(after),
@@ -227,24 +229,24 @@ impl Change {
 
 /// On how many of the ready nodes a resource is known.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Known {
-    Everywhere,
-    Partly,
-    Nowhere,
+enum Coverage {
+    AllNodes,
+    SomeNodes,
+    NoNodes,
 }
 
-impl Known {
-    const WORDS: [(Self, &'static str); 3] = [
-        (Self::Everywhere, "all ready nodes report"),
-        (Self::Partly, "only some report"),
-        (Self::Nowhere, "none reports"),
+impl Coverage {
+    const LABELS: [(Self, &'static str); 3] = [
+        (Self::AllNodes, "all ready nodes report"),
+        (Self::SomeNodes, "only some report"),
+        (Self::NoNodes, "none reports"),
     ];
 
     const fn of(level: Level) -> Self {
         match level {
-            Level::Complete(_) => Self::Everywhere,
-            Level::Partial(_) => Self::Partly,
-            Level::Unknown => Self::Nowhere,
+            Level::Complete(_) => Self::AllNodes,
+            Level::Partial(_) => Self::SomeNodes,
+            Level::Unknown => Self::NoNodes,
         }
     }
 }

@@ -20,7 +20,7 @@ pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 
         // No backlog, no regret, no trend: most of the time, and a division takes its time.
         return 0;
     }
-    if CHECKS_ARE_CALLS && is_small(value) && is_small(numerator) {
+    if CHECKED_MUL_IS_SLOW && is_small(value) && is_small(numerator) {
         return value * numerator / denominator;
     }
     match value.checked_mul(numerator) {
@@ -31,7 +31,7 @@ pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 
 
 /// Milli-nodes as micro-nodes.
 pub(crate) const fn micro(milli: i64) -> i64 {
-    if CHECKS_ARE_CALLS && is_small(milli) {
+    if CHECKED_MUL_IS_SLOW && is_small(milli) {
         return milli * MICRO_PER_MILLI;
     }
     milli.saturating_mul(MICRO_PER_MILLI)
@@ -39,7 +39,7 @@ pub(crate) const fn micro(milli: i64) -> i64 {
 
 /// Whether it is a call of its own to multiply and check for overflow, as in WebAssembly. Elsewhere that is
 /// cheaper than to look whether the numbers are small.
-const CHECKS_ARE_CALLS: bool = cfg!(target_family = "wasm");
+const CHECKED_MUL_IS_SLOW: bool = cfg!(target_family = "wasm");
 
 /// Whether a product of two such numbers fits into 64 bits.
 const fn is_small(value: i64) -> bool {
@@ -145,7 +145,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn products_are_exact_and_results_stop_at_the_ends() {
+    fn products_are_exact_and_results_saturate() {
         assert_eq!(scaled(7, 3, 2), 10);
         assert_eq!(scaled(-7, 3, 2), -10);
         assert_eq!(scaled(i64::MAX, 3, 4), 6_917_529_027_641_081_855);

@@ -103,14 +103,14 @@ impl Fleet {
             } += sample.count;
         }
         match last_ready {
-            Some(sample) if sample.count == fleet.ready => fleet.take_levels(sample),
+            Some(sample) if sample.count == fleet.ready => fleet.copy_levels(sample),
             _ => fleet.average_levels(observation),
         }
         fleet
     }
 
     /// All ready nodes are alike, as in a replay: there is nothing to add up and to divide.
-    fn take_levels(&mut self, sample: &NodeSample) {
+    fn copy_levels(&mut self, sample: &NodeSample) {
         let level = |metric: Metric| metric.fresh().map_or(Level::Unknown, Level::Complete);
         let total = |value| saturated(wide_product(value, sample.count));
         self.cpu = level(sample.cpu);

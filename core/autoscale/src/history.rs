@@ -133,8 +133,8 @@ impl TryFrom<UncheckedHistory> for History {
             decisions,
         } = unchecked;
         let kept = decisions.len();
-        let has_been = u64::try_from(kept).is_ok_and(|kept| kept <= recorded);
-        if kept > capacity || !has_been {
+        let is_within_total = u64::try_from(kept).is_ok_and(|kept| kept <= recorded);
+        if kept > capacity || !is_within_total {
             return Err(HistoryError::Overfull { kept });
         }
         Ok(Self {

@@ -115,7 +115,7 @@ pub use saved::{Saved, SavedError};
 pub use state::State;
 pub use words::{Step, StepName};
 
-use self::counterfactual::Made;
+use self::counterfactual::CounterfactualSearch;
 
 /// Decides how many nodes the fleet in `observation` should have at time `now`.
 ///
@@ -153,16 +153,16 @@ pub fn decide(
     observation: &Observation,
     now: Micros,
 ) -> Decision {
-    let before = state.clone();
+    let state_before = state.clone();
     let evaluation = evaluate(policy, state, observation, now);
-    let counterfactual = Made {
+    let counterfactual = CounterfactualSearch {
         policy,
-        before: &before,
+        state_before: &state_before,
         observation,
         now,
         evaluation: &evaluation,
     }
-    .counterfactual();
+    .run();
     let Evaluation {
         current,
         target,

@@ -56,7 +56,7 @@ impl Metric {
 
     /// The same value, too old to act on.
     #[must_use]
-    pub(super) const fn distrusted(self) -> Self {
+    pub(super) const fn into_stale(self) -> Self {
         match self {
             Self::Fresh(value) => Self::Stale {
                 value,

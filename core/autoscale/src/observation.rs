@@ -137,7 +137,7 @@ impl NodeSample {
     }
 
     /// The first id after those that this sample stands for; `None` if there is none.
-    fn end(&self) -> Option<u64> {
+    fn end_id(&self) -> Option<u64> {
         self.node.0.checked_add(u64::from(self.count))
     }
 }
@@ -204,7 +204,7 @@ impl Observation {
         metrics: BTreeMap<MetricName, Metric>,
     ) -> Result<Self, ObservationError> {
         nodes.sort_by_key(|sample| sample.node);
-        check(&nodes)?;
+        validate_samples(&nodes)?;
         Ok(Self {
             nodes,
             metrics,
@@ -289,7 +289,7 @@ impl Observation {
         if !self.nodes.is_sorted_by_key(|sample| sample.node) {
             self.nodes.sort_by_key(|sample| sample.node);
         }
-        let checked = check(&self.nodes);
+        let checked = validate_samples(&self.nodes);
         if checked.is_err() {
             self.nodes.clear();
         }
@@ -303,7 +303,7 @@ impl Observation {
 
     /// Whether it has a reading from after `now`.
     #[inline]
-    pub(super) fn is_ahead_of(&self, now: Micros) -> bool {
+    pub(super) fn has_samples_after(&self, now: Micros) -> bool {
         self.nodes
             .iter()
             .any(|sample| sample.sampled_at > Some(now))
@@ -311,21 +311,21 @@ impl Observation {
 
     /// What of this may be acted on at `now`: a reading from after `now` is stale, since a clock is
     /// wrong somewhere and it cannot be told how old it is.
-    pub(super) fn as_of(&self, now: Micros) -> Self {
+    pub(super) fn with_future_samples_stale(&self, now: Micros) -> Self {
         let mut other = self.clone();
         for sample in other
             .nodes
             .iter_mut()
             .filter(|sample| sample.sampled_at > Some(now))
         {
-            sample.for_each_metric(|metric| *metric = metric.distrusted());
+            sample.for_each_metric(|metric| *metric = metric.into_stale());
         }
         other
     }
 
     /// Makes this `original` under `permille` thousandths of its load, for questions of the kind
     /// "what if there were more". This must have been a copy of it; nothing is allocated.
-    pub(super) fn put_under_load(&mut self, original: &Self, permille: u32) {
+    pub(super) fn scale_load_from(&mut self, original: &Self, permille: u32) {
         let scaled = |metric: Metric| metric.map(|value| per_mille(value, i64::from(permille)));
         for (sample, source) in self.nodes.iter_mut().zip(&original.nodes) {
             sample.cpu = scaled(source.cpu);
@@ -339,7 +339,7 @@ impl Observation {
     }
 
     /// Lets `span` pass: the readings are the same, and taken that much later.
-    pub(super) fn pass(&mut self, span: Micros) {
+    pub(super) fn advance_sample_times(&mut self, span: Micros) {
         for sample in &mut self.nodes {
             sample.sampled_at = sample.sampled_at.map(|at| at + span);
         }
@@ -348,13 +348,13 @@ impl Observation {
 
 /// Whether `nodes`, in order of node, are those of a fleet.
 #[inline]
-fn check(nodes: &[NodeSample]) -> Result<(), ObservationError> {
+fn validate_samples(nodes: &[NodeSample]) -> Result<(), ObservationError> {
     let mut total = 0_u64;
     for sample in nodes {
         if sample.count == 0 {
             return Err(ObservationError::NoNodes(sample.node));
         }
-        if sample.end().is_none() {
+        if sample.end_id().is_none() {
             return Err(ObservationError::BeyondIds(sample.node));
         }
         total += u64::from(sample.count);
@@ -362,7 +362,7 @@ fn check(nodes: &[NodeSample]) -> Result<(), ObservationError> {
     if total > u64::from(Observation::MAX_NODES) {
         return Err(ObservationError::TooMany(total));
     }
-    let overlap = |pair: &&[NodeSample]| pair[0].end() > Some(pair[1].node.0);
+    let overlap = |pair: &&[NodeSample]| pair[0].end_id() > Some(pair[1].node.0);
     match nodes.windows(2).find(overlap) {
         Some(pair) => Err(ObservationError::NodeTwice(pair[1].node)),
         None => Ok(()),
@@ -413,12 +413,12 @@ struct UncheckedObservation {
     metrics: BTreeMap<MetricName, Metric>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     ordered: Option<u32>,
-    #[serde(default = "yes", skip_serializing_if = "is_yes")]
+    #[serde(default = "default_reachable", skip_serializing_if = "is_true")]
     reachable: bool,
 }
 
 #[cfg(feature = "serde")]
-const fn yes() -> bool {
+const fn default_reachable() -> bool {
     true
 }
 
@@ -427,8 +427,8 @@ const fn yes() -> bool {
     clippy::trivially_copy_pass_by_ref,
     reason = "the signature that a serializer calls"
 )]
-const fn is_yes(answer: &bool) -> bool {
-    *answer
+const fn is_true(value: &bool) -> bool {
+    *value
 }
 
 #[cfg(feature = "serde")]

@@ -25,7 +25,7 @@ use super::{Bounds, Fleet, Observation};
 use crate::Micros;
 
 /// How long another size may last before it counts as ordered.
-const SETTLED: Micros = Micros::from_secs(900);
+const SETTLE_TIME: Micros = Micros::from_secs(900);
 
 /// What is known of the orders for a fleet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ impl Ordered {
     }
 
     /// Notes what a decision asks for.
-    pub(super) const fn decided(&mut self, current: u32, target: u32) {
+    pub(super) const fn record_decision(&mut self, current: u32, target: u32) {
         if current != target {
             self.asked = Some(target);
         }
@@ -67,16 +67,16 @@ impl Ordered {
     /// Whether as many nodes as are there were ordered since, without a report.
     fn is_outdated(&self, fleet: &Fleet, since: Micros, now: Micros) -> bool {
         let seen = fleet.size();
-        let is_at_rest = fleet.starting == 0 && fleet.draining == 0;
+        let is_stable = fleet.starting == 0 && fleet.draining == 0;
         // An update that starts as many nodes as were asked for is over before they rest.
-        let is_done = self.asked == Some(seen) && (seen < self.nodes || is_at_rest);
-        is_done || seen > self.nodes.saturating_mul(2) || now.since(since) >= SETTLED
+        let was_applied = self.asked == Some(seen) && (seen < self.nodes || is_stable);
+        was_applied || seen > self.nodes.saturating_mul(2) || now.since(since) >= SETTLE_TIME
     }
 }
 
 /// The size that a decision is counted from.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Size {
+pub(super) struct CurrentSize {
     /// The size.
     pub(super) current: u32,
     ordered: u32,
@@ -86,34 +86,34 @@ pub(super) struct Size {
     doubt: Option<SizeDoubt>,
 }
 
-impl Size {
+impl CurrentSize {
     /// The size of the fleet in `observation`, given what is remembered of it. O(1).
     #[inline]
     pub(super) fn of(
-        memory: &mut Option<Ordered>,
+        state: &mut Option<Ordered>,
         observation: &Observation,
         fleet: &Fleet,
         now: Micros,
     ) -> Self {
         let seen = fleet.size();
         if let Some(nodes) = observation.ordered() {
-            let asked = memory.and_then(|memory| memory.asked);
-            *memory = Some(Ordered {
+            let asked = state.and_then(|state| state.asked);
+            *state = Some(Ordered {
                 asked,
                 ..Ordered::exactly(nodes)
             });
             return Self::certain(nodes, seen);
         }
-        let memory = memory.get_or_insert(Ordered::exactly(seen));
-        let since = memory.differs_since.unwrap_or(now);
-        if seen == memory.nodes || memory.is_outdated(fleet, since, now) {
-            memory.nodes = seen;
-            memory.differs_since = None;
+        let state = state.get_or_insert(Ordered::exactly(seen));
+        let since = state.differs_since.unwrap_or(now);
+        if seen == state.nodes || state.is_outdated(fleet, since, now) {
+            state.nodes = seen;
+            state.differs_since = None;
             return Self::certain(seen, seen);
         }
-        memory.differs_since = Some(since);
-        let ordered = memory.nodes;
-        let is_asked_for = memory.asked == Some(seen);
+        state.differs_since = Some(since);
+        let ordered = state.nodes;
+        let is_asked_for = state.asked == Some(seen);
         let doubt = if seen > ordered {
             SizeDoubt::Surplus
         } else if seen.saturating_add(fleet.draining) >= ordered {
@@ -145,8 +145,8 @@ impl Size {
     }
 
     /// The record of an answer that this size allows.
-    pub(super) fn settle(&self, proposed: StrategyRecord, bounds: Bounds) -> StrategyRecord {
-        let nodes = self.answer(proposed.nodes(), bounds);
+    pub(super) fn adjust_record(&self, proposed: StrategyRecord, bounds: Bounds) -> StrategyRecord {
+        let nodes = self.adjust(proposed.nodes(), bounds);
         match self.doubt {
             Some(doubt) if nodes != proposed.nodes() => StrategyRecord::Size(SizeRecord {
                 proposed: proposed.into(),
@@ -161,7 +161,7 @@ impl Size {
 
     /// What becomes of a strategy's answer: while there is a doubt, it must fit both cases.
     #[inline]
-    pub(super) fn answer(&self, wanted: u32, bounds: Bounds) -> u32 {
+    pub(super) fn adjust(&self, wanted: u32, bounds: Bounds) -> u32 {
         let Self { ordered, seen, .. } = *self;
         let is_between = |nodes| seen < nodes && nodes < ordered;
         match self.doubt {

@@ -46,23 +46,23 @@ pub struct Saved<M> {
     /// The deserialized state, without the fields that this version does not recognize.
     pub memory: M,
     /// What it does not know.
-    unknown: Vec<Unknown>,
+    unknown: Vec<UnknownField>,
 }
 
 /// A field that this version does not know.
 #[derive(Clone, Debug, PartialEq)]
-struct Unknown {
+struct UnknownField {
     /// Its path, for people.
     path: String,
     /// The way to the object that has it.
-    way: Vec<Step>,
+    parent: Vec<PathSegment>,
     name: String,
     value: Value,
 }
 
 /// A step into a tree.
 #[derive(Clone, Debug, PartialEq)]
-enum Step {
+enum PathSegment {
     /// To a field of an object.
     Field(String),
     /// To an entry of a list: at this place, or wherever its fields are found.
@@ -85,9 +85,9 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     ///
     /// Fails if `json` is not valid JSON, or if a field that `M` requires is missing or has an invalid value.
     pub fn read(json: &str) -> Result<Self, SavedError> {
-        let wrong = |error| SavedError::new(json, &error);
-        let memory: M = serde_json::from_str(json).map_err(wrong)?;
-        let tree: Value = serde_json::from_str(json).map_err(wrong)?;
+        let to_error = |error| SavedError::new(json, &error);
+        let memory: M = serde_json::from_str(json).map_err(to_error)?;
+        let tree: Value = serde_json::from_str(json).map_err(to_error)?;
         Ok(Self::beside(memory, tree))
     }
 
@@ -96,7 +96,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     pub fn beside(memory: M, tree: Value) -> Self {
         let mut saved = Self::new(memory);
         let known = saved.tree();
-        saved.compare(tree, &known, "", &mut Vec::new());
+        saved.collect_unknown(tree, &known, "", &mut Vec::new());
         saved
     }
 
@@ -113,7 +113,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     pub fn write(&self) -> String {
         let mut tree = self.tree();
         for field in &self.unknown {
-            if let Some(Value::Object(fields)) = arrive(&mut tree, &field.way) {
+            if let Some(Value::Object(fields)) = locate(&mut tree, &field.parent) {
                 let value = || field.value.clone();
                 fields.entry(field.name.clone()).or_insert_with(value);
             }
@@ -126,7 +126,13 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     }
 
     /// Notes the fields of `tree` that `known` does not have.
-    fn compare(&mut self, tree: Value, known: &Value, path: &str, way: &mut Vec<Step>) {
+    fn collect_unknown(
+        &mut self,
+        tree: Value,
+        known: &Value,
+        path: &str,
+        parent: &mut Vec<PathSegment>,
+    ) {
         match (tree, known) {
             (Value::Object(fields), Value::Object(known)) => {
                 for (name, value) in fields {
@@ -136,15 +142,15 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
                     };
                     match known.get(&name) {
                         Some(known) => {
-                            way.push(Step::Field(name));
-                            self.compare(value, known, &path, way);
-                            way.pop();
+                            parent.push(PathSegment::Field(name));
+                            self.collect_unknown(value, known, &path, parent);
+                            parent.pop();
                         }
                         // Nothing may be left out.
                         None if value.is_null() => {}
-                        None => self.unknown.push(Unknown {
+                        None => self.unknown.push(UnknownField {
                             path,
-                            way: way.clone(),
+                            parent: parent.clone(),
                             name,
                             value,
                         }),
@@ -153,9 +159,9 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
             }
             (Value::Array(entries), Value::Array(known)) if entries.len() == known.len() => {
                 for (index, (entry, known)) in entries.into_iter().zip(known).enumerate() {
-                    way.push(Step::Entry(index, known.clone()));
-                    self.compare(entry, known, &format!("{path}[{index}]"), way);
-                    way.pop();
+                    parent.push(PathSegment::Entry(index, known.clone()));
+                    self.collect_unknown(entry, known, &format!("{path}[{index}]"), parent);
+                    parent.pop();
                 }
             }
             _ => {}
@@ -164,23 +170,23 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
 }
 
 /// Where a way leads to; `None` if that is no longer there.
-fn arrive<'a>(tree: &'a mut Value, way: &[Step]) -> Option<&'a mut Value> {
-    way.iter().try_fold(tree, |tree, step| match step {
-        Step::Field(name) => tree.get_mut(name),
-        Step::Entry(place, known) => {
+fn locate<'a>(tree: &'a mut Value, parent: &[PathSegment]) -> Option<&'a mut Value> {
+    parent.iter().try_fold(tree, |tree, segment| match segment {
+        PathSegment::Field(name) => tree.get_mut(name),
+        PathSegment::Entry(index, known) => {
             let entries = tree.as_array_mut()?;
-            let is_there = |entry: &Value| has_all(entry, known);
-            let place = match entries.get(*place) {
-                Some(entry) if is_there(entry) => *place,
-                _ => entries.iter().position(is_there)?,
+            let is_match = |entry: &Value| contains_fields(entry, known);
+            let index = match entries.get(*index) {
+                Some(entry) if is_match(entry) => *index,
+                _ => entries.iter().position(is_match)?,
             };
-            entries.get_mut(place)
+            entries.get_mut(index)
         }
     })
 }
 
 /// Whether `entry` has all fields of `known`, and perhaps others.
-fn has_all(entry: &Value, known: &Value) -> bool {
+fn contains_fields(entry: &Value, known: &Value) -> bool {
     match (entry, known) {
         (Value::Object(entry), Value::Object(known)) => known
             .iter()
@@ -206,8 +212,8 @@ pub struct SavedError {
 impl SavedError {
     fn new(json: &str, error: &serde_json::Error) -> Self {
         let (line, column) = (error.line(), error.column());
-        let words = error.to_string();
-        let what = words.rsplit_once(" at line ");
+        let message = error.to_string();
+        let what = message.rsplit_once(" at line ");
         let before: usize = json
             .split_inclusive('\n')
             .take(line.saturating_sub(1))
@@ -218,7 +224,7 @@ impl SavedError {
             path: path_at(&json.as_bytes()[..end]),
             line,
             column,
-            what: what.map_or(&*words, |(what, _)| what).into(),
+            what: what.map_or(&*message, |(what, _)| what).into(),
         }
     }
 }
@@ -236,7 +242,7 @@ impl fmt::Display for SavedError {
 impl core::error::Error for SavedError {}
 
 /// An object or a list that has begun.
-enum Open<'a> {
+enum OpenContainer<'a> {
     /// With the name of the field at hand.
     Object(Option<&'a [u8]>),
     /// With the place of the entry at hand.
@@ -246,48 +252,48 @@ enum Open<'a> {
 /// The path of the value at which some JSON breaks off.
 fn path_at(json: &[u8]) -> String {
     let mut open = Vec::new();
-    let mut at = 0;
-    while let Some(byte) = json.get(at) {
-        at += 1;
+    let mut offset = 0;
+    while let Some(byte) = json.get(offset) {
+        offset += 1;
         match (byte, open.last_mut()) {
             (b'"', top) => {
-                let length = text_length(&json[at..]);
-                if let Some(Open::Object(name @ None)) = top {
-                    *name = Some(&json[at..at + length]);
+                let length = string_length(&json[offset..]);
+                if let Some(OpenContainer::Object(name @ None)) = top {
+                    *name = Some(&json[offset..offset + length]);
                 }
-                at += length + 1;
+                offset += length + 1;
             }
-            (b'{', _) => open.push(Open::Object(None)),
-            (b'[', _) => open.push(Open::List(0)),
+            (b'{', _) => open.push(OpenContainer::Object(None)),
+            (b'[', _) => open.push(OpenContainer::List(0)),
             (b'}' | b']', _) => {
                 open.pop();
             }
-            (b',', Some(Open::Object(name))) => *name = None,
-            (b',', Some(Open::List(index))) => *index += 1,
+            (b',', Some(OpenContainer::Object(name))) => *name = None,
+            (b',', Some(OpenContainer::List(index))) => *index += 1,
             _ => {}
         }
     }
     let mut path = String::new();
-    for step in open {
-        match step {
-            Open::Object(None) => {}
-            Open::Object(Some(name)) => {
+    for segment in open {
+        match segment {
+            OpenContainer::Object(None) => {}
+            OpenContainer::Object(Some(name)) => {
                 let dot = if path.is_empty() { "" } else { "." };
                 path.extend([dot, &String::from_utf8_lossy(name)]);
             }
-            Open::List(index) => path.extend(["[", &index.to_string(), "]"]),
+            OpenContainer::List(index) => path.extend(["[", &index.to_string(), "]"]),
         }
     }
     path
 }
 
 /// The bytes of a text up to its closing quote, or to the end.
-fn text_length(json: &[u8]) -> usize {
+fn string_length(json: &[u8]) -> usize {
     let mut is_escaped = false;
     let end = json.iter().position(|byte| {
-        let ends = *byte == b'"' && !is_escaped;
+        let is_closing_quote = *byte == b'"' && !is_escaped;
         is_escaped = *byte == b'\\' && !is_escaped;
-        ends
+        is_closing_quote
     });
     end.unwrap_or(json.len())
 }

@@ -120,10 +120,10 @@ impl State {
     }
 
     /// Notes the answer of an evaluation.
-    pub(super) fn evaluated(&mut self, current: u32, target: u32, now: Micros) {
+    pub(super) fn record_evaluation(&mut self, current: u32, target: u32, now: Micros) {
         self.last_evaluation = Some(now);
         if let Some(ordered) = &mut self.ordered {
-            ordered.decided(current, target);
+            ordered.record_decision(current, target);
         }
     }
 }

@@ -10,10 +10,10 @@ use crate::Micros;
 
 /// `Display` for an enum of which every variant has words of its own.
 macro_rules! words {
-    ($name:ident { $($variant:ident => $words:literal,)+ }) => {
+    ($name:ident { $($variant:ident => $text:literal,)+ }) => {
         impl core::fmt::Display for $name {
             fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-                f.write_str(match self { $(Self::$variant => $words,)+ })
+                f.write_str(match self { $(Self::$variant => $text,)+ })
             }
         }
     };

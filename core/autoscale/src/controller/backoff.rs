@@ -26,8 +26,8 @@ impl Backoff {
         self.failures = self.failures.saturating_add(1);
         let jitter = u128::from(longest.0) * u128::from(settings.jitter_permille) / 1_000;
         let shortest = longest - Micros(u64::try_from(jitter).unwrap_or(u64::MAX));
-        let lot = settings.seed ^ order.term.rotate_left(40) ^ order.number.rotate_left(20);
-        let mut random = Random::new(lot ^ u64::from(self.failures));
+        let jitter_seed = settings.seed ^ order.term.rotate_left(40) ^ order.number.rotate_left(20);
+        let mut random = Random::new(jitter_seed ^ u64::from(self.failures));
         self.until = now + random.span(shortest, longest);
     }
 

@@ -107,17 +107,13 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
             let effects = self.controller.step(now, input)?;
             events.extend_from_slice(&effects.events);
             let orders = effects.orders.clone();
-            inputs.extend(
-                orders
-                    .iter()
-                    .filter_map(|effect| self.carry_out(now, effect)),
-            );
+            inputs.extend(orders.iter().filter_map(|effect| self.perform(now, effect)));
         }
         Ok(())
     }
 
     /// Carries out one effect and returns the report.
-    fn carry_out(&mut self, now: Micros, effect: &Effect) -> Option<Input> {
+    fn perform(&mut self, now: Micros, effect: &Effect) -> Option<Input> {
         let (order, outcome) = match effect {
             Effect::ScaleTo {
                 order, to, remove, ..

@@ -28,10 +28,10 @@ use crate::{Micros, NodeId};
 /// # Ok::<(), Box<dyn core::error::Error>>(())
 /// ```
 #[derive(Clone, Debug)]
-pub struct InMemoryFleet(Rc<RefCell<Table>>);
+pub struct InMemoryFleet(Rc<RefCell<FleetState>>);
 
 #[derive(Debug)]
-struct Table {
+struct FleetState {
     nodes: BTreeMap<NodeId, Node>,
     /// The largest id there has ever been.
     last_id: u64,
@@ -40,9 +40,9 @@ struct Table {
     /// The load of the whole fleet, in thousandths of a node.
     load: i64,
     /// The provider fails so many times.
-    unseen: u32,
+    observation_failures: u32,
     /// The executor fails so many times.
-    failures: u32,
+    executor_failures: u32,
     /// The latest order that was carried out; older terms are refused.
     latest: Option<OrderId>,
     /// Orders that were carried out.
@@ -65,14 +65,14 @@ impl InMemoryFleet {
             drain: None,
         };
         let last_id = u64::from(size);
-        Self(Rc::new(RefCell::new(Table {
+        Self(Rc::new(RefCell::new(FleetState {
             nodes: (1..=last_id).map(|id| (NodeId(id), ready)).collect(),
             last_id,
             start_up,
             drain,
             load: 0,
-            unseen: 0,
-            failures: 0,
+            observation_failures: 0,
+            executor_failures: 0,
             latest: None,
             carried_out: Vec::new(),
         })))
@@ -85,12 +85,12 @@ impl InMemoryFleet {
 
     /// Makes the next `times` observations fail.
     pub fn hide(&self, times: u32) {
-        self.0.borrow_mut().unseen = times;
+        self.0.borrow_mut().observation_failures = times;
     }
 
     /// Makes the next `times` requests to scale or drain fail.
     pub fn fail(&self, times: u32) {
-        self.0.borrow_mut().failures = times;
+        self.0.borrow_mut().executor_failures = times;
     }
 
     /// Returns the IDs of the executed scaling orders, oldest first and without duplicates.
@@ -103,9 +103,9 @@ impl MetricProvider for InMemoryFleet {
     type Error = ProviderError;
 
     fn observe(&mut self, now: Micros) -> Result<Observation, ProviderError> {
-        let mut table = self.0.borrow_mut();
-        if table.unseen > 0 {
-            table.unseen -= 1;
+        let mut fleet = self.0.borrow_mut();
+        if fleet.observation_failures > 0 {
+            fleet.observation_failures -= 1;
             return Err(ProviderError);
         }
         let state = |node: &Node| match node.drain {
@@ -113,12 +113,12 @@ impl MetricProvider for InMemoryFleet {
             None if now < node.ready_at => NodeState::Starting,
             None => NodeState::Ready,
         };
-        let ready = table.nodes.values().map(state);
+        let ready = fleet.nodes.values().map(state);
         let ready = ready.filter(|state| *state == NodeState::Ready).count();
         let share = i64::try_from(ready)
             .ok()
-            .and_then(|ready| table.load.checked_div(ready));
-        let samples = table.nodes.iter().map(|(&id, node)| {
+            .and_then(|ready| fleet.load.checked_div(ready));
+        let samples = fleet.nodes.iter().map(|(&id, node)| {
             let state = state(node);
             let cpu = match share {
                 Some(share) if state == NodeState::Ready => Metric::Fresh(share.min(1_000)),
@@ -132,7 +132,7 @@ impl MetricProvider for InMemoryFleet {
                 ..NodeSample::unmeasured(id, state)
             }
         });
-        Ok(Observation::new(samples.collect()).expect("every node has a key of its own"))
+        Ok(Observation::new(samples.collect()).expect("node IDs are map keys, so they are unique"))
     }
 }
 
@@ -140,8 +140,8 @@ impl ScalingExecutor for InMemoryFleet {
     type Error = ExecutorError;
 
     fn current(&self) -> u32 {
-        let table = self.0.borrow();
-        let staying = table.nodes.values().filter(|node| node.drain.is_none());
+        let fleet = self.0.borrow();
+        let staying = fleet.nodes.values().filter(|node| node.drain.is_none());
         u32::try_from(staying.count()).unwrap_or(u32::MAX)
     }
 
@@ -152,19 +152,19 @@ impl ScalingExecutor for InMemoryFleet {
         to: u32,
         remove: &[NodeId],
     ) -> Result<(), ExecutorError> {
-        let mut table = self.0.borrow_mut();
-        table.admit(order)?;
-        if table.latest == Some(order) {
+        let mut fleet = self.0.borrow_mut();
+        fleet.admit(order)?;
+        if fleet.latest == Some(order) {
             return Ok(());
         }
         for node in remove {
-            table.nodes.remove(node);
+            fleet.nodes.remove(node);
         }
-        let ready_at = now + table.start_up;
-        while table.nodes.len() < usize::try_from(to).unwrap_or(usize::MAX) {
-            table.last_id += 1;
-            let id = NodeId(table.last_id);
-            table.nodes.insert(
+        let ready_at = now + fleet.start_up;
+        while fleet.nodes.len() < usize::try_from(to).unwrap_or(usize::MAX) {
+            fleet.last_id += 1;
+            let id = NodeId(fleet.last_id);
+            fleet.nodes.insert(
                 id,
                 Node {
                     ready_at,
@@ -172,8 +172,8 @@ impl ScalingExecutor for InMemoryFleet {
                 },
             );
         }
-        table.latest = Some(order);
-        table.carried_out.push(order);
+        fleet.latest = Some(order);
+        fleet.carried_out.push(order);
         Ok(())
     }
 
@@ -183,11 +183,11 @@ impl ScalingExecutor for InMemoryFleet {
         order: OrderId,
         nodes: &[NodeId],
     ) -> Result<(), ExecutorError> {
-        let mut table = self.0.borrow_mut();
-        table.admit(order)?;
-        let drained_at = now + table.drain;
+        let mut fleet = self.0.borrow_mut();
+        fleet.admit(order)?;
+        let drained_at = now + fleet.drain;
         for node in nodes {
-            if let Some(node) = table.nodes.get_mut(node) {
+            if let Some(node) = fleet.nodes.get_mut(node) {
                 // Who drains already goes on, now for this order.
                 let (_, at) = node.drain.unwrap_or((order, drained_at));
                 node.drain = Some((order, at));
@@ -197,29 +197,29 @@ impl ScalingExecutor for InMemoryFleet {
     }
 
     fn cancel_drain(&mut self, _: Micros, order: OrderId, nodes: &[NodeId]) {
-        let mut table = self.0.borrow_mut();
+        let mut fleet = self.0.borrow_mut();
         for node in nodes {
-            if let Some(node) = table.nodes.get_mut(node) {
+            if let Some(node) = fleet.nodes.get_mut(node) {
                 node.drain = node.drain.filter(|(by, _)| *by != order);
             }
         }
     }
 
     fn is_drained(&self, now: Micros, node: NodeId) -> bool {
-        let table = self.0.borrow();
-        let node = table.nodes.get(&node);
+        let fleet = self.0.borrow();
+        let node = fleet.nodes.get(&node);
         node.is_none_or(|node| node.drain.is_some_and(|(_, at)| at <= now))
     }
 }
 
-impl Table {
+impl FleetState {
     /// Lets an order in, unless it shall fail or comes from the past.
     fn admit(&mut self, order: OrderId) -> Result<(), ExecutorError> {
         if let Some(latest) = self.latest.filter(|latest| order < *latest) {
             return Err(ExecutorError::Fenced { order, latest });
         }
-        if self.failures > 0 {
-            self.failures -= 1;
+        if self.executor_failures > 0 {
+            self.executor_failures -= 1;
             return Err(ExecutorError::Told);
         }
         Ok(())

@@ -192,7 +192,7 @@ impl Controller {
             Input::Executed { order } => self.executed(now, order),
             Input::Failed { order, error } => self.failed(now, order, &error),
         }
-        self.expire(now);
+        self.handle_timeouts(now);
         Ok(&self.effects)
     }
 
@@ -297,15 +297,15 @@ impl Controller {
         if self.leads.is_none() {
             return;
         }
-        self.settle(now, observation);
-        self.forget_gone(now, observation);
+        self.check_settled(now, observation);
+        self.mark_gone_nodes_drained(now, observation);
         if now >= self.next_evaluation() {
             self.evaluate(now, observation);
         }
     }
 
     /// Ends the wait for an order's effect once it is seen, or once it was long enough.
-    fn settle(&mut self, now: Micros, observation: &Observation) {
+    fn check_settled(&mut self, now: Micros, observation: &Observation) {
         let is_over = |settling: &Settling| {
             now >= settling.until
                 || observation.ordered() == Some(settling.size)
@@ -317,7 +317,7 @@ impl Controller {
     }
 
     /// A node that is gone has nothing left to drain.
-    fn forget_gone(&mut self, now: Micros, observation: &Observation) {
+    fn mark_gone_nodes_drained(&mut self, now: Micros, observation: &Observation) {
         let Some(order) = &self.state.open else {
             return;
         };
@@ -334,7 +334,7 @@ impl Controller {
     }
 
     fn evaluate(&mut self, now: Micros, observation: &Observation) {
-        let seen = order::sized(self.state.open.as_ref(), observation);
+        let seen = order::with_pending_size(self.state.open.as_ref(), observation);
         let decision = decide(&self.policy, &mut self.state.autoscaler, &seen, now);
         self.effects.must_save = true;
         self.effects.events.push(Event::Evaluated {
@@ -353,7 +353,7 @@ impl Controller {
             let is_overtaken = order.is_draining() && decision.target > order.to;
             if is_overtaken && rules.keep(Rule::ScaleOutOvertakesDrain) {
                 self.close(|controller, order| {
-                    controller.call_off(now, order, Failure::Overtaken);
+                    controller.cancel(now, order, Failure::Overtaken);
                 });
             }
             return;
@@ -385,7 +385,7 @@ impl Controller {
 
     fn drained(&mut self, now: Micros, id: OrderId, node: NodeId) {
         let report_timeout = self.settings.report_timeout;
-        let Some(order) = self.reported(id) else {
+        let Some(order) = self.reported_order(id) else {
             return;
         };
         let Phase::Draining { waiting, .. } = &mut order.phase else {
@@ -403,7 +403,10 @@ impl Controller {
     }
 
     fn executed(&mut self, now: Micros, id: OrderId) {
-        if self.reported(id).is_none_or(|order| order.is_draining()) {
+        if self
+            .reported_order(id)
+            .is_none_or(|order| order.is_draining())
+        {
             return;
         }
         let settle_until = now + self.settings.settle_timeout;
@@ -421,18 +424,18 @@ impl Controller {
     }
 
     fn failed(&mut self, now: Micros, id: OrderId, error: &str) {
-        if self.reported(id).is_none() {
+        if self.reported_order(id).is_none() {
             return;
         }
         let failure = Failure::executor(error);
         self.close(|controller, order| {
             controller.back_off(now, &order);
-            controller.call_off(now, order, failure);
+            controller.cancel(now, order, failure);
         });
     }
 
     /// What is due: a drain that took too long, an order without a report.
-    fn expire(&mut self, now: Micros) {
+    fn handle_timeouts(&mut self, now: Micros) {
         let (Some(_), Some(order)) = (self.leads, &mut self.state.open) else {
             return;
         };
@@ -448,7 +451,7 @@ impl Controller {
                 let failure = Failure::drain_timed_out(waiting);
                 self.close(|controller, order| {
                     controller.back_off(now, &order);
-                    controller.call_off(now, order, failure);
+                    controller.cancel(now, order, failure);
                 });
             }
             Phase::Asked { .. } => {
@@ -462,7 +465,7 @@ impl Controller {
 
     /// The open order, if it is the one that is reported on and of the term in which this controller
     /// leads.
-    fn reported(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
+    fn reported_order(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
         let leads = self.leads?;
         let is_fenced = self.policy.rules().keep(Rule::ReportsAreFenced);
         self.state
@@ -485,11 +488,11 @@ impl Controller {
         if !order.is_draining() && self.policy.rules().keep(Rule::UnknownFateIsCharged) {
             self.charge(now, &order);
         }
-        self.call_off(now, order, failure);
+        self.cancel(now, order, failure);
     }
 
     /// Ends an order without success. Nodes that drain, or have drained, serve again.
-    fn call_off(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
+    fn cancel(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
         self.state.autoscaler.forget_order();
         if !order.remove.is_empty() {
             self.effects.orders.push(Effect::CancelDrain {

@@ -70,7 +70,7 @@ impl OpenOrder {
     ) -> Self {
         let from = decision.current;
         let to = decision.target.max(from.saturating_sub(MAX_REMOVED));
-        let remove = chosen(observation, from.saturating_sub(to));
+        let remove = choose_nodes_to_remove(observation, from.saturating_sub(to));
         let phase = match settings.drain_timeout {
             Some(timeout) if !remove.is_empty() && rules.keep(Rule::DrainComesFirst) => {
                 Phase::Draining {
@@ -169,7 +169,7 @@ impl OpenOrder {
 
 /// The fleet, of which those nodes count as ordered that stay after the `open` order: a platform learns
 /// that the others go only when they have drained.
-pub(super) fn sized<'a>(
+pub(super) fn with_pending_size<'a>(
     open: Option<&OpenOrder>,
     observation: &'a Observation,
 ) -> Cow<'a, Observation> {
@@ -181,7 +181,7 @@ pub(super) fn sized<'a>(
 
 /// The nodes that go: those that do not serve before those that do, and among equals the one with
 /// the largest id, which is mostly the youngest.
-fn chosen(observation: &Observation, count: u32) -> Vec<NodeId> {
+fn choose_nodes_to_remove(observation: &Observation, count: u32) -> Vec<NodeId> {
     [NodeState::Unready, NodeState::Starting, NodeState::Ready]
         .into_iter()
         .flat_map(|state| {

@@ -52,25 +52,25 @@ pub(super) struct Settling {
 impl ControllerState {
     /// Refuses what no controller has saved.
     pub(super) fn check(&self) -> Result<(), ControllerSettingsError> {
-        let wrong = |wrong| Err(ControllerSettingsError::State(wrong));
+        let invalid = |problem| Err(ControllerSettingsError::State(problem));
         if self.orders > u64::MAX / 2 {
-            return wrong("the order count is out of range");
+            return invalid("the order count is out of range");
         }
         let Some(order) = &self.open else {
             return Ok(());
         };
         if order.id.number > self.orders {
-            return wrong("the open order was never issued");
+            return invalid("the open order was never issued");
         }
         if order.id.term > self.fence {
-            return wrong("the open order belongs to a future term");
+            return invalid("the open order belongs to a future term");
         }
         if order.action() == Action::None {
-            return wrong("the open order does not change the fleet size");
+            return invalid("the open order does not change the fleet size");
         }
         match &order.phase {
             Phase::Draining { waiting, .. } if waiting.is_empty() => {
-                wrong("the open order has no nodes left to drain")
+                invalid("the open order has no nodes left to drain")
             }
             _ => Ok(()),
         }

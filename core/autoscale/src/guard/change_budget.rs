@@ -11,7 +11,7 @@
 
 use alloc::vec::Vec;
 
-use super::proposal::Answer;
+use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;
@@ -44,7 +44,7 @@ impl ChangeLimit {
     }
 
     /// The number of nodes for a fleet of `base` at the start of the window, if there is a limit.
-    fn of(self, base: u32) -> Option<u32> {
+    fn allowed_nodes(self, base: u32) -> Option<u32> {
         let share = self.permille.map(|permille| {
             let nodes = u64::from(base) * u64::from(permille) / 1_000;
             u32::try_from(nodes).unwrap_or(u32::MAX).max(1)
@@ -128,20 +128,20 @@ impl ChangeBudget {
     }
 
     /// Lets as much of the change through as every window allows.
-    pub(super) fn judge(&self, log: &ChangeLog, answer: Answer, now: Micros) -> GuardVerdict {
-        let Answer {
+    pub(super) fn judge(&self, log: &ChangeLog, proposal: Proposal, now: Micros) -> GuardVerdict {
+        let Proposal {
             current, target, ..
-        } = answer;
+        } = proposal;
         let direction = Action::between(current, target);
-        let wish = Wish {
+        let request = ChangeRequest {
             direction,
             current,
-            rules: answer.rules,
+            rules: proposal.rules,
         };
         let tightest = self
             .windows
             .iter()
-            .filter_map(|window| log.allowance(window, wish, now))
+            .filter_map(|window| log.allowance(window, request, now))
             .min_by_key(Allowance::left);
         let left = tightest.map_or(u32::MAX, |allowance| allowance.left());
         let after = match direction {
@@ -159,7 +159,7 @@ impl ChangeBudget {
             before: target,
             after,
             frees_at: (after != target)
-                .then(|| self.frees_at(log, wish, now, left))
+                .then(|| self.frees_at(log, request, now, left))
                 .flatten(),
             numbers: GuardNumbers::ChangeBudget {
                 window: tightest.map(|allowance| allowance.window),
@@ -172,14 +172,20 @@ impl ChangeBudget {
     /// When every window allows more than `left`, if no more is changed until then. A window that
     /// has let go may hold again, as the fleet at its start becomes another one, so all are asked
     /// once more at the moment at which the last of them lets go.
-    fn frees_at(&self, log: &ChangeLog, wish: Wish, now: Micros, left: u32) -> Option<Micros> {
+    fn frees_at(
+        &self,
+        log: &ChangeLog,
+        request: ChangeRequest,
+        now: Micros,
+        left: u32,
+    ) -> Option<Micros> {
         let mut moment = now;
         loop {
             let mut latest = moment;
             for window in &self.windows {
-                let allowance = log.allowance(window, wish, moment);
+                let allowance = log.allowance(window, request, moment);
                 if allowance.is_some_and(|allowance| allowance.left() <= left) {
-                    latest = latest.max(log.frees_at(window, wish, moment, left)?);
+                    latest = latest.max(log.frees_at(window, request, moment, left)?);
                 }
             }
             if latest == moment {
@@ -194,7 +200,7 @@ checked!(Vec<ChangeWindow> => ChangeBudget.windows, ChangeBudgetError);
 
 /// What is asked of a window.
 #[derive(Clone, Copy)]
-struct Wish {
+struct ChangeRequest {
     direction: Action,
     /// The size of the fleet.
     current: u32,
@@ -239,7 +245,7 @@ struct Change {
 }
 
 impl Change {
-    const fn by(&self, direction: Action) -> u32 {
+    const fn nodes_changed(&self, direction: Action) -> u32 {
         match direction {
             Action::Out => self.added,
             Action::In => self.removed,
@@ -247,7 +253,7 @@ impl Change {
         }
     }
 
-    fn join(self, later: Self) -> Self {
+    fn merge(self, later: Self) -> Self {
         Self {
             at: later.at,
             from: self.from.min(later.from),
@@ -271,7 +277,7 @@ impl ChangeLog {
                 .min_by_key(|&index| self.changes[index].at.since(self.changes[index - 1].at))
                 .expect("there are more than MAX_CHANGES changes, so there is a second");
             let later = self.changes.remove(nearest);
-            self.changes[nearest - 1] = self.changes[nearest - 1].join(later);
+            self.changes[nearest - 1] = self.changes[nearest - 1].merge(later);
         }
     }
 
@@ -288,15 +294,20 @@ impl ChangeLog {
     }
 
     /// What `window` still allows; `None` if it has no limit in that direction.
-    fn allowance(&self, window: &ChangeWindow, wish: Wish, now: Micros) -> Option<Allowance> {
-        let within = self.within(window.window, now, wish.rules);
+    fn allowance(
+        &self,
+        window: &ChangeWindow,
+        request: ChangeRequest,
+        now: Micros,
+    ) -> Option<Allowance> {
+        let within = self.within(window.window, now, request.rules);
         let base = match within.first() {
-            Some(change) if wish.rules.keep(Rule::BudgetShareIsOfTheStart) => change.from,
-            _ => wish.current,
+            Some(change) if request.rules.keep(Rule::BudgetShareIsOfTheStart) => change.from,
+            _ => request.current,
         };
-        let limit = window.limit(wish.direction).of(base)?;
+        let limit = window.limit(request.direction).allowed_nodes(base)?;
         let used = within.iter().fold(0_u32, |sum, change| {
-            sum.saturating_add(change.by(wish.direction))
+            sum.saturating_add(change.nodes_changed(request.direction))
         });
         Some(Allowance {
             window: window.window,
@@ -309,18 +320,20 @@ impl ChangeLog {
     fn frees_at(
         &self,
         window: &ChangeWindow,
-        wish: Wish,
+        request: ChangeRequest,
         now: Micros,
         left: u32,
     ) -> Option<Micros> {
-        let within = self.within(window.window, now, wish.rules);
+        let within = self.within(window.window, now, request.rules);
         let mut used = within.iter().fold(0_u64, |sum, change| {
-            sum + u64::from(change.by(wish.direction))
+            sum + u64::from(change.nodes_changed(request.direction))
         });
         for (index, change) in within.iter().enumerate() {
-            used -= u64::from(change.by(wish.direction));
-            let base = within.get(index + 1).map_or(wish.current, |next| next.from);
-            let limit = window.limit(wish.direction).of(base)?;
+            used -= u64::from(change.nodes_changed(request.direction));
+            let base = within
+                .get(index + 1)
+                .map_or(request.current, |next| next.from);
+            let limit = window.limit(request.direction).allowed_nodes(base)?;
             if u64::from(limit) > used + u64::from(left) {
                 return Some(change.at + window.window);
             }

@@ -14,7 +14,7 @@
 //! node-microseconds.
 
 use super::calendar::{Calendar, CostPeriod, DAY, HOUR};
-use super::proposal::Answer;
+use super::proposal::Proposal;
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;
@@ -87,7 +87,7 @@ impl CostCeiling {
         let min_nodes = bounds.min_nodes();
         for (period, ceiling) in self.ceilings() {
             let cost = self.cost(u128::from(min_nodes) * u128::from(period.length()));
-            if cost > money(ceiling) {
+            if cost > scaled_ceiling(ceiling) {
                 return Err(CostError::MinNodes {
                     min_nodes,
                     period,
@@ -99,22 +99,22 @@ impl CostCeiling {
     }
 
     /// Brings the target down to what can be paid, but not below the bounds.
-    pub(super) fn judge(&self, books: &Books<'_>, answer: Answer) -> GuardVerdict {
-        let Books {
+    pub(super) fn judge(&self, input: &CostInput<'_>, proposal: Proposal) -> GuardVerdict {
+        let CostInput {
             spending, calendar, ..
-        } = *books;
+        } = *input;
         let (affordable, period, ceiling) = self
             .ceilings()
-            .map(|(period, ceiling)| (self.affordable(books, period, ceiling), period, ceiling))
+            .map(|(period, ceiling)| (self.affordable(input, period, ceiling), period, ceiling))
             .min_by_key(|(nodes, ..)| *nodes)
-            .expect("the door insists on a ceiling");
-        let floor = if books.rules.keep(Rule::CostLeavesMinNodes) {
-            books.bounds.min_nodes()
+            .expect("`CostCeiling::new` requires at least one ceiling");
+        let min_nodes = if input.rules.keep(Rule::CostLeavesMinNodes) {
+            input.bounds.min_nodes()
         } else {
             0
         };
-        let after = answer.target.min(affordable).max(floor);
-        let binds = after != answer.target;
+        let after = proposal.target.min(affordable).max(min_nodes);
+        let binds = after != proposal.target;
         let reason = match period {
             _ if !binds => GuardReason::Passed,
             CostPeriod::Hour => GuardReason::CostPerHour,
@@ -123,7 +123,7 @@ impl CostCeiling {
         let spent = self.cost(u128::from(spending.in_period(period).node_micros));
         GuardVerdict {
             reason,
-            before: answer.target,
+            before: proposal.target,
             after,
             frees_at: binds.then(|| calendar.host(period.end(calendar))),
             numbers: GuardNumbers::Cost {
@@ -137,42 +137,60 @@ impl CostCeiling {
 
     /// The largest fleet that `ceiling` pays for: for the rest of the period at hand, and for the
     /// time that a removal takes in the next, with the smallest fleet for the rest of that.
-    fn affordable(&self, books: &Books<'_>, period: CostPeriod, ceiling: u64) -> u32 {
-        let now = books.calendar.utc_now();
-        let rest = period.end(books.calendar).since(now).0.max(1);
-        let takes = self.settings.removal_takes.0.min(period.length());
-        let (draining, spill) = books.draining(takes, rest);
-        let spent = u128::from(books.spending.in_period(period).node_micros) + draining;
+    fn affordable(&self, input: &CostInput<'_>, period: CostPeriod, ceiling: u64) -> u32 {
+        let now = input.calendar.utc_now();
+        let remaining = period.end(input.calendar).since(now).0.max(1);
+        let removal_time = self.settings.removal_takes.0.min(period.length());
+        let (draining, draining_next_period) = input.draining_usage(removal_time, remaining);
+        let spent = u128::from(input.spending.in_period(period).node_micros) + draining;
 
-        let growing = self.nodes_for(ceiling, spent, rest);
-        let this = if growing >= books.fleet.size() {
+        let growing = self.nodes_for(ceiling, spent, remaining);
+        let this_period = if growing >= input.fleet.size() {
             growing
         } else {
-            self.shrinking(ceiling, spent, rest, takes.min(rest), books.fleet.size())
+            self.affordable_by_scale_in(
+                ceiling,
+                spent,
+                remaining,
+                removal_time.min(remaining),
+                input.fleet.size(),
+            )
         };
-        let smallest = u128::from(books.bounds.min_nodes()) * u128::from(period.length() - takes);
-        let next = self.nodes_for(ceiling, smallest + spill, takes);
-        if books.rules.keep(Rule::CostCoversTheNextPeriod) {
-            this.min(next)
+        let min_fleet_usage =
+            u128::from(input.bounds.min_nodes()) * u128::from(period.length() - removal_time);
+        let next_period = self.nodes_for(
+            ceiling,
+            min_fleet_usage + draining_next_period,
+            removal_time,
+        );
+        if input.rules.keep(Rule::CostCoversTheNextPeriod) {
+            this_period.min(next_period)
         } else {
-            this
+            this_period
         }
     }
 
     /// The same for a fleet of `size` that is too large for `rest`: what is removed goes on to cost
     /// for as long as that `takes`.
-    fn shrinking(&self, ceiling: u64, spent: u128, rest: u64, takes: u64, size: u32) -> u32 {
-        let besides = spent + u128::from(size) * u128::from(takes);
-        match rest - takes {
+    fn affordable_by_scale_in(
+        &self,
+        ceiling: u64,
+        spent: u128,
+        remaining: u64,
+        removal_time: u64,
+        size: u32,
+    ) -> u32 {
+        let committed = spent + u128::from(size) * u128::from(removal_time);
+        match remaining - removal_time {
             0 => 0,
-            saved => self.nodes_for(ceiling, besides, saved),
+            after_removal => self.nodes_for(ceiling, committed, after_removal),
         }
     }
 
     /// How many nodes `ceiling` pays for during `time`, if so many node-microseconds are paid
     /// besides.
-    fn nodes_for(&self, ceiling: u64, besides: u128, time: u64) -> u32 {
-        let left = money(ceiling).saturating_sub(self.cost(besides));
+    fn nodes_for(&self, ceiling: u64, committed: u128, time: u64) -> u32 {
+        let left = scaled_ceiling(ceiling).saturating_sub(self.cost(committed));
         left.checked_div(self.cost(u128::from(time)))
             .and_then(|nodes| u32::try_from(nodes).ok())
             .unwrap_or(u32::MAX)
@@ -192,7 +210,7 @@ impl CostCeiling {
 
 /// What a ceiling is held against.
 #[derive(Clone, Copy)]
-pub(super) struct Books<'a> {
+pub(super) struct CostInput<'a> {
     pub(super) spending: &'a Spending,
     pub(super) fleet: &'a Fleet,
     pub(super) bounds: Bounds,
@@ -200,23 +218,26 @@ pub(super) struct Books<'a> {
     pub(super) rules: Rules,
 }
 
-impl Books<'_> {
+impl CostInput<'_> {
     /// What the nodes that drain will cost, in node-microseconds: in the `rest` of the period, and
     /// in the next. Each of them is gone when a removal, which `takes` so long, is over.
-    fn draining(&self, takes: u64, rest: u64) -> (u128, u128) {
+    fn draining_usage(&self, removal_time: u64, remaining: u64) -> (u128, u128) {
         if !self.rules.keep(Rule::DrainingNodesCost) {
             return (0, 0);
         }
         let since = self.calendar.now().since(self.spending.draining_since);
-        let left = takes.saturating_sub(since.0);
+        let left = removal_time.saturating_sub(since.0);
         let nodes = u128::from(self.fleet.draining);
-        let here = left.min(rest);
-        (nodes * u128::from(here), nodes * u128::from(left - here))
+        let in_this_period = left.min(remaining);
+        (
+            nodes * u128::from(in_this_period),
+            nodes * u128::from(left - in_this_period),
+        )
     }
 }
 
 /// A ceiling in the unit of [`CostCeiling::cost`].
-fn money(ceiling: u64) -> u128 {
+fn scaled_ceiling(ceiling: u64) -> u128 {
     u128::from(ceiling) * u128::from(HOUR)
 }
 
@@ -246,7 +267,7 @@ pub(super) struct Spending {
 impl Spending {
     /// Accounts up to now, and learns how many nodes there are from now on.
     pub(super) fn observe(&mut self, fleet: &Fleet, calendar: Calendar) {
-        self.account(calendar);
+        self.accrue(calendar);
         self.nodes = fleet.size().saturating_add(fleet.draining);
         if fleet.draining > self.draining {
             self.draining_since = calendar.now();
@@ -257,12 +278,12 @@ impl Spending {
     /// Accounts up to now. Added nodes cost from now on; removed ones until an observation shows
     /// that they are gone.
     pub(super) fn executed(&mut self, change: Executed, calendar: Calendar) {
-        self.account(calendar);
+        self.accrue(calendar);
         let added = change.to.saturating_sub(change.from);
         self.nodes = self.nodes.saturating_add(added);
     }
 
-    fn account(&mut self, calendar: Calendar) {
+    fn accrue(&mut self, calendar: Calendar) {
         let from = calendar.utc(self.until.unwrap_or(calendar.now()));
         let to = calendar.utc_now();
         self.hour.add(self.nodes, from, to, HOUR);

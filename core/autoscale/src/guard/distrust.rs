@@ -14,7 +14,7 @@
 use alloc::vec::Vec;
 
 use super::doubt::Doubt;
-use super::proposal::Answer;
+use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;
@@ -166,18 +166,18 @@ impl Distrust {
         &self,
         readings: &Readings,
         observation: &Observation,
-        answer: Answer,
+        proposal: Proposal,
         now: Micros,
     ) -> GuardVerdict {
-        let doubt = self.doubt(readings, observation, now, answer.rules);
+        let doubt = self.doubt(readings, observation, now, proposal.rules);
         let held = match self.settings.hold {
-            DistrustHold::Removals => answer.without_removal(),
-            DistrustHold::Both => answer.current,
+            DistrustHold::Removals => proposal.without_removal(),
+            DistrustHold::Both => proposal.current,
         };
         GuardVerdict {
             reason: doubt.map_or(GuardReason::Passed, Doubt::reason),
-            before: answer.target,
-            after: doubt.map_or(answer.target, |_| held),
+            before: proposal.target,
+            after: doubt.map_or(proposal.target, |_| held),
             frees_at: None,
             numbers: GuardNumbers::Distrust { doubt },
         }

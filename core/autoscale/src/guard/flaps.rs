@@ -11,7 +11,7 @@
 
 use alloc::vec::Vec;
 
-use super::proposal::Answer;
+use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::checked::checked;
@@ -84,9 +84,9 @@ impl FlapBudget {
     }
 
     /// Lets no node go if the scale-out that may follow would be a flap too many.
-    pub(super) fn judge(&self, log: &FlapLog, answer: Answer, now: Micros) -> GuardVerdict {
-        let removal = answer.target < answer.current;
-        let reserve = u32::from(answer.rules.keep(Rule::RemovalPaysForTwoFlaps));
+    pub(super) fn judge(&self, log: &FlapLog, proposal: Proposal, now: Micros) -> GuardVerdict {
+        let removal = proposal.target < proposal.current;
+        let reserve = u32::from(proposal.rules.keep(Rule::RemovalPaysForTwoFlaps));
         let held = removal && !self.affords_removal(log, now, reserve);
         GuardVerdict {
             reason: if held {
@@ -94,11 +94,15 @@ impl FlapBudget {
             } else {
                 GuardReason::Passed
             },
-            before: answer.target,
-            after: if held { answer.current } else { answer.target },
+            before: proposal.target,
+            after: if held {
+                proposal.current
+            } else {
+                proposal.target
+            },
             frees_at: held.then(|| self.frees_at(log, now, reserve)).flatten(),
             numbers: GuardNumbers::Flaps {
-                flaps: self.flaps(log, now),
+                flaps: self.flap_count(log, now),
                 max_flaps: self.settings.max_flaps,
                 period: self.period(log, now),
             },
@@ -106,11 +110,11 @@ impl FlapBudget {
     }
 
     /// The flaps within the window that ends at `now`.
-    fn flaps(&self, log: &FlapLog, now: Micros) -> u32 {
-        u32::try_from(self.within(log, now).len()).unwrap_or(u32::MAX)
+    fn flap_count(&self, log: &FlapLog, now: Micros) -> u32 {
+        u32::try_from(self.flaps_in_window(log, now).len()).unwrap_or(u32::MAX)
     }
 
-    fn within<'a>(&self, log: &'a FlapLog, now: Micros) -> &'a [Micros] {
+    fn flaps_in_window<'a>(&self, log: &'a FlapLog, now: Micros) -> &'a [Micros] {
         let first = log
             .flaps
             .partition_point(|at| now.since(*at) >= self.settings.window);
@@ -119,8 +123,8 @@ impl FlapBudget {
 
     /// Whether a removal, and so many flaps after it, stay within the budget.
     fn affords_removal(&self, log: &FlapLog, now: Micros, reserve: u32) -> bool {
-        let itself = u32::from(self.is_flap(log, Action::In, now));
-        self.flaps(log, now) + itself + reserve <= self.settings.max_flaps
+        let own_flap = u32::from(self.is_flap(log, Action::In, now));
+        self.flap_count(log, now) + own_flap + reserve <= self.settings.max_flaps
     }
 
     /// Whether an action in `direction` reverses the last one too soon.
@@ -132,17 +136,17 @@ impl FlapBudget {
 
     /// When a removal is affordable again if nothing is done until then.
     fn frees_at(&self, log: &FlapLog, now: Micros, reserve: u32) -> Option<Micros> {
-        let forgotten = log.flaps.iter().map(|at| *at + self.settings.window);
-        let no_flap = log.last.map(|last| last.at + self.settings.flap_within);
-        forgotten
-            .chain(no_flap)
+        let flap_expiries = log.flaps.iter().map(|at| *at + self.settings.window);
+        let reversal_expiry = log.last.map(|last| last.at + self.settings.flap_within);
+        flap_expiries
+            .chain(reversal_expiry)
             .filter(|&moment| moment > now && self.affords_removal(log, moment, reserve))
             .min()
     }
 
     /// Twice the mean time between the flaps within the window: there and back.
     fn period(&self, log: &FlapLog, now: Micros) -> Option<Micros> {
-        let within = self.within(log, now);
+        let within = self.flaps_in_window(log, now);
         let (first, last) = (within.first()?, within.last()?);
         let gaps = u64::try_from(within.len() - 1).ok()?;
         let mean = last.since(*first).0.checked_div(gaps)?;
@@ -180,8 +184,8 @@ impl FlapLog {
             self.flaps.push(change.at);
         }
         // More than the largest budget are never counted.
-        let enough = usize::try_from(MAX_FLAPS).unwrap_or(usize::MAX);
-        let surplus = self.flaps.len().saturating_sub(enough);
+        let max_len = usize::try_from(MAX_FLAPS).unwrap_or(usize::MAX);
+        let surplus = self.flaps.len().saturating_sub(max_len);
         self.flaps.drain(..surplus);
         self.last = Some(LastAction {
             direction,

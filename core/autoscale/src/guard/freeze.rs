@@ -6,7 +6,7 @@
 
 use super::calendar::Calendar;
 use super::freeze_direction::FreezeDirection;
-use super::proposal::Answer;
+use super::proposal::Proposal;
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::{Action, Rule};
@@ -61,20 +61,28 @@ pub enum FreezeSchedule {
 
 impl FreezeSchedule {
     /// If it is open at `utc`: when it closes.
-    fn open_until(self, utc: Micros) -> Option<Micros> {
+    fn active_until(self, utc: Micros) -> Option<Micros> {
         match self {
             Self::Once { from, to } => (from <= utc && utc < to).then_some(to),
-            Self::Daily { from, to } => Self::recurring(utc, utc.0 % DAY, from.0, to.0, DAY),
+            Self::Daily { from, to } => {
+                Self::recurring_active_until(utc, utc.0 % DAY, from.0, to.0, DAY)
+            }
             Self::Weekly { from, to } => {
                 let since_monday = utc.0.saturating_add(MONDAY_TO_EPOCH) % WEEK;
-                Self::recurring(utc, since_monday, from.0, to.0, WEEK)
+                Self::recurring_active_until(utc, since_monday, from.0, to.0, WEEK)
             }
         }
     }
 
     /// The same for what comes again after `length`, of which `phase` has passed.
-    fn recurring(utc: Micros, phase: u64, from: u64, to: u64, length: u64) -> Option<Micros> {
-        let open = if from < to {
+    fn recurring_active_until(
+        utc: Micros,
+        phase: u64,
+        from: u64,
+        to: u64,
+        length: u64,
+    ) -> Option<Micros> {
+        let is_active = if from < to {
             from <= phase && phase < to
         } else {
             from <= phase || phase < to
@@ -84,7 +92,7 @@ impl FreezeSchedule {
         } else {
             length - phase + to
         };
-        open.then_some(utc + Micros(rest))
+        is_active.then_some(utc + Micros(rest))
     }
 }
 
@@ -144,17 +152,21 @@ impl FreezeWindow {
 }
 
 /// Keeps the size if an open window forbids to change it.
-pub(super) fn judge(windows: &[FreezeWindow], answer: Answer, calendar: Calendar) -> GuardVerdict {
-    let Answer {
+pub(super) fn judge(
+    windows: &[FreezeWindow],
+    proposal: Proposal,
+    calendar: Calendar,
+) -> GuardVerdict {
+    let Proposal {
         current, target, ..
-    } = answer;
+    } = proposal;
     let action = Action::between(current, target);
     let utc = calendar.utc_now();
-    let both = answer.rules.keep(Rule::FreezeHoldsBothDirections);
+    let both = proposal.rules.keep(Rule::FreezeHoldsBothDirections);
     let forbidding =
         |each: &FreezeWindow| each.direction.forbids(action) && (both || action == Action::In);
-    let frozen = longest_open(windows, utc, forbidding);
-    let shown = frozen.or_else(|| longest_open(windows, utc, |_| true));
+    let frozen = latest_ending(windows, utc, forbidding);
+    let shown = frozen.or_else(|| latest_ending(windows, utc, |_| true));
     GuardVerdict {
         reason: frozen.map_or(GuardReason::Passed, |_| GuardReason::FreezeWindow),
         before: target,
@@ -170,16 +182,16 @@ pub(super) fn judge(windows: &[FreezeWindow], answer: Answer, calendar: Calendar
 }
 
 /// The window, of those that `matter`, that is open at `utc` and closes last; and when.
-fn longest_open(
+fn latest_ending(
     windows: &[FreezeWindow],
     utc: Micros,
-    matter: impl Fn(&FreezeWindow) -> bool,
+    is_relevant: impl Fn(&FreezeWindow) -> bool,
 ) -> Option<(usize, Micros)> {
     windows
         .iter()
         .enumerate()
-        .filter(|(_, each)| matter(each))
-        .filter_map(|(index, each)| Some((index, each.schedule.open_until(utc)?)))
+        .filter(|(_, each)| is_relevant(each))
+        .filter_map(|(index, each)| Some((index, each.schedule.active_until(utc)?)))
         .max_by_key(|(index, until)| (*until, core::cmp::Reverse(*index)))
 }
 
@@ -188,14 +200,14 @@ fn longest_open(
 fn end_of_freeze(
     windows: &[FreezeWindow],
     utc: Micros,
-    matter: impl Fn(&FreezeWindow) -> bool + Copy,
+    is_relevant: impl Fn(&FreezeWindow) -> bool + Copy,
 ) -> Option<Micros> {
     // Within a week and a day every schedule comes round; a chain that is longer has no end, or
     // not one to wait for.
-    let enough = windows.len() * 8 + 1;
+    let max_steps = windows.len() * 8 + 1;
     let mut moment = utc;
-    for _ in 0..enough {
-        match longest_open(windows, moment, matter) {
+    for _ in 0..max_steps {
+        match latest_ending(windows, moment, is_relevant) {
             Some((_, until)) if until > moment => moment = until,
             Some(_) => return None,
             None => return Some(moment),

@@ -78,8 +78,8 @@ pub use state::GuardState;
 use alloc::vec::Vec;
 
 use self::calendar::Calendar;
-use self::cost::Books;
-use self::proposal::Answer;
+use self::cost::CostInput;
+use self::proposal::Proposal;
 use super::Rule;
 
 impl Guards {
@@ -119,7 +119,7 @@ impl Guards {
         let rules = self.rules();
         let now = state.advance(input.now, rules);
         let calendar = Calendar::new(now, settings.utc_at_zero);
-        let mut answer = Answer {
+        let mut proposal = Proposal {
             current: input.current,
             target: input.proposed,
             rules,
@@ -128,37 +128,37 @@ impl Guards {
         let mut doubts = Vec::new();
         if let Some(distrust) = &settings.distrust {
             state.readings.observe(input.observation, now);
-            let verdict = distrust.judge(&state.readings, input.observation, answer, now);
-            doubts.push(answer.take(verdict));
+            let verdict = distrust.judge(&state.readings, input.observation, proposal, now);
+            doubts.push(proposal.accept(verdict));
         }
         if let Some(flaps) = &settings.flaps {
-            doubts.push(answer.take(flaps.judge(&state.flaps, answer, now)));
+            doubts.push(proposal.accept(flaps.judge(&state.flaps, proposal, now)));
         }
 
-        let bounded = answer.take(answer.within(settings.bounds));
+        let bounded = proposal.accept(proposal.clamp_to(settings.bounds));
 
         let mut limits = Vec::new();
         if let Some(cost) = &settings.cost {
             state.spending.observe(input.fleet, calendar);
-            let books = Books {
+            let cost_input = CostInput {
                 spending: &state.spending,
                 fleet: input.fleet,
                 bounds: settings.bounds,
                 calendar,
                 rules,
             };
-            limits.push(answer.take(cost.judge(&books, answer)));
+            limits.push(proposal.accept(cost.judge(&cost_input, proposal)));
         }
         if let Some(ready_share) = &settings.ready_share {
-            limits.push(answer.take(ready_share.judge(input, answer)));
+            limits.push(proposal.accept(ready_share.judge(input, proposal)));
         }
         if !settings.freeze.is_empty() {
-            limits.push(answer.take(freeze::judge(&settings.freeze, answer, calendar)));
+            limits.push(proposal.accept(freeze::judge(&settings.freeze, proposal, calendar)));
         }
         if let Some(budget) = &settings.change_budget {
-            limits.push(answer.take(budget.judge(&state.changes, answer, now)));
+            limits.push(proposal.accept(budget.judge(&state.changes, proposal, now)));
             if !rules.keep(Rule::OnlyExecutedIsCharged) {
-                state.changes.executed(answer.as_if_executed(now));
+                state.changes.executed(proposal.as_if_executed(now));
             }
         }
         GuardRecord {

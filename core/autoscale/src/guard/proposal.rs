@@ -23,13 +23,13 @@ pub struct GuardInput<'a> {
 
 /// The size of the fleet as it is, and as it shall be after the guards so far.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Answer {
+pub(super) struct Proposal {
     pub(super) current: u32,
     pub(super) target: u32,
     pub(super) rules: Rules,
 }
 
-impl Answer {
+impl Proposal {
     /// The target, or the current size if that is larger: no node is removed.
     pub(super) fn without_removal(self) -> u32 {
         self.target.max(self.current)
@@ -45,13 +45,13 @@ impl Answer {
     }
 
     /// Goes on from what the verdict left.
-    pub(super) const fn take(&mut self, verdict: GuardVerdict) -> GuardVerdict {
+    pub(super) const fn accept(&mut self, verdict: GuardVerdict) -> GuardVerdict {
         self.target = verdict.after;
         verdict
     }
 
     /// Brings the target inside the bounds.
-    pub(super) fn within(self, bounds: Bounds) -> GuardVerdict {
+    pub(super) fn clamp_to(self, bounds: Bounds) -> GuardVerdict {
         let before = self.target;
         let after = if self.rules.keep(Rule::BoundsHold) {
             bounds.clamp(before)

@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use super::proposal::{Answer, GuardInput};
+use super::proposal::{GuardInput, Proposal};
 use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::NodeId;
 use crate::{NodeState, Observation, Rule};
@@ -44,24 +44,26 @@ impl ReadyShare {
     }
 
     /// Lets as many nodes go as leave enough of the rest ready.
-    pub(super) fn judge(self, input: &GuardInput<'_>, answer: Answer) -> GuardVerdict {
-        let (ready, size) = (input.fleet.ready, answer.current);
-        let removable = if answer.rules.keep(Rule::ReadyShareAssumesTheWorst) {
+    pub(super) fn judge(self, input: &GuardInput<'_>, proposal: Proposal) -> GuardVerdict {
+        let (ready, size) = (input.fleet.ready, proposal.current);
+        let removable = if proposal.rules.keep(Rule::ReadyShareAssumesTheWorst) {
             self.removable(ready, size)
         } else {
             size.saturating_sub(ready)
         };
-        let after = answer
-            .target
-            .max(answer.without_removal().min(size.saturating_sub(removable)));
-        let binds = after != answer.target;
+        let after = proposal.target.max(
+            proposal
+                .without_removal()
+                .min(size.saturating_sub(removable)),
+        );
+        let binds = after != proposal.target;
         GuardVerdict {
             reason: if binds {
                 GuardReason::ReadyShare
             } else {
                 GuardReason::Passed
             },
-            before: answer.target,
+            before: proposal.target,
             after,
             frees_at: None,
             numbers: GuardNumbers::ReadyShare {

@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_does_not_fit_stops_at_the_end_of_the_range() {
+    fn conversions_saturate() {
         assert_eq!(to_i32(f64::INFINITY), i32::MAX);
         assert_eq!(to_i32(-1e300), i32::MIN);
         assert_eq!(to_i64(9.3e18), i64::MAX);

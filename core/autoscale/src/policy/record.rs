@@ -87,7 +87,7 @@ pub struct SizeRecord {
 }
 
 /// `each!(self, record => record.steps())`: the same for the record, or for the rule, of every strategy.
-macro_rules! each {
+macro_rules! dispatch {
     ($self:ident, $inner:ident => $value:expr) => {
         match $self {
             Self::Quorate($inner) => $value,
@@ -132,7 +132,7 @@ impl SizeRecord {
 impl StrategyRecord {
     /// Returns the number of nodes that the strategy proposes.
     pub fn nodes(&self) -> u32 {
-        each!(self, record => record.nodes)
+        dispatch!(self, record => record.nodes)
     }
 
     /// Returns the strategy rule that determined the proposed size.
@@ -153,12 +153,12 @@ impl StrategyRecord {
 
     /// Returns the stages of the evaluation as human-readable steps, in order.
     pub fn steps(&self) -> Vec<Step> {
-        each!(self, record => record.steps())
+        dispatch!(self, record => record.steps())
     }
 
     /// Returns a short description of the measurements behind the proposed size.
     pub fn evidence(&self) -> String {
-        each!(self, record => record.evidence())
+        dispatch!(self, record => record.evidence())
     }
 }
 
@@ -192,6 +192,6 @@ pub enum StrategyRule {
 
 impl fmt::Display for StrategyRule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        each!(self, rule => rule.fmt(f))
+        dispatch!(self, rule => rule.fmt(f))
     }
 }

@@ -66,18 +66,18 @@ impl Signal {
     pub(crate) fn read(&self, input: &Input<'_>) -> Option<Seen> {
         let fleet = input.fleet;
         match self {
-            Self::Cpu => average(fleet.cpu, fleet),
-            Self::Memory => average(fleet.memory, fleet),
+            Self::Cpu => from_average(fleet.cpu, fleet),
+            Self::Memory => from_average(fleet.memory, fleet),
             Self::Queue => {
                 let nodes = i64::from(fleet.queue_nodes.max(1));
-                average(
+                from_average(
                     fleet.queue_total.map(|total| total.div_euclid(nodes)),
                     fleet,
                 )
             }
-            Self::Work => work(input),
-            Self::Node(name) => reported(input, name),
-            Self::Fleet(name) => whole(input.observation.metric(name.as_str()), fleet),
+            Self::Work => read_work(input),
+            Self::Node(name) => from_node_metric(input, name),
+            Self::Fleet(name) => from_fleet_metric(input.observation.metric(name.as_str()), fleet),
         }
     }
 }
@@ -106,7 +106,7 @@ pub struct Seen {
     pub is_complete: bool,
 }
 
-fn average(level: Level, fleet: &Fleet) -> Option<Seen> {
+fn from_average(level: Level, fleet: &Fleet) -> Option<Seen> {
     let average = level.value()?;
     Some(Seen {
         average,
@@ -115,7 +115,7 @@ fn average(level: Level, fleet: &Fleet) -> Option<Seen> {
     })
 }
 
-fn whole(metric: Metric, fleet: &Fleet) -> Option<Seen> {
+fn from_fleet_metric(metric: Metric, fleet: &Fleet) -> Option<Seen> {
     let total = metric.fresh()?;
     Some(Seen {
         average: total.div_euclid(i64::from(fleet.ready.max(1))),
@@ -124,14 +124,15 @@ fn whole(metric: Metric, fleet: &Fleet) -> Option<Seen> {
     })
 }
 
-fn work(input: &Input<'_>) -> Option<Seen> {
+fn read_work(input: &Input<'_>) -> Option<Seen> {
     let fleet = input.fleet;
     let backlog = input.observation.metric(BACKLOG).fresh();
-    let served = whole(input.observation.metric(SERVED), fleet)
-        .or_else(|| average(fleet.cpu, fleet))
+    let served = from_fleet_metric(input.observation.metric(SERVED), fleet)
+        .or_else(|| from_average(fleet.cpu, fleet))
         // Without ready nodes nothing is served, and what waits is all there is.
         .or_else(|| {
-            whole(Metric::Fresh(0), fleet).filter(|_| fleet.ready == 0 && backlog.is_some())
+            from_fleet_metric(Metric::Fresh(0), fleet)
+                .filter(|_| fleet.ready == 0 && backlog.is_some())
         })?;
     let total = served.total.saturating_add(backlog.unwrap_or(0));
     Some(Seen {
@@ -141,7 +142,7 @@ fn work(input: &Input<'_>) -> Option<Seen> {
     })
 }
 
-fn reported(input: &Input<'_>, name: &MetricName) -> Option<Seen> {
+fn from_node_metric(input: &Input<'_>, name: &MetricName) -> Option<Seen> {
     let (mut total, mut nodes) = (0_i128, 0_u32);
     for sample in input.observation.nodes() {
         if sample.state == NodeState::Ready
@@ -164,5 +165,5 @@ fn reported(input: &Input<'_>, name: &MetricName) -> Option<Seen> {
     } else {
         Level::Partial(mean)
     };
-    average(level, input.fleet)
+    from_average(level, input.fleet)
 }

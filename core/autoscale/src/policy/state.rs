@@ -37,29 +37,29 @@ pub(crate) enum StrategyState {
 }
 
 /// A function that gives the memory of one strategy; that of another one is replaced.
-macro_rules! memory {
-    ($name:ident, $variant:ident, $memory:ident) => {
-        pub(super) fn $name(&mut self) -> &mut $memory {
+macro_rules! state_accessor {
+    ($name:ident, $variant:ident, $state:ident) => {
+        pub(super) fn $name(&mut self) -> &mut $state {
             if !matches!(self, Self::$variant(_)) {
-                *self = Self::$variant($memory::default());
+                *self = Self::$variant($state::default());
             }
             match self {
-                Self::$variant(memory) => memory,
-                _ => unreachable!("it was just made one"),
+                Self::$variant(state) => state,
+                _ => unreachable!("the variant was set above"),
             }
         }
     };
 }
 
 impl StrategyState {
-    memory!(quorate, Quorate, QuorateState);
-    memory!(hpa, Hpa, HpaState);
-    memory!(kpa, Kpa, KpaState);
-    memory!(nomad, Nomad, NomadState);
-    memory!(wpa, Wpa, WpaState);
-    memory!(step_scaling, StepScaling, StepScalingState);
-    memory!(keda, Keda, KedaState);
-    memory!(
+    state_accessor!(quorate, Quorate, QuorateState);
+    state_accessor!(hpa, Hpa, HpaState);
+    state_accessor!(kpa, Kpa, KpaState);
+    state_accessor!(nomad, Nomad, NomadState);
+    state_accessor!(wpa, Wpa, WpaState);
+    state_accessor!(step_scaling, StepScaling, StepScalingState);
+    state_accessor!(keda, Keda, KedaState);
+    state_accessor!(
         application_scaling,
         ApplicationScaling,
         ApplicationScalingState
