@@ -13,8 +13,7 @@ pub struct Counterfactual {
     pub target: u32,
 }
 
-/// A hypothetical change to the load, the time or the guards (safety limits), used to ask what an autoscaler would then
-/// decide.
+/// A hypothetical change to the load, the time or the guards, used to ask what the autoscaler would then decide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

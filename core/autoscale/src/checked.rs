@@ -1,14 +1,16 @@
-//! The way into a type that is made of plain data after a check, and the way back.
+//! Conversions between plain settings and the validated types that wrap them.
 //!
-//! Settings are numbers as a file has them; a strategy or a guard is made of them by its `new`, which
-//! refuses what makes no sense. Serde asks for both ways as `TryFrom` and `From`.
+//! Settings hold the raw values from a configuration file. The `new` function of a strategy or guard validates them.
+//! Serde needs that conversion as `TryFrom`, and the reverse as `From`.
 
-/// `checked!(KpaSettings => Kpa, KpaError)` for a type with the field `settings`, which gets a function of that name;
-/// `checked!(String => MetricName.0, MetricNameError)` for one that keeps its data in another field.
+/// Implements `TryFrom` and `From` between plain data and its validated type.
+///
+/// * `checked!(KpaSettings => Kpa, KpaError)` is for a type with a `settings` field. It also adds a `settings` getter.
+/// * `checked!(String => MetricName.0, MetricNameError)` is for a type that stores its data in another field.
 macro_rules! checked {
     ($settings:ty => $checked:ident, $error:ty) => {
         impl $checked {
-            /// Returns the validated settings from which this scaling strategy or guard was created.
+            /// Returns the validated settings.
             pub const fn settings(&self) -> &$settings {
                 &self.settings
             }

@@ -1,12 +1,13 @@
-//! What would have led to another answer.
+//! The search for a counterfactual: a small change that would have led to another target size.
 //!
-//! "Why is it not scaling?" is the question that operators ask most, and a guess is worse than no
-//! answer. So a change is not described, it is made: on a copy of the state, the settings or the
-//! observation, which the same rules then judge. The target in a [`Counterfactual`] is what they
-//! answered, and a change that leads to the same answer is not offered.
+//! Operators most often ask "Why is it not scaling?", and a wrong guess is worse than no answer. The search therefore
+//! applies each candidate change to a copy of the state, the settings or the observation, and runs the real rules
+//! again. A [`Counterfactual`] holds the target from that run. Except for the end of a cooldown, a change that leads to
+//! the same target is not reported.
 //!
-//! Where a guard was binding, its own limit or the time at which it lets go is tried. Where the
-//! strategy was, the time after which it acts by itself, then the smallest change of the load.
+//! If a guard determined the target, the search tries waiting until the guard's limit expires, and then relaxing the
+//! guard. If the strategy determined it, the search tries waiting until the strategy acts, and then the smallest change
+//! of load.
 
 use super::ordered::CurrentSize;
 use super::policy::threshold::{Reading, Threshold, ThresholdRecord};
@@ -17,11 +18,10 @@ use super::{
 };
 use crate::Micros;
 
-/// An evaluation that has been made, and what it was made of.
+/// A completed evaluation and its inputs, from which to search for a counterfactual.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CounterfactualSearch<'a> {
     pub(super) policy: &'a Policy,
-    /// The state before the evaluation.
     pub(super) state_before: &'a State,
     pub(super) observation: &'a Observation,
     pub(super) now: Micros,
@@ -29,8 +29,7 @@ pub(super) struct CounterfactualSearch<'a> {
 }
 
 impl CounterfactualSearch<'_> {
-    /// A small change that leads to another answer. Runs the rules again, at most some dozens of
-    /// times.
+    /// Returns a small change that leads to another target. Repeats the evaluation up to a few hundred times.
     pub(super) fn run(&self) -> Option<Counterfactual> {
         if let Some(verdict) = self.evaluation.chain.guards.binding() {
             return self.for_binding_guard(verdict.reason, verdict.frees_at);
@@ -67,7 +66,7 @@ impl CounterfactualSearch<'_> {
             .then_some(Counterfactual { change, target })
     }
 
-    /// What the guards make of another proposal.
+    /// Returns the target that the guards would allow if the strategy had proposed `proposed` nodes.
     fn apply_guards(&self, proposed: u32) -> u32 {
         let input = GuardInput {
             observation: self.observation,
@@ -80,7 +79,7 @@ impl CounterfactualSearch<'_> {
         self.policy.guards.apply(&mut state, &input).target()
     }
 
-    /// What happens once the guard lets go, or without it.
+    /// Tries waiting until the binding guard's limit expires at `frees_at`, and then relaxing that guard.
     fn for_binding_guard(
         &self,
         reason: GuardReason,
@@ -96,7 +95,8 @@ impl CounterfactualSearch<'_> {
         })
     }
 
-    /// The policy without the limit that was binding.
+    /// Returns a copy of the policy in which the binding guard is relaxed or removed, and the change that describes
+    /// this.
     fn relax_guard(&self, reason: GuardReason) -> Option<(Change, Policy)> {
         let bounds = self.policy.bounds();
         let evaluation = self.evaluation;
@@ -128,7 +128,8 @@ impl CounterfactualSearch<'_> {
         Some((change, policy))
     }
 
-    /// What the strategy does by itself at this load, if it does anything within an hour.
+    /// Returns the first change of target that the strategy makes if the metrics stay the same. Simulates at most one
+    /// hour.
     fn after_waiting(&self) -> Option<Counterfactual> {
         const HORIZON: Micros = Micros::from_secs(3_600);
         let interval = self.policy.evaluation_interval();
@@ -144,7 +145,8 @@ impl CounterfactualSearch<'_> {
                 current, target, ..
             } = evaluate(self.policy, &mut state, &observation, at);
             if current != self.evaluation.current {
-                // The nodes that are there count as ordered by then. Nothing was decided.
+                // The observed node count has been accepted as the requested size. That changes the target, but it is
+                // not a scaling decision.
                 return None;
             }
             if target != self.evaluation.target {
@@ -156,8 +158,8 @@ impl CounterfactualSearch<'_> {
         None
     }
 
-    /// How many evaluations ahead are looked at: an answer that took longer than the interval
-    /// until the next one would be of no use.
+    /// Returns how many future evaluations to simulate. Large fleets get fewer, because a search that takes longer than
+    /// the evaluation interval is useless.
     fn max_lookahead_steps(&self) -> u64 {
         const MAX_STEPS: u64 = 240;
         const MAX_SAMPLES: u64 = 1_000_000;
@@ -165,8 +167,8 @@ impl CounterfactualSearch<'_> {
         (MAX_SAMPLES / samples).clamp(4, MAX_STEPS)
     }
 
-    /// The smallest change of the load, in thousandths, that changes the answer: less of it if
-    /// nodes are added, more otherwise; the other way if that leads nowhere.
+    /// Returns the smallest change of load that changes the target. Tries a lower load first for a scale-out, and a
+    /// higher load first otherwise.
     fn with_other_load(&self) -> Option<Counterfactual> {
         let mut copy = self.observation.clone();
         let mut target_under = |permille| {
@@ -204,7 +206,7 @@ impl CounterfactualSearch<'_> {
     }
 }
 
-/// The least load above the present one, in thousandths of it, for which `differs` is true.
+/// Returns the lowest load above the current one for which `differs` is true, in thousandths of the current load.
 fn smallest_increase(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
     const MAX_PERMILLE: u32 = 64_000;
     let mut same = 1_000;
@@ -219,12 +221,13 @@ fn smallest_increase(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
     Some(bisect(same, other, differs))
 }
 
-/// The same below the present one.
+/// Returns the highest load below the current one for which `differs` is true, in thousandths of the current load.
 fn smallest_decrease(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
     differs(0).then(|| bisect(1_000, 0, differs))
 }
 
-/// The load nearest to `same` at which the answer differs, by halving the way from `other`.
+/// Finds by binary search the load nearest to `same` for which `differs` is true. `differs` must be false for `same`
+/// and true for `other`.
 fn bisect(mut same: u32, mut other: u32, differs: &mut dyn FnMut(u32) -> bool) -> u32 {
     while same.abs_diff(other) > 1 {
         let middle = same.midpoint(other);

@@ -1,9 +1,8 @@
 //! The record of a decision: every number between the samples and the target size.
 //!
-//! A reason in one joined string cannot be tested, drawn or searched. A decision keeps its chain
-//! as data, names the one rule that was binding, and carries a counterfactual: a small change that
-//! would have led to another answer, with that answer. All of it is numbers; the words are made on
-//! demand, in `explanation`.
+//! A reason given as one string is hard to test, chart or search. A decision therefore stores its intermediate results
+//! as data, names the rule that determined the target, and carries a counterfactual: a small change that would have led
+//! to another target. The `explanation` module turns this data into text on demand.
 
 use core::fmt;
 
@@ -78,8 +77,8 @@ impl fmt::Display for BindingRule {
     }
 }
 
-/// The intermediate results behind a scaling decision: the summarized metrics, the size that the strategy proposed, and
-/// how each guard (safety limit) changed it.
+/// The intermediate results behind a decision: the summarized metrics, the size that the strategy proposed, and how
+/// each guard changed it.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Chain {

@@ -49,7 +49,7 @@ pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now
     })
 }
 
-/// Asks the strategy, and hands what it proposes to the guards.
+/// Evaluates the strategy, then calls `guard` with its proposal.
 #[inline]
 fn propose<T>(
     policy: &Policy,

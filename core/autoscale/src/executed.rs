@@ -1,4 +1,4 @@
-//! A change of the fleet, as it is reported.
+//! A completed change of the fleet size, as reported by the host.
 
 use crate::Micros;
 

@@ -1,7 +1,7 @@
-//! A decision in words: one line, a list of steps, and what would change it.
+//! The text that explains a decision: a one-line summary, a list of steps, and a counterfactual.
 //!
-//! The words are made from the record and from nothing else, so they cannot say something that
-//! the numbers do not. A decision that is not read costs no string.
+//! The text is generated only from the decision's record, so it cannot contradict the numbers. It is generated on
+//! demand, so a decision whose explanation is never read allocates no strings.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -55,7 +55,8 @@ impl Decision {
                 "The cooldown ends in {}. With the same metrics at the next evaluation after that, {outcome}.",
                 Span(remaining)
             ),
-            // These speak of metrics and not of load: CPU stops at 100%, and falls when more nodes become ready.
+            // The next two sentences say "metrics" instead of "load", because the two differ: CPU usage stops at 100%,
+            // and falls when more nodes become ready.
             Change::Later { after } => {
                 format!(
                     "If the nodes and their metrics stayed the same for {}, {outcome}.",
@@ -90,8 +91,10 @@ impl Decision {
         }
     }
 
-    /// What the ready nodes report. A node that reports its processor time alone is neither fresh nor
-    /// without data, so every resource is named for itself.
+    /// Returns the detail and the value of the step that describes the samples.
+    ///
+    /// The detail names each resource separately, because a node that reports only CPU usage is neither fully fresh nor
+    /// without data.
     fn samples_step(&self) -> (String, String) {
         let fleet = &self.chain.fleet;
         let SampleCount {
@@ -155,7 +158,7 @@ impl Decision {
         (detail, self.target.to_string())
     }
 
-    /// What the threshold rule says; nothing if another strategy decided.
+    /// Applies `describe` to the threshold strategy's record. Returns an empty string for any other strategy.
     fn threshold_text(&self, describe: impl FnOnce(&ThresholdRecord) -> String) -> String {
         match &self.chain.strategy {
             StrategyRecord::Threshold(record) => describe(record),
@@ -165,7 +168,7 @@ impl Decision {
 }
 
 impl fmt::Display for Decision {
-    /// One line with the measurements, the action and, if it is not obvious, the rule that decided:
+    /// Writes one line with the measurements, the action and, if it is not obvious, the rule that decided:
     /// `CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6).`
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut evidence = self.chain.strategy.evidence();
@@ -192,7 +195,7 @@ impl fmt::Display for Decision {
                 let Some(clause) = rule.clause() else {
                     return f.write_str(".");
                 };
-                // A limit is no reason to change the size, only to change it no further.
+                // A limit does not cause a change. It only explains why the change is not larger.
                 let lead = if rule.restrains(self.action) {
                     " and no more"
                 } else {
@@ -204,7 +207,7 @@ impl fmt::Display for Decision {
                 }
             }
         }
-        // A countdown belongs only to a rule that holds the fleet back.
+        // Show the remaining time only if a rule or guard is blocking a change.
         let is_held = current == target || matches!(self.binding, BindingRule::Guard(_));
         let wait_time = self
             .counterfactual
@@ -217,7 +220,7 @@ impl fmt::Display for Decision {
 }
 
 impl Change {
-    /// The time that must pass, if nothing else has to change.
+    /// Returns the time to wait, if this change consists only of waiting.
     const fn wait_time(self) -> Option<Micros> {
         match self {
             Self::CooldownOver { remaining } => Some(remaining),
@@ -227,7 +230,7 @@ impl Change {
     }
 }
 
-/// On how many of the ready nodes a resource is known.
+/// Whether all, some or none of the ready nodes report a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Coverage {
     AllNodes,

@@ -1,9 +1,8 @@
 //! Fixed-point numbers: arithmetic that cannot overflow, and decimal text.
 //!
-//! Demands are micro-nodes, times are microseconds, and a product of the two outgrows 64 bits
-//! with a few thousand nodes already. A wrapped product would be a fleet of the wrong sign, a
-//! checked one an autoscaler that stops in the middle of a flash crowd. Here products are exact
-//! and results stop at the largest number there is.
+//! Demand is in micro-nodes and time is in microseconds, so their product overflows 64 bits with only a few thousand
+//! nodes. Wrapping would give a fleet size of the wrong sign, and failing on overflow would stop the autoscaler during
+//! a load spike. Here intermediate products are exact, and results saturate.
 
 use core::fmt;
 
@@ -11,13 +10,13 @@ use crate::Micros;
 
 /// Micro-nodes in one milli-node.
 pub(crate) const MICRO_PER_MILLI: i64 = 1_000;
-/// Microseconds in one minute, the unit of time of a trend.
+/// Microseconds in one minute. Trends are measured per minute.
 pub(crate) const MICROS_PER_MINUTE: i64 = 60_000_000;
 
-/// `value · numerator / denominator`, truncated toward zero, the product exact.
+/// Returns `value · numerator / denominator`, truncated toward zero. The intermediate product cannot overflow.
 pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 {
     if value == 0 || numerator == 0 {
-        // No backlog, no regret, no trend: most of the time, and a division takes its time.
+        // Skip the slow division. This case is common, because backlog, regret and trend are usually zero.
         return 0;
     }
     if CHECKED_MUL_IS_SLOW && is_small(value) && is_small(numerator) {
@@ -29,7 +28,7 @@ pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 
     }
 }
 
-/// Milli-nodes as micro-nodes.
+/// Converts milli-nodes to micro-nodes, saturating on overflow.
 pub(crate) const fn micro(milli: i64) -> i64 {
     if CHECKED_MUL_IS_SLOW && is_small(milli) {
         return milli * MICRO_PER_MILLI;
@@ -37,22 +36,21 @@ pub(crate) const fn micro(milli: i64) -> i64 {
     milli.saturating_mul(MICRO_PER_MILLI)
 }
 
-/// Whether it is a call of its own to multiply and check for overflow, as in WebAssembly. Elsewhere that is
-/// cheaper than to look whether the numbers are small.
+/// Whether an overflow-checked multiplication is a library call, as in WebAssembly. If so, it is faster to test first
+/// whether the operands are small. On other targets, the checked multiplication is cheaper than that test.
 const CHECKED_MUL_IS_SLOW: bool = cfg!(target_family = "wasm");
 
-/// Whether a product of two such numbers fits into 64 bits.
+/// Returns whether `value` is small enough that the product of two such values fits in an `i64`.
 const fn is_small(value: i64) -> bool {
     value.unsigned_abs() < 1 << 31
 }
 
-/// `value` times so many thousandths, truncated toward zero.
+/// Returns `value · thousandths / 1000`, truncated toward zero.
 pub(crate) const fn per_mille(value: i64, thousandths: i64) -> i64 {
     scaled(value, thousandths, 1_000)
 }
 
-/// One step of exponential smoothing: `average` moves towards `sample` by `dt / (tau + dt)` of
-/// the distance.
+/// Performs one step of exponential smoothing: moves `average` toward `sample` by `dt / (tau + dt)` of the distance.
 ///
 /// The rational weight is the backward Euler step of a first-order lag: it stays between 0 and 1
 /// however long the step is, and needs no `exp`. `dt` is at least one microsecond.
@@ -61,18 +59,18 @@ pub(crate) const fn smoothed(average: i64, sample: i64, tau: i64, dt: i64) -> i6
     average.saturating_add(scaled(distance, dt, tau.saturating_add(dt)))
 }
 
-/// `value / divisor`, rounded up, as a number of nodes; zero for what is negative.
+/// Returns `value / divisor`, rounded up, as a number of nodes. A negative result becomes zero.
 pub(crate) fn ceil_nodes(value: i64, divisor: i64) -> u32 {
     let whole = value / divisor + i64::from(value % divisor > 0);
     u32::try_from(whole.max(0)).unwrap_or(u32::MAX)
 }
 
-/// A span as a signed number of microseconds.
+/// Converts a duration to signed microseconds, saturating on overflow.
 pub(crate) fn signed(span: Micros) -> i64 {
     i64::try_from(span.0).unwrap_or(i64::MAX)
 }
 
-/// `value` in 64 bits, or the nearest end of their range.
+/// Converts `value` to an `i64`, saturating on overflow.
 #[allow(
     clippy::cast_possible_truncation,
     reason = "both ends are checked before the cast"
@@ -87,7 +85,7 @@ pub(crate) const fn saturated(value: i128) -> i64 {
     }
 }
 
-/// Thousandths as a decimal number, without zeros at its end: `7.412`, `0.5`, `3`.
+/// Displays thousandths as a decimal number without trailing zeros: `7.412`, `0.5`, `3`.
 pub(crate) struct Milli(pub(crate) i64);
 
 impl fmt::Display for Milli {
@@ -103,13 +101,13 @@ impl fmt::Display for Milli {
     }
 }
 
-/// A number of parts as a decimal number, rounded toward zero: `7.41`, and `+7.41` with `{:+}`.
+/// Displays a fixed-point number, truncated toward zero: `7.41`, or `+7.41` with `{:+}`.
 #[derive(Clone, Copy)]
 pub(crate) struct Decimal {
     parts: i128,
-    /// A whole has ten to this power of parts.
+    /// The number of decimal places in `parts`: the value is `parts / 10^places`.
     places: u32,
-    /// The decimals that are written: at least one, at most `places`.
+    /// The number of decimal places to display, from 1 to `places`.
     shown: u32,
 }
 
@@ -173,6 +171,7 @@ mod tests {
         assert_eq!(ceil_nodes(-1, 800_000), 0);
         assert_eq!(ceil_nodes(i64::MAX, 1), u32::MAX);
     }
+
     #[test]
     fn decimals_are_cut_off_and_not_rounded() {
         assert_eq!(Decimal::new(7_419_999, 6, 2).to_string(), "7.41");

@@ -1,9 +1,8 @@
-//! The fleet in a few numbers: how many nodes are in which state, and how busy the ready ones are.
+//! A summary of the fleet: the number of nodes in each state, and the load on the ready nodes.
 //!
-//! Averaging every node that exists is the naive way: nodes that are still starting pull the
-//! average down and hide an overload, nodes that drain pull it down as they empty. Only ready
-//! nodes with fresh samples are averaged here, and the result says whether that was all of them,
-//! because shrinking a fleet on the word of half of it is how outages start.
+//! An average over all nodes would hide an overload, because starting and draining nodes pull it down. This module
+//! averages only the ready nodes that have fresh samples. The result also says whether every ready node contributed,
+//! because a scale-in based on partial data can cause an outage.
 
 use super::fixed::saturated;
 use super::{Metric, NodeSample, NodeState, Observation, Resource};
@@ -31,8 +30,7 @@ impl Level {
         }
     }
 
-    /// Transforms the resource usage value with `change`, and keeps whether it is partial, complete or unknown. An
-    /// unknown level stays unknown.
+    /// Applies `change` to the value, and keeps whether it is partial or complete. An unknown level stays unknown.
     #[must_use]
     pub fn map(self, change: impl FnOnce(i64) -> i64) -> Self {
         match self {
@@ -90,7 +88,7 @@ impl Fleet {
         let mut last_ready = None;
         for sample in observation.nodes() {
             fleet.samples.count(sample);
-            // An observation has at most `MAX_NODES`.
+            // The counters cannot overflow, because an observation has at most `MAX_NODES` nodes.
             *match sample.state {
                 NodeState::Starting => &mut fleet.starting,
                 NodeState::Ready => {
@@ -109,7 +107,8 @@ impl Fleet {
         fleet
     }
 
-    /// All ready nodes are alike, as in a replay: there is nothing to add up and to divide.
+    /// Copies the levels from the one sample that represents all ready nodes. This fast path, which replays take, needs
+    /// no sum and no division.
     fn copy_levels(&mut self, sample: &NodeSample) {
         let level = |metric: Metric| metric.fresh().map_or(Level::Unknown, Level::Complete);
         let total = |value| saturated(wide_product(value, sample.count));
@@ -165,7 +164,7 @@ impl SampleCount {
     }
 }
 
-/// The fresh values of one resource, added up: 2^32 nodes of 2^63 each fit.
+/// The sum of the fresh values of one resource. It cannot overflow: 2^32 values of 2^63 each fit in an `i128`.
 #[derive(Clone, Copy, Default)]
 struct Sum {
     total: i128,
@@ -182,7 +181,7 @@ impl Sum {
 
     fn average(self) -> i64 {
         let nodes = self.nodes.max(1);
-        // A division of 128 bits takes longer than all the rest of a small evaluation.
+        // Avoid a 128-bit division if possible: it takes longer than all the rest of a small evaluation.
         match i64::try_from(self.total) {
             Ok(total) => total.div_euclid(i64::from(nodes)),
             Err(_) => saturated(self.total.div_euclid(i128::from(nodes))),
@@ -202,7 +201,8 @@ impl Sum {
     }
 }
 
-/// `value · count`, exact. A product of 128 bits is a call of its own in WebAssembly.
+/// Returns the exact product of `value` and `count`. Small values avoid the 128-bit multiplication, which is a library
+/// call in WebAssembly.
 fn wide_product(value: i64, count: u32) -> i128 {
     if value.unsigned_abs() < 1 << 31 {
         return i128::from(value * i64::from(count));

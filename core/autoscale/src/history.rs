@@ -26,11 +26,11 @@ use super::Decision;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedHistory"))]
 pub struct History {
-    /// From one to [`History::MAX_CAPACITY`].
+    /// The maximum length of `decisions`, from 1 to [`History::MAX_CAPACITY`].
     capacity: usize,
-    /// Decisions there have ever been. At least as many as are kept.
+    /// The number of decisions ever recorded, which is at least the length of `decisions`.
     recorded: u64,
-    /// At most `capacity`.
+    /// The most recent decisions, oldest first.
     decisions: VecDeque<Decision>,
 }
 
@@ -114,7 +114,7 @@ pub enum HistoryError {
     },
 }
 
-/// A history as it comes in, before the check.
+/// A deserialized history before validation.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 struct UncheckedHistory {

@@ -126,8 +126,8 @@ use self::counterfactual::CounterfactualSearch;
 /// If the clock goes backwards, a cooldown lasts longer, never shorter. A sample taken after `now`
 /// counts as stale.
 ///
-/// One evaluation takes O(n) time for n samples. Finding the counterfactual repeats it dozens of
-/// times; use [`evaluate`] if you do not need one.
+/// One evaluation takes O(n) time for n samples. Finding the counterfactual repeats it up to a few hundred times; use
+/// [`evaluate`] if you do not need one.
 ///
 /// ```
 /// use quorate::Micros;

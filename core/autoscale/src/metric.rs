@@ -1,11 +1,10 @@
-//! What is known about one quantity of one node.
+//! Metric values, built-in resources and the names of custom metrics.
 //!
-//! The naive metric is a number, with zero standing in for "no answer". Then a node whose
-//! exporter died looks idle and the fleet shrinks under full load. Absent, stale and zero are
-//! therefore different variants, and only a fresh value takes part in a decision.
+//! If zero stood for "no data", a node whose exporter died would look idle, and the fleet would shrink under full load.
+//! Absent and stale metrics are therefore distinct from zero, and decisions use only fresh values.
 //!
-//! Values are whole thousandths (milli-units) in an `i64`. A float would differ between two
-//! platforms in its last bit, and an unsigned number cannot hold what some exporters report.
+//! Values are whole thousandths (milli-units) in an `i64`. A float could differ between platforms in its last bit, and
+//! an unsigned integer cannot hold the negative values that some exporters report.
 
 use alloc::borrow::Borrow;
 use alloc::string::String;
@@ -54,7 +53,7 @@ impl Metric {
         }
     }
 
-    /// The same value, too old to act on.
+    /// Marks a fresh value as stale, so that decisions ignore it.
     #[must_use]
     pub(super) const fn into_stale(self) -> Self {
         match self {
@@ -100,7 +99,7 @@ impl Resource {
     /// All resources, in the order in which scaling rules check them.
     pub const ALL: [Self; 3] = [Self::Cpu, Self::Memory, Self::Queue];
 
-    /// What a level of this resource measures.
+    /// Returns the name that explanations use for the usage of this resource.
     pub(super) const fn quantity(self) -> &'static str {
         match self {
             Self::Cpu => "CPU",
@@ -109,7 +108,7 @@ impl Resource {
         }
     }
 
-    /// `value` with the unit of this resource: `91%`, `148`.
+    /// Formats `value` in the unit of this resource, such as `91%` or `148`.
     pub(super) const fn amount(self, value: i64) -> Amount {
         Amount {
             resource: self,
@@ -142,15 +141,18 @@ impl fmt::Display for Amount {
 
 /// The name of a custom metric, such as `requests_per_second` or `served`.
 // Monitoring systems name their metrics in many ways, such as `job:mails_waiting:sum` or
-// `pubsub.googleapis.com|subscription|num_undelivered_messages`, and Kubernetes takes them all but
-// those with `/` or `%`. A `/` is allowed here.
+// `pubsub.googleapis.com|subscription|num_undelivered_messages`, and Kubernetes accepts any name
+// without `/` or `%`. This type also allows `/`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(inline, extend("maxLength" = MetricName::MAX_LENGTH, "pattern" = "^[^%\\x00-\\x1f\\x7f-\\x9f]+$")))]
+#[cfg_attr(
+    feature = "schema",
+    schemars(inline, extend("maxLength" = MetricName::MAX_LENGTH, "pattern" = "^[^%\\x00-\\x1f\\x7f-\\x9f]+$"))
+)]
 #[cfg_attr(feature = "serde", serde(try_from = "String", into = "String"))]
 pub struct MetricName(
-    /// Not empty, at most [`MetricName::MAX_LENGTH`] bytes, without `%` and control characters.
+    /// The name has 1 to [`MetricName::MAX_LENGTH`] bytes, and contains neither `%` nor control characters.
     String,
 );
 

@@ -1,11 +1,11 @@
-//! The fleet as it was seen at one moment.
+//! A snapshot of the fleet: its nodes and their metrics.
 //!
-//! An observation is checked once, when it is made: no node appears twice, and the nodes are in
-//! order. A reader may count without checking again, and the order
-//! in which reports came in cannot influence a decision.
+//! An observation is validated when it is created: no node appears twice, and the samples are sorted by node ID. Other
+//! code can therefore count nodes without further checks, and the order in which reports arrived cannot influence a
+//! decision.
 //!
-//! A sample may stand for several nodes that are exactly alike. A replay of recorded load knows no
-//! single nodes, and a million equal samples would only be the same sample read a million times.
+//! One sample can represent several identical nodes. A replay of recorded load has no per-node data, and would
+//! otherwise have to read a million copies of the same sample for a million nodes.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -136,7 +136,7 @@ impl NodeSample {
         self.custom.values_mut().for_each(change);
     }
 
-    /// The first id after those that this sample stands for; `None` if there is none.
+    /// Returns the first node ID after those that this sample represents, or `None` on overflow.
     fn end_id(&self) -> Option<u64> {
         self.node.0.checked_add(u64::from(self.count))
     }
@@ -168,14 +168,13 @@ impl NodeSample {
     serde(try_from = "UncheckedObservation", into = "UncheckedObservation")
 )]
 pub struct Observation {
-    /// Ascending by node, and no two samples stand for the same node. Together at most
-    /// [`Observation::MAX_NODES`].
+    /// The samples, sorted by node ID. They do not overlap, and represent at most [`Observation::MAX_NODES`] nodes.
     nodes: Vec<NodeSample>,
-    /// Quantities of the fleet as a whole, in thousandths.
+    /// The fleet-wide metrics, in thousandths.
     metrics: BTreeMap<MetricName, Metric>,
-    /// How many nodes were ordered, if that was said. At most [`Observation::MAX_NODES`].
+    /// The requested number of nodes, if the host provided it. At most [`Observation::MAX_NODES`].
     ordered: Option<u32>,
-    /// No request can arrive.
+    /// Whether requests cannot reach the fleet.
     is_unreachable: bool,
 }
 
@@ -301,7 +300,7 @@ impl Observation {
         (self.nodes, self.metrics)
     }
 
-    /// Whether it has a reading from after `now`.
+    /// Returns whether any sample has a timestamp later than `now`.
     #[inline]
     pub(super) fn has_samples_after(&self, now: Micros) -> bool {
         self.nodes
@@ -309,8 +308,8 @@ impl Observation {
             .any(|sample| sample.sampled_at > Some(now))
     }
 
-    /// What of this may be acted on at `now`: a reading from after `now` is stale, since a clock is
-    /// wrong somewhere and it cannot be told how old it is.
+    /// Returns a copy in which samples with a timestamp later than `now` are stale. Such a timestamp means that a clock
+    /// is wrong, so the real age of the sample is unknown.
     pub(super) fn with_future_samples_stale(&self, now: Micros) -> Self {
         let mut other = self.clone();
         for sample in other
@@ -323,8 +322,8 @@ impl Observation {
         other
     }
 
-    /// Makes this `original` under `permille` thousandths of its load, for questions of the kind
-    /// "what if there were more". This must have been a copy of it; nothing is allocated.
+    /// Sets every metric to `permille` thousandths of its value in `original`, for what-if analysis. `self` must be a
+    /// clone of `original`. Does not allocate.
     pub(super) fn scale_load_from(&mut self, original: &Self, permille: u32) {
         let scaled = |metric: Metric| metric.map(|value| per_mille(value, i64::from(permille)));
         for (sample, source) in self.nodes.iter_mut().zip(&original.nodes) {
@@ -338,7 +337,7 @@ impl Observation {
         metrics.for_each(|(metric, source)| *metric = scaled(*source));
     }
 
-    /// Lets `span` pass: the readings are the same, and taken that much later.
+    /// Moves every sample's timestamp forward by `span`, and leaves its values unchanged.
     pub(super) fn advance_sample_times(&mut self, span: Micros) {
         for sample in &mut self.nodes {
             sample.sampled_at = sample.sampled_at.map(|at| at + span);
@@ -346,7 +345,7 @@ impl Observation {
     }
 }
 
-/// Whether `nodes`, in order of node, are those of a fleet.
+/// Checks that the samples are non-empty, do not overlap and stay within the limits. `nodes` must be sorted by ID.
 #[inline]
 fn validate_samples(nodes: &[NodeSample]) -> Result<(), ObservationError> {
     let mut total = 0_u64;
@@ -403,7 +402,7 @@ const fn is_one(count: &u32) -> bool {
     *count == 1
 }
 
-/// An observation as it comes in, before the check.
+/// The serialized form of an observation, before validation.
 #[cfg(feature = "serde")]
 #[derive(serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]

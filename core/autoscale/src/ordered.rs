@@ -1,49 +1,50 @@
-//! How many nodes were ordered, where only the nodes themselves are seen.
+//! Infers the requested fleet size when the host reports only the nodes that exist.
 //!
-//! The naive size of a fleet is the number of its nodes. A rolling update starts new nodes before the
-//! old ones go, so for a while there are more than anyone asked for; a strategy that takes them for
-//! the fleet asks for as many again when they are gone, and every update leaves a larger fleet
-//! behind. Kubernetes goes by `spec.replicas`, and so does a decision whose observation has
-//! [`Observation::ordered`].
+//! The node count is not always the requested size. A rolling update starts new nodes before it removes old ones, so
+//! the fleet briefly has a surplus. A strategy that scaled from that count would request the surplus nodes again after
+//! they are gone, and every update would leave a larger fleet. Kubernetes avoids this by scaling from `spec.replicas`,
+//! and so does a decision whose observation has [`Observation::ordered`].
 //!
-//! Without it, the size is known from what was carried out, from what was decided last (a host may
-//! do that without a word), and at first from what is there. Another size than that has one of three
-//! [reasons](SizeDoubt), or was ordered by other means. Which of them it is shows later, so until then
-//! the answer must be right for both:
+//! Without that value, the requested size starts as the first observed node count. It then follows the executed changes
+//! and the last decision, which a host may apply without reporting it. If the observed count differs, the difference is
+//! either temporary (see [`SizeDoubt`]), or someone else resized the fleet. Only later observations can tell which, so
+//! until then the proposal is adjusted to be safe in both cases:
 //!
-//! | there are | counted from | the answer |
+//! | observed nodes | the strategy scales from | the adjusted proposal |
 //! |---|---|---|
-//! | more | what was ordered | removes nothing, and if it adds, or has added, does not end below what is there |
-//! | fewer, and as many drain | what was ordered | does not end between the two |
-//! | fewer | what is there | if it adds, does not end below what was ordered |
+//! | more than requested | the requested size | never scales in; a scale-out reaches at least the observed count |
+//! | fewer, and the rest drain | the requested size | is never between the observed count and the requested size |
+//! | fewer | the observed count | a scale-out reaches at least the requested size |
 //!
-//! More than twice as many, or the same difference for [`SETTLED`], is no update: that size was
-//! ordered.
+//! With more nodes than requested, the proposal also stays at or above the observed count if an earlier decision asked
+//! for exactly that count.
+//!
+//! The observed count becomes the requested size if it is more than twice that size, or if a difference lasts for
+//! [`SETTLE_TIME`]. A rolling update explains neither.
 
 use super::policy::{SizeDoubt, SizeRecord, StrategyRecord};
 use super::{Bounds, Fleet, Observation};
 use crate::Micros;
 
-/// How long another size may last before it counts as ordered.
+/// The time after which a differing node count is accepted as the requested size.
 const SETTLE_TIME: Micros = Micros::from_secs(900);
 
-/// What is known of the orders for a fleet.
+/// The inferred requested size of a fleet, which is kept between evaluations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Ordered {
-    /// So many nodes were ordered.
+    /// The requested number of nodes.
     nodes: u32,
-    /// The size that the last decision for a change asked for. It may have been carried out without a
-    /// report.
+    /// The target of the last decision that changed the size. The host may have applied it without reporting it.
     #[cfg_attr(feature = "serde", serde(default))]
     asked: Option<u32>,
-    /// Since when another size is seen.
+    /// The time since which the observed node count has differed from `nodes`.
     #[cfg_attr(feature = "serde", serde(default, rename = "differs_since_micros"))]
     differs_since: Option<Micros>,
 }
 
 impl Ordered {
-    /// Exactly so many nodes were ordered.
+    /// Creates the state for a requested size that is known to be `nodes`.
     pub(super) const fn exactly(nodes: u32) -> Self {
         Self {
             nodes,
@@ -52,42 +53,46 @@ impl Ordered {
         }
     }
 
-    /// Notes what a decision asks for.
+    /// Records the target of a decision, if it changes the size.
     pub(super) const fn record_decision(&mut self, current: u32, target: u32) {
         if current != target {
             self.asked = Some(target);
         }
     }
 
-    /// Whether nodes were ordered, and the last decision did not ask to remove them all.
+    /// Returns whether nodes were requested, and the last decision did not ask to remove them all.
     pub(super) fn expects_nodes(&self) -> bool {
         self.nodes > 0 && self.asked != Some(0)
     }
 
-    /// Whether as many nodes as are there were ordered since, without a report.
+    /// Returns whether the fleet appears to have been resized to its observed count without a report.
     fn is_outdated(&self, fleet: &Fleet, since: Micros, now: Micros) -> bool {
         let seen = fleet.size();
         let is_stable = fleet.starting == 0 && fleet.draining == 0;
-        // An update that starts as many nodes as were asked for is over before they rest.
+        // A rolling update can also raise the count to the last target, but only while nodes start or drain. A higher
+        // count is therefore accepted only when the fleet is stable.
         let was_applied = self.asked == Some(seen) && (seen < self.nodes || is_stable);
         was_applied || seen > self.nodes.saturating_mul(2) || now.since(since) >= SETTLE_TIME
     }
 }
 
-/// The size that a decision is counted from.
+/// The fleet size from which a strategy scales, and any mismatch between the requested and the observed size.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CurrentSize {
-    /// The size.
+    /// The size from which the strategy scales.
     pub(super) current: u32,
+    /// The requested number of nodes.
     ordered: u32,
+    /// The observed number of ready, starting and unready nodes.
     seen: u32,
-    /// A decision has asked for as many as there are.
+    /// Whether the last decision to change the size asked for exactly `seen` nodes.
     is_asked_for: bool,
+    /// The way in which `seen` differs from an inferred `ordered`, if it does.
     doubt: Option<SizeDoubt>,
 }
 
 impl CurrentSize {
-    /// The size of the fleet in `observation`, given what is remembered of it. O(1).
+    /// Determines the current size from `observation` and `state`, and updates `state`. Takes O(1) time.
     #[inline]
     pub(super) fn of(
         state: &mut Option<Ordered>,
@@ -144,7 +149,7 @@ impl CurrentSize {
         }
     }
 
-    /// The record of an answer that this size allows.
+    /// Returns the strategy's record, wrapped in a [`SizeRecord`] if [`Self::adjust`] changes its proposal.
     pub(super) fn adjust_record(&self, proposed: StrategyRecord, bounds: Bounds) -> StrategyRecord {
         let nodes = self.adjust(proposed.nodes(), bounds);
         match self.doubt {
@@ -159,7 +164,8 @@ impl CurrentSize {
         }
     }
 
-    /// What becomes of a strategy's answer: while there is a doubt, it must fit both cases.
+    /// Adjusts the strategy's proposal so that it is safe whether or not a size mismatch is temporary. The module
+    /// documentation lists the cases.
     #[inline]
     pub(super) fn adjust(&self, wanted: u32, bounds: Bounds) -> u32 {
         let Self { ordered, seen, .. } = *self;
@@ -168,7 +174,7 @@ impl CurrentSize {
             Some(SizeDoubt::Surplus) if wanted <= ordered && !self.is_asked_for => ordered,
             Some(SizeDoubt::Surplus) => wanted.max(seen),
             Some(SizeDoubt::Replaced) if is_between(wanted) => ordered,
-            // A fleet below its bounds grows, whatever is wanted.
+            // Clamp first, because the bounds make a fleet below `min_nodes` grow whatever the strategy proposes.
             Some(SizeDoubt::Missing) if is_between(bounds.clamp(wanted)) => ordered,
             _ => wanted,
         }

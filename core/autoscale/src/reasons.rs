@@ -22,7 +22,7 @@ const DOWN_RATE: &str = "the scale-down rate keeps the fleet";
 const RECENT_NEED: &str = "the fleet must still cover a recent peak";
 
 impl GuardReason {
-    /// Why the guard changed the proposal.
+    /// Returns the clause that explains why the guard changed the proposal.
     pub(super) const fn clause(self) -> &'static str {
         match self {
             Self::Passed => "a guard changed it",
@@ -43,7 +43,7 @@ impl GuardReason {
 }
 
 impl StrategyRule {
-    /// Whether the rule made a change in this direction smaller, instead of causing it.
+    /// Returns whether the rule limited a change in the direction of `action`, instead of causing it.
     pub(super) fn restrains(self, action: Action) -> bool {
         match (self, action) {
             (_, Action::None) => false,
@@ -57,7 +57,8 @@ impl StrategyRule {
         }
     }
 
-    /// The words that join the clause to the chosen size, if that size is the rule's own limit.
+    /// Returns the preposition that joins the clause to the target size, as in "its minimum size *of* 3 nodes". Returns
+    /// `None` unless the target size is the rule's own limit.
     pub(super) fn size_preposition(self) -> Option<&'static str> {
         match self.clause()? {
             MINIMUM | MAXIMUM => Some("of"),
@@ -68,7 +69,7 @@ impl StrategyRule {
         }
     }
 
-    /// Why the strategy chose its size; `None` if the measurements already say so.
+    /// Returns the clause that explains the strategy's proposal, or `None` if the measurements already explain it.
     pub(super) const fn clause(self) -> Option<&'static str> {
         Some(match self {
             Self::Threshold(ThresholdRule::Cooldown)

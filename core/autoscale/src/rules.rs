@@ -1,108 +1,108 @@
-//! The rules that make an autoscaler trustworthy, each of which can be broken on purpose.
+//! The autoscaler's correctness rules, which mutation tests violate one at a time.
 //!
-//! A test that has never failed may be testing nothing. So every rule that some system once got
-//! wrong, or that is easily left out, has a name here, and under the feature
-//! `mutants` a policy can be told to break one. Without the feature no rule can be broken,
-//! [`Rules`] is empty, and the questions cost nothing.
+//! A test that has never failed may be testing nothing. [`Rule`] therefore names each rule that another autoscaler once
+//! got wrong, or that is easy to omit. With the `mutants` feature, a test can make a policy violate one rule and check
+//! that the bug is detected. Without the feature, [`Rules`] is zero-sized and its checks compile to nothing.
 
-/// A correctness rule of the autoscaler that a test can break on purpose, to check that the resulting bug is detected.
+/// A correctness rule of the autoscaler. A mutation test violates one rule and checks that the bug is detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Rule {
-    /// The target lies within the bounds, or no farther from them than the fleet.
+    /// Bounds guard: the target is within the bounds, or no farther from them than the current size is.
     BoundsHold,
-    /// A budget's window slides; usage does not reset at fixed times.
+    /// Change budget: the window slides, so usage does not reset at fixed times.
     BudgetWindowSlides,
-    /// A percentage budget refers to the fleet size at the start of its window.
+    /// Change budget: a percentage limit refers to the fleet size at the start of the window.
     BudgetShareIsOfTheStart,
-    /// Only what was carried out is charged to a budget.
+    /// Change budget: only executed changes are charged, not decisions that the host discards.
     OnlyExecutedIsCharged,
-    /// The fleet must be affordable in the next period as well as the current one.
+    /// Cost ceiling: the fleet must be affordable in the next billing period as well as the current one.
     CostCoversTheNextPeriod,
-    /// Draining nodes count toward the cost.
+    /// Cost ceiling: draining nodes count toward the cost.
     DrainingNodesCost,
-    /// No ceiling asks for fewer than `min_nodes`.
+    /// Cost ceiling: the target is never lowered below `min_nodes`.
     CostLeavesMinNodes,
-    /// A freeze of everything forbids additions too.
+    /// Freeze window: a window that forbids all changes blocks scale-out as well as scale-in.
     FreezeHoldsBothDirections,
-    /// The ready-share guard assumes that the removed nodes are ready ones.
+    /// Ready-share guard: a scale-in is assumed to remove ready nodes, which is the worst case.
     ReadyShareAssumesTheWorst,
-    /// A node without metrics does not count as fresh.
+    /// Distrust guard: a node that reports no metrics does not count as having fresh metrics.
     AbsentIsNotFresh,
-    /// Unchanging metrics of an idle fleet do not count as frozen.
+    /// Distrust guard: the constant metrics of an idle fleet do not count as frozen.
     IdleIsNotFrozen,
-    /// A scale-in reserves flap budget for the scale-out that may follow.
+    /// Flap budget: a scale-in reserves one flap for the scale-out that may follow it.
     RemovalPaysForTwoFlaps,
-    /// For the guards, time does not go back.
+    /// All guards: if the clock goes backwards, the guards keep using the latest time that they have seen.
     GuardClockNeverGoesBack,
-    /// There is at most one open order.
+    /// Controller: at most one scaling order is open at a time.
     OneOrderAtATime,
-    /// No new order is issued until the last one is visible in an observation.
+    /// Controller: after an order completes, the next one waits until an observation shows the new size or the settle
+    /// timeout passes.
     OrdersSettle,
-    /// A report on an order of another term, or on another order, changes nothing.
+    /// Controller: a report is ignored unless it refers to the open order of the current term.
     ReportsAreFenced,
-    /// Nodes drain before they are removed.
+    /// Controller: nodes are drained before they are removed.
     DrainComesFirst,
-    /// A drain that takes too long is called off.
+    /// Controller: a scale-in is cancelled if its drain times out.
     LateDrainIsCalledOff,
-    /// A scale-out does not wait for a drain.
+    /// Controller: a drain is cancelled when more nodes are needed, so that it does not delay a scale-out.
     ScaleOutOvertakesDrain,
-    /// After a failure, the next order is delayed.
+    /// Controller: after an order fails, a backoff delays the next order in the same direction.
     FailuresBackOff,
-    /// A success resets the backoff.
+    /// Controller: a successful order resets the backoff of its direction.
     SuccessResetsBackoff,
-    /// An order that is open across a restart keeps its id.
+    /// Controller: an open order is repeated with the same ID after a restart.
     OrdersKeepTheirId,
-    /// An order with an unknown outcome counts against the budgets.
+    /// Controller: an order whose outcome is unknown is charged to the budgets as if it had succeeded.
     UnknownFateIsCharged,
-    /// A reading that was taken after the decision is not believed.
+    /// All strategies: a sample whose timestamp is later than the evaluation time counts as stale.
     ReadingsFromTheFutureAreStale,
-    /// One high resource is enough to add nodes.
+    /// Threshold strategy: high usage of any one resource triggers a scale-out.
     AnyHighResourceAdds,
-    /// Every resource must be low to remove a node.
+    /// Threshold strategy: a scale-in requires low usage of every resource.
     AllMustBeLowToRemove,
-    /// Missing data removes no node.
+    /// Threshold strategy: no node is removed while a metric is missing.
     MissingDataRemovesNothing,
-    /// A 50% scale-out is rounded up.
+    /// Threshold strategy: a scale-out by 50% is rounded up to whole nodes.
     HalfIsRoundedUp,
-    /// A cooldown holds a scale-in after a scale-out.
+    /// Threshold strategy: the cooldown blocks scale-in as well as scale-out.
     CooldownHoldsBothDirections,
-    /// A pod without a sample does not count as idle.
+    /// Kubernetes HPA: a pod without a sample does not count as idle.
     HpaMissingIsNotZero,
-    /// While a metric fails, the others do not shrink the fleet.
+    /// Kubernetes HPA: while one metric is unavailable, the other metrics cannot cause a scale-in.
     HpaFailedMetricHolds,
-    /// A recent higher recommendation prevents a scale-in.
+    /// Kubernetes HPA: a higher recommendation within the stabilization window prevents a scale-in.
     HpaStabilizes,
-    /// A restarted autoscaler removes nothing before it has new averages.
+    /// Knative KPA: a restarted autoscaler starts in panic mode, so it removes no pods before it has new averages.
     KpaStartsInPanic,
-    /// Without a sample the size stays.
+    /// Knative KPA: without a sample, the fleet keeps its size instead of counting as idle.
     KpaSilenceHolds,
-    /// A check that fails, and is told to, ends the evaluation.
+    /// Nomad strategy: a check that has no data aborts the evaluation if its `on_error` setting is `fail`.
     NomadFailedCheckHolds,
-    /// Nothing is scaled during the cooldown.
+    /// Nomad strategy: the fleet keeps its size during the cooldown.
     NomadCooldownHolds,
-    /// Without one of its metrics nothing is scaled.
+    /// Datadog WPA: the fleet keeps its size while any configured metric is missing.
     WpaMissingMetricHolds,
-    /// With too few ready nodes nothing is scaled.
+    /// Datadog WPA: the fleet keeps its size while too few nodes are ready.
     WpaWaitsForReadiness,
-    /// Nodes that warm up count towards the step that ordered them.
+    /// Step scaling: nodes that are still warming up count toward the next scale-out, so they are not requested twice.
     StepWarmUpCounts,
-    /// No policy is invoked during the cooldown.
+    /// Step scaling: no scaling policy takes effect during the cooldown.
     StepCooldownHolds,
-    /// No node is removed while some nodes do not report.
+    /// Quorate strategy: no node is removed while some ready nodes report no load metric.
     QuorateSilenceRemovesNothing,
-    /// Work that waits is demand, though CPU stops at 100 %.
+    /// Quorate strategy: queued work counts as demand, because CPU usage stops at 100% and hides an overload.
     QuorateQueueIsDemand,
-    /// Only an executed scale-in can extend the scale-in delay.
+    /// Quorate strategy: only an executed scale-in can extend the scale-in delay.
     QuorateRegretsWhatWasDone,
-    /// The seasonal forecast is used only while it has been accurate.
+    /// Quorate strategy: the seasonal forecast is used only while its recent predictions have been accurate.
     QuorateSeasonEarnsTrust,
 }
 
 impl Rule {
-    /// All correctness rules of the autoscaler that a mutation test can break.
+    /// All rules that a mutation test can violate.
     pub const ALL: [Self; 44] = [
         Self::BoundsHold,
         Self::BudgetWindowSlides,
@@ -151,7 +151,7 @@ impl Rule {
     ];
 }
 
-/// Which rules are kept: all of them, or under the feature `mutants` all but one.
+/// The set of enforced rules. With the `mutants` feature, one rule can be excluded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Rules {
     #[cfg(feature = "mutants")]
@@ -159,19 +159,19 @@ pub(super) struct Rules {
 }
 
 impl Rules {
-    /// All but `rule`.
+    /// Returns the set that enforces every rule except `rule`.
     #[cfg(feature = "mutants")]
     pub(super) const fn without(rule: Rule) -> Self {
         Self { broken: Some(rule) }
     }
 
-    /// Whether a rule is kept.
+    /// Returns whether `rule` is enforced.
     #[cfg(feature = "mutants")]
     pub(super) fn keep(self, rule: Rule) -> bool {
         self.broken != Some(rule)
     }
 
-    /// Whether a rule is kept: always.
+    /// Returns `true`, because every rule is enforced without the `mutants` feature.
     #[cfg(not(feature = "mutants"))]
     #[expect(
         clippy::unused_self,

@@ -1,9 +1,9 @@
-//! What an autoscaler remembers, as text that several versions read and write.
+//! Autoscaler state as JSON that older and newer versions can both read and write.
 //!
-//! A memory outlives the program that wrote it, and an older program may run beside a newer one. One
-//! that refuses every field it does not know starts with an empty memory, and scales at once; one that
-//! drops such fields takes them from the newer program with its next save. [`Saved`] reads what it
-//! knows, names the rest, and writes the rest back to where it was.
+//! Saved state outlives the program that wrote it, and an older version may run beside a newer one. If the older
+//! version rejected unknown fields, it would start with empty state and scale immediately. If it dropped them, its next
+//! save would erase the newer version's data. [`Saved`] reads the fields that it knows, lists the others, and writes
+//! them back in place.
 //!
 //! ```
 //! use quorate::autoscale::{Saved, State};
@@ -45,32 +45,32 @@ use serde_json::Value;
 pub struct Saved<M> {
     /// The deserialized state, without the fields that this version does not recognize.
     pub memory: M,
-    /// What it does not know.
+    /// The fields that this version does not recognize.
     unknown: Vec<UnknownField>,
 }
 
-/// A field that this version does not know.
+/// A field that this version does not recognize.
 #[derive(Clone, Debug, PartialEq)]
 struct UnknownField {
-    /// Its path, for people.
+    /// The path of the field, for display.
     path: String,
-    /// The way to the object that has it.
+    /// The path to the object that contains the field.
     parent: Vec<PathSegment>,
     name: String,
     value: Value,
 }
 
-/// A step into a tree.
+/// One segment of a path into a JSON value.
 #[derive(Clone, Debug, PartialEq)]
 enum PathSegment {
-    /// To a field of an object.
+    /// A field of an object, by name.
     Field(String),
-    /// To an entry of a list: at this place, or wherever its fields are found.
+    /// An entry of an array: its index and its known content. If the entry has moved, it is found by its content.
     Entry(usize, Value),
 }
 
 impl<M: Serialize + DeserializeOwned> Saved<M> {
-    /// Wraps an autoscaler's state so that you can save it as JSON, with no fields from other versions to preserve.
+    /// Wraps state that has no unknown fields to preserve.
     pub const fn new(memory: M) -> Self {
         Self {
             memory,
@@ -78,8 +78,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         }
     }
 
-    /// Parses an autoscaler's saved state from JSON written by this or another version of the library, keeping unknown
-    /// fields.
+    /// Parses state from JSON written by this or another version, and keeps unknown fields.
     ///
     /// # Errors
     ///
@@ -100,14 +99,12 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         saved
     }
 
-    /// Returns the paths of the fields in the autoscaler's saved JSON state that this version of the library does not
-    /// recognize.
+    /// Returns the paths of the fields that this version does not recognize.
     pub fn unknown(&self) -> impl Iterator<Item = &str> {
         self.unknown.iter().map(|field| field.path.as_str())
     }
 
-    /// Serializes the autoscaler's state to JSON for storage, including any unknown fields that another version of the
-    /// library had saved.
+    /// Serializes the state to JSON, including the unknown fields.
     ///
     /// An unknown field is dropped if the object that contained it is no longer in the state.
     pub fn write(&self) -> String {
@@ -125,7 +122,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         serde_json::to_value(&self.memory).expect("plain data has a JSON form")
     }
 
-    /// Notes the fields of `tree` that `known` does not have.
+    /// Records the fields of `tree` that are missing from `known`, recursively.
     fn collect_unknown(
         &mut self,
         tree: Value,
@@ -146,7 +143,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
                             self.collect_unknown(value, known, &path, parent);
                             parent.pop();
                         }
-                        // Nothing may be left out.
+                        // A null may be a known optional field that serialization omits.
                         None if value.is_null() => {}
                         None => self.unknown.push(UnknownField {
                             path,
@@ -169,7 +166,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     }
 }
 
-/// Where a way leads to; `None` if that is no longer there.
+/// Returns the value at the path `parent`, or `None` if it no longer exists.
 fn locate<'a>(tree: &'a mut Value, parent: &[PathSegment]) -> Option<&'a mut Value> {
     parent.iter().try_fold(tree, |tree, segment| match segment {
         PathSegment::Field(name) => tree.get_mut(name),
@@ -185,7 +182,7 @@ fn locate<'a>(tree: &'a mut Value, parent: &[PathSegment]) -> Option<&'a mut Val
     })
 }
 
-/// Whether `entry` has all fields of `known`, and perhaps others.
+/// Returns whether `entry` has every field of `known` with the same value. It may have other fields too.
 fn contains_fields(entry: &Value, known: &Value) -> bool {
     match (entry, known) {
         (Value::Object(entry), Value::Object(known)) => known
@@ -241,15 +238,15 @@ impl fmt::Display for SavedError {
 
 impl core::error::Error for SavedError {}
 
-/// An object or a list that has begun.
+/// A JSON object or array whose closing bracket has not been read yet.
 enum OpenContainer<'a> {
-    /// With the name of the field at hand.
+    /// An object, with the name of the current field if it has been read.
     Object(Option<&'a [u8]>),
-    /// With the place of the entry at hand.
+    /// An array, with the index of the current entry.
     List(usize),
 }
 
-/// The path of the value at which some JSON breaks off.
+/// Returns the path of the value in which the truncated document `json` ends.
 fn path_at(json: &[u8]) -> String {
     let mut open = Vec::new();
     let mut offset = 0;
@@ -287,7 +284,7 @@ fn path_at(json: &[u8]) -> String {
     path
 }
 
-/// The bytes of a text up to its closing quote, or to the end.
+/// Returns the length in bytes of a JSON string up to its closing quote, or up to the end of the input.
 fn string_length(json: &[u8]) -> usize {
     let mut is_escaped = false;
     let end = json.iter().position(|byte| {

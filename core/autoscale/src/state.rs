@@ -1,8 +1,8 @@
-//! What an autoscaler remembers between two decisions.
+//! The state that an autoscaler keeps between decisions.
 //!
-//! The state is plain data, so that it can be kept in a replicated log and handed to the node that
-//! decides next: a cooldown that lives in one process's memory is lost with it, and the successor
-//! scales again at once. Its size has a bound that depends on the policy alone.
+//! The state is plain data, so that a host can store it in a replicated log and pass it to the next leader. A cooldown
+//! kept only in one process would be lost in a crash, and the successor would scale again immediately. The maximum size
+//! of the state depends only on the policy.
 
 use super::ordered::Ordered;
 use super::policy::StrategyState;
@@ -27,17 +27,16 @@ use crate::Micros;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct State {
-    /// The last decision that was carried out.
+    /// The last size change that the host reported.
     last_action: Option<Executed>,
-    /// When a decision was last made.
+    /// The time of the last evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "last_evaluation_micros"))]
     last_evaluation: Option<Micros>,
-    /// How many nodes were ordered; `None` before the first evaluation.
+    /// The requested fleet size, or `None` before the first evaluation and after a cancelled order.
     pub(super) ordered: Option<Ordered>,
-    /// What the strategy remembers. Of another strategy than the policy's only until the next
-    /// evaluation, which then starts with a new memory.
+    /// The strategy's state. If the policy switches to another strategy, the next evaluation resets this state.
     pub(super) strategy: StrategyState,
-    /// What the guards remember.
+    /// The guards' state.
     pub(super) guards: GuardState,
 }
 
@@ -50,17 +49,18 @@ impl State {
     /// Records that the fleet was resized, whether or not `policy` asked for it. This starts
     /// cooldowns, charges budgets and makes `change.to` the requested size.
     ///
-    /// A time below a hundredth of the last evaluation's has the wrong unit, such as milliseconds. The change then
-    /// counts from that evaluation.
+    /// If `change.at` is less than a hundredth of the last evaluation's time, it is assumed to be in the wrong unit,
+    /// such as milliseconds. The time of that evaluation is used instead.
     ///
-    /// You may repeat the last report, with the same time or with such an early one. That restarts no cooldown, and
-    /// charges no budget again.
+    /// You may repeat the last report, either with the same time or with a time in the wrong unit. A repeated report
+    /// neither restarts a cooldown nor charges a budget again.
     pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
         self.ordered = Some(Ordered::exactly(change.to));
         let corrected = self
             .last_evaluation
             .filter(|last| change.at.0 < last.0 / 100);
-        // A program that reports its platform's last resize before each decision would otherwise never scale again.
+        // Ignore a repeated report. Otherwise a host that reports its platform's last resize before each decision would
+        // keep restarting the cooldown and never scale again.
         let is_repeated = self.last_action.is_some_and(|last| {
             (last.from, last.to) == (change.from, change.to)
                 && (last.at == change.at || corrected.is_some())
@@ -68,7 +68,7 @@ impl State {
         if is_repeated {
             return;
         }
-        // Taken literally, an early change would be so old that its cooldown and its charge had already expired.
+        // A time in the wrong unit would make the change so old that its cooldown and budget charge had expired.
         change.at = corrected.unwrap_or(change.at);
         self.last_action = Some(change);
         policy.strategy.executed(&mut self.strategy, change);
@@ -85,7 +85,7 @@ impl State {
         self.last_evaluation
     }
 
-    /// Whether the fleet had nodes, and no decision or reported change has removed them all.
+    /// Returns whether the fleet had nodes, and no decision or reported change has removed them all.
     pub(super) fn expects_nodes(&self) -> bool {
         // The first observation after a scale-up from zero may still show the old size.
         let is_waking = self
@@ -94,9 +94,11 @@ impl State {
         !is_waking && self.ordered.is_some_and(|ordered| ordered.expects_nodes())
     }
 
-    /// Converts the time of a change from before the first evaluation, if it is Unix time in milliseconds or seconds.
+    /// Converts the time of a change that was reported before the first evaluation to microseconds, if it appears to be
+    /// Unix time in milliseconds or seconds.
     ///
-    /// It cannot count from `now`: a program that reports its last change at every start would never scale again.
+    /// Using `now` instead would restart the cooldown, so a host that reports its last change at every start would
+    /// never scale again.
     #[inline]
     pub(super) fn correct_early_change(&mut self, policy: &Policy, now: Micros) {
         const YEAR: u64 = 365 * 86_400 * 1_000_000;
@@ -108,18 +110,19 @@ impl State {
                 .map(|factor| Micros(change.at.0.saturating_mul(factor)))
                 .find(|at| at.0.abs_diff(now.0) < YEAR)
         {
-            // The first report has counted the nodes already, and would charge their cost since midnight.
+            // Start from empty state. The original report has already counted the nodes, so a second one would charge
+            // their cost since midnight.
             *self = Self::new();
             self.executed(policy, Executed { at, ..change });
         }
     }
 
-    /// An order was taken back: the size is what is seen next.
+    /// Forgets the requested size after a cancelled order, so that the next observation determines it.
     pub(super) const fn forget_order(&mut self) {
         self.ordered = None;
     }
 
-    /// Notes the answer of an evaluation.
+    /// Records the time and the result of an evaluation.
     pub(super) fn record_evaluation(&mut self, current: u32, target: u32, now: Micros) {
         self.last_evaluation = Some(now);
         if let Some(ordered) = &mut self.ordered {

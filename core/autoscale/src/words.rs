@@ -1,4 +1,4 @@
-//! Words and numbers that all explanations share.
+//! The steps of an explanation, and the text formatting that all explanations share.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,7 +8,7 @@ use core::fmt;
 use super::fixed::Decimal;
 use crate::Micros;
 
-/// `Display` for an enum of which every variant has words of its own.
+/// Implements `Display` for an enum from one string literal per variant.
 macro_rules! words {
     ($name:ident { $($variant:ident => $text:literal,)+ }) => {
         impl core::fmt::Display for $name {
@@ -95,7 +95,7 @@ words!(StepName {
     Proposed => "Proposed",
 });
 
-/// Steps with their details and values; the one called `binding` is marked.
+/// Builds explanation steps from `(name, (detail, value))` pairs, and marks the step named `binding` as binding.
 pub(super) fn steps_in_words(
     binding: StepName,
     steps: impl IntoIterator<Item = (StepName, (String, String))>,
@@ -113,7 +113,7 @@ pub(super) fn join(parts: impl Iterator<Item = String>, separator: &str) -> Stri
     parts.collect::<Vec<_>>().join(separator)
 }
 
-/// `1 node`, `2 nodes`.
+/// Displays a node count: `1 node`, `2 nodes`.
 pub(super) struct Nodes(pub(super) u64);
 
 impl fmt::Display for Nodes {
@@ -127,7 +127,7 @@ impl fmt::Display for Nodes {
     }
 }
 
-/// Thousandths as a percentage, without a fraction where there is none: `80%`, `39.9%`.
+/// Displays thousandths as a percentage, omitting a zero fraction: `80%`, `39.9%`.
 pub(super) struct Percent(pub(super) i64);
 
 impl fmt::Display for Percent {
@@ -140,7 +140,7 @@ impl fmt::Display for Percent {
     }
 }
 
-/// Where `value` lies relative to `limit`.
+/// Returns the phrase that compares `value` with `limit`.
 pub(super) fn side(value: i64, limit: i64) -> &'static str {
     match value.cmp(&limit) {
         Ordering::Less => "below",
@@ -149,7 +149,7 @@ pub(super) fn side(value: i64, limit: i64) -> &'static str {
     }
 }
 
-/// A span in seconds, without a fraction where there is none: `38 s`, `0.250 s`.
+/// Displays a duration in seconds, omitting a zero fraction: `38 s`, `0.250 s`.
 pub(super) struct Span(pub(super) Micros);
 
 impl fmt::Display for Span {

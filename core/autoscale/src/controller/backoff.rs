@@ -1,26 +1,26 @@
-//! Waiting longer after every failure.
+//! Exponential backoff with jitter after failed orders.
 //!
-//! A cloud that refuses is asked again, but not at once, and not by all its customers in the same
-//! second: the wait doubles up to a cap, and a part of it is drawn by lot. The lot is drawn from the
-//! seed, the order and the count of failures, so that nothing but these has to survive a restart.
+//! A failed request is retried after a delay that doubles up to a cap. Random jitter keeps the clients of a cloud API
+//! from all retrying at the same moment. The jitter is derived from the seed, the order ID and the failure count, so no
+//! random generator has to be saved across restarts.
 
 use super::{ControllerSettings, OrderId};
 use crate::{Micros, Random};
 
-/// The failures of one direction since its last success.
+/// The backoff for one scaling direction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct Backoff {
-    /// In a row.
+    /// The number of consecutive failures.
     pub(super) failures: u32,
-    /// Nothing is ordered before.
+    /// The earliest time of the next order in this direction.
     #[cfg_attr(feature = "serde", serde(rename = "until_micros"))]
     pub(super) until: Micros,
 }
 
 impl Backoff {
-    /// Notes that `order` failed.
+    /// Records that `order` failed, and sets the time of the next attempt.
     pub(super) fn fail(&mut self, settings: &ControllerSettings, order: OrderId, now: Micros) {
         let longest = settings.doubled(settings.backoff, self.failures);
         self.failures = self.failures.saturating_add(1);
@@ -31,7 +31,7 @@ impl Backoff {
         self.until = now + random.span(shortest, longest);
     }
 
-    /// Notes a success.
+    /// Clears the backoff after a successful order.
     pub(super) fn reset(&mut self) {
         *self = Self::default();
     }

@@ -23,8 +23,7 @@ pub struct Driver<P, E> {
 }
 
 impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
-    /// Creates a synchronous autoscaling loop that feeds `controller` with metrics from `provider` and sends its
-    /// scaling orders to `executor`.
+    /// Creates a driver that feeds `controller` with metrics from `provider` and sends its orders to `executor`.
     pub const fn new(controller: Controller, provider: P, executor: E) -> Self {
         Self {
             controller,
@@ -43,8 +42,7 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         self.controller.next_deadline()
     }
 
-    /// Tells the autoscaling controller that its node is the leader of `term`, so that it may scale the fleet, and
-    /// returns the resulting events.
+    /// Makes the controller the leader of `term`, so that it may scale the fleet, and returns the resulting events.
     ///
     /// # Errors
     ///
@@ -95,7 +93,8 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         Ok(events)
     }
 
-    /// Takes `input`, carries out what follows, and what follows from that.
+    /// Passes `input` to the controller, performs the resulting effects, and feeds their reports back until none is
+    /// left.
     fn step(
         &mut self,
         now: Micros,
@@ -112,7 +111,7 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         Ok(())
     }
 
-    /// Carries out one effect and returns the report.
+    /// Performs one effect, and returns the report for the controller, if there is one.
     fn perform(&mut self, now: Micros, effect: &Effect) -> Option<Input> {
         let (order, outcome) = match effect {
             Effect::ScaleTo {

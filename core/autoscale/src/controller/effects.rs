@@ -8,7 +8,7 @@ use super::order_id::OrderId;
 use crate::Decision;
 use crate::{Micros, NodeId};
 
-/// The output of one step of the autoscaling controller: scaling orders for you to execute, and events to log.
+/// The output of one controller step: scaling orders for you to execute, and events to log.
 ///
 /// If `must_save` is set, save the controller's state before you perform the effects.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -23,8 +23,7 @@ pub struct Effects {
 }
 
 impl Effects {
-    /// Returns `true` if a step of the autoscaling controller produced no scaling orders, no events and no state to
-    /// save.
+    /// Returns `true` if the step produced no orders, no events and no state to save.
     pub fn is_empty(&self) -> bool {
         self.orders.is_empty() && self.events.is_empty() && !self.must_save
     }
@@ -172,7 +171,7 @@ impl Failure {
     /// The maximum length of an executor's error message, in bytes.
     pub const MAX_TEXT: usize = 256;
 
-    /// With the words of an executor, cut where a character ends.
+    /// Creates a failure from an executor's error message, truncated at a character boundary.
     pub(super) fn executor(error: &str) -> Self {
         let end = (0..=error.len().min(Self::MAX_TEXT))
             .rev()

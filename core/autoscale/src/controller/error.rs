@@ -1,4 +1,4 @@
-//! Inputs that a controller refuses.
+//! The error for an input that a controller rejects.
 
 /// An input that the controller rejected, leaving its state unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

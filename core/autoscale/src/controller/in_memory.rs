@@ -1,7 +1,7 @@
 //! A simulated fleet that is both a metric provider and an executor.
 //!
-//! For tests, examples and dry runs. Nodes take a while to start and a while to drain, the load is
-//! shared evenly by those that are ready, and it can be told to fail.
+//! Use it for tests, examples and dry runs. Nodes take time to start and to drain, the ready nodes share the load
+//! evenly, and you can inject failures.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -33,26 +33,26 @@ pub struct InMemoryFleet(Rc<RefCell<FleetState>>);
 #[derive(Debug)]
 struct FleetState {
     nodes: BTreeMap<NodeId, Node>,
-    /// The largest id there has ever been.
+    /// The highest node ID assigned so far.
     last_id: u64,
     start_up: Micros,
     drain: Micros,
     /// The load of the whole fleet, in thousandths of a node.
     load: i64,
-    /// The provider fails so many times.
+    /// The number of upcoming observations that will fail.
     observation_failures: u32,
-    /// The executor fails so many times.
+    /// The number of upcoming requests to scale or drain that will fail.
     executor_failures: u32,
-    /// The latest order that was carried out; older terms are refused.
+    /// The latest executed order. Orders with a lower ID are rejected.
     latest: Option<OrderId>,
-    /// Orders that were carried out.
+    /// The executed orders, oldest first.
     carried_out: Vec<OrderId>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Node {
     ready_at: Micros,
-    /// The last order that asked it to drain, and when it has.
+    /// The last order that asked this node to drain, and the time at which the drain finishes.
     drain: Option<(OrderId, Micros)>,
 }
 
@@ -188,7 +188,7 @@ impl ScalingExecutor for InMemoryFleet {
         let drained_at = now + fleet.drain;
         for node in nodes {
             if let Some(node) = fleet.nodes.get_mut(node) {
-                // Who drains already goes on, now for this order.
+                // A node that is already draining keeps its finish time, but now belongs to this order.
                 let (_, at) = node.drain.unwrap_or((order, drained_at));
                 node.drain = Some((order, at));
             }
@@ -213,7 +213,7 @@ impl ScalingExecutor for InMemoryFleet {
 }
 
 impl FleetState {
-    /// Lets an order in, unless it shall fail or comes from the past.
+    /// Rejects an outdated order, or fails if a failure was injected.
     fn admit(&mut self, order: OrderId) -> Result<(), ExecutorError> {
         if let Some(latest) = self.latest.filter(|latest| order < *latest) {
             return Err(ExecutorError::Fenced { order, latest });

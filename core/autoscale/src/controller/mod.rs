@@ -22,7 +22,7 @@
 //!     Controller, ControllerSettings, Driver, InMemoryFleet, ScalingExecutor,
 //! };
 //!
-//! // Two nodes with the work of two have no room left.
+//! // Two nodes carry the load of two full nodes, so the fleet has no headroom.
 //! let fleet = InMemoryFleet::new(2, Micros::from_secs(60), Micros::from_secs(30));
 //! fleet.set_load(2_000);
 //! let controller = Controller::new(Policy::default(), ControllerSettings::default())?;
@@ -118,7 +118,7 @@ pub enum Input {
 pub struct Controller {
     policy: Policy,
     settings: ControllerSettings,
-    /// The term in which it leads, if it does; not below `state.fence`.
+    /// The term in which this controller is the leader, if any. Never below `state.fence`.
     leads: Option<u64>,
     state: ControllerState,
     history: History,
@@ -126,8 +126,7 @@ pub struct Controller {
 }
 
 impl Controller {
-    /// Creates a controller with empty state, which evaluates an autoscaling `policy` and issues scaling orders while
-    /// its node is the leader. It stays idle until it receives [`Input::Lead`].
+    /// Creates a controller for `policy` with empty state. It stays idle until it receives [`Input::Lead`].
     ///
     /// # Errors
     ///
@@ -261,8 +260,8 @@ impl Controller {
             .max(self.state.skip_until)
     }
 
-    /// Leads. An order that is open in this very term is asked for again; one of an older term has
-    /// been overtaken by the change of leaders.
+    /// Becomes the leader of `term`. An open order of the same term is repeated, as after a restart. An open order of
+    /// an older term is abandoned.
     fn lead(&mut self, now: Micros, term: u64) {
         if self.leads == Some(term) {
             return;
@@ -304,7 +303,7 @@ impl Controller {
         }
     }
 
-    /// Ends the wait for an order's effect once it is seen, or once it was long enough.
+    /// Stops waiting for the last executed order once `observation` shows its size or the settle timeout has passed.
     fn check_settled(&mut self, now: Micros, observation: &Observation) {
         let is_over = |settling: &Settling| {
             now >= settling.until
@@ -316,7 +315,7 @@ impl Controller {
         }
     }
 
-    /// A node that is gone has nothing left to drain.
+    /// Counts draining nodes that no longer exist as drained, because they have no work left to finish.
     fn mark_gone_nodes_drained(&mut self, now: Micros, observation: &Observation) {
         let Some(order) = &self.state.open else {
             return;
@@ -344,7 +343,8 @@ impl Controller {
         self.act(now, decision, observation);
     }
 
-    /// Orders what was decided, if nothing is under way and nothing has just failed.
+    /// Issues an order for `decision`, unless another order is open or settling, or a backoff is active. Cancels a
+    /// drain if the decision needs more nodes than the scale-in would leave.
     fn act(&mut self, now: Micros, decision: Decision, observation: &Observation) {
         let rules = self.policy.rules();
         if let Some(order) = &self.state.open
@@ -366,7 +366,6 @@ impl Controller {
         }
     }
 
-    /// Opens an order.
     fn issue(&mut self, now: Micros, decision: Decision, observation: &Observation) {
         let Some(term) = self.leads else {
             return;
@@ -434,7 +433,8 @@ impl Controller {
         });
     }
 
-    /// What is due: a drain that took too long, an order without a report.
+    /// Handles the open order's deadline: cancels a drain that has timed out, or repeats a request that the executor
+    /// has not reported on.
     fn handle_timeouts(&mut self, now: Micros) {
         let (Some(_), Some(order)) = (self.leads, &mut self.state.open) else {
             return;
@@ -463,8 +463,8 @@ impl Controller {
         }
     }
 
-    /// The open order, if it is the one that is reported on and of the term in which this controller
-    /// leads.
+    /// Returns the open order if it has this `id` and belongs to the term in which this controller leads. This check
+    /// keeps a late report on an earlier order from completing or failing the current one.
     fn reported_order(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
         let leads = self.leads?;
         let is_fenced = self.policy.rules().keep(Rule::ReportsAreFenced);
@@ -474,7 +474,7 @@ impl Controller {
             .filter(|order| !is_fenced || order.id == id && id.term == leads)
     }
 
-    /// Closes the open order.
+    /// Removes the open order, if any, and passes it to `end`.
     fn close(&mut self, end: impl FnOnce(&mut Self, OpenOrder)) {
         if let Some(order) = self.state.open.take() {
             self.effects.must_save = true;
@@ -482,8 +482,8 @@ impl Controller {
         }
     }
 
-    /// Gives up an order of an older term. If it was asked for it may have been carried out, so it
-    /// is charged.
+    /// Abandons an order of an older term. If the executor has received the order, it may have executed it, so the
+    /// order is charged to the budgets.
     fn abandon(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
         if !order.is_draining() && self.policy.rules().keep(Rule::UnknownFateIsCharged) {
             self.charge(now, &order);
@@ -491,7 +491,7 @@ impl Controller {
         self.cancel(now, order, failure);
     }
 
-    /// Ends an order without success. Nodes that drain, or have drained, serve again.
+    /// Ends an order as failed, and returns its draining or drained nodes to service.
     fn cancel(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
         self.state.autoscaler.forget_order();
         if !order.remove.is_empty() {
@@ -514,7 +514,7 @@ impl Controller {
             .fail(&settings, id, now);
     }
 
-    /// Notes that the size was changed: cooldowns begin, budgets are charged.
+    /// Records the order's size change, which starts cooldowns and charges budgets.
     fn charge(&mut self, now: Micros, order: &OpenOrder) {
         let change = Executed {
             from: order.from,
@@ -525,7 +525,8 @@ impl Controller {
     }
 }
 
-/// Whether `node` was seen to be gone. One that was not seen at all may come back. O(log n).
+/// Returns whether `observation` reports `node` as gone. A node that is merely missing from the observation may come
+/// back, so it does not count. Takes O(log n) time.
 fn is_gone(observation: &Observation, node: NodeId) -> bool {
     let nodes = observation.nodes();
     let after = nodes.partition_point(|sample| sample.node <= node);

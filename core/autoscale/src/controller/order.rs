@@ -1,4 +1,4 @@
-//! One order, from the decision to the report.
+//! The lifecycle of one scaling order, from the decision to the executor's report.
 
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -8,48 +8,49 @@ use crate::rules::Rules;
 use crate::{Action, Decision, NodeState, Observation, Rule};
 use crate::{Micros, NodeId};
 
-/// One order removes at most so many nodes; the rest follows. It names each of them.
+/// The maximum number of nodes that one order removes. It is limited because an order lists every node that it removes.
+/// Later orders remove the rest.
 const MAX_REMOVED: u32 = 65_536;
 
-/// An order that is not done yet.
+/// A scaling order in progress.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct OpenOrder {
     pub(super) id: OrderId,
-    /// The size when it was decided.
+    /// The fleet size at the time of the decision.
     pub(super) from: u32,
-    /// The size that is wanted; not `from`.
+    /// The requested fleet size, which differs from `from`.
     pub(super) to: u32,
-    /// The nodes that shall go. Empty for a scale-out.
+    /// The nodes to remove. Empty for a scale-out.
     pub(super) remove: Vec<NodeId>,
     pub(super) phase: Phase,
 }
 
-/// How far an order is.
+/// The phase of an open order.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub(super) enum Phase {
-    /// Nodes finish their work.
+    /// The nodes to remove are finishing their work.
     Draining {
-        /// Those that have not. Not empty.
+        /// The nodes that have not finished draining. Never empty.
         waiting: Vec<NodeId>,
-        /// When that has taken too long.
+        /// The time at which the drain times out.
         #[cfg_attr(feature = "serde", serde(rename = "until_micros"))]
         until: Micros,
     },
-    /// The executor was asked.
+    /// The resize request was sent to the executor, and its report is pending.
     Asked {
-        /// How often.
+        /// The number of times that the request was sent.
         asks: u32,
-        /// When it is asked again if it has not reported.
+        /// The time at which the request is repeated if no report has arrived.
         #[cfg_attr(feature = "serde", serde(rename = "again_at_micros"))]
         again_at: Micros,
     },
 }
 
 impl Phase {
-    /// Asked for the first time.
+    /// Returns the phase of an order whose resize request is first sent at `now`.
     pub(super) fn asked(now: Micros, report_timeout: Micros) -> Self {
         Self::Asked {
             asks: 1,
@@ -59,7 +60,7 @@ impl Phase {
 }
 
 impl OpenOrder {
-    /// The order that carries out `decision`, which is not to do nothing.
+    /// Creates the order that executes `decision`, which must change the fleet size.
     pub(super) fn new(
         id: OrderId,
         decision: &Decision,
@@ -97,7 +98,7 @@ impl OpenOrder {
         matches!(self.phase, Phase::Draining { .. })
     }
 
-    /// When something must be done about it.
+    /// Returns the time at which the current phase times out.
     pub(super) const fn deadline(&self) -> Micros {
         match self.phase {
             Phase::Draining { until, .. } => until,
@@ -105,7 +106,7 @@ impl OpenOrder {
         }
     }
 
-    /// What its phase asks for.
+    /// Returns the effect that the host must perform in the current phase.
     pub(super) fn request(&self) -> Effect {
         match &self.phase {
             Phase::Draining { waiting, .. } => Effect::Drain {
@@ -121,7 +122,7 @@ impl OpenOrder {
         }
     }
 
-    /// The executor is asked once more, and the time until the next is doubled.
+    /// Counts a repeated request, and doubles the wait before the next repetition.
     pub(super) fn ask_again(&mut self, now: Micros, settings: &ControllerSettings) {
         if let Phase::Asked { asks, again_at } = &mut self.phase {
             let wait = settings.doubled(settings.report_timeout, *asks);
@@ -167,8 +168,8 @@ impl OpenOrder {
     }
 }
 
-/// The fleet, of which those nodes count as ordered that stay after the `open` order: a platform learns
-/// that the others go only when they have drained.
+/// Returns `observation` with its requested size lowered to the target of the `open` order, if that order is draining.
+/// The platform still reports the old size, because it learns of a scale-in only after the drain.
 pub(super) fn with_pending_size<'a>(
     open: Option<&OpenOrder>,
     observation: &'a Observation,
@@ -179,8 +180,8 @@ pub(super) fn with_pending_size<'a>(
     seen.map_or(Cow::Borrowed(observation), Cow::Owned)
 }
 
-/// The nodes that go: those that do not serve before those that do, and among equals the one with
-/// the largest id, which is mostly the youngest.
+/// Chooses `count` nodes to remove: unready nodes first, then starting ones, then ready ones. Within each state, the
+/// highest ID comes first, which is usually the youngest node.
 fn choose_nodes_to_remove(observation: &Observation, count: u32) -> Vec<NodeId> {
     [NodeState::Unready, NodeState::Starting, NodeState::Ready]
         .into_iter()

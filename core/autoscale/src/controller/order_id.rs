@@ -14,7 +14,7 @@ pub struct OrderId {
 }
 
 impl fmt::Display for OrderId {
-    /// `order 12 of term 3`.
+    /// Writes the ID in the form `order 12 of term 3`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "order {} of term {}", self.number, self.term)
     }

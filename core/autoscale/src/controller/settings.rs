@@ -50,7 +50,7 @@ impl Default for ControllerSettings {
 }
 
 impl ControllerSettings {
-    /// The empty history that they ask for, or what is wrong with them.
+    /// Validates the settings, and returns an empty history of the configured capacity.
     pub(super) fn check(&self) -> Result<History, ControllerSettingsError> {
         let no_time = |name| Err(ControllerSettingsError::NoTime { name });
         if self.jitter_permille > 1_000 {
@@ -76,7 +76,7 @@ impl ControllerSettings {
         Ok(History::new(self.history)?)
     }
 
-    /// `wait` doubled `times`, at most the cap.
+    /// Returns `wait · 2^times`, limited to `backoff_cap` but never less than `wait`.
     pub(super) fn doubled(&self, wait: Micros, times: u32) -> Micros {
         let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);
         Micros(wait.0.saturating_mul(factor)).min(self.backoff_cap.max(wait))

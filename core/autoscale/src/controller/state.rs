@@ -1,7 +1,7 @@
 //! The persistent state of a controller.
 //!
-//! A cooldown in one process's memory is lost with it, and so is an order that was on its way: the
-//! successor scales again at once. This is plain data, for a file or a replicated log.
+//! A cooldown or an in-flight order kept only in one process would be lost in a crash, and the successor would scale
+//! again immediately. This state is plain data, so a host can store it in a file or a replicated log.
 
 use super::ControllerSettingsError;
 use super::backoff::Backoff;
@@ -16,41 +16,41 @@ use crate::{Action, State};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct ControllerState {
-    /// The latest time seen.
+    /// The latest time that the controller has seen.
     #[cfg_attr(feature = "serde", serde(rename = "clock_micros"))]
     pub(super) clock: Micros,
     /// The lowest term in which this controller may still lead.
     pub(super) fence: u64,
-    /// Orders given so far.
+    /// The number of orders issued so far.
     pub(super) orders: u64,
-    /// What the policy remembers.
+    /// The state that the policy keeps between decisions.
     pub(super) autoscaler: State,
-    /// The order that is not done yet.
+    /// The order in progress, if any.
     pub(super) open: Option<OpenOrder>,
-    /// The order that is done and has not been seen.
+    /// The last executed order, until an observation shows its result.
     pub(super) settling: Option<Settling>,
-    /// Failures to scale out.
+    /// The backoff after failed scale-out orders.
     scale_out: Backoff,
-    /// Failures to scale in.
+    /// The backoff after failed scale-in orders.
     scale_in: Backoff,
-    /// The fleet could not be seen; nothing is decided before.
+    /// The earliest time of the next evaluation after a failed observation.
     #[cfg_attr(feature = "serde", serde(rename = "skip_until_micros"))]
     pub(super) skip_until: Micros,
 }
 
-/// An order that was carried out, until it shows.
+/// An executed order whose result has not appeared in an observation yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Settling {
-    /// The size that will show.
+    /// The fleet size that the controller expects to observe.
     pub(super) size: u32,
-    /// When it no longer matters.
+    /// The time at which the controller stops waiting for that size.
     #[cfg_attr(feature = "serde", serde(rename = "until_micros"))]
     pub(super) until: Micros,
 }
 
 impl ControllerState {
-    /// Refuses what no controller has saved.
+    /// Rejects state that no controller could have saved.
     pub(super) fn check(&self) -> Result<(), ControllerSettingsError> {
         let invalid = |problem| Err(ControllerSettingsError::State(problem));
         if self.orders > u64::MAX / 2 {
@@ -76,7 +76,7 @@ impl ControllerState {
         }
     }
 
-    /// The failures of a direction.
+    /// Returns the backoff for orders in the direction of `action`.
     pub(super) const fn backoff(&self, action: Action) -> Backoff {
         match action {
             Action::In => self.scale_in,

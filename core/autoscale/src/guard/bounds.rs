@@ -1,9 +1,8 @@
 //! The minimum and maximum fleet size.
 //!
-//! Bounds come after every rule and are never bypassed. A rule that checks them itself, before
-//! it adds its step, forgets the fleet that is already outside (its bounds were edited, nodes
-//! died): here whatever the rule says is brought inside. How fast a fleet that is outside comes
-//! back is then a matter of the guards that follow.
+//! The bounds apply to the result of every strategy, so none can bypass them. A strategy that checked the bounds itself
+//! before each step would miss a fleet that is already outside them, because the bounds were edited or nodes died. Here
+//! every proposal is clamped. The later guards decide how fast such a fleet returns within the bounds.
 
 use core::fmt;
 
@@ -14,9 +13,9 @@ use core::fmt;
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedBounds"))]
 pub struct Bounds {
-    /// Not more than `max_nodes`.
+    /// The minimum number of nodes, at most `max_nodes`.
     min_nodes: u32,
-    /// At least one.
+    /// The maximum number of nodes, at least 1.
     max_nodes: u32,
 }
 
@@ -60,7 +59,7 @@ impl Bounds {
 }
 
 impl Default for Bounds {
-    /// 1 to 100 nodes.
+    /// Returns bounds of 1 to 100 nodes.
     fn default() -> Self {
         Self {
             min_nodes: 1,

@@ -1,8 +1,7 @@
-//! The host's clock, and what it means in UTC.
+//! Conversion between the host's clock and UTC.
 //!
-//! The kernel's time is any clock that does not go back, mostly one that began with the process.
-//! Sales and bills follow the calendar. The two meet in one number: the UTC time when the host's
-//! clock was zero.
+//! The host can use any monotonic clock, typically one that starts with the process. Freeze windows and billing periods
+//! follow UTC. One offset converts between the two: the UTC time at which the host's clock was zero.
 
 use crate::Micros;
 use crate::words::words;
@@ -10,7 +9,7 @@ use crate::words::words;
 pub(super) const HOUR: u64 = 3_600_000_000;
 pub(super) const DAY: u64 = 24 * HOUR;
 
-/// A moment on the host's clock that can be told in UTC.
+/// The current time on the host's clock, with the offset that converts it to UTC.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Calendar {
     now: Micros,
@@ -18,27 +17,27 @@ pub(super) struct Calendar {
 }
 
 impl Calendar {
-    /// The moment `now` of a clock that was zero at `utc_at_zero`.
+    /// Creates a calendar at time `now` for a clock that was zero at the UTC time `utc_at_zero`.
     pub(super) const fn new(now: Micros, utc_at_zero: Micros) -> Self {
         Self { now, utc_at_zero }
     }
 
-    /// The moment on the host's clock.
+    /// Returns the current time on the host's clock.
     pub(super) const fn now(self) -> Micros {
         self.now
     }
 
-    /// The moment in UTC.
+    /// Returns the current time in UTC.
     pub(super) fn utc_now(self) -> Micros {
         self.utc(self.now)
     }
 
-    /// Another moment of the host's clock in UTC.
+    /// Converts a time on the host's clock to UTC.
     pub(super) fn utc(self, host: Micros) -> Micros {
         host + self.utc_at_zero
     }
 
-    /// A moment in UTC on the host's clock.
+    /// Converts a UTC time to the host's clock.
     pub(super) fn host(self, utc: Micros) -> Micros {
         utc - self.utc_at_zero
     }
@@ -63,7 +62,7 @@ impl CostPeriod {
         }
     }
 
-    /// The setting that limits it.
+    /// Returns the name of the setting that holds this period's ceiling.
     pub(super) const fn ceiling_name(self) -> &'static str {
         match self {
             Self::Hour => "per_hour",
@@ -71,7 +70,7 @@ impl CostPeriod {
         }
     }
 
-    /// The end, in UTC, of the period at hand.
+    /// Returns the UTC time at which the current period ends.
     pub(super) fn end(self, calendar: Calendar) -> Micros {
         let length = self.length();
         let index = calendar.utc_now().0 / length;

@@ -1,13 +1,11 @@
-//! How many nodes may be added and removed within a sliding window.
+//! The change budget: a limit on the nodes added and removed within a sliding window.
 //!
-//! The naive budget counts per clock period, and lets twice its number through where two periods
-//! meet. Or it divides by the fleet as it is now, so that a fleet on its way down shrinks by a
-//! tenth of less and less, and one on its way up by a tenth of more and more. Here a window slides,
-//! and a share is one of the fleet as it was before the first change in the window.
+//! A budget per fixed clock period would allow twice its limit around the boundary between two periods, so the window
+//! slides. A percentage of the current size would shrink with every scale-in and grow with every scale-out, so a
+//! percentage refers to the fleet size before the first change in the window.
 //!
-//! The log of changes is bounded: when it is full, the two neighbours with the least time between
-//! them become one, at the later time and with the smaller fleet, so forgetting never frees anything
-//! early.
+//! The log of changes is bounded. When it is full, the two entries that are closest in time are merged. The merged
+//! entry has the later time and the smaller fleet size, so merging never frees budget early.
 
 use alloc::vec::Vec;
 
@@ -18,10 +16,10 @@ use crate::checked::checked;
 use crate::rules::Rules;
 use crate::{Action, Executed, Rule};
 
-/// More windows than this are refused: each evaluation goes through the log for every one.
+/// The maximum number of windows. It is limited because each evaluation scans the log once per window.
 const MAX_WINDOWS: usize = 8;
 
-/// So many changes are remembered one by one.
+/// The maximum number of entries in the log. Beyond it, entries are merged.
 const MAX_CHANGES: usize = 256;
 
 /// A limit on the nodes that an autoscaler adds or removes within one time window, as a count, a share of the fleet or
@@ -43,7 +41,8 @@ impl ChangeLimit {
         self.nodes.is_some() || self.permille.is_some()
     }
 
-    /// The number of nodes for a fleet of `base` at the start of the window, if there is a limit.
+    /// Returns the limit in nodes for a fleet that had `base` nodes at the start of the window, or `None` if there is
+    /// no limit.
     fn allowed_nodes(self, base: u32) -> Option<u32> {
         let share = self.permille.map(|permille| {
             let nodes = u64::from(base) * u64::from(permille) / 1_000;
@@ -94,13 +93,12 @@ impl ChangeWindow {
     serde(try_from = "Vec<ChangeWindow>", into = "Vec<ChangeWindow>")
 )]
 pub struct ChangeBudget {
-    /// One to [`MAX_WINDOWS`], none of them empty or without a limit.
+    /// From 1 to [`MAX_WINDOWS`] windows, each with a non-zero length and at least one limit.
     windows: Vec<ChangeWindow>,
 }
 
 impl ChangeBudget {
-    /// Creates a limit on how many nodes an autoscaler may add or remove over time, which enforces all of the sliding
-    /// `windows`.
+    /// Creates a change budget that enforces all of the sliding `windows`.
     ///
     /// # Errors
     ///
@@ -127,7 +125,7 @@ impl ChangeBudget {
         &self.windows
     }
 
-    /// Lets as much of the change through as every window allows.
+    /// Reduces the proposed change to the largest one that every window allows.
     pub(super) fn judge(&self, log: &ChangeLog, proposal: Proposal, now: Micros) -> GuardVerdict {
         let Proposal {
             current, target, ..
@@ -169,9 +167,10 @@ impl ChangeBudget {
         }
     }
 
-    /// When every window allows more than `left`, if no more is changed until then. A window that
-    /// has let go may hold again, as the fleet at its start becomes another one, so all are asked
-    /// once more at the moment at which the last of them lets go.
+    /// Returns the earliest time at which every window allows more than `left` nodes, assuming no further changes.
+    ///
+    /// A window that has freed budget can tighten again, because the fleet size at its start changes as it slides. The
+    /// loop therefore checks all windows again at the time when the last of them frees budget.
     fn frees_at(
         &self,
         log: &ChangeLog,
@@ -198,16 +197,16 @@ impl ChangeBudget {
 
 checked!(Vec<ChangeWindow> => ChangeBudget.windows, ChangeBudgetError);
 
-/// What is asked of a window.
+/// The proposed change for which a window's allowance is computed.
 #[derive(Clone, Copy)]
 struct ChangeRequest {
     direction: Action,
-    /// The size of the fleet.
+    /// The current fleet size.
     current: u32,
     rules: Rules,
 }
 
-/// What one window allows in one direction.
+/// The usage and the limit of one window in one direction, in nodes.
 #[derive(Clone, Copy)]
 struct Allowance {
     window: Micros,
@@ -221,26 +220,26 @@ impl Allowance {
     }
 }
 
-/// The latest changes of the size of the fleet, oldest first.
+/// The recent changes of the fleet size, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(transparent))]
 pub(super) struct ChangeLog {
-    /// At most [`MAX_CHANGES`], never back in time.
+    /// At most [`MAX_CHANGES`] entries, sorted by time.
     changes: Vec<Change>,
 }
 
-/// One change, or several that have become one.
+/// A log entry: one size change, or several merged ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Change {
-    /// When; of several the latest.
+    /// The time of the change. A merged entry has the latest time.
     at: Micros,
-    /// The fleet before; of several the smallest.
+    /// The fleet size before the change. A merged entry has the smallest size.
     from: u32,
-    /// Nodes added.
+    /// The number of nodes added.
     added: u32,
-    /// Nodes removed.
+    /// The number of nodes removed.
     removed: u32,
 }
 
@@ -264,7 +263,7 @@ impl Change {
 }
 
 impl ChangeLog {
-    /// Notes a change. Its time is not before that of the last one.
+    /// Appends `change`, which must not be older than the last entry.
     pub(super) fn executed(&mut self, change: Executed) {
         self.changes.push(Change {
             at: change.at,
@@ -281,7 +280,7 @@ impl ChangeLog {
         }
     }
 
-    /// The changes that lie in a window that ends at `now`.
+    /// Returns the changes within the window that ends at `now`.
     fn within(&self, window: Micros, now: Micros, rules: Rules) -> &[Change] {
         let first = if rules.keep(Rule::BudgetWindowSlides) {
             self.changes
@@ -293,7 +292,7 @@ impl ChangeLog {
         &self.changes[first..]
     }
 
-    /// What `window` still allows; `None` if it has no limit in that direction.
+    /// Returns the usage and limit of `window` at `now`, or `None` if it has no limit in the requested direction.
     fn allowance(
         &self,
         window: &ChangeWindow,
@@ -316,7 +315,7 @@ impl ChangeLog {
         })
     }
 
-    /// When `window` allows more than `left`; `None` if it never will.
+    /// Returns the earliest time at which `window` allows more than `left` nodes, or `None` if it never will.
     fn frees_at(
         &self,
         window: &ChangeWindow,
@@ -342,7 +341,7 @@ impl ChangeLog {
     }
 }
 
-/// An invalid limit on how many nodes an autoscaler may add or remove over time (a [`ChangeBudget`]).
+/// Invalid settings for a [`ChangeBudget`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeBudgetError {
     /// The budget has no windows, or more than 8.

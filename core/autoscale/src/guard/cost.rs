@@ -1,17 +1,18 @@
-//! What the fleet may cost, per hour and per day.
+//! The cost ceiling: a limit on the fleet's cost per hour and per day.
 //!
-//! The naive ceiling is a larger `max_nodes`: it forbids a short peak that the quiet hours before
-//! have paid for, and it does not see what nodes cost that were there already. Here spending is the
-//! integral of the size of the fleet over time, kept for the hour and the day at hand (UTC, as
-//! clouds bill), and the answer is the largest fleet that could stay until the end of both.
+//! A `max_nodes` bound is a poor cost limit: it forbids a short peak that earlier quiet hours have paid for, and it
+//! ignores what has already been spent. This guard integrates the fleet size over the current hour and day (in UTC, as
+//! clouds bill). It allows the largest fleet that could run until the end of both periods.
 //!
-//! Two more things would break the promise. A large fleet at the end of an hour is still there when
-//! the next begins, so it must also be affordable there, for as long as a removal takes. And nodes
-//! cost until they are gone: those that drain, and those that are only now told to. With both
-//! counted, no hour and no day costs more than its ceiling, as long as removals are carried out
-//! within [`CostSettings::removal_takes`] and only the autoscaler adds nodes. What was spent
-//! before the first observation is not known and not counted. All of it is integer arithmetic in
-//! node-microseconds.
+//! Two more costs count toward a ceiling:
+//!
+//! * A large fleet at the end of a period still runs when the next period begins. It must be affordable there too, for
+//!   as long as a removal takes.
+//! * Nodes cost money until they are gone. This includes draining nodes and those that this decision removes.
+//!
+//! No hour or day then exceeds its ceiling, provided that removals finish within [`CostSettings::removal_takes`] and
+//! only the autoscaler adds nodes. Spending before the first observation is unknown and is not counted. Usage is
+//! computed with integers, in node-microseconds.
 
 use super::calendar::{Calendar, CostPeriod, DAY, HOUR};
 use super::proposal::Proposal;
@@ -62,12 +63,12 @@ impl Default for CostSettings {
     serde(try_from = "CostSettings", into = "CostSettings")
 )]
 pub struct CostCeiling {
-    /// The price is not zero, and at least one ceiling is set.
+    /// Validated settings: the price is not zero, and at least one ceiling is set.
     settings: CostSettings,
 }
 
 impl CostCeiling {
-    /// Creates a spending limit for an autoscaled fleet from the node price and budgets in `settings`.
+    /// Creates a cost ceiling from the node price and spending limits in `settings`.
     ///
     /// # Errors
     ///
@@ -82,7 +83,7 @@ impl CostCeiling {
         Ok(Self { settings })
     }
 
-    /// Refuses a smallest fleet that breaks a ceiling all by itself.
+    /// Fails if a fleet of `min_nodes` nodes already exceeds a ceiling.
     pub(super) fn check(&self, bounds: Bounds) -> Result<(), CostError> {
         let min_nodes = bounds.min_nodes();
         for (period, ceiling) in self.ceilings() {
@@ -98,7 +99,7 @@ impl CostCeiling {
         Ok(())
     }
 
-    /// Brings the target down to what can be paid, but not below the bounds.
+    /// Lowers the target to the largest affordable size, but not below `min_nodes`.
     pub(super) fn judge(&self, input: &CostInput<'_>, proposal: Proposal) -> GuardVerdict {
         let CostInput {
             spending, calendar, ..
@@ -135,8 +136,10 @@ impl CostCeiling {
         }
     }
 
-    /// The largest fleet that `ceiling` pays for: for the rest of the period at hand, and for the
-    /// time that a removal takes in the next, with the smallest fleet for the rest of that.
+    /// Returns the largest fleet size that stays under `ceiling` in both the current period and the next.
+    ///
+    /// The fleet is assumed to run for the rest of the current period. In the next period, it runs for as long as a
+    /// removal takes, and then shrinks to `min_nodes`.
     fn affordable(&self, input: &CostInput<'_>, period: CostPeriod, ceiling: u64) -> u32 {
         let now = input.calendar.utc_now();
         let remaining = period.end(input.calendar).since(now).0.max(1);
@@ -170,8 +173,8 @@ impl CostCeiling {
         }
     }
 
-    /// The same for a fleet of `size` that is too large for `rest`: what is removed goes on to cost
-    /// for as long as that `takes`.
+    /// Returns the largest affordable size when the current `size` is too expensive for the `remaining` time of the
+    /// period. All `size` nodes keep costing money for `removal_time`.
     fn affordable_by_scale_in(
         &self,
         ceiling: u64,
@@ -187,8 +190,8 @@ impl CostCeiling {
         }
     }
 
-    /// How many nodes `ceiling` pays for during `time`, if so many node-microseconds are paid
-    /// besides.
+    /// Returns how many nodes can run for `time` microseconds under `ceiling`, after paying for `committed`
+    /// node-microseconds.
     fn nodes_for(&self, ceiling: u64, committed: u128, time: u64) -> u32 {
         let left = scaled_ceiling(ceiling).saturating_sub(self.cost(committed));
         left.checked_div(self.cost(u128::from(time)))
@@ -196,7 +199,7 @@ impl CostCeiling {
             .unwrap_or(u32::MAX)
     }
 
-    /// What node-microseconds cost, in thousandths of money times microseconds of an hour.
+    /// Returns the cost of `node_micros` in thousandths of a currency unit, multiplied by [`HOUR`] to avoid a division.
     fn cost(&self, node_micros: u128) -> u128 {
         node_micros.saturating_mul(u128::from(self.settings.price_per_node_hour))
     }
@@ -208,7 +211,7 @@ impl CostCeiling {
     }
 }
 
-/// What a ceiling is held against.
+/// The spending, fleet and time against which a cost ceiling is checked.
 #[derive(Clone, Copy)]
 pub(super) struct CostInput<'a> {
     pub(super) spending: &'a Spending,
@@ -219,8 +222,8 @@ pub(super) struct CostInput<'a> {
 }
 
 impl CostInput<'_> {
-    /// What the nodes that drain will cost, in node-microseconds: in the `rest` of the period, and
-    /// in the next. Each of them is gone when a removal, which `takes` so long, is over.
+    /// Returns the future usage of the draining nodes in node-microseconds: in the `remaining` time of this period, and
+    /// in the next period. The nodes are assumed to be gone `removal_time` after the latest drain began.
     fn draining_usage(&self, removal_time: u64, remaining: u64) -> (u128, u128) {
         if !self.rules.keep(Rule::DrainingNodesCost) {
             return (0, 0);
@@ -236,36 +239,36 @@ impl CostInput<'_> {
     }
 }
 
-/// A ceiling in the unit of [`CostCeiling::cost`].
+/// Converts a ceiling to the unit of [`CostCeiling::cost`].
 fn scaled_ceiling(ceiling: u64) -> u128 {
     u128::from(ceiling) * u128::from(HOUR)
 }
 
 checked!(CostSettings => CostCeiling, CostError);
 
-/// The size of the fleet, integrated over the hour and the day at hand.
+/// The fleet size, integrated over the current hour and the current day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct Spending {
-    /// Up to when it is accounted for; `None` before the first observation.
+    /// The time up to which usage has been accrued, or `None` before the first observation.
     #[cfg_attr(feature = "serde", serde(rename = "until_micros"))]
     until: Option<Micros>,
-    /// Nodes that cost something since then.
+    /// The number of billed nodes since `until`.
     nodes: u32,
-    /// Those of them that drain.
+    /// The number of billed nodes that are draining.
     draining: u32,
-    /// When they became more for the last time.
+    /// The last time at which the number of draining nodes increased.
     #[cfg_attr(feature = "serde", serde(rename = "draining_since_micros"))]
     draining_since: Micros,
-    /// The hour at hand.
+    /// The usage in the current hour.
     hour: Account,
-    /// The day at hand.
+    /// The usage in the current day.
     day: Account,
 }
 
 impl Spending {
-    /// Accounts up to now, and learns how many nodes there are from now on.
+    /// Accrues usage up to now, then takes the number of billed nodes from `fleet`.
     pub(super) fn observe(&mut self, fleet: &Fleet, calendar: Calendar) {
         self.accrue(calendar);
         self.nodes = fleet.size().saturating_add(fleet.draining);
@@ -275,8 +278,8 @@ impl Spending {
         self.draining = fleet.draining;
     }
 
-    /// Accounts up to now. Added nodes cost from now on; removed ones until an observation shows
-    /// that they are gone.
+    /// Accrues usage up to now, then starts billing the added nodes. Removed nodes are billed until an observation
+    /// shows that they are gone.
     pub(super) fn executed(&mut self, change: Executed, calendar: Calendar) {
         self.accrue(calendar);
         let added = change.to.saturating_sub(change.from);
@@ -299,20 +302,19 @@ impl Spending {
     }
 }
 
-/// The spending of one period.
+/// The usage in one billing period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 struct Account {
-    /// Which period, counted from 1970.
+    /// The index of the period, counted from 1970.
     period: u64,
-    /// Nodes times microseconds so far. It stops at the largest number there is, which is more than
-    /// two hundred million nodes for a day.
+    /// The usage so far, in node-microseconds. It saturates, but only beyond 200 million nodes for a whole day.
     node_micros: u64,
 }
 
 impl Account {
-    /// Adds `nodes` that were there from `from` to `to`, as far as that lies in the period of `to`.
+    /// Adds the usage of `nodes` nodes from `from` to `to`, counting only the part in the period that contains `to`.
     fn add(&mut self, nodes: u32, from: Micros, to: Micros, length: u64) {
         let period = to.0 / length;
         if period != self.period {

@@ -1,12 +1,11 @@
-//! When metrics are not believed.
+//! The distrust guard, which blocks scaling while metrics are unreliable.
 //!
-//! The naive autoscaler believes what it reads. Exporters die, caches serve the last answer for ever,
-//! and two pipelines count the same requests differently; each of these has emptied a fleet under
-//! full load. The guard has three doubts, and while it has one it lets no node go (or, if told to,
-//! changes nothing).
+//! Metrics can be wrong: exporters die, caches serve their last value forever, and two pipelines count the same
+//! requests differently. Each of these faults has emptied a fleet under full load. While the guard detects one of the
+//! following problems, it blocks scale-in, or all scaling if so configured:
 //!
 //! * **Stale**: too few of the ready nodes have fresh values.
-//! * **Frozen**: no reading of any ready node has changed by a single unit for a long time, though
+//! * **Frozen**: no metric of any ready node has changed at all for a long time, although
 //!   the fleet is under load. Real load is never that steady.
 //! * **Disagreeing**: the sum of a quantity over the nodes and the same quantity measured for the
 //!   fleet as a whole differ by more than a share of the larger one.
@@ -22,7 +21,7 @@ use crate::fixed::saturated;
 use crate::rules::Rules;
 use crate::{Metric, MetricName, NodeSample, NodeState, Observation, Resource, Rule};
 
-/// More pairs than this are refused: each evaluation adds all of them up.
+/// The maximum number of metric pairs. It is limited because each evaluation computes a sum for every pair.
 const MAX_DISAGREEMENTS: usize = 16;
 
 /// The settings of the guard that detects stale, frozen or conflicting metrics.
@@ -126,7 +125,7 @@ impl SummedMetric {
     serde(try_from = "DistrustSettings", into = "DistrustSettings")
 )]
 pub struct Distrust {
-    /// At least one doubt is possible, and shares are at most 1,000.
+    /// Validated settings: at least one check is enabled, and every share is at most 1,000.
     settings: DistrustSettings,
 }
 
@@ -161,7 +160,7 @@ impl Distrust {
         }
     }
 
-    /// Holds the size, or removals, while there is a doubt.
+    /// Blocks scale-in, or all scaling, while any check finds the metrics unreliable.
     pub(super) fn judge(
         &self,
         readings: &Readings,
@@ -183,7 +182,7 @@ impl Distrust {
         }
     }
 
-    /// The first doubt, in the order of the file's head.
+    /// Returns the first problem found, checking for stale, frozen and then disagreeing metrics.
     fn doubt(
         &self,
         readings: &Readings,
@@ -196,7 +195,8 @@ impl Distrust {
             .or_else(|| self.disagreeing(observation))
     }
 
-    /// A fleet without a ready node is not doubted: nothing could be fresh.
+    /// Checks whether too few ready nodes have fresh metrics. A fleet without ready nodes passes, because it cannot
+    /// have any fresh metrics.
     fn stale(&self, observation: &Observation, rules: Rules) -> Option<Doubt> {
         let permille = self.settings.min_fresh_permille?;
         let (mut ready, mut fresh) = (0_u32, 0_u32);
@@ -278,8 +278,8 @@ fn has_fresh_values(sample: &NodeSample, rules: Rules) -> bool {
     !values(sample).any(|value| matches!(value, Metric::Stale { .. }))
 }
 
-/// The sum over the ready nodes with fresh values; `None` if there are none. A 64-bit number times a
-/// 32-bit count, added up over as many samples as fit into memory, fits into 128 bits.
+/// Returns the sum of `metric` over the ready nodes with fresh values, or `None` if there are none. The sum of 64-bit
+/// values times 32-bit counts fits in 128 bits for any number of samples that fits in memory.
 fn sum(observation: &Observation, metric: &SummedMetric) -> Option<i128> {
     ready_nodes(observation)
         .filter_map(|sample| {
@@ -288,21 +288,20 @@ fn sum(observation: &Observation, metric: &SummedMetric) -> Option<i128> {
         .reduce(|sum, each| sum + each)
 }
 
-/// Since when the readings are what they are.
+/// A hash of the latest metrics and the time at which they last changed, used to detect frozen metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct Readings {
-    /// All fresh values of the ready nodes and of the fleet, in one number; `None` before the first
-    /// observation.
+    /// A hash of all fresh values of the ready nodes and the fleet, or `None` before the first observation.
     fingerprint: Option<u64>,
-    /// When it last changed.
+    /// The time at which `fingerprint` last changed.
     #[cfg_attr(feature = "serde", serde(rename = "since_micros"))]
     since: Micros,
 }
 
 impl Readings {
-    /// Notes the readings of `observation`.
+    /// Hashes the metrics of `observation`, and records `now` if they have changed.
     pub(super) fn observe(&mut self, observation: &Observation, now: Micros) {
         let fingerprint = Some(fingerprint(observation));
         if self.fingerprint != fingerprint {
@@ -314,8 +313,8 @@ impl Readings {
     }
 }
 
-/// FNV-1a over whole words. Two different observations that happen to have the same number delay the
-/// doubt's end by one evaluation.
+/// Hashes the fresh metrics with FNV-1a over 64-bit words. A collision only makes the metrics count as frozen for one
+/// more evaluation.
 fn fingerprint(observation: &Observation) -> u64 {
     let mut hash = 0xcbf2_9ce4_8422_2325;
     let mut add = |word: u64| hash = (hash ^ word).wrapping_mul(0x0000_0100_0000_01b3);

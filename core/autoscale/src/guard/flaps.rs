@@ -1,13 +1,12 @@
-//! How often the direction may change.
+//! The flap budget: a limit on how often scaling may reverse its direction.
 //!
-//! A flap is an action against the direction of the last one within a short time: nodes that were
-//! started in vain, or stopped too early. Cooldowns make flaps slower and every burst worse. A budget
-//! lets a fleet change its mind a few times per window, and after that only grow: too many nodes are
-//! dear, too few are an outage.
+//! A flap is a scaling action that reverses the previous one within a short time. It means that nodes were started
+//! needlessly or stopped too early. A cooldown only slows flapping, and it delays the response to every burst. A budget
+//! instead allows a few reversals per window, and after that only scale-out: too many nodes cost money, but too few
+//! cause an outage.
 //!
-//! Since a scale-out is always allowed, the removal before it must pay for both: one is let through
-//! only if a flap is left for the scale-out that may follow. So no window has more flaps than the
-//! budget, whatever the load does.
+//! Because this guard never blocks a scale-out, it allows a scale-in only if a flap is left for the scale-out that may
+//! follow. No window therefore exceeds the budget, whatever the load does.
 
 use alloc::vec::Vec;
 
@@ -17,7 +16,7 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::{Action, Executed, Rule};
 
-/// More flaps than this are no budget.
+/// The largest valid `max_flaps`. A larger budget would hardly limit anything.
 const MAX_FLAPS: u32 = 64;
 
 /// The settings of a flap budget, which limits quick reversals between scale-out and scale-in.
@@ -60,13 +59,12 @@ impl Default for FlapSettings {
     serde(try_from = "FlapSettings", into = "FlapSettings")
 )]
 pub struct FlapBudget {
-    /// One to [`MAX_FLAPS`] flaps, and times that are not zero.
+    /// Validated settings: `max_flaps` is from 1 to [`MAX_FLAPS`], and neither duration is zero.
     settings: FlapSettings,
 }
 
 impl FlapBudget {
-    /// Creates a limit on how often an autoscaler may flap (quickly reverse between scale-out and scale-in), from
-    /// `settings`.
+    /// Creates a flap budget from `settings`.
     ///
     /// # Errors
     ///
@@ -83,7 +81,7 @@ impl FlapBudget {
         Ok(Self { settings })
     }
 
-    /// Lets no node go if the scale-out that may follow would be a flap too many.
+    /// Blocks a scale-in if it, together with the scale-out that may follow, would exceed the budget.
     pub(super) fn judge(&self, log: &FlapLog, proposal: Proposal, now: Micros) -> GuardVerdict {
         let removal = proposal.target < proposal.current;
         let reserve = u32::from(proposal.rules.keep(Rule::RemovalPaysForTwoFlaps));
@@ -109,7 +107,7 @@ impl FlapBudget {
         }
     }
 
-    /// The flaps within the window that ends at `now`.
+    /// Returns the number of flaps within the window that ends at `now`.
     fn flap_count(&self, log: &FlapLog, now: Micros) -> u32 {
         u32::try_from(self.flaps_in_window(log, now).len()).unwrap_or(u32::MAX)
     }
@@ -121,20 +119,20 @@ impl FlapBudget {
         &log.flaps[first..]
     }
 
-    /// Whether a removal, and so many flaps after it, stay within the budget.
+    /// Returns whether a scale-in at `now`, followed by `reserve` more flaps, stays within the budget.
     fn affords_removal(&self, log: &FlapLog, now: Micros, reserve: u32) -> bool {
         let own_flap = u32::from(self.is_flap(log, Action::In, now));
         self.flap_count(log, now) + own_flap + reserve <= self.settings.max_flaps
     }
 
-    /// Whether an action in `direction` reverses the last one too soon.
+    /// Returns whether an action in `direction` at `now` would reverse the last action within `flap_within`.
     fn is_flap(&self, log: &FlapLog, direction: Action, now: Micros) -> bool {
         log.last.is_some_and(|last| {
             last.direction != direction && now.since(last.at) < self.settings.flap_within
         })
     }
 
-    /// When a removal is affordable again if nothing is done until then.
+    /// Returns the earliest time at which the budget allows a scale-in, assuming no further changes.
     fn frees_at(&self, log: &FlapLog, now: Micros, reserve: u32) -> Option<Micros> {
         let flap_expiries = log.flaps.iter().map(|at| *at + self.settings.window);
         let reversal_expiry = log.last.map(|last| last.at + self.settings.flap_within);
@@ -144,7 +142,7 @@ impl FlapBudget {
             .min()
     }
 
-    /// Twice the mean time between the flaps within the window: there and back.
+    /// Estimates the period of the oscillation as twice the mean time between flaps, since one cycle has two flaps.
     fn period(&self, log: &FlapLog, now: Micros) -> Option<Micros> {
         let within = self.flaps_in_window(log, now);
         let (first, last) = (within.first()?, within.last()?);
@@ -156,19 +154,18 @@ impl FlapBudget {
 
 checked!(FlapSettings => FlapBudget, FlapError);
 
-/// The last change of the size, and the latest flaps.
+/// The last size change and the times of recent flaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct FlapLog {
-    /// The last change.
     last: Option<LastAction>,
-    /// Oldest first, at most [`MAX_FLAPS`].
+    /// The times of up to [`MAX_FLAPS`] recent flaps, oldest first.
     #[cfg_attr(feature = "serde", serde(rename = "flaps_micros"))]
     flaps: Vec<Micros>,
 }
 
-/// A change of the size, without its amount.
+/// The direction and time of a size change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct LastAction {
@@ -177,13 +174,13 @@ struct LastAction {
 }
 
 impl FlapLog {
-    /// Notes a change. Its time is not before that of the last one.
+    /// Records `change`, which must not be older than the previous change.
     pub(super) fn executed(&mut self, budget: &FlapBudget, change: Executed) {
         let direction = Action::between(change.from, change.to);
         if budget.is_flap(self, direction, change.at) {
             self.flaps.push(change.at);
         }
-        // More than the largest budget are never counted.
+        // No budget exceeds `MAX_FLAPS`, so older flaps cannot affect a verdict.
         let max_len = usize::try_from(MAX_FLAPS).unwrap_or(usize::MAX);
         let surplus = self.flaps.len().saturating_sub(max_len);
         self.flaps.drain(..surplus);

@@ -1,8 +1,7 @@
-//! When the fleet is not touched.
+//! Freeze windows: scheduled periods during which scaling is forbidden.
 //!
-//! A freeze that is typed in when the sale begins is typed in too late, or never taken back.
-//! Windows are data: once, from a moment to a moment, or every day or week, in UTC, and each says
-//! whether it forbids removals, additions or both.
+//! A manual freeze, such as for a sale, tends to start too late or never be lifted. Freeze windows are therefore part
+//! of the policy. Each occurs once, daily or weekly in UTC, and forbids scale-in, scale-out or both.
 
 use super::calendar::Calendar;
 use super::freeze_direction::FreezeDirection;
@@ -14,7 +13,7 @@ use crate::{Action, Rule};
 const DAY: u64 = 24 * 3_600_000_000;
 const WEEK: u64 = 7 * DAY;
 
-/// 1970 began on a Thursday: three days after a Monday.
+/// The time from the preceding Monday to the Unix epoch, which was a Thursday.
 const MONDAY_TO_EPOCH: u64 = 3 * DAY;
 
 /// The times at which a freeze window forbids scaling: once, daily or weekly. All times are UTC, in microseconds.
@@ -60,7 +59,7 @@ pub enum FreezeSchedule {
 }
 
 impl FreezeSchedule {
-    /// If it is open at `utc`: when it closes.
+    /// Returns the time at which the freeze ends, or `None` if it is not active at `utc`.
     fn active_until(self, utc: Micros) -> Option<Micros> {
         match self {
             Self::Once { from, to } => (from <= utc && utc < to).then_some(to),
@@ -74,7 +73,8 @@ impl FreezeSchedule {
         }
     }
 
-    /// The same for what comes again after `length`, of which `phase` has passed.
+    /// Implements [`Self::active_until`] for a schedule that repeats every `length` microseconds. `phase` is the offset
+    /// of `utc` within the current day or week.
     fn recurring_active_until(
         utc: Micros,
         phase: u64,
@@ -103,7 +103,7 @@ impl FreezeSchedule {
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedWindow"))]
 pub struct FreezeWindow {
-    /// Open at some time, and closed at some time; phases lie within their day or week.
+    /// A validated schedule: `from` differs from `to`, and daily or weekly times lie within their day or week.
     schedule: FreezeSchedule,
     direction: FreezeDirection,
 }
@@ -151,7 +151,7 @@ impl FreezeWindow {
     }
 }
 
-/// Keeps the size if an open window forbids to change it.
+/// Keeps the current size if an active window forbids the proposed change.
 pub(super) fn judge(
     windows: &[FreezeWindow],
     proposal: Proposal,
@@ -181,7 +181,7 @@ pub(super) fn judge(
     }
 }
 
-/// The window, of those that `matter`, that is open at `utc` and closes last; and when.
+/// Returns the index and end time of the relevant window that is active at `utc` and ends last.
 fn latest_ending(
     windows: &[FreezeWindow],
     utc: Micros,
@@ -195,15 +195,15 @@ fn latest_ending(
         .max_by_key(|(index, until)| (*until, core::cmp::Reverse(*index)))
 }
 
-/// The first moment at which none of those that `matter` is open; `None` if one follows the other
-/// without end.
+/// Returns the first time from `utc` at which no relevant window is active, or `None` if the windows follow each other
+/// without a gap forever.
 fn end_of_freeze(
     windows: &[FreezeWindow],
     utc: Micros,
     is_relevant: impl Fn(&FreezeWindow) -> bool + Copy,
 ) -> Option<Micros> {
-    // Within a week and a day every schedule comes round; a chain that is longer has no end, or
-    // not one to wait for.
+    // Every recurring schedule repeats within eight days. A longer chain of windows either never ends, or ends too late
+    // to be worth waiting for.
     let max_steps = windows.len() * 8 + 1;
     let mut moment = utc;
     for _ in 0..max_steps {

@@ -83,10 +83,10 @@ use self::proposal::Proposal;
 use super::Rule;
 
 impl Guards {
-    /// The target of [`apply`](Self::apply), without a record where there are only the bounds.
+    /// Returns the same target as [`apply`](Self::apply). If the bounds are the only guard, it builds no record.
     #[inline]
     pub(super) fn target(&self, state: &mut GuardState, input: &GuardInput<'_>) -> u32 {
-        // Every field is named, so that a new guard cannot be passed by.
+        // The pattern names every field, so that this fast path cannot silently skip a guard that is added later.
         if let GuardSettings {
             bounds,
             change_budget: None,
@@ -106,8 +106,7 @@ impl Guards {
         self.apply(state, input).target()
     }
 
-    /// Applies every guard (a safety limit on scaling) to a proposed fleet size, and returns whether and how each one
-    /// changed it.
+    /// Applies every guard to a proposed fleet size, and returns whether and how each one changed it.
     ///
     /// This records the time, the fleet size and the metrics in `state`. Only
     /// [`GuardState::executed`] charges a budget.

@@ -1,12 +1,11 @@
-//! What the guards look at, and what is left of a proposal after each of them.
+//! The input to the guards, and the proposal that passes from one guard to the next.
 
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
 use crate::rules::Rules;
 use crate::{Action, Executed, Fleet, Observation, Rule};
 
-/// The input to the guards, the safety limits on a scaling decision: the observed fleet, the size that the strategy
-/// proposed, and the time.
+/// The input to the guards: the observed fleet, the size that the strategy proposed, and the time.
 #[derive(Clone, Copy, Debug)]
 pub struct GuardInput<'a> {
     /// The snapshot of the fleet that is being evaluated.
@@ -21,7 +20,7 @@ pub struct GuardInput<'a> {
     pub now: Micros,
 }
 
-/// The size of the fleet as it is, and as it shall be after the guards so far.
+/// The current fleet size, and the target size after the guards that have been applied so far.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Proposal {
     pub(super) current: u32,
@@ -30,12 +29,13 @@ pub(super) struct Proposal {
 }
 
 impl Proposal {
-    /// The target, or the current size if that is larger: no node is removed.
+    /// Returns the target with any scale-in blocked: the larger of the target and the current size.
     pub(super) fn without_removal(self) -> u32 {
         self.target.max(self.current)
     }
 
-    /// The change that a mutant charges before it was made.
+    /// Returns the proposal as an executed change. Only the mutant that violates [`Rule::OnlyExecutedIsCharged`] uses
+    /// it.
     pub(super) const fn as_if_executed(self, at: Micros) -> Executed {
         Executed {
             from: self.current,
@@ -44,13 +44,13 @@ impl Proposal {
         }
     }
 
-    /// Goes on from what the verdict left.
+    /// Makes the result of `verdict` the target for the next guard, and returns the verdict.
     pub(super) const fn accept(&mut self, verdict: GuardVerdict) -> GuardVerdict {
         self.target = verdict.after;
         verdict
     }
 
-    /// Brings the target inside the bounds.
+    /// Returns the verdict of the bounds guard, which clamps the target to `bounds`.
     pub(super) fn clamp_to(self, bounds: Bounds) -> GuardVerdict {
         let before = self.target;
         let after = if self.rules.keep(Rule::BoundsHold) {

@@ -1,8 +1,8 @@
-//! How much of the fleet must be ready for a node to be removed.
+//! The ready-share guard, which allows a scale-in only if enough of the fleet is ready.
 //!
-//! A fleet of ten of which four are starting and two are sick is a fleet of four. The naive rule
-//! counts ten and removes the ready ones that happen to be idle. A host that carries a removal out may
-//! choose the nodes, so the guard assumes the worst: that all of them are ready.
+//! A fleet of ten nodes with four starting and two unhealthy has the capacity of four. A rule that counted all ten
+//! could remove the ready nodes that happen to be idle. The host may choose which nodes to remove, so the guard assumes
+//! the worst case: that every removed node is a ready one.
 
 use alloc::vec::Vec;
 
@@ -11,7 +11,7 @@ use super::{GuardNumbers, GuardReason, GuardVerdict};
 use crate::NodeId;
 use crate::{NodeState, Observation, Rule};
 
-/// So many nodes that are not ready are named.
+/// The maximum number of non-ready nodes that a verdict lists.
 const MAX_NAMED: usize = 8;
 
 /// A guard that allows a scale-in only if a minimum share of the fleet is ready before and after it.
@@ -21,7 +21,7 @@ const MAX_NAMED: usize = 8;
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(try_from = "UncheckedShare"))]
 pub struct ReadyShare {
-    /// From 1 to 1,000.
+    /// The share of the fleet that must be ready, from 1 to 1,000 per mille.
     permille: u32,
 }
 
@@ -43,7 +43,7 @@ impl ReadyShare {
         self.permille
     }
 
-    /// Lets as many nodes go as leave enough of the rest ready.
+    /// Limits a scale-in so that enough of the remaining nodes are ready.
     pub(super) fn judge(self, input: &GuardInput<'_>, proposal: Proposal) -> GuardVerdict {
         let (ready, size) = (input.fleet.ready, proposal.current);
         let removable = if proposal.rules.keep(Rule::ReadyShareAssumesTheWorst) {
@@ -76,21 +76,21 @@ impl ReadyShare {
         }
     }
 
-    /// The largest `k` with `(ready - k) * 1000 >= permille * (size - k)`, which says that enough of
-    /// the rest is ready. None if not enough are ready now.
+    /// Returns how many ready nodes can be removed: the largest `k` with `(ready - k) * 1000 >= permille * (size - k)`.
+    /// Returns 0 if too few nodes are ready already.
     fn removable(self, ready: u32, size: u32) -> u32 {
         let permille = u64::from(self.permille);
         let spare = (u64::from(ready) * 1_000).checked_sub(permille * u64::from(size));
         match (spare, 1_000 - permille) {
             (None, _) => 0,
-            // All must be ready, all are, and so are those that stay.
+            // The required share is 100% and every node is ready, so any remaining nodes are ready too.
             (Some(_), 0) => ready,
             (Some(spare), rest) => u32::try_from(spare / rest).unwrap_or(u32::MAX).min(ready),
         }
     }
 }
 
-/// The first nodes of the fleet that are not ready.
+/// Returns the IDs of the first [`MAX_NAMED`] nodes that are starting or unready.
 fn not_ready(observation: &Observation) -> Vec<NodeId> {
     observation
         .nodes()

@@ -2,7 +2,7 @@
 
 use crate::words::words;
 
-/// The reason why a guard (a safety limit on scaling) objects to a proposed fleet size, such as stale metrics.
+/// The reason why a guard objects to a proposed fleet size, such as stale metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -36,7 +36,7 @@ pub enum GuardReason {
     RemovalBudget,
 }
 
-// For `bound by …`.
+// Each phrase names a guard within a sentence, as in "Without the flap budget, the fleet would scale to 3 nodes."
 words!(GuardReason {
     Passed => "no guard",
     StaleMetrics => "the check for stale metrics",

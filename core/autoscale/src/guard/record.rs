@@ -1,4 +1,4 @@
-//! What every guard said about one proposal, in numbers, and in words on demand.
+//! The verdicts of the guards on one proposal, and their display text.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -20,17 +20,17 @@ use crate::{Step, StepName};
     serde(try_from = "VerdictList", into = "VerdictList")
 )]
 pub struct GuardRecord {
-    /// Of those that judge the strategy: distrust, flap budget.
+    /// The verdicts of the guards that run before the bounds: distrust and flap budget.
     pub(super) doubts: Vec<GuardVerdict>,
-    /// Of the bounds.
+    /// The verdict of the bounds.
     pub(super) bounded: GuardVerdict,
-    /// Of the rest: cost ceiling, ready share, freeze windows, change budget.
+    /// The verdicts of the guards that run after the bounds: cost ceiling, ready share, freeze windows and change
+    /// budget.
     pub(super) limits: Vec<GuardVerdict>,
 }
 
 impl GuardRecord {
-    /// Returns what each guard (a safety limit on scaling) did to the proposed fleet size, in the order in which the
-    /// guards were applied. There is at least one.
+    /// Returns the verdict of each guard, in the order in which the guards were applied. There is at least one.
     pub fn verdicts(&self) -> impl Iterator<Item = &GuardVerdict> {
         self.doubts
             .iter()
@@ -48,8 +48,8 @@ impl GuardRecord {
         self.limits.last().unwrap_or(&self.bounded).after
     }
 
-    /// Returns the verdict of the last guard (safety limit) that changed the target fleet size, or `None` if the final
-    /// target equals the strategy's proposal.
+    /// Returns the verdict of the last guard that changed the target, or `None` if the final target equals the
+    /// strategy's proposal.
     pub fn binding(&self) -> Option<&GuardVerdict> {
         if self.target() == self.proposed() {
             return None;
@@ -102,8 +102,7 @@ impl GuardVerdict {
     }
 }
 
-/// The measurements and limits that one guard (a safety limit on scaling) used to allow or change a proposed fleet
-/// size.
+/// The measurements and limits on which one guard based its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(tag = "guard", rename_all = "snake_case"))]
@@ -169,7 +168,7 @@ pub enum GuardNumbers {
 }
 
 impl fmt::Display for GuardVerdict {
-    /// `5 of 5 allowed node changes used in the last 600 s: 3 nodes instead of 8`.
+    /// Writes one line, such as `5 of 5 allowed node changes used in the last 600 s: 3 nodes instead of 8`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.numbers.fmt(f)?;
         if let GuardNumbers::Bounds(_) = self.numbers {
@@ -253,7 +252,7 @@ impl fmt::Display for GuardNumbers {
     }
 }
 
-/// A record as a list.
+/// The serialized form of a [`GuardRecord`]: all verdicts in one list.
 #[cfg(feature = "serde")]
 #[derive(serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -290,7 +289,7 @@ impl From<GuardRecord> for VerdictList {
     }
 }
 
-/// Thousandths of money with two decimals: `12.34`.
+/// Formats thousandths of a currency unit with two decimals: `12.34`.
 fn money(milli: u64) -> Decimal {
     Decimal::new(milli, 3, 2)
 }

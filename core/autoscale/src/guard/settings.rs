@@ -12,7 +12,7 @@ use crate::Rule;
 use crate::checked::checked;
 use crate::rules::Rules;
 
-/// More freeze windows than this are refused: each evaluation looks at all of them.
+/// The maximum number of freeze windows. It is limited because each evaluation checks all of them.
 const MAX_FREEZE_WINDOWS: usize = 64;
 
 /// The settings of all guards: limits on the fleet's size, cost and rate of change.
@@ -58,15 +58,15 @@ pub struct GuardSettings {
     serde(try_from = "GuardSettings", into = "GuardSettings")
 )]
 pub struct Guards {
-    /// The smallest fleet costs no more than the ceiling; the freeze windows are not too many.
+    /// Validated settings: `min_nodes` nodes stay under the cost ceiling, and there are at most [`MAX_FREEZE_WINDOWS`]
+    /// freeze windows.
     settings: GuardSettings,
-    /// The rules that are kept, by the guards and by the policy that they belong to.
+    /// The correctness rules that these guards and their policy enforce.
     rules: Rules,
 }
 
 impl Guards {
-    /// Creates the safety limits on an autoscaler's decisions from `settings`, checking that they are consistent with
-    /// each other.
+    /// Creates guards from `settings`, and checks that they are consistent with each other.
     ///
     /// # Errors
     ///
@@ -97,7 +97,7 @@ impl Guards {
         }
     }
 
-    /// Returns a copy of these safety limits on scaling with another minimum and maximum fleet size.
+    /// Returns a copy of these guards with another minimum and maximum fleet size.
     ///
     /// # Errors
     ///
@@ -113,8 +113,8 @@ impl Guards {
         })
     }
 
-    /// Returns a copy of these scaling limits without the guard that reports `reason`, to find out what the autoscaler
-    /// would decide without it. The bounds are never removed.
+    /// Returns a copy of these guards without the one that reports `reason`, to find out what the autoscaler would
+    /// decide without it. The bounds are never removed.
     #[must_use]
     pub fn without(&self, reason: GuardReason) -> Self {
         let mut settings = self.settings.clone();
@@ -142,7 +142,7 @@ impl Guards {
         self.settings.bounds
     }
 
-    /// Returns these safety limits on scaling with an injected bug that violates `rule`, for mutation testing.
+    /// Returns these guards with an injected bug that violates `rule`, for mutation testing.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub const fn breaking(mut self, rule: Rule) -> Self {
@@ -150,7 +150,7 @@ impl Guards {
         self
     }
 
-    /// The rules that are kept.
+    /// Returns the correctness rules that are enforced.
     pub(crate) const fn rules(&self) -> Rules {
         self.rules
     }

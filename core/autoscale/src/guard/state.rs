@@ -1,8 +1,7 @@
 //! The state that the guards keep between evaluations.
 //!
-//! Plain data of bounded size, so that it travels in a replicated log with the rest of the
-//! autoscaler's state. Budgets that live in one process's memory are full again after a crash,
-//! which is exactly when they are needed.
+//! The state is plain data of bounded size, so a host can store it in a replicated log with the rest of the
+//! autoscaler's state. Budgets kept only in one process would reset after a crash, which is when they are needed most.
 
 use super::Guards;
 use super::calendar::Calendar;
@@ -19,21 +18,20 @@ use crate::{Executed, Rule};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct GuardState {
-    /// The latest time seen. Never goes back.
+    /// The latest time that the guards have seen. It never decreases.
     clock: Micros,
-    /// Changes that still weigh on the budget.
+    /// The recent size changes, for the change budget.
     pub(super) changes: ChangeLog,
-    /// What the fleet has cost in the hour and the day at hand.
+    /// The fleet's usage in the current hour and day, for the cost ceiling.
     pub(super) spending: Spending,
-    /// Since when the readings have not changed.
+    /// The time at which the metrics last changed, for the detection of frozen metrics.
     pub(super) readings: Readings,
-    /// The last change of the size and the latest reversals.
+    /// The last size change and the recent reversals, for the flap budget.
     pub(super) flaps: FlapLog,
 }
 
 impl GuardState {
-    /// Creates the initial state for an autoscaler's safety limits (guards), with no recorded observations or size
-    /// changes.
+    /// Creates the initial state, with no recorded observations or size changes.
     pub fn new() -> Self {
         Self::default()
     }
@@ -59,7 +57,8 @@ impl GuardState {
         }
     }
 
-    /// The later of `now` and the latest time seen.
+    /// Advances the guards' clock to `now` and returns it. The clock never goes backwards, because the logs of the
+    /// budgets must stay sorted by time.
     pub(super) fn advance(&mut self, now: Micros, rules: Rules) -> Micros {
         if !rules.keep(Rule::GuardClockNeverGoesBack) {
             return now;

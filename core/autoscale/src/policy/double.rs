@@ -1,10 +1,10 @@
-//! The ways between whole numbers and doubles.
+//! Conversions between integers and doubles.
 //!
-//! Some of the systems that the policies copy compute in IEEE 754 doubles, and their answers hang
-//! on the last bit: 7.000000000000001 rounds up to 8. Rounding is `libm`'s, which is exact for every
-//! input; the conversions saturate, so that no infinity and no overflow gets past them.
+//! Some of the reproduced autoscalers compute with IEEE 754 doubles, and their results depend on the last bit:
+//! 7.000000000000001 rounds up to 8. The strategies round with `libm`, which is exact for every input. The conversions
+//! here saturate, so an infinite or out-of-range value cannot cause an overflow.
 
-/// The nearest double; a tie goes to the even one, as in every IEEE conversion.
+/// Converts `x` to the nearest double. Ties round to even, as in every IEEE 754 conversion.
 #[expect(
     clippy::cast_precision_loss,
     reason = "the copied systems convert their integers to doubles in the same way"
@@ -13,7 +13,7 @@ pub(crate) const fn from_i64(x: i64) -> f64 {
     x as f64
 }
 
-/// `x` without its fraction, at the nearest end of the range if it lies outside; NaN is zero.
+/// Truncates `x` toward zero, saturating if it is out of range. NaN becomes zero.
 #[expect(
     clippy::cast_possible_truncation,
     reason = "truncation and saturation are what is asked for"
@@ -22,7 +22,7 @@ pub(crate) const fn to_i64(x: f64) -> i64 {
     x as i64
 }
 
-/// `x` without its fraction, at the nearest end of the range if it lies outside; NaN is zero.
+/// Truncates `x` toward zero, saturating if it is out of range. NaN becomes zero.
 #[expect(
     clippy::cast_possible_truncation,
     reason = "truncation and saturation are what is asked for"
@@ -31,7 +31,7 @@ pub(crate) const fn to_i32(x: f64) -> i32 {
     x as i32
 }
 
-/// A number of pods, which the copied systems count in 32 bits with a sign.
+/// Converts `x` to a pod count from 0 to `i32::MAX`, because the reproduced autoscalers count pods in an `i32`.
 pub(crate) fn to_pods(x: f64) -> u32 {
     to_i32(x).max(0).unsigned_abs()
 }

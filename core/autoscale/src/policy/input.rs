@@ -1,28 +1,28 @@
-//! What a strategy may look at.
+//! The input to one evaluation of a strategy.
 
 use crate::Micros;
 use crate::rules::Rules;
 use crate::{Bounds, Executed, Fleet, Observation};
 
-/// What a strategy may look at.
+/// The input to one evaluation of a strategy.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Input<'a> {
-    /// The fleet as it was seen.
+    /// The snapshot of the fleet.
     pub(crate) observation: &'a Observation,
-    /// The same, counted and averaged.
+    /// The node counts and resource usage, aggregated from `observation`.
     pub(crate) fleet: &'a Fleet,
-    /// The smallest and the largest fleet.
+    /// The minimum and maximum fleet size.
     pub(crate) bounds: Bounds,
-    /// How many nodes there are meant to be: those that were ordered, not those that are there.
+    /// The requested number of nodes, which can differ from the observed number.
     pub(crate) current: u32,
     /// The time of the evaluation.
     pub(crate) now: Micros,
     /// The time between two evaluations.
     pub(crate) interval: Micros,
-    /// The last decision that was carried out.
+    /// The last size change that the host reported.
     pub(crate) last_action: Option<Executed>,
-    /// Someone else has scaled the fleet to zero since the last evaluation.
+    /// Whether something other than the autoscaler has scaled the fleet to zero since the last evaluation.
     pub(crate) was_stopped: bool,
-    /// The rules that are kept: all of them, outside of tests.
+    /// The correctness rules to enforce. Only mutation tests exclude one.
     pub(crate) rules: Rules,
 }

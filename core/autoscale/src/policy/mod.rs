@@ -1,14 +1,14 @@
-//! The policies, behind one enum.
+//! Autoscaling policies and their strategies.
 //!
-//! A host holds a [`Policy`] and calls [`decide`](super::decide); which [`Strategy`] is inside is
-//! data, from a scenario file or a URL, and not a type parameter that spreads through the host.
-//! The guards stand beside the strategy and not within it, so that no strategy can forget them.
+//! A host holds a [`Policy`] and calls [`decide`](super::decide). The [`Strategy`] is an enum instead of a type
+//! parameter, so it can come from a scenario file or a URL, and the host needs no generics. The guards are separate
+//! from the strategy, so that no strategy can omit them.
 //!
-//! Every strategy has a folder of the same shape. Its stages are functions in the words of the
-//! system they are taken from, with state and time as arguments, and can be run on their own;
-//! its `Settings` are checked once; its `Record` keeps every number of one evaluation.
+//! Every strategy has a module with the same structure. Its stages are functions that use the terms of the autoscaler
+//! that it reproduces. They take state and time as arguments, so you can run them individually. Its `Settings` type is
+//! validated once, and its `Record` type holds every number of one evaluation.
 //!
-//! A host needs [`Policy`] and [`Strategy`]; [`StrategyRecord`] and what is in it are for tools that explain a
+//! A host needs only [`Policy`] and [`Strategy`]. [`StrategyRecord`] and the types in it are for tools that explain a
 //! decision.
 
 pub mod application_scaling;
@@ -72,14 +72,13 @@ pub struct Policy {
     pub(super) strategy: Strategy,
     /// The limits on the proposed size.
     pub(super) guards: Guards,
-    /// Not zero.
+    /// The time between two evaluations. Never zero.
     #[cfg_attr(feature = "serde", serde(rename = "evaluation_interval_micros"))]
     evaluation_interval: Micros,
 }
 
 impl Policy {
-    /// Creates an autoscaling policy from a strategy, which proposes a fleet size, and guards, which limit it, with the
-    /// strategy's default evaluation interval.
+    /// Creates a policy with the strategy's default evaluation interval.
     ///
     /// # Errors
     ///
@@ -149,7 +148,7 @@ impl Policy {
         self
     }
 
-    /// The rules that it keeps.
+    /// Returns the correctness rules that are enforced.
     pub(crate) const fn rules(&self) -> Rules {
         self.guards.rules()
     }

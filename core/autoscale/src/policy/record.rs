@@ -1,4 +1,4 @@
-//! What the strategies record of one evaluation, behind one enum.
+//! One enum over the records that the strategies produce for an evaluation.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -61,7 +61,7 @@ pub enum SizeDoubt {
     Missing,
 }
 
-// For `bound by …`.
+// Each phrase names the mismatch when it is displayed as the binding rule of a decision.
 words!(SizeDoubt {
     Surplus => "surplus nodes that were not requested",
     Replaced => "nodes that are being replaced",
@@ -86,7 +86,8 @@ pub struct SizeRecord {
     pub nodes: u32,
 }
 
-/// `each!(self, record => record.steps())`: the same for the record, or for the rule, of every strategy.
+/// Evaluates the same expression for whichever strategy's record or rule `self` holds, as in
+/// `dispatch!(self, record => record.steps())`.
 macro_rules! dispatch {
     ($self:ident, $inner:ident => $value:expr) => {
         match $self {
@@ -105,7 +106,7 @@ macro_rules! dispatch {
 }
 
 impl SizeRecord {
-    /// The steps of the strategy, none of which binds, and what became of its answer.
+    /// Returns the strategy's steps, followed by the adjustment as the only binding step.
     fn steps(&self) -> Vec<Step> {
         let mut steps = self.proposed.steps();
         for step in &mut steps {

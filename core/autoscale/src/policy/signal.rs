@@ -1,8 +1,8 @@
-//! Which quantity of a fleet a strategy follows, and what is known of it.
+//! The metric on which a strategy scales, and how it is read from an observation.
 //!
-//! The systems that are copied here follow whatever a query returns. A query can divide by the
-//! wrong number of nodes, or answer zero for a source that is down. A signal is named once, is
-//! always known together with the nodes that it speaks for, and is missing rather than zero.
+//! The reproduced autoscalers scale on the result of an arbitrary query. Such a query can divide by the wrong number of
+//! nodes, or return zero when its source is down. A [`Signal`] instead names one metric. Its value records whether it
+//! covers every ready node, and a missing value is never read as zero.
 
 use core::fmt;
 
@@ -10,9 +10,9 @@ use super::Input;
 use crate::fixed::saturated;
 use crate::{Fleet, Level, Metric, MetricName, NodeState, Observation, Resource};
 
-/// The fleet's metric of the work that was served.
+/// The name of the fleet-wide metric for served work.
 const SERVED: &str = "served";
-/// The fleet's metric of the work that waits.
+/// The name of the fleet-wide metric for queued work.
 const BACKLOG: &str = "backlog";
 
 /// The metric on which a strategy scales. Values are in thousandths.
@@ -44,7 +44,7 @@ impl Signal {
         !matches!(self, Self::Fleet(_) | Self::Work)
     }
 
-    /// True if a fleet without nodes could be woken by it: it is measured elsewhere.
+    /// Returns whether `observation` has a fleet-wide value for this signal, which can scale the fleet up from zero.
     pub(crate) fn outlives_nodes(&self, observation: &Observation) -> bool {
         let is_measured = |name| observation.metric(name) != Metric::Absent;
         match self {
@@ -54,7 +54,8 @@ impl Signal {
         }
     }
 
-    /// What a query for it would return: a quantity of the fleet as it is, any other per ready node.
+    /// Returns the value that a query for this signal would give: the total for a custom fleet-wide metric, and
+    /// otherwise the average per ready node.
     pub(crate) const fn measured(&self, seen: &Seen) -> i64 {
         match self {
             Self::Fleet(_) => seen.total,
@@ -62,7 +63,8 @@ impl Signal {
         }
     }
 
-    /// What is known of it; `None` if nothing is. O(1), O(n) for a quantity that nodes report.
+    /// Reads the signal, or returns `None` if it has no fresh value. Takes O(n) time for a custom per-node metric, and
+    /// O(1) time otherwise.
     pub(crate) fn read(&self, input: &Input<'_>) -> Option<Seen> {
         let fleet = input.fleet;
         match self {
@@ -129,7 +131,7 @@ fn read_work(input: &Input<'_>) -> Option<Seen> {
     let backlog = input.observation.metric(BACKLOG).fresh();
     let served = from_fleet_metric(input.observation.metric(SERVED), fleet)
         .or_else(|| from_average(fleet.cpu, fleet))
-        // Without ready nodes nothing is served, and what waits is all there is.
+        // Without ready nodes nothing is served, so the backlog is the whole demand.
         .or_else(|| {
             from_fleet_metric(Metric::Fresh(0), fleet)
                 .filter(|_| fleet.ready == 0 && backlog.is_some())
@@ -155,7 +157,7 @@ fn from_node_metric(input: &Input<'_>, name: &MetricName) -> Option<Seen> {
     if nodes == 0 {
         return None;
     }
-    // The mean of numbers of 64 bits has 64 bits.
+    // The mean of `i64` values fits in an `i64`, so the conversion loses nothing.
     let mean = match i64::try_from(total) {
         Ok(total) => total.div_euclid(i64::from(nodes)),
         Err(_) => saturated(total.div_euclid(i128::from(nodes))),

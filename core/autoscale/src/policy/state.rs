@@ -1,4 +1,4 @@
-//! What the strategies remember, behind one enum.
+//! One enum over the states that the strategies keep between evaluations.
 
 use super::application_scaling::ApplicationScalingState;
 use super::hpa::HpaState;
@@ -9,34 +9,29 @@ use super::quorate::QuorateState;
 use super::step_scaling::StepScalingState;
 use super::wpa::WpaState;
 
-/// What a strategy remembers. Not for people: a tag within the object would have to be looked for
-/// before anything else can be read.
+/// The state of the active strategy.
+///
+/// Only programs read its serialized form, so the enum is externally tagged. With an internal tag, a deserializer would
+/// have to find the tag before it could read any other field.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub(crate) enum StrategyState {
-    /// Nothing yet, or nothing at all.
+    /// The strategy has not been evaluated yet, or keeps no state.
     #[default]
     None,
-    /// Of [`Quorate`](super::quorate::Quorate).
     Quorate(QuorateState),
-    /// Of [`Hpa`](super::hpa::Hpa).
     Hpa(HpaState),
-    /// Of [`Kpa`](super::kpa::Kpa).
     Kpa(KpaState),
-    /// Of [`Nomad`](super::nomad::Nomad).
     Nomad(NomadState),
-    /// Of [`Wpa`](super::wpa::Wpa).
     Wpa(WpaState),
-    /// Of [`StepScaling`](super::step_scaling::StepScaling).
     StepScaling(StepScalingState),
-    /// Of [`Keda`](super::keda::Keda).
     Keda(KedaState),
-    /// Of [`ApplicationScaling`](super::application_scaling::ApplicationScaling).
     ApplicationScaling(ApplicationScalingState),
 }
 
-/// A function that gives the memory of one strategy; that of another one is replaced.
+/// Defines a method that returns the state of one strategy. If the enum holds the state of another strategy, the method
+/// first replaces it with the default.
 macro_rules! state_accessor {
     ($name:ident, $variant:ident, $state:ident) => {
         pub(super) fn $name(&mut self) -> &mut $state {

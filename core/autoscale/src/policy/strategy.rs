@@ -1,8 +1,7 @@
 //! One enum over the strategies.
 //!
-//! The enum is plain dispatch: which strategy it is is decided once per evaluation, and whatever
-//! is the same for all of them is not here. What they remember is in `memory`, what they record
-//! in `record`.
+//! The enum only dispatches, once per evaluation. Logic that all strategies share lives elsewhere. Their state is in
+//! the `state` module, and their records are in `record`.
 
 use super::application_scaling::ApplicationScaling;
 use super::hpa::Hpa;
@@ -19,7 +18,7 @@ use super::wpa::Wpa;
 use crate::Executed;
 use crate::Micros;
 
-/// Makes the enum and the names in files out of one list.
+/// Generates the [`Strategy`] enum and the strategies' names in configuration files from one list.
 macro_rules! strategies {
     ($($(#[$doc:meta])* $name:ident is $kind:literal,)+) => {
         /// A scaling algorithm that proposes a number of nodes from observations of the fleet.
@@ -107,11 +106,11 @@ impl Strategy {
         }
     }
 
-    /// Notes in its memory that one of its decisions was carried out.
+    /// Records an executed size change in the strategy's state.
     pub(crate) fn executed(&self, state: &mut StrategyState, change: Executed) {
         match self {
             Self::Quorate(quorate) => quorate.executed(state.quorate(), change),
-            // Its cooldown is kept with the last action, and Knative remembers none.
+            // The threshold strategy derives its cooldown from `State::last_action`. Knative tracks no past changes.
             Self::Threshold(_) | Self::Kpa(_) => {}
             Self::Hpa(hpa) => state.hpa().executed(hpa, change),
             Self::Nomad(nomad) => state.nomad().executed(nomad, change),
@@ -124,7 +123,7 @@ impl Strategy {
         }
     }
 
-    /// Evaluates, with the memory of this strategy; a memory of another one is replaced.
+    /// Evaluates the strategy. If `state` belongs to another strategy, it is reset first.
     #[inline]
     pub(crate) fn evaluate(
         &self,
