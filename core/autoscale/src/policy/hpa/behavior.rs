@@ -16,6 +16,9 @@ use super::event::{EventLog, Events};
 use crate::Micros;
 use crate::policy::double::to_i32;
 
+/// The longest period of a scaling policy that Kubernetes accepts.
+pub(super) const MAX_PERIOD: Micros = Micros::from_secs(1_800);
+
 /// A limit on how much a Kubernetes HPA may change the replica count within a period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -30,7 +33,7 @@ pub struct ScalingPolicy {
     pub value: i32,
     /// The period over which changes are counted.
     #[cfg_attr(feature = "serde", serde(rename = "period_micros"))]
-    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = super::Hpa::MAX_PERIOD.0)))]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = MAX_PERIOD.0)))]
     pub period: Micros,
 }
 

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::condition::ScalingActive;
 use super::fleet_metric::propose_for_fleet;
-use super::limit::ReplicaBounds;
+use super::limit::{ReplicaBounds, replicas};
 use super::pod::{ConditionStatus, Phase, Pod, PodClass, Readiness, ResourceName, Sample, StartUp};
 use super::proposal::{MetricError, Proposal, propose_average, propose_utilization};
 use super::reconcile::{HpaState, Selector, Target, begin, conclude};
@@ -214,11 +214,6 @@ fn quantity_of(node: &NodeSample, name: &MetricName) -> Metric {
 fn fleet_total(input: &Input<'_>, name: &MetricName) -> Result<i64, MetricError> {
     let total = input.observation.metric(name.as_str()).fresh();
     total.ok_or(MetricError::Unavailable)
-}
-
-/// `nodes` as the API counts them.
-pub(super) fn replicas(nodes: u32) -> i32 {
-    i32::try_from(nodes).unwrap_or(i32::MAX)
 }
 
 #[cfg(test)]

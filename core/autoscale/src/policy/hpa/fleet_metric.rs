@@ -1,6 +1,6 @@
 //! The proposal of a fleet-wide metric, whose value is either measured or supplied by KEDA.
 
-use super::evaluate::replicas;
+use super::limit::replicas;
 use super::proposal::{MetricError, Proposal, Usage, propose_average_of_total, propose_total};
 use super::record::{MetricRecord, PodCounts};
 use super::settings::{Hpa, HpaMetric};

@@ -22,6 +22,11 @@ pub struct ReplicaBounds {
     pub max: i32,
 }
 
+/// `nodes` as the API counts them.
+pub(super) fn replicas(nodes: u32) -> i32 {
+    i32::try_from(nodes).unwrap_or(i32::MAX)
+}
+
 /// A Kubernetes HPA's desired replica count after clamping to its bounds and rate limits, with the limit that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

@@ -233,7 +233,7 @@ impl Hpa {
     /// The maximum number of scaling policies per direction.
     pub const MAX_POLICIES: usize = 32;
     /// The longest period of a scaling policy: 30 minutes, as in Kubernetes.
-    pub const MAX_PERIOD: Micros = Micros::from_secs(1_800);
+    pub const MAX_PERIOD: Micros = super::behavior::MAX_PERIOD;
     /// The longest stabilization window: one hour, as in Kubernetes.
     pub const MAX_WINDOW: Micros = Micros::from_secs(3_600);
 
