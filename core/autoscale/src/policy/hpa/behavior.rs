@@ -175,7 +175,7 @@ impl EventLog {
     /// Does nothing if `rules` is `None`, because no rate limit reads the log then. O(n).
     pub fn store(&mut self, rules: Option<&ScalingRules>, change: i32, now: Micros) {
         if let Some(rules) = rules {
-            self.note(rules.longest_period(), change, now);
+            self.record(rules.longest_period(), change, now);
         }
     }
 }

@@ -8,10 +8,10 @@ use alloc::vec::Vec;
 
 use super::condition::ScalingActive;
 use super::fleet_metric::propose_for_fleet;
-use super::limit::{ReplicaBounds, replicas};
+use super::limit::{ReplicaBounds, to_replicas};
 use super::pod::{ConditionStatus, Phase, Pod, PodClass, Readiness, ResourceName, Sample, StartUp};
 use super::proposal::{MetricError, Proposal, propose_average, propose_utilization};
-use super::reconcile::{HpaState, Selector, Target, begin, conclude};
+use super::reconcile::{HpaState, Selector, Target, decide_from_proposals, decide_without_metrics};
 use super::record::{HpaRecord, MetricRecord, PodCounts};
 use super::settings::{Hpa, HpaMetric};
 use super::sums::PodSums;
@@ -20,7 +20,7 @@ use crate::policy::Input;
 use crate::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
 
 /// What a node has of CPU and of memory.
-const REQUEST: i64 = 1_000;
+const NODE_REQUEST: i64 = 1_000;
 
 /// Returns the record of the metric at an index, or `None` to have it measured.
 type Supplied<'a> = &'a dyn Fn(usize, &HpaMetric) -> Option<MetricRecord>;
@@ -40,10 +40,10 @@ impl Hpa {
         supplied: Option<Supplied<'_>>,
     ) -> HpaRecord {
         let target = Target {
-            current: replicas(input.current),
+            current: to_replicas(input.current),
             bounds: ReplicaBounds {
-                min: replicas(input.bounds.min_nodes()),
-                max: replicas(input.bounds.max_nodes()),
+                min: to_replicas(input.bounds.min_nodes()),
+                max: to_replicas(input.bounds.max_nodes()),
             },
             selector: Selector::Valid,
         };
@@ -51,22 +51,22 @@ impl Hpa {
             state.conditions.scaling_active = Some(ScalingActive::ScalingDisabled);
         }
         let mut metrics = Vec::new();
-        let course = begin(state, target, input.now).unwrap_or_else(|| {
+        let course = decide_without_metrics(state, target, input.now).unwrap_or_else(|| {
             let all = self.settings().metrics.iter().enumerate();
             let record = |(index, metric)| {
                 let supplied = supplied.and_then(|supplied| supplied(index, metric));
-                supplied.unwrap_or_else(|| self.record(metric, input))
+                supplied.unwrap_or_else(|| self.evaluate_metric(metric, input))
             };
             metrics = all.map(record).collect();
-            let failures_count = input.rules.keep(Rule::HpaFailedMetricHolds);
+            let keep_failures = input.rules.keep(Rule::HpaFailedMetricHolds);
             let proposals = metrics
                 .iter()
-                .map(MetricRecord::replicas)
-                .filter(|(_, proposal)| failures_count || proposal.is_ok());
+                .map(MetricRecord::source_and_replicas)
+                .filter(|(_, proposal)| keep_failures || proposal.is_ok());
             if !input.rules.keep(Rule::HpaStabilizes) {
                 state.recommendations = None;
             }
-            conclude(&self.spec, state, target, proposals, input.now)
+            decide_from_proposals(&self.spec, state, target, proposals, input.now)
         });
         HpaRecord {
             current: input.current,
@@ -78,7 +78,7 @@ impl Hpa {
     }
 
     /// What `metric` alone would make of the fleet.
-    fn record(&self, metric: &HpaMetric, input: &Input<'_>) -> MetricRecord {
+    fn evaluate_metric(&self, metric: &HpaMetric, input: &Input<'_>) -> MetricRecord {
         let (pods, proposal) = self.propose(metric, input);
         MetricRecord::new(metric, pods, proposal)
     }
@@ -88,7 +88,7 @@ impl Hpa {
         metric: &HpaMetric,
         input: &Input<'_>,
     ) -> (PodCounts, Result<Proposal, MetricError>) {
-        let current = replicas(input.current);
+        let current = to_replicas(input.current);
         let tolerance = self.spec.tolerance;
         match *metric {
             HpaMetric::Utilization {
@@ -97,7 +97,7 @@ impl Hpa {
             } => {
                 let empty = PodSums::for_utilization(target_percent);
                 let sums = self.add_nodes(empty, Some(resource), input, |node| {
-                    resource_of(node, resource)
+                    resource_usage(node, resource)
                 });
                 let proposal = propose_utilization(&sums, target_percent, current, tolerance);
                 (PodCounts::of(&sums), proposal)
@@ -105,14 +105,14 @@ impl Hpa {
             HpaMetric::ResourceAverage { resource, target } => {
                 let empty = PodSums::for_average();
                 let sums = self.add_nodes(empty, Some(resource), input, |node| {
-                    resource_of(node, resource)
+                    resource_usage(node, resource)
                 });
                 let proposal = propose_average(&sums, target, current, tolerance);
                 (PodCounts::of(&sums), proposal)
             }
             HpaMetric::NodeAverage { ref name, target } => {
                 let empty = PodSums::for_average();
-                let sums = self.add_nodes(empty, None, input, |node| quantity_of(node, name));
+                let sums = self.add_nodes(empty, None, input, |node| node_metric(node, name));
                 let proposal = propose_average(&sums, target, current, tolerance);
                 (PodCounts::of(&sums), proposal)
             }
@@ -137,7 +137,7 @@ impl Hpa {
                 value = value.or(Some(0));
             }
             let class = classify(node, resource, value, &self.start_up, input.now);
-            sums.add_alike(node.count, class, value, Some(REQUEST));
+            sums.add_alike(node.count, class, value, Some(NODE_REQUEST));
         }
         sums
     }
@@ -149,8 +149,8 @@ impl HpaState {
         let behavior = hpa.spec.behavior.as_ref();
         self.written(
             behavior,
-            replicas(change.from),
-            replicas(change.to),
+            to_replicas(change.from),
+            to_replicas(change.to),
             change.at,
         );
     }
@@ -187,7 +187,7 @@ fn classify(
             status,
             changed_at: node.state_since.unwrap_or(started_at),
         }),
-        request: Some(REQUEST),
+        request: Some(NODE_REQUEST),
         sample: Some(Sample {
             value,
             at: node.sampled_at.unwrap_or(now),
@@ -197,14 +197,14 @@ fn classify(
     start_up.classify(&pod, resource, now)
 }
 
-const fn resource_of(node: &NodeSample, resource: ResourceName) -> Metric {
+const fn resource_usage(node: &NodeSample, resource: ResourceName) -> Metric {
     match resource {
         ResourceName::Cpu => node.cpu,
         ResourceName::Memory => node.memory,
     }
 }
 
-fn quantity_of(node: &NodeSample, name: &MetricName) -> Metric {
+fn node_metric(node: &NodeSample, name: &MetricName) -> Metric {
     match name.as_str() {
         "queue" => node.queue,
         name => node.custom(name),
@@ -235,11 +235,11 @@ mod tests {
 
     const NOW: Micros = Micros::from_secs(10_000);
 
-    fn nodes(first: u64, count: u32, state: NodeState, cpu: Metric) -> NodeSample {
+    fn nodes(first_id: u64, count: u32, state: NodeState, cpu: Metric) -> NodeSample {
         NodeSample {
             count,
             cpu,
-            ..NodeSample::unmeasured(NodeId(first), state)
+            ..NodeSample::unmeasured(NodeId(first_id), state)
         }
     }
 
@@ -273,11 +273,11 @@ mod tests {
         hpa.evaluate(state, &input)
     }
 
-    fn first(hpa: &Hpa, samples: Vec<NodeSample>, metrics: &[(&str, i64)]) -> HpaRecord {
+    fn evaluate_once(hpa: &Hpa, samples: Vec<NodeSample>, metrics: &[(&str, i64)]) -> HpaRecord {
         evaluate(hpa, &mut HpaState::default(), (samples, metrics), NOW)
     }
 
-    fn with(metric: HpaMetric) -> Hpa {
+    fn hpa_with(metric: HpaMetric) -> Hpa {
         Hpa::new(HpaSettings {
             metrics: vec![metric],
             ..HpaSettings::default()
@@ -288,7 +288,7 @@ mod tests {
     #[test]
     fn utilization_is_the_share_of_the_ready_nodes_in_use() {
         let busy = nodes(1, 4, NodeState::Ready, Metric::Fresh(950));
-        let record = first(&Hpa::default(), vec![busy], &[]);
+        let record = evaluate_once(&Hpa::default(), vec![busy], &[]);
         assert_eq!((record.nodes(), record.rule()), (5, HpaRule::Target));
         assert_eq!(record.evidence(), "CPU is at 95%, above the target of 80%");
     }
@@ -297,7 +297,7 @@ mod tests {
     fn starting_nodes_count_as_idle_when_the_fleet_might_grow() {
         let busy = nodes(1, 4, NodeState::Ready, Metric::Fresh(950));
         let starting = nodes(9, 4, NodeState::Starting, Metric::Absent);
-        let record = first(&Hpa::default(), vec![busy, starting], &[]);
+        let record = evaluate_once(&Hpa::default(), vec![busy, starting], &[]);
         assert_eq!(
             (record.nodes(), record.rule()),
             (8, HpaRule::IncompleteMetric)
@@ -306,31 +306,31 @@ mod tests {
     }
 
     #[test]
-    fn stale_samples_are_missing_and_hold_the_fleet_up() {
+    fn stale_samples_count_as_missing_and_prevent_a_scale_down() {
         let idle = nodes(1, 2, NodeState::Ready, Metric::Fresh(300));
         let stale = Metric::Stale {
             value: 300,
             age: Micros::from_secs(60),
         };
         let silent = nodes(9, 2, NodeState::Ready, stale);
-        let record = first(&Hpa::default(), vec![idle, silent], &[]);
+        let record = evaluate_once(&Hpa::default(), vec![idle, silent], &[]);
         // 30 % and 100 % average to 65 %: four nodes times 0.8125.
         assert_eq!(record.metrics[0].pods.missing, 2);
-        assert_eq!(record.metrics[0].replicas().1.unwrap(), 4);
+        assert_eq!(record.metrics[0].source_and_replicas().1.unwrap(), 4);
     }
 
     #[test]
-    fn draining_nodes_count_as_nothing() {
+    fn draining_nodes_are_ignored() {
         let busy = nodes(1, 4, NodeState::Ready, Metric::Fresh(950));
         let draining = nodes(9, 9, NodeState::Draining, Metric::Fresh(0));
-        let record = first(&Hpa::default(), vec![busy, draining], &[]);
+        let record = evaluate_once(&Hpa::default(), vec![busy, draining], &[]);
         assert_eq!((record.current, record.nodes()), (4, 5));
         assert_eq!(record.metrics[0].pods.ignored, 9);
         assert_eq!(record.evidence(), "CPU is at 95%, above the target of 80%");
     }
 
     #[test]
-    fn the_sample_of_a_young_node_must_lie_after_it_became_ready() {
+    fn a_new_node_counts_only_if_it_was_ready_for_the_whole_sample_window() {
         let young = NodeSample {
             started_at: Some(NOW - Micros::from_secs(60)),
             state_since: Some(NOW - Micros::from_secs(20)),
@@ -343,7 +343,7 @@ mod tests {
         };
         let busy = nodes(9, 2, NodeState::Ready, Metric::Fresh(950));
         let counted = |sample| {
-            let record = first(&Hpa::default(), vec![busy.clone(), sample], &[]);
+            let record = evaluate_once(&Hpa::default(), vec![busy.clone(), sample], &[]);
             record.metrics[0].pods.ready
         };
         assert_eq!((counted(young), counted(settled)), (2, 4));
@@ -358,8 +358,15 @@ mod tests {
             ..nodes(1, 4, NodeState::Ready, Metric::Absent)
         };
         let proposed = |metric| {
-            let record = first(&with(metric), vec![node.clone()], &[("backlog", 60_000)]);
-            (record.metrics[0].replicas().1.unwrap(), record.evidence())
+            let record = evaluate_once(
+                &hpa_with(metric),
+                vec![node.clone()],
+                &[("backlog", 60_000)],
+            );
+            (
+                record.metrics[0].source_and_replicas().1.unwrap(),
+                record.evidence(),
+            )
         };
         let average = |key, target| HpaMetric::NodeAverage {
             name: name(key),
@@ -417,25 +424,28 @@ mod tests {
     }
 
     #[test]
-    fn a_metric_of_the_fleet_wakes_an_empty_fleet() {
-        let hpa = with(HpaMetric::FleetAverage {
+    fn a_fleet_wide_metric_scales_up_from_zero() {
+        let hpa = hpa_with(HpaMetric::FleetAverage {
             name: name("backlog"),
             target: 10_000,
         });
         assert!(!hpa.needs_a_node());
-        assert_eq!(first(&hpa, Vec::new(), &[("backlog", 35_000)]).nodes(), 4);
+        assert_eq!(
+            evaluate_once(&hpa, Vec::new(), &[("backlog", 35_000)]).nodes(),
+            4
+        );
     }
 
     #[test]
-    fn a_fleet_without_samples_is_held() {
+    fn a_fleet_without_samples_keeps_its_size() {
         let silent = nodes(1, 3, NodeState::Ready, Metric::Absent);
-        let record = first(&Hpa::default(), vec![silent], &[]);
+        let record = evaluate_once(&Hpa::default(), vec![silent], &[]);
         assert_eq!((record.nodes(), record.rule()), (3, HpaRule::FailedMetric));
         assert_eq!(record.steps().iter().filter(|step| step.binding).count(), 1);
     }
 
     #[test]
-    fn what_was_carried_out_counts_towards_the_rate() {
+    fn executed_changes_count_towards_the_rate_limit() {
         let hpa = Hpa::new(HpaSettings {
             behavior: Some(BehaviorSettings {
                 scale_up: DirectionSettings {

@@ -64,7 +64,7 @@ impl EventLog {
 
     /// Notes `change` replicas, carried out at `now`. Nothing will be asked about more than the
     /// `longest_period`. O(n).
-    pub(super) fn note(&mut self, longest_period: Micros, change: i32, now: Micros) {
+    pub(super) fn record(&mut self, longest_period: Micros, change: i32, now: Micros) {
         self.mark_outdated(longest_period, now);
         let event = ScaleEvent {
             change,

@@ -51,7 +51,7 @@ impl HpaRecord {
                 join(failed.map(ToString::to_string), "; ")
             }
             Course::Disabled | Course::AboveMaximum { .. } | Course::BelowMinimum { .. } => {
-                self.short_cut()
+                self.reason_without_metric()
             }
         }
     }
@@ -91,7 +91,7 @@ impl HpaRecord {
             metric, desired, ..
         } = self.course
         else {
-            return (self.short_cut(), self.nodes.to_string());
+            return (self.reason_without_metric(), self.nodes.to_string());
         };
         let detail = match self.basis(metric) {
             Some(Basis::Tolerated) => "the metric is within the tolerance: no change",
@@ -111,7 +111,7 @@ impl HpaRecord {
     }
 
     /// Why no metric decided.
-    fn short_cut(&self) -> String {
+    fn reason_without_metric(&self) -> String {
         match self.course {
             Course::Disabled => {
                 String::from("autoscaling is off because the fleet was scaled to zero")
@@ -182,12 +182,12 @@ impl fmt::Display for MetricRecord {
             side(value, target),
             Milli(target.saturating_mul(scale))
         )?;
-        for (nodes, what) in [
+        for (nodes, status) in [
             (self.pods.unready, "not ready"),
             (self.pods.missing, "not reporting"),
         ] {
             if nodes > 0 {
-                write!(f, ", with {} {what}", Nodes(u64::from(nodes)))?;
+                write!(f, ", with {} {status}", Nodes(u64::from(nodes)))?;
             }
         }
         Ok(())

@@ -1,6 +1,6 @@
 //! The proposal of a fleet-wide metric, whose value is either measured or supplied by KEDA.
 
-use super::limit::replicas;
+use super::limit::to_replicas;
 use super::proposal::{MetricError, Proposal, Usage, propose_average_of_total, propose_total};
 use super::record::{MetricRecord, PodCounts};
 use super::settings::{Hpa, HpaMetric};
@@ -32,7 +32,7 @@ pub(super) fn propose_for_fleet(
     tolerance: Tolerance,
     input: &Input<'_>,
 ) -> Result<Proposal, MetricError> {
-    let (current, target) = (replicas(input.current), metric.target());
+    let (current, target) = (to_replicas(input.current), metric.target());
     if matches!(metric, HpaMetric::FleetValue { .. }) {
         let is_empty = input.observation.nodes().is_empty();
         let ready = (!is_empty).then_some(input.fleet.ready);

@@ -23,7 +23,7 @@ pub struct ReplicaBounds {
 }
 
 /// `nodes` as the API counts them.
-pub(super) fn replicas(nodes: u32) -> i32 {
+pub(super) fn to_replicas(nodes: u32) -> i32 {
     i32::try_from(nodes).unwrap_or(i32::MAX)
 }
 
@@ -135,7 +135,7 @@ pub fn limit_by_default(
     scale_up: ScaleUpLimit,
 ) -> Limited {
     let limit = scale_up.of(current);
-    let (max, too_many) = if bounds.max > limit {
+    let (max, max_reason) = if bounds.max > limit {
         (limit, LimitReason::ScaleUpLimit)
     } else {
         (bounds.max, LimitReason::TooManyReplicas)
@@ -143,7 +143,7 @@ pub fn limit_by_default(
     let (replicas, reason) = if desired < bounds.min {
         (bounds.min, LimitReason::TooFewReplicas)
     } else if desired > max {
-        (max, too_many)
+        (max, max_reason)
     } else {
         (desired, LimitReason::DesiredWithinRange)
     };
@@ -163,7 +163,7 @@ pub fn limit_by_behavior(
     events: &Events,
     now: Micros,
 ) -> Limited {
-    let within = |rate_limit| Limited {
+    let unlimited = |rate_limit| Limited {
         replicas: desired,
         reason: LimitReason::DesiredWithinRange,
         rate_limit,
@@ -185,7 +185,7 @@ pub fn limit_by_behavior(
                 rate_limit,
             };
         }
-        return within(rate_limit);
+        return unlimited(rate_limit);
     }
     if desired < current {
         let limit = behavior.scale_down.scale_down_limit(current, events, now);
@@ -203,7 +203,7 @@ pub fn limit_by_behavior(
                 rate_limit,
             };
         }
-        return within(rate_limit);
+        return unlimited(rate_limit);
     }
-    within(None)
+    unlimited(None)
 }

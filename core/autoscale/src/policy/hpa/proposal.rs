@@ -130,14 +130,14 @@ pub fn propose_utilization(
         let percent = percent_of(load.usage, load.request)?;
         Some((percent, f64::from(percent) / target))
     };
-    let first = Load::measured(sums);
-    let (percent, ratio) = ratio_of(first).ok_or(MetricError::NoSamplesOfKnownPods)?;
+    let measured = Load::measured(sums);
+    let (percent, ratio) = ratio_of(measured).ok_or(MetricError::NoSamplesOfKnownPods)?;
     let average = average(sums.ready.usage, sums.ready.pods);
-    let (replicas, basis) = match first.filled_in(sums, ratio, sums.missing_assumed) {
-        None => settle(ratio, sums.ready.pods, current, tolerance),
+    let (replicas, basis) = match measured.filled_in(sums, ratio, sums.missing_assumed) {
+        None => replicas_for_ratio(ratio, sums.ready.pods, current, tolerance),
         Some(load) => {
-            let filled = ratio_of(load).map_or(ratio, |(_, ratio)| ratio);
-            settle_filled_in(ratio, filled, load.pods, current, tolerance)
+            let filled_ratio = ratio_of(load).map_or(ratio, |(_, ratio)| ratio);
+            replicas_for_filled_ratio(ratio, filled_ratio, load.pods, current, tolerance)
         }
     };
     Ok(Proposal {
@@ -170,15 +170,15 @@ pub fn propose_average(
         let usage = average(load.usage, load.pods);
         (usage, from_i64(usage) / from_i64(target))
     };
-    let mut first = Load::measured(sums);
-    first.usage = first.usage.saturating_add(sums.foreign.usage);
-    let (usage, ratio) = ratio_of(first);
-    let assumed = i128::from(sums.missing.pods) * i128::from(target);
-    let (replicas, basis) = match first.filled_in(sums, ratio, assumed) {
-        None => settle(ratio, sums.ready.pods, current, tolerance),
+    let mut measured = Load::measured(sums);
+    measured.usage = measured.usage.saturating_add(sums.foreign.usage);
+    let (usage, ratio) = ratio_of(measured);
+    let assumed_usage = i128::from(sums.missing.pods) * i128::from(target);
+    let (replicas, basis) = match measured.filled_in(sums, ratio, assumed_usage) {
+        None => replicas_for_ratio(ratio, sums.ready.pods, current, tolerance),
         Some(load) => {
-            let (_, filled) = ratio_of(load);
-            settle_filled_in(ratio, filled, load.pods, current, tolerance)
+            let (_, filled_ratio) = ratio_of(load);
+            replicas_for_filled_ratio(ratio, filled_ratio, load.pods, current, tolerance)
         }
     };
     Ok(Proposal {
@@ -314,24 +314,24 @@ impl Load {
     /// The load with missing and unready pods filled in against the direction of `ratio`: missing
     /// pods use `assumed` in all if the fleet might shrink and nothing if it might grow, unready
     /// ones use nothing if it might grow. `None` if there is no pod to fill in.
-    fn filled_in(self, sums: &PodSums, ratio: f64, assumed: i128) -> Option<Self> {
+    fn filled_in(self, sums: &PodSums, ratio: f64, assumed_usage: i128) -> Option<Self> {
         let up_with_unready = sums.unready.pods > 0 && ratio > 1.0;
         if !up_with_unready && sums.missing.pods == 0 {
             return None;
         }
         let mut load = self;
         if ratio < 1.0 {
-            load.join(sums.missing.pods, assumed, sums.missing.request);
+            load.add_pods(sums.missing.pods, assumed_usage, sums.missing.request);
         } else if ratio > 1.0 {
-            load.join(sums.missing.pods, 0, sums.missing.request);
+            load.add_pods(sums.missing.pods, 0, sums.missing.request);
         }
         if up_with_unready {
-            load.join(sums.unready.pods, 0, sums.unready.request);
+            load.add_pods(sums.unready.pods, 0, sums.unready.request);
         }
         Some(load)
     }
 
-    fn join(&mut self, pods: u32, usage: i128, request: i128) {
+    fn add_pods(&mut self, pods: u32, usage: i128, request: i128) {
         self.pods = self.pods.saturating_add(pods);
         self.usage = self.usage.saturating_add(usage);
         self.request = self.request.saturating_add(request);
@@ -352,7 +352,7 @@ fn check_samples(sums: &PodSums) -> Result<(), MetricError> {
 }
 
 /// The answer if every pod counts.
-fn settle(ratio: f64, pods: u32, current: i32, tolerance: Tolerance) -> (i32, Basis) {
+fn replicas_for_ratio(ratio: f64, pods: u32, current: i32, tolerance: Tolerance) -> (i32, Basis) {
     if tolerance.contains(ratio) {
         (current, Basis::Tolerated)
     } else {
@@ -361,19 +361,21 @@ fn settle(ratio: f64, pods: u32, current: i32, tolerance: Tolerance) -> (i32, Ba
 }
 
 /// The answer if pods were filled in, which turned `ratio` into `filled`.
-fn settle_filled_in(
+fn replicas_for_filled_ratio(
     ratio: f64,
-    filled: f64,
+    filled_ratio: f64,
     pods: u32,
     current: i32,
     tolerance: Tolerance,
 ) -> (i32, Basis) {
-    let turned = (ratio < 1.0 && filled > 1.0) || (ratio > 1.0 && filled < 1.0);
-    if turned || tolerance.contains(filled) {
+    let reverses_direction =
+        (ratio < 1.0 && filled_ratio > 1.0) || (ratio > 1.0 && filled_ratio < 1.0);
+    if reverses_direction || tolerance.contains(filled_ratio) {
         return (current, Basis::FilledInHolds);
     }
-    let replicas = to_i32(ceil(filled * f64::from(pods)));
-    let contradicts = (filled < 1.0 && replicas > current) || (filled > 1.0 && replicas < current);
+    let replicas = to_i32(ceil(filled_ratio * f64::from(pods)));
+    let contradicts =
+        (filled_ratio < 1.0 && replicas > current) || (filled_ratio > 1.0 && replicas < current);
     if contradicts {
         (current, Basis::FilledInHolds)
     } else {

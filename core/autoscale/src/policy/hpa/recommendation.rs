@@ -70,7 +70,7 @@ impl RecommendationLog {
                 highest = highest.max(entry.replicas);
             }
         }
-        self.note(desired, reusable, now);
+        self.record(desired, reusable, now);
         highest
     }
 
@@ -100,11 +100,11 @@ impl RecommendationLog {
                 reusable = Some(slot);
             }
         }
-        self.note(desired, reusable, now);
+        self.record(desired, reusable, now);
         current.max(lowest).min(highest)
     }
 
-    fn note(&mut self, replicas: i32, reusable: Option<usize>, now: Micros) {
+    fn record(&mut self, replicas: i32, reusable: Option<usize>, now: Micros) {
         let entry = Recommendation { replicas, at: now };
         match reusable.or_else(|| self.oldest_if_full()) {
             Some(slot) => self.entries[slot] = entry,

@@ -294,11 +294,11 @@ pub fn reconcile(
 ) -> Reconciliation {
     let current = target.current;
     let mut proposals = Vec::new();
-    let course = begin(state, target, now).unwrap_or_else(|| {
+    let course = decide_without_metrics(state, target, now).unwrap_or_else(|| {
         let propose = |metric: &MetricReading| metric.propose(current, spec.tolerance);
         proposals.extend(metrics.iter().map(propose));
         let sources = metrics.iter().map(|metric| metric.source);
-        conclude(
+        decide_from_proposals(
             spec,
             state,
             target,
@@ -320,7 +320,11 @@ pub fn reconcile(
 }
 
 /// The part of a reconcile that asks no metric. `None` if the metrics are to decide.
-pub(super) fn begin(state: &mut HpaState, target: Target, now: Micros) -> Option<Course> {
+pub(super) fn decide_without_metrics(
+    state: &mut HpaState,
+    target: Target,
+    now: Micros,
+) -> Option<Course> {
     let Target {
         current, bounds, ..
     } = target;
@@ -352,14 +356,14 @@ pub(super) fn begin(state: &mut HpaState, target: Target, now: Micros) -> Option
 }
 
 /// The part of a reconcile that follows from what the metrics propose.
-pub(super) fn conclude(
+pub(super) fn decide_from_proposals(
     spec: &Spec,
     state: &mut HpaState,
     target: Target,
     proposals: impl Iterator<Item = (MetricSource, Result<i32, MetricError>)>,
     now: Micros,
 ) -> Course {
-    let (metric, replicas) = match winner(target.current, proposals) {
+    let (metric, replicas) = match largest_proposal(target.current, proposals) {
         Ok(winner) => winner,
         Err(condition) => {
             state.conditions.scaling_active = Some(condition);
@@ -368,7 +372,7 @@ pub(super) fn conclude(
     };
     state.conditions.scaling_active = Some(ScalingActive::ValidMetricFound { metric });
     let desired = replicas.max(0);
-    let (stabilized, limited) = normalize(spec, state, target, desired, now);
+    let (stabilized, limited) = stabilize_and_limit(spec, state, target, desired, now);
     Course::ByMetrics {
         metric,
         desired,
@@ -378,7 +382,7 @@ pub(super) fn conclude(
 }
 
 /// The metric with the largest proposal, and that proposal.
-fn winner(
+fn largest_proposal(
     current: i32,
     proposals: impl Iterator<Item = (MetricSource, Result<i32, MetricError>)>,
 ) -> Result<(u32, i32), ScalingActive> {
@@ -412,7 +416,7 @@ fn winner(
 }
 
 /// Stabilizes and limits what the metrics want.
-fn normalize(
+fn stabilize_and_limit(
     spec: &Spec,
     state: &mut HpaState,
     target: Target,
@@ -423,7 +427,7 @@ fn normalize(
         current, bounds, ..
     } = target;
     let log = state.recommendations.get_or_insert_default();
-    let (stabilized, hold, limited) = match &spec.behavior {
+    let (stabilized, stabilized_reason, limited) = match &spec.behavior {
         None => {
             let stabilized = log.stabilize(desired, spec.downscale_stabilization, now);
             let limited = limit_by_default(current, stabilized, bounds, spec.scale_up_limit);
@@ -435,20 +439,20 @@ fn normalize(
                 down: behavior.scale_down.stabilization_window,
             };
             let stabilized = log.stabilize_both_ways(current, desired, windows, now);
-            let hold = if desired >= current {
+            let stabilized_reason = if desired >= current {
                 AbleToScale::ScaleUpStabilized
             } else {
                 AbleToScale::ScaleDownStabilized
             };
             let events = &state.events;
             let limited = limit_by_behavior(current, stabilized, bounds, behavior, events, now);
-            (stabilized, hold, limited)
+            (stabilized, stabilized_reason, limited)
         }
     };
     state.conditions.able_to_scale = Some(if stabilized == desired {
         AbleToScale::ReadyForNewScale
     } else {
-        hold
+        stabilized_reason
     });
     state.conditions.scaling_limited = Some(ScalingLimited {
         status: if limited.replicas == stabilized {

@@ -112,7 +112,7 @@ impl MetricRecord {
     }
 
     /// Where the metric comes from and the size that it wants.
-    pub(super) const fn replicas(&self) -> (MetricSource, Result<i32, MetricError>) {
+    pub(super) const fn source_and_replicas(&self) -> (MetricSource, Result<i32, MetricError>) {
         let replicas = match self.outcome {
             Outcome::Proposed { replicas, .. } => Ok(replicas),
             Outcome::Failed(error) => Err(error),

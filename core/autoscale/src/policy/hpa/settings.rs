@@ -198,7 +198,7 @@ pub struct DirectionSettings {
 }
 
 impl DirectionSettings {
-    fn over(&self, defaults: ScalingRules) -> ScalingRules {
+    fn with_defaults(&self, defaults: ScalingRules) -> ScalingRules {
         ScalingRules {
             stabilization_window: self
                 .stabilization_window
@@ -264,7 +264,7 @@ impl Hpa {
             return Err(HpaError::WindowTooLong(Direction::Down));
         }
         Ok(Self {
-            spec: spec(&settings),
+            spec: build_spec(&settings),
             start_up: StartUp {
                 cpu_initialization_period: settings.cpu_initialization_period,
                 initial_readiness_delay: settings.initial_readiness_delay,
@@ -282,16 +282,15 @@ impl Hpa {
 impl Default for Hpa {
     /// CPU at 80 %, see [`HpaSettings::default`].
     fn default() -> Self {
-        Self::new(HpaSettings::default())
-            .expect("the defaults are those of the API, which it accepts")
+        Self::new(HpaSettings::default()).expect("Kubernetes' defaults are valid")
     }
 }
 
 checked!(HpaSettings => Hpa, HpaError);
 
 /// Fills in what the API and the controller fill in.
-fn spec(settings: &HpaSettings) -> Spec {
-    let of = |direction: fn(&BehaviorSettings) -> &DirectionSettings| {
+fn build_spec(settings: &HpaSettings) -> Spec {
+    let tolerance_of = |direction: fn(&BehaviorSettings) -> &DirectionSettings| {
         settings
             .behavior
             .as_ref()
@@ -299,16 +298,16 @@ fn spec(settings: &HpaSettings) -> Spec {
             .unwrap_or(settings.tolerance_millionths)
     };
     let behavior = settings.behavior.as_ref().map(|behavior| Behavior {
-        scale_up: behavior.scale_up.over(ScalingRules::default_up()),
-        scale_down: behavior.scale_down.over(ScalingRules {
+        scale_up: behavior.scale_up.with_defaults(ScalingRules::default_up()),
+        scale_down: behavior.scale_down.with_defaults(ScalingRules {
             stabilization_window: settings.downscale_stabilization,
             ..ScalingRules::default_down()
         }),
     });
     Spec {
         tolerance: Tolerance::from_millionths(
-            of(|behavior| &behavior.scale_down),
-            of(|behavior| &behavior.scale_up),
+            tolerance_of(|behavior| &behavior.scale_down),
+            tolerance_of(|behavior| &behavior.scale_up),
         ),
         behavior,
         downscale_stabilization: settings.downscale_stabilization,

@@ -93,7 +93,7 @@ impl PodSums {
         usage: Option<i64>,
         request: Option<i64>,
     ) {
-        let count_if = |holds: bool| if holds { pods } else { 0 };
+        let count_if = |condition: bool| if condition { pods } else { 0 };
         self.listed = self.listed.saturating_add(pods);
         self.samples = self.samples.saturating_add(count_if(usage.is_some()));
         self.without_request = self
@@ -145,8 +145,8 @@ impl PodSums {
 impl ClassSum {
     fn add(&mut self, pods: u32, usage: i64, request: i64) {
         self.pods = self.pods.saturating_add(pods);
-        let of_all = |each: i64| i128::from(each) * i128::from(pods);
-        self.usage = self.usage.saturating_add(of_all(usage));
-        self.request = self.request.saturating_add(of_all(request));
+        let times_pods = |each: i64| i128::from(each) * i128::from(pods);
+        self.usage = self.usage.saturating_add(times_pods(usage));
+        self.request = self.request.saturating_add(times_pods(request));
     }
 }

@@ -3,7 +3,7 @@
 use super::zone::{DAY, Zone, date, weekday};
 
 /// How far ahead a schedule is searched. February 29 occurs at least once in eight years.
-const HORIZON: i64 = 9 * 366 * DAY;
+const SEARCH_SPAN: i64 = 9 * 366 * DAY;
 
 const MONTHS: [&str; 12] = [
     "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
@@ -23,8 +23,8 @@ pub(super) struct Window {
 
 impl Window {
     /// Returns whether the window is open at `at`, and the first time at which that may change.
-    pub(super) fn at(&self, at: i64) -> (bool, i64) {
-        let next = |schedule: &Schedule| schedule.next(at, &self.zone).unwrap_or(at + HORIZON);
+    pub(super) fn state_at(&self, at: i64) -> (bool, i64) {
+        let next = |schedule: &Schedule| schedule.next(at, &self.zone).unwrap_or(at + SEARCH_SPAN);
         let (start, end) = (next(&self.start), next(&self.end));
         // KEDA does not look back: the window is open unless the next start precedes the next end.
         (end <= start, start.min(end))
@@ -49,7 +49,9 @@ impl Schedule {
         }
         let mut fields = text.split_whitespace();
         let mut next = |min, max, names: &[&str], problem| {
-            let bits = fields.next().and_then(|text| field(text, min, max, names));
+            let bits = fields
+                .next()
+                .and_then(|text| parse_field(text, min, max, names));
             bits.ok_or(problem)
         };
         let schedule = Self {
@@ -68,7 +70,7 @@ impl Schedule {
     /// The first match after `after`. A local time that daylight saving skips does not match, and one that it repeats
     /// matches twice.
     fn next(&self, after: i64, zone: &Zone) -> Option<i64> {
-        let limit = after + HORIZON;
+        let limit = after + SEARCH_SPAN;
         let mut from = after + 1;
         while from < limit {
             let (offset, change) = zone.offset(from);
@@ -88,9 +90,9 @@ impl Schedule {
             let (day, second) = (at.div_euclid(DAY), at.rem_euclid(DAY));
             if !self.matches_day(day) {
                 at += DAY - second;
-            } else if !has(self.hours, second / 3_600) {
+            } else if !has_bit(self.hours, second / 3_600) {
                 at += 3_600 - second % 3_600;
-            } else if !has(self.minutes, second / 60 % 60) {
+            } else if !has_bit(self.minutes, second / 60 % 60) {
                 at += 60;
             } else {
                 return Some(at);
@@ -101,24 +103,24 @@ impl Schedule {
 
     fn matches_day(&self, day: i64) -> bool {
         let (_, month, day_of_month) = date(day);
-        let by_date = has(self.days, day_of_month);
-        let by_weekday = has(self.weekdays, weekday(day));
+        let by_date = has_bit(self.days, day_of_month);
+        let by_weekday = has_bit(self.weekdays, weekday(day));
         // If both fields are restricted, either one is enough.
         let matches = if (self.days | self.weekdays) & WILDCARD == 0 {
             by_date || by_weekday
         } else {
             by_date && by_weekday
         };
-        matches && has(self.months, month)
+        matches && has_bit(self.months, month)
     }
 }
 
-const fn has(bits: u64, value: i64) -> bool {
+const fn has_bit(bits: u64, value: i64) -> bool {
     (bits >> value) & 1 == 1
 }
 
 /// Parses a list of values and ranges, each with an optional step.
-fn field(text: &str, min: usize, max: usize, names: &[&str]) -> Option<u64> {
+fn parse_field(text: &str, min: usize, max: usize, names: &[&str]) -> Option<u64> {
     let value = |text: &str| {
         let position = names
             .iter()

@@ -73,9 +73,13 @@ impl Keda {
         self.update_windows(&mut state.windows, utc);
         self.count_failures(state, input);
         self.poll(state, input);
-        let (idle, most) = (input.bounds.min_nodes(), input.bounds.max_nodes());
-        let least = self.settings().min_active_nodes.clamp(idle.max(1), most);
-        let operator = self.operate(state.activity, input.current, idle, least);
+        let (idle_nodes, max_nodes) = (input.bounds.min_nodes(), input.bounds.max_nodes());
+        let min_active = self
+            .settings()
+            .min_active_nodes
+            .clamp(idle_nodes.max(1), max_nodes);
+        let operator =
+            self.operator_decision(state.activity, input.current, idle_nodes, min_active);
         state.by_operator = operator.is_some();
         if let Some((rule, nodes)) = operator {
             return KedaRecord {
@@ -86,14 +90,16 @@ impl Keda {
             };
         }
         let input = Input {
-            bounds: Bounds::new(least, most).expect("the minimum was clamped to the maximum"),
+            bounds: Bounds::new(min_active, max_nodes)
+                .expect("the minimum was clamped to the maximum"),
             was_stopped: false,
             ..*input
         };
         let (failures, open) = (&state.failures, state.windows.open);
-        let supplied = |index| self.supplied(index, failures, open, input.current);
-        let record =
-            |index, metric: &HpaMetric| Some(self.record(metric, supplied(index)?, &input));
+        let supplied = |index| self.supplied_size(index, failures, open, input.current);
+        let record = |index, metric: &HpaMetric| {
+            Some(self.evaluate_supplied(metric, supplied(index)?, &input))
+        };
         let hpa = self
             .hpa
             .evaluate_with(&mut state.hpa, &input, Some(&record));
@@ -101,10 +107,12 @@ impl Keda {
             Course::ByMetrics { metric, .. } => supplied(metric as usize),
             _ => None,
         };
-        let is_last = idle < least && hpa.nodes == least;
+        let only_minimum_is_left = idle_nodes < min_active && hpa.nodes == min_active;
         let rule = match winner {
             Some((KedaRule::Fallback, _)) => KedaRule::Fallback,
-            _ if is_last && state.activity == Activity::CoolingDown => KedaRule::Cooldown,
+            _ if only_minimum_is_left && state.activity == Activity::CoolingDown => {
+                KedaRule::Cooldown
+            }
             Some((rule, _)) => rule,
             None => KedaRule::Metrics,
         };
@@ -117,15 +125,15 @@ impl Keda {
     }
 
     /// The operator's decision, or `None` if the HPA decides.
-    fn operate(
+    fn operator_decision(
         &self,
         activity: Activity,
         current: u32,
-        idle: u32,
-        least: u32,
+        idle_nodes: u32,
+        min_active: u32,
     ) -> Option<(KedaRule, u32)> {
         let pause = self.settings().pause;
-        let unless = |paused, rule, nodes| {
+        let unless_paused = |paused, rule, nodes| {
             Some(if pause == Some(paused) {
                 (KedaRule::Paused, current)
             } else {
@@ -135,14 +143,16 @@ impl Keda {
         match (pause, activity) {
             (Some(Pause::All), _) => Some((KedaRule::Paused, current)),
             (Some(Pause::Nodes(nodes)), _) => Some((KedaRule::Paused, nodes)),
-            (_, Activity::Active) if current < least => {
-                unless(Pause::ScaleOut, KedaRule::Activated, least)
+            (_, Activity::Active) if current < min_active => {
+                unless_paused(Pause::ScaleOut, KedaRule::Activated, min_active)
             }
-            _ if current == 0 && idle > 0 => Some((KedaRule::Inactive, idle)),
+            _ if current == 0 && idle_nodes > 0 => Some((KedaRule::Inactive, idle_nodes)),
             (_, Activity::Unknown) if current == 0 => Some((KedaRule::FailedTrigger, 0)),
-            _ if current == idle && idle < least => Some((KedaRule::Inactive, idle)),
-            (_, Activity::Idle) if idle < least && pause != Some(Pause::ScaleIn) => {
-                Some((KedaRule::Deactivated, idle))
+            _ if current == idle_nodes && idle_nodes < min_active => {
+                Some((KedaRule::Inactive, idle_nodes))
+            }
+            (_, Activity::Idle) if idle_nodes < min_active && pause != Some(Pause::ScaleIn) => {
+                Some((KedaRule::Deactivated, idle_nodes))
             }
             _ => None,
         }
@@ -168,7 +178,7 @@ impl Keda {
             let threshold = settings.activation.get(name).copied().unwrap_or(0);
             match input.observation.metric(name.as_str()).fresh() {
                 Some(value) => is_active |= value > threshold,
-                None => match self.supplied(index, &state.failures, 0, input.current) {
+                None => match self.supplied_size(index, &state.failures, 0, input.current) {
                     Some((_, nodes)) => is_active |= nodes > 0,
                     None => {
                         has_failed |= settings.fallback.is_none_or(|fallback| fallback.nodes > 0);
@@ -176,7 +186,7 @@ impl Keda {
                 },
             }
         }
-        let has_cooled = match state.last_active {
+        let cooldown_ended = match state.last_active {
             Some(last) => now.since(last) >= settings.cooldown,
             None => now.since(created) >= settings.initial_cooldown,
         };
@@ -185,7 +195,7 @@ impl Keda {
             Activity::Active
         } else if has_failed {
             Activity::Unknown
-        } else if has_cooled {
+        } else if cooldown_ended {
             Activity::Idle
         } else {
             Activity::CoolingDown
@@ -209,13 +219,13 @@ impl Keda {
     }
 
     fn update_windows(&self, cache: &mut OpenWindows, utc: Micros) {
-        let now = i64::try_from(utc.as_secs()).expect("microseconds in 64 bits are seconds in 63");
+        let now = i64::try_from(utc.as_secs()).expect("a `Micros` in seconds fits in an `i64`");
         if cache.cron_hash == self.cron_hash && (cache.from..cache.until).contains(&now) {
             return;
         }
         *cache = OpenWindows::default();
         for (index, window) in self.windows.iter().enumerate() {
-            let (is_open, until) = window.at(now);
+            let (is_open, until) = window.state_at(now);
             *cache = OpenWindows {
                 cron_hash: self.cron_hash,
                 from: now,
@@ -230,7 +240,7 @@ impl Keda {
     }
 
     /// The size that KEDA reports in place of a measurement for the HPA's metric at `index`, and the reason.
-    fn supplied(
+    fn supplied_size(
         &self,
         index: usize,
         failures: &[u32],
@@ -248,7 +258,7 @@ impl Keda {
     }
 
     /// Evaluates `metric` at the value that proposes `nodes`.
-    fn record(
+    fn evaluate_supplied(
         &self,
         metric: &HpaMetric,
         (rule, nodes): (KedaRule, u32),

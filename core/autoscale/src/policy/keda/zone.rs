@@ -37,15 +37,15 @@ impl Zone {
     /// Parses a rule such as `CET-1CEST,M3.5.0,M10.5.0/3`.
     pub(super) fn parse(rule: &str) -> Option<Self> {
         let mut parts = rule.split(',');
-        let (west, rest) = leading_time(after_name(parts.next()?)?)?;
+        let (west, rest) = parse_leading_time(skip_abbreviation(parts.next()?)?)?;
         let standard = -west;
         let daylight = if rest.is_empty() {
             None
         } else {
             Some(Daylight {
-                offset: match after_name(rest)? {
+                offset: match skip_abbreviation(rest)? {
                     "" => standard + HOUR,
-                    west => -time(west)?,
+                    west => -parse_time(west)?,
                 },
                 start: Transition::parse(parts.next()?)?,
                 end: Transition::parse(parts.next()?)?,
@@ -65,10 +65,10 @@ impl Zone {
         let (year, ..) = date(at.div_euclid(DAY));
         let mut next = (self.standard, i64::MAX);
         for year in year - 1..=year + 2 {
-            for (transition, before) in [(start, self.standard), (end, offset)] {
-                let change = transition.local(year) - before;
+            for (transition, offset_before) in [(start, self.standard), (end, offset)] {
+                let change = transition.local(year) - offset_before;
                 if at < change && change < next.1 {
-                    next = (before, change);
+                    next = (offset_before, change);
                 }
             }
         }
@@ -80,15 +80,15 @@ impl Transition {
     fn parse(text: &str) -> Option<Self> {
         let (day, clock) = text.split_once('/').unwrap_or((text, "2"));
         let mut numbers = day.strip_prefix('M')?.split('.');
-        let mut number = |least, most| {
+        let mut number = |min, max| {
             let number = numbers.next()?.parse().ok()?;
-            (least..=most).contains(&number).then_some(number)
+            (min..=max).contains(&number).then_some(number)
         };
         let transition = Self {
             month: number(1, 12)?,
             week: number(1, 5)?,
             weekday: number(0, 6)?,
-            time: time(clock)?,
+            time: parse_time(clock)?,
         };
         numbers.next().is_none().then_some(transition)
     }
@@ -105,7 +105,7 @@ impl Transition {
 }
 
 /// Skips an abbreviation such as `CET` or `<+03>`.
-fn after_name(text: &str) -> Option<&str> {
+fn skip_abbreviation(text: &str) -> Option<&str> {
     if text.starts_with('<') {
         return Some(text.split_once('>')?.1);
     }
@@ -113,20 +113,20 @@ fn after_name(text: &str) -> Option<&str> {
     (text.len() - rest.len() >= 3).then_some(rest)
 }
 
-fn leading_time(text: &str) -> Option<(i64, &str)> {
+fn parse_leading_time(text: &str) -> Option<(i64, &str)> {
     let end = text.find(|c: char| c == '<' || c.is_ascii_alphabetic());
     let (head, rest) = text.split_at(end.unwrap_or(text.len()));
-    Some((time(head)?, rest))
+    Some((parse_time(head)?, rest))
 }
 
 /// Parses `[-]hours[:minutes[:seconds]]` as seconds.
-fn time(text: &str) -> Option<i64> {
+fn parse_time(text: &str) -> Option<i64> {
     let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));
     let mut units = [(HOUR, 167), (60, 59), (1, 59)].into_iter();
     let mut seconds = 0;
     for part in text.split(':') {
-        let (unit, most) = units.next()?;
-        let count = part.parse::<u8>().ok().filter(|&count| count <= most)?;
+        let (unit, max) = units.next()?;
+        let count = part.parse::<u8>().ok().filter(|&count| count <= max)?;
         seconds += i64::from(count) * unit;
     }
     Some(sign * seconds)

@@ -154,33 +154,33 @@ impl AverageWindow {
         let Some((first, last)) = self.written else {
             return 0.0;
         };
-        let silent = self.bucket(now).saturating_sub(last);
+        let silent_buckets = self.bucket(now).saturating_sub(last);
         match self.aggregation {
-            Aggregation::Linear => self.linear(first, last, silent),
-            Aggregation::WeightedExponential => self.exponential(last, silent),
+            Aggregation::Linear => self.linear(first, last, silent_buckets),
+            Aggregation::WeightedExponential => self.exponential(last, silent_buckets),
         }
     }
 
     /// The mean of the buckets between the first and the last write that are still inside.
-    fn linear(&self, first: u64, last: u64, silent: u64) -> f64 {
-        if silent > 0 && self.span(silent) >= self.window {
+    fn linear(&self, first: u64, last: u64, silent_buckets: u64) -> f64 {
+        if silent_buckets > 0 && self.span(silent_buckets) >= self.window {
             return 0.0;
         }
-        let outdated = (last + 1..=last + silent).map(|bucket| self.value(bucket));
+        let outdated = (last + 1..=last + silent_buckets).map(|bucket| self.value(bucket));
         let total = outdated.fold(self.total, |total, value| total - value);
-        let inside = (self.buckets() - silent).min(last - first + 1);
-        let digits = 1_000_000.0;
-        round(total / real(inside) * digits) / digits
+        let bucket_count = (self.buckets() - silent_buckets).min(last - first + 1);
+        let scale = 1_000_000.0;
+        round(total / to_double(bucket_count) * scale) / scale
     }
 
     /// The newest bucket with `share`, each older one with `1 - share` of the weight of the next.
-    fn exponential(&self, last: u64, silent: u64) -> f64 {
-        if self.span(silent) > self.window {
+    fn exponential(&self, last: u64, silent_buckets: u64) -> f64 {
+        if self.span(silent_buckets) > self.window {
             return 0.0;
         }
-        let mut weight = self.share * power(1.0 - self.share, silent);
+        let mut weight = self.share * power(1.0 - self.share, silent_buckets);
         let mut average = 0.0;
-        for age in 0..self.buckets().saturating_sub(silent) {
+        for age in 0..self.buckets().saturating_sub(silent_buckets) {
             let bucket = (last + self.buckets() - age % self.buckets()) % self.buckets();
             average += self.value(bucket) * weight;
             weight *= 1.0 - self.share;
@@ -238,14 +238,14 @@ fn newest_share(count: u64) -> f64 {
 
 /// The `degree`th root of a number between 0 and 1, by halving the interval around it until no
 /// double lies inside.
-fn root(of: f64, degree: u64) -> f64 {
+fn root(value: f64, degree: u64) -> f64 {
     let (mut low, mut high) = (0.0_f64, 1.0_f64);
     loop {
         let middle = f64::midpoint(low, high);
         if middle <= low || middle >= high {
             return low;
         }
-        if power(middle, degree) <= of {
+        if power(middle, degree) <= value {
             low = middle;
         } else {
             high = middle;
@@ -266,7 +266,7 @@ fn power(mut base: f64, mut exponent: u64) -> f64 {
     product
 }
 
-fn real(count: u64) -> f64 {
+fn to_double(count: u64) -> f64 {
     from_i64(i64::try_from(count).unwrap_or(i64::MAX))
 }
 
@@ -305,13 +305,13 @@ impl TryFrom<StoredWindow> for AverageWindow {
             stored.granularity_micros,
             stored.aggregation,
         )?;
-        let fits = stored.buckets.len() == window.buckets.len();
+        let same_length = stored.buckets.len() == window.buckets.len();
         let latest = window.bucket(Micros::MAX).min(u64::MAX - 1);
         let is_possible = |(first, last)| first <= last && last <= latest;
         let ordered = stored.written.is_none_or(is_possible);
-        let inside = |value: &f64| value.abs() <= LARGEST_SAMPLE * real(MAX_BUCKETS);
-        let bounded = inside(&stored.total) && stored.buckets.iter().all(inside);
-        if !(fits && ordered && bounded) {
+        let is_in_range = |value: &f64| value.abs() <= LARGEST_SAMPLE * to_double(MAX_BUCKETS);
+        let bounded = is_in_range(&stored.total) && stored.buckets.iter().all(is_in_range);
+        if !(same_length && ordered && bounded) {
             return Err(WindowError::Inconsistent);
         }
         Ok(Self {

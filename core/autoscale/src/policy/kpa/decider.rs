@@ -117,7 +117,7 @@ impl State {
     }
 
     /// Begins, extends or ends the panic. It ends only *after* a whole stable window.
-    fn panic_or_calm(&mut self, over_threshold: bool, stable_window: Micros, now: Micros) {
+    fn update_panic_mode(&mut self, over_threshold: bool, stable_window: Micros, now: Micros) {
         if over_threshold {
             self.panic_since = Some(now);
         } else if self.panic_since.is_some_and(|at| at + stable_window < now) {
@@ -210,7 +210,7 @@ impl Decider {
     }
 
     /// The same numbers for a revision that can be reached, or cannot.
-    pub(super) const fn reaching(mut self, reachable: bool) -> Self {
+    pub(super) const fn with_reachable(mut self, reachable: bool) -> Self {
         self.spec.reachable = reachable;
         self
     }
@@ -237,11 +237,11 @@ impl Decider {
         let stable_needed = ceil(load.stable / spec.target);
         let panic_needed = ceil(load.panic / spec.target);
         let limited = |needed: f64| to_pods(needed.max(max_scale_down).min(max_scale_up));
-        let stable = self.activated(stable_needed, limited(stable_needed));
-        let panic = self.activated(panic_needed, limited(panic_needed));
+        let stable = self.apply_activation_scale(stable_needed, limited(stable_needed));
+        let panic = self.apply_activation_scale(panic_needed, limited(panic_needed));
 
         let over_panic_threshold = panic_needed / ready >= spec.panic_threshold;
-        state.panic_or_calm(over_panic_threshold, spec.stable_window, now);
+        state.update_panic_mode(over_panic_threshold, spec.stable_window, now);
         let mode = state.mode();
         let undelayed = match mode {
             Mode::Stable => stable,
@@ -271,7 +271,7 @@ impl Decider {
     }
 
     /// Lifts a need that is not zero to the activation scale, whatever the rates say.
-    fn activated(&self, needed: f64, limited: u32) -> u32 {
+    fn apply_activation_scale(&self, needed: f64, limited: u32) -> u32 {
         if self.spec.activation_scale > 1 && needed > 0.0 {
             limited.max(self.spec.activation_scale)
         } else {

@@ -64,28 +64,28 @@ mod tests {
     use crate::Micros;
 
     #[test]
-    fn no_delay_is_no_window() {
+    fn a_zero_delay_creates_no_window() {
         assert_eq!(DelayWindow::new(Micros::ZERO), None);
     }
 
     #[test]
-    fn an_answer_leaves_with_its_bucket() {
+    fn a_count_expires_with_its_bucket() {
         let mut window = DelayWindow::new(Micros::from_secs(5)).expect("a delay");
         assert_eq!(window.record(Micros::from_secs(2), 9), 9);
         assert_eq!(
             window.record(Micros::from_secs(7), 3),
             9,
-            "bucket 1 to 3 are three"
+            "the window covers buckets 1 to 3"
         );
         assert_eq!(
             window.record(Micros::from_secs(8), 1),
             3,
-            "bucket 4: bucket 1 is out"
+            "bucket 1 expires when bucket 4 starts"
         );
     }
 
     #[test]
-    fn of_two_answers_in_one_bucket_the_larger_counts() {
+    fn a_bucket_keeps_its_largest_count() {
         let mut window = DelayWindow::new(TICK_INTERVAL).expect("a delay");
         assert_eq!(window.record(Micros::from_secs(4), 7), 7);
         assert_eq!(window.record(Micros::from_secs(5), 2), 7);
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_goes_backwards_forgets_nothing() {
+    fn a_clock_that_goes_backwards_expires_no_count() {
         let mut window = DelayWindow::new(Micros::from_secs(4)).expect("a delay");
         window.record(Micros::from_secs(100), 5);
         assert_eq!(window.record(Micros::ZERO, 1), 5);

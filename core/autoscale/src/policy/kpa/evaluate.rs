@@ -54,9 +54,9 @@ impl Kpa {
     /// Takes a sample and makes one tick. O(buckets since the last evaluation).
     pub(crate) fn evaluate(&self, state: &mut KpaState, input: &Input<'_>) -> KpaRecord {
         let now = input.now;
-        let windows = self.windows(&mut state.windows, input.interval);
+        let windows = self.ensure_windows(&mut state.windows, input.interval);
         let seen = self.settings().signal.read(input);
-        windows.sample(seen, now);
+        windows.record_sample(seen, now);
         let load = windows.load(input.fleet.ready, now);
         let mut record = KpaRecord {
             current: input.current,
@@ -65,12 +65,12 @@ impl Kpa {
             sleep: None,
             nodes: input.current,
         };
-        let silence = Load {
+        let zero_load = Load {
             ready_pods: input.fleet.ready,
             stable: 0.0,
             panic: 0.0,
         };
-        let Some(load) = load.or((!input.rules.keep(Rule::KpaSilenceHolds)).then_some(silence))
+        let Some(load) = load.or((!input.rules.keep(Rule::KpaSilenceHolds)).then_some(zero_load))
         else {
             return record;
         };
@@ -79,12 +79,14 @@ impl Kpa {
         } else {
             0
         };
-        let memory = state
+        let decider_state = state
             .decider
             .get_or_insert_with(|| State::created(self.decider.spec(), known_pods, now));
-        let decider = self.decider.reaching(input.observation.is_reachable());
+        let decider = self
+            .decider
+            .with_reachable(input.observation.is_reachable());
         // The sums of finite samples in a bounded number of buckets are finite.
-        let Ok(tick) = decider.tick(memory, &load, now) else {
+        let Ok(tick) = decider.tick(decider_state, &load, now) else {
             return record;
         };
         record.nodes = tick.desired;
@@ -95,13 +97,17 @@ impl Kpa {
         });
         // Where one node stays anyway, the guards see to it.
         if input.bounds.min_nodes() == 0 {
-            record.sleep = self.sleep(&mut state.activity, &mut record.nodes, input);
+            record.sleep = self.apply_scale_to_zero(&mut state.activity, &mut record.nodes, input);
         }
         record
     }
 
     /// The windows of these settings; windows of others are replaced.
-    fn windows<'a>(&self, windows: &'a mut Option<Windows>, interval: Micros) -> &'a mut Windows {
+    fn ensure_windows<'a>(
+        &self,
+        windows: &'a mut Option<Windows>,
+        interval: Micros,
+    ) -> &'a mut Windows {
         let stable_window = self.settings().stable_window;
         let finest = Micros(stable_window.0.div_ceil(MAX_BUCKETS));
         let granularity = interval.max(finest);
@@ -120,7 +126,7 @@ impl Kpa {
         windows.get_or_insert_with(|| {
             let window = |length| {
                 AverageWindow::new(length, granularity, aggregation)
-                    .expect("a window of at least 60 ms has a bucket, and at most 3,600")
+                    .expect("a validated window has 1 to 3,600 buckets")
             };
             Windows {
                 stable: window(stable_window),
@@ -131,7 +137,7 @@ impl Kpa {
     }
 
     /// The way to zero and back, where zero is allowed.
-    fn sleep(
+    fn apply_scale_to_zero(
         &self,
         activity: &mut Option<Activity>,
         nodes: &mut u32,
@@ -139,16 +145,16 @@ impl Kpa {
     ) -> Option<Sleep> {
         let now = input.now;
         let before = *activity.get_or_insert(Activity::Active { since: now });
-        *activity = Some(followed(before, *nodes, input.fleet.ready, now));
+        *activity = Some(next_activity(before, *nodes, input.fleet.ready, now));
         if *nodes > 0 {
             return None;
         }
         let settings = self.settings();
-        let mut way = settings.scale_to_zero;
+        let mut scale_to_zero = settings.scale_to_zero;
         // Nothing would see the load that should wake the fleet again.
-        way.enabled &= settings.signal.outlives_nodes(input.observation);
+        scale_to_zero.enabled &= settings.signal.outlives_nodes(input.observation);
         let current = activity.unwrap_or(before);
-        let decision = way.decide(0, current, settings.stable_window, now);
+        let decision = scale_to_zero.decide(0, current, settings.stable_window, now);
         *nodes = match decision {
             ZeroDecision::Scale(nodes) => nodes,
             ZeroDecision::KeepOne { .. } => 1,
@@ -167,7 +173,7 @@ impl Kpa {
 }
 
 /// What becomes of the activity when `desired` nodes are wanted and `ready` serve.
-const fn followed(before: Activity, desired: u32, ready: u32, now: Micros) -> Activity {
+const fn next_activity(before: Activity, desired: u32, ready: u32, now: Micros) -> Activity {
     match (before, desired, ready) {
         (Activity::Inactive { .. }, 0, _) | (Activity::Activating { .. }, _, 0) => before,
         (Activity::Active { .. }, ..) if desired == 0 || ready > 0 => before,
@@ -178,7 +184,7 @@ const fn followed(before: Activity, desired: u32, ready: u32, now: Micros) -> Ac
 
 impl Windows {
     /// Notes what is seen now, for the time since the last look.
-    fn sample(&mut self, seen: Option<Seen>, now: Micros) {
+    fn record_sample(&mut self, seen: Option<Seen>, now: Micros) {
         let granularity = self.stable.granularity();
         let bucket = |at: Micros| at.0 / granularity.0;
         let last = self.covered.map(bucket);
@@ -192,9 +198,9 @@ impl Windows {
         let value = from_i64(seen.total);
         // A gap of a whole window starts a new one, and needs no filling.
         let earliest = bucket(now).saturating_sub(self.stable.buckets());
-        let missed = last.map_or(bucket(now), |last| (last + 1).max(earliest));
-        for missed in missed..=bucket(now) {
-            let at = granularity.times(missed);
+        let first = last.map_or(bucket(now), |last| (last + 1).max(earliest));
+        for index in first..=bucket(now) {
+            let at = granularity.times(index);
             for window in [&mut self.stable, &mut self.panic] {
                 // An integer is a finite number.
                 let _ = window.record(at, value);

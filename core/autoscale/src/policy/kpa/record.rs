@@ -107,14 +107,14 @@ impl KpaRecord {
         let mut steps = Vec::with_capacity(6);
         steps.push((StepName::Demand, self.demand_step()));
         if let Some(Reading { tick, .. }) = &self.reading {
-            steps.push((StepName::Proposals, needs_step(tick)));
+            steps.push((StepName::Proposals, proposals_step(tick)));
             steps.push((StepName::RateLimited, rates_step(tick)));
             steps.push((StepName::Mode, mode_step(tick)));
             steps.push((StepName::Stabilized, delay_step(tick)));
         }
         if let Some(sleep) = self.sleep {
-            let words = (sleep.to_string(), self.nodes.to_string());
-            steps.push((StepName::Winner, words));
+            let text = (sleep.to_string(), self.nodes.to_string());
+            steps.push((StepName::Winner, text));
         }
         steps_in_words(binding_step(self.rule()), steps)
     }
@@ -200,7 +200,7 @@ const fn binding_step(rule: KpaRule) -> StepName {
     }
 }
 
-fn needs_step(tick: &Tick) -> (String, String) {
+fn proposals_step(tick: &Tick) -> (String, String) {
     let (stable, panic) = (tick.stable_needed, tick.panic_needed);
     (
         format!("stable window → {stable} · panic window → {panic}"),

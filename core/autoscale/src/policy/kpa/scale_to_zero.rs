@@ -102,7 +102,7 @@ impl ScaleToZero {
             return ZeroDecision::Scale(1);
         }
         match activity {
-            Activity::Activating { since } => self.activating(now.since(since)),
+            Activity::Activating { since } => self.decide_while_activating(now.since(since)),
             Activity::Active { since } => {
                 let remaining = stable_window.since(now.since(since));
                 if remaining == Micros::ZERO {
@@ -118,12 +118,12 @@ impl ScaleToZero {
             Activity::Inactive {
                 since,
                 buffered_since: Some(buffered),
-            } => self.inactive(now.since(since), now.since(buffered)),
+            } => self.decide_while_inactive(now.since(since), now.since(buffered)),
         }
     }
 
     /// A start that takes too long will not succeed any more.
-    fn activating(&self, age: Micros) -> ZeroDecision {
+    fn decide_while_activating(&self, age: Micros) -> ZeroDecision {
         if age >= self.activation_timeout {
             ZeroDecision::Scale(0)
         } else {
@@ -133,7 +133,7 @@ impl ScaleToZero {
         }
     }
 
-    fn inactive(&self, idle: Micros, buffered: Micros) -> ZeroDecision {
+    fn decide_while_inactive(&self, idle: Micros, buffered: Micros) -> ZeroDecision {
         if idle >= self.grace_period.max(self.pod_retention) {
             return ZeroDecision::Scale(0);
         }

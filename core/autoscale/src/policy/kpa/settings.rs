@@ -151,7 +151,7 @@ impl Kpa {
         if rate <= 1_000 {
             return Err(KpaError::Rate(rate));
         }
-        let decider = Decider::new(spec(&settings)).map_err(KpaError::Spec)?;
+        let decider = Decider::new(decider_spec(&settings)).map_err(KpaError::Spec)?;
         Ok(Self { settings, decider })
     }
 
@@ -168,7 +168,7 @@ impl Kpa {
 }
 
 /// Loads stay in thousandths, so that sums of samples are whole numbers and exact.
-fn spec(settings: &KpaSettings) -> DeciderSpec {
+fn decider_spec(settings: &KpaSettings) -> DeciderSpec {
     let total = from_i64(settings.capacity_per_node);
     let share = |percentage: u32| from_i64(i64::from(percentage)) / 100.0;
     let burst = settings.target_burst_capacity;

@@ -51,7 +51,7 @@ impl Wpa {
             .settings()
             .metrics
             .iter()
-            .map(|metric| metric.record(ready, input))
+            .map(|metric| metric.evaluate(ready, input))
             .collect();
         let mut record = WpaRecord {
             current: input.current,
@@ -66,7 +66,7 @@ impl Wpa {
             record.outcome = Outcome::NotAvailable(reason);
             return record;
         }
-        let Some((proposed, outside)) = record.combined(input.rules) else {
+        let Some((proposed, outside)) = record.combine_proposals(input.rules) else {
             return record;
         };
         state.status.observe(outside, input.now);
@@ -96,7 +96,7 @@ impl Wpa {
 }
 
 impl WpaMetric {
-    fn record(&self, ready: u32, input: &Input<'_>) -> MetricRecord {
+    fn evaluate(&self, ready: u32, input: &Input<'_>) -> MetricRecord {
         let seen = self.signal.read(input);
         let sum = seen.as_ref().map(|seen| match self.watermarks.algorithm {
             super::Algorithm::Absolute => self.signal.measured(seen),
@@ -117,7 +117,7 @@ impl WpaMetric {
 
 impl WpaRecord {
     /// The largest proposal; `None` if any metric is missing.
-    fn combined(&self, rules: Rules) -> Option<(u32, Outside)> {
+    fn combine_proposals(&self, rules: Rules) -> Option<(u32, Outside)> {
         let (mut replicas, mut outside) = (0, Outside::default());
         for metric in &self.metrics {
             if metric.proposal.is_none() && !rules.keep(Rule::WpaMissingMetricHolds) {

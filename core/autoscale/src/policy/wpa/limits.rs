@@ -67,7 +67,7 @@ impl Limits {
             return current;
         }
         let current = from_i64(i64::from(current));
-        to_pods(current + step(self.scale_up_factor, current))
+        to_pods(current + step_size(self.scale_up_factor, current))
     }
 
     /// Returns the lowest replica count that one scale-down from `current` may reach.
@@ -76,7 +76,7 @@ impl Limits {
             return current;
         }
         let current = from_i64(i64::from(current));
-        to_pods(current - step(self.scale_down_factor, current))
+        to_pods(current - step_size(self.scale_down_factor, current))
     }
 
     /// Clamps `desired` to the velocity limits and then to the replica bounds.
@@ -84,7 +84,7 @@ impl Limits {
     /// A velocity-limited scale-down is cancelled if it would end above the number of `ready` pods, unless none is
     /// ready. The unready pods are already missing capacity.
     pub fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
-        let (fewest, reason) = self.fewest(current, desired, ready);
+        let (fewest, reason) = self.lower_limit(current, desired, ready);
         if desired < fewest {
             return Normalized {
                 replicas: fewest,
@@ -109,7 +109,7 @@ impl Limits {
         }
     }
 
-    fn fewest(&self, current: u32, desired: u32, ready: u32) -> (u32, LimitReason) {
+    fn lower_limit(&self, current: u32, desired: u32, ready: u32) -> (u32, LimitReason) {
         let limit = self.scale_down_limit(current);
         if self.min == 0 {
             // The original gives this case no name.
@@ -118,14 +118,14 @@ impl Limits {
             (self.min, LimitReason::TooFewReplicas)
         } else {
             let fewest = limit.max(self.min);
-            let given_up = ready < fewest && ready > 0;
-            let fewest = if given_up { current } else { fewest };
+            let is_cancelled = ready < fewest && ready > 0;
+            let fewest = if is_cancelled { current } else { fewest };
             (fewest, LimitReason::ScaleDownLimit)
         }
     }
 }
 
 /// `factor` thousandths of a percent of `current`, at least one.
-fn step(factor: i64, current: f64) -> f64 {
+fn step_size(factor: i64, current: f64) -> f64 {
     floor(from_i64(factor) / 1_000.0 * current / 100.0).max(1.0)
 }

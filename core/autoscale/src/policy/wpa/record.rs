@@ -146,7 +146,7 @@ impl WpaRecord {
             LimitReason::ScaleDownLimit => WpaRule::ScaleDownLimit,
             LimitReason::TooFewReplicas => WpaRule::MinReplicas,
             LimitReason::TooManyReplicas => WpaRule::MaxReplicas,
-            LimitReason::DesiredWithinRange => match (regime, self.loudest()) {
+            LimitReason::DesiredWithinRange => match (regime, self.winning_position()) {
                 (Regime::Unstable, Position::Above) => WpaRule::HighWatermark,
                 (Regime::Unstable, Position::Below) => WpaRule::LowWatermark,
                 _ if self.nodes == self.current => WpaRule::WithinWatermarks,
@@ -156,7 +156,7 @@ impl WpaRecord {
     }
 
     /// The position of the metric whose proposal won.
-    fn loudest(&self) -> Position {
+    fn winning_position(&self) -> Position {
         let proposals = self.metrics.iter().filter_map(|metric| metric.proposal);
         proposals
             .max_by_key(|proposal| (proposal.replicas, proposal.position))
@@ -175,7 +175,7 @@ impl WpaRecord {
         } = &self.outcome
         {
             steps.push((StepName::RateLimited, limits_step(*proposed, step)));
-            steps.push((StepName::Cooldown, self.patience_step(step, countdown)));
+            steps.push((StepName::Cooldown, self.waiting_step(step, countdown)));
         }
         steps_in_words(binding_step(self.rule()), steps)
     }
@@ -203,7 +203,7 @@ impl WpaRecord {
         )
     }
 
-    fn patience_step(&self, step: &Reconciled, countdown: &Countdown) -> (String, String) {
+    fn waiting_step(&self, step: &Reconciled, countdown: &Countdown) -> (String, String) {
         let detail = match step.permission {
             Permission::Granted => String::from("scaling is allowed"),
             Permission::NoChange => String::from("no change is pending"),

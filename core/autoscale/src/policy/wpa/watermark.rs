@@ -52,14 +52,14 @@ pub struct Watermarks {
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub high: i64,
     /// How far beyond a watermark still counts as inside, in thousandths of the watermark.
-    #[cfg_attr(feature = "serde", serde(default = "usual_tolerance"))]
+    #[cfg_attr(feature = "serde", serde(default = "default_tolerance"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 1_000)))]
     pub tolerance: i64,
     /// Whether the metric is compared directly or per ready pod.
     #[cfg_attr(feature = "serde", serde(default))]
     pub algorithm: Algorithm,
     /// The number that proposed counts are rounded up to a multiple of (`replicaScalingAbsoluteModulo`).
-    #[cfg_attr(feature = "serde", serde(default = "one"))]
+    #[cfg_attr(feature = "serde", serde(default = "default_modulo"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub modulo: u32,
     /// The scaling behavior while the metric is between the watermarks.
@@ -125,9 +125,9 @@ impl Watermarks {
         Self {
             low,
             high,
-            tolerance: usual_tolerance(),
+            tolerance: default_tolerance(),
             algorithm: Algorithm::Absolute,
-            modulo: one(),
+            modulo: default_modulo(),
             converge: Converge::No,
             tolerate_zero: false,
         }
@@ -163,7 +163,7 @@ impl Watermarks {
         };
         let low = self.low.saturating_sub(self.margin(self.low));
         let high = self.high.saturating_add(self.margin(self.high));
-        let hold = Proposal {
+        let unchanged = Proposal {
             utilization: to_i64(compared),
             low,
             high,
@@ -172,59 +172,59 @@ impl Watermarks {
             replicas: usage.ready,
         };
         if usage.sum == 0 && !self.tolerate_zero {
-            return hold;
+            return unchanged;
         }
         let (position, exact, replicas) = if compared > from_i64(high) {
-            let exact = self.up(usage, compared);
+            let exact = self.scale_up_count(usage, compared);
             (
                 Position::Above,
                 exact,
-                self.multiple(exact).max(usage.current),
+                self.round_up_to_modulo(exact).max(usage.current),
             )
         } else if compared < from_i64(low) {
-            let exact = self.down(usage, compared);
+            let exact = self.scale_down_count(usage, compared);
             (
                 Position::Below,
                 exact,
-                self.multiple(exact).min(usage.current),
+                self.round_up_to_modulo(exact).min(usage.current),
             )
         } else {
-            let count = self.between(usage, compared);
+            let count = self.converged_count(usage, compared);
             (Position::Within, count, count)
         };
         Proposal {
             position,
             exact,
             replicas,
-            ..hold
+            ..unchanged
         }
     }
 
     /// The tolerance around `mark`, in whole thousandths.
-    fn margin(&self, mark: i64) -> i64 {
-        per_mille(mark, self.tolerance)
+    fn margin(&self, watermark: i64) -> i64 {
+        per_mille(watermark, self.tolerance)
     }
 
-    fn up(&self, usage: &Usage, compared: f64) -> u32 {
-        to_pods(ceil(ready(usage) * compared / from_i64(self.high)))
+    fn scale_up_count(&self, usage: &Usage, compared: f64) -> u32 {
+        to_pods(ceil(ready_pods(usage) * compared / from_i64(self.high)))
     }
 
     /// At least one pod stays.
-    fn down(&self, usage: &Usage, compared: f64) -> u32 {
-        to_pods(floor(ready(usage) * compared / from_i64(self.low))).max(1)
+    fn scale_down_count(&self, usage: &Usage, compared: f64) -> u32 {
+        to_pods(floor(ready_pods(usage) * compared / from_i64(self.low))).max(1)
     }
 
-    fn between(&self, usage: &Usage, compared: f64) -> u32 {
+    fn converged_count(&self, usage: &Usage, compared: f64) -> u32 {
         let bounded = |count: f64| clamp(to_pods(count), usage.min.max(1), usage.max);
         match self.converge {
             Converge::No => usage.current,
             Converge::HighWatermark => {
-                let fewest = bounded(ceil(ready(usage) / from_i64(self.high) * compared));
+                let fewest = bounded(ceil(ready_pods(usage) / from_i64(self.high) * compared));
                 let fewer = usage.current.saturating_sub(self.modulo).max(1);
                 if fewer < fewest { usage.current } else { fewer }
             }
             Converge::LowWatermark => {
-                let most = bounded(floor(ready(usage) / from_i64(self.low) * compared));
+                let most = bounded(floor(ready_pods(usage) / from_i64(self.low) * compared));
                 let more = usage.current.saturating_add(self.modulo);
                 if more > most { usage.current } else { more }
             }
@@ -232,7 +232,7 @@ impl Watermarks {
     }
 
     /// The next multiple of the modulo.
-    fn multiple(&self, count: u32) -> u32 {
+    fn round_up_to_modulo(&self, count: u32) -> u32 {
         match count % self.modulo.max(1) {
             0 => count,
             rest => count.saturating_add(self.modulo - rest),
@@ -246,10 +246,10 @@ impl Watermarks {
 /// Returns `None` if `proposals` is empty.
 pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
     let replicas = proposals.iter().map(|proposal| proposal.replicas).max()?;
-    let is = |position| proposals.iter().any(|each| each.position == position);
+    let any_is = |position| proposals.iter().any(|each| each.position == position);
     let outside = Outside {
-        above: is(Position::Above),
-        below: is(Position::Below),
+        above: any_is(Position::Above),
+        below: any_is(Position::Below),
     };
     Some((replicas, outside))
 }
@@ -265,7 +265,7 @@ pub struct Outside {
     pub below: bool,
 }
 
-fn ready(usage: &Usage) -> f64 {
+fn ready_pods(usage: &Usage) -> f64 {
     from_i64(i64::from(usage.ready))
 }
 
@@ -280,11 +280,11 @@ const fn clamp(count: u32, min: u32, max: u32) -> u32 {
     }
 }
 
-const fn usual_tolerance() -> i64 {
+const fn default_tolerance() -> i64 {
     100
 }
 
-const fn one() -> u32 {
+const fn default_modulo() -> u32 {
     1
 }
 
