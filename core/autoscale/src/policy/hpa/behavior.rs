@@ -1,11 +1,11 @@
-//! How fast a fleet may change: the `behavior` of an HPA.
+//! The `behavior` of an HPA: the rules that limit how fast a fleet may change.
 //!
-//! A single step limit forces a choice between a fleet that grows too slowly from two nodes and one
-//! that is halved in one step from two hundred. Here each direction has several policies (so many
-//! pods, or so many percent, per period) and a rule for which of them counts.
+//! No single step limit suits every fleet size: either a fleet of two nodes grows too slowly, or a fleet of two hundred
+//! can halve in one step. Each direction therefore has several policies, each a number or percentage of pods per
+//! period, and a rule that selects one of them.
 //!
-//! Sources: KEP-853 and `calculateScaleUpLimitWithScalingRules`,
-//! `calculateScaleDownLimitWithBehaviors` in `horizontal.go` of Kubernetes.
+//! Sources: KEP-853, and `calculateScaleUpLimitWithScalingRules` and `calculateScaleDownLimitWithBehaviors` in
+//! Kubernetes' `horizontal.go`.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -37,7 +37,7 @@ pub struct ScalingPolicy {
     pub period: Micros,
 }
 
-/// Whether a Kubernetes HPA's limit on the scaling rate is a number of pods or a percentage of them.
+/// The unit of a rate limit: a number of pods or a percentage of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -105,7 +105,7 @@ impl ScalingRules {
 
     /// Returns Kubernetes' default scale-down rules: a five-minute stabilization window and 100% per 15 s.
     ///
-    /// The window is the default of the controller's flag.
+    /// The window is the default of `--horizontal-pod-autoscaler-downscale-stabilization`.
     pub fn default_down() -> Self {
         Self {
             stabilization_window: Micros::from_secs(300),
@@ -135,7 +135,7 @@ impl ScalingRules {
             let start = events.at_start_of(policy.period, current, now);
             match policy.kind {
                 ScalingPolicyKind::Pods => start.saturating_add(policy.value),
-                // Up, or a small fleet could never grow.
+                // Round up, or a small fleet could never grow.
                 ScalingPolicyKind::Percent => to_i32(ceil(
                     f64::from(start) * (1.0 + f64::from(policy.value) / 100.0),
                 )),

@@ -1,8 +1,8 @@
-//! The three conditions in which an HPA explains itself, with their reasons.
+//! The three status conditions of an HPA, with their reasons and messages.
 //!
-//! They are kept from one reconcile to the next, as in the status of the object: a reconcile that
-//! fails early leaves the others as they were. The messages are made on demand from the reason and
-//! its numbers; nothing here holds a string.
+//! As in the status of the Kubernetes object, conditions persist between reconciles. A reconcile that fails early does
+//! not change the conditions of its later steps. A condition stores no strings: its message is formatted on demand from
+//! the reason and its values.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -28,8 +28,8 @@ pub struct Conditions {
     pub scaling_limited: Option<ScalingLimited>,
 }
 
-/// The reason in a Kubernetes HPA's `AbleToScale` status condition, which says whether the replica count could be read
-/// and updated, and whether stabilization held it back.
+/// The reason in the `AbleToScale` condition, which says whether the replica count could be read and updated, and
+/// whether stabilization held it back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -101,8 +101,7 @@ impl AbleToScale {
     }
 }
 
-/// The reason in a Kubernetes HPA's `ScalingActive` status condition, which says whether a replica count could be
-/// computed from the metrics.
+/// The reason in the `ScalingActive` condition, which says whether a replica count could be computed from the metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

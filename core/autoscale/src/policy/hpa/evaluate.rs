@@ -1,8 +1,8 @@
-//! From a fleet of nodes to the pods and metrics of an HPA.
+//! Evaluates a fleet by mapping its nodes to the pods and metrics of an HPA.
 //!
-//! A node is a pod that requests all of itself: 1,000 thousandths of CPU and of memory, so that a
-//! utilization is the share of the node in use. A starting node is a pending pod, a draining one a
-//! pod that was told to go. A sample that is absent or stale is missing; it is not zero.
+//! Each node is treated as a pod that requests the node's whole capacity, 1,000 thousandths of CPU and of memory.
+//! Utilization is therefore the share of the node that is in use. A starting node maps to a pending pod, and a draining
+//! node to a pod that is being deleted. An absent or stale sample counts as missing, not as zero.
 
 use alloc::vec::Vec;
 
@@ -19,15 +19,15 @@ use crate::Micros;
 use crate::policy::Input;
 use crate::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
 
-/// What a node has of CPU and of memory.
+/// The CPU and memory request of every node: its whole capacity, in thousandths.
 const NODE_REQUEST: i64 = 1_000;
 
-/// Returns the record of the metric at an index, or `None` to have it measured.
+/// A callback that supplies the record of the metric at an index, or returns `None` if that metric should be measured.
 type Supplied<'a> = &'a dyn Fn(usize, &HpaMetric) -> Option<MetricRecord>;
 
 impl Hpa {
-    /// Evaluates the fleet, and notes the recommendation in `state`. O(m n + l) for m metrics, n
-    /// samples and l entries in the logs.
+    /// Evaluates the fleet, and records the recommendation in `state`. O(m n + l) for m metrics, n samples and l
+    /// entries in the logs.
     pub(crate) fn evaluate(&self, state: &mut HpaState, input: &Input<'_>) -> HpaRecord {
         self.evaluate_with(state, input, None)
     }
@@ -77,7 +77,7 @@ impl Hpa {
         }
     }
 
-    /// What `metric` alone would make of the fleet.
+    /// Evaluates one metric and returns its proposal as a record.
     fn evaluate_metric(&self, metric: &HpaMetric, input: &Input<'_>) -> MetricRecord {
         let (pods, proposal) = self.propose(metric, input);
         MetricRecord::new(metric, pods, proposal)
@@ -124,6 +124,7 @@ impl Hpa {
         }
     }
 
+    /// Classifies every observed node and adds it to `sums`. `value` selects the node's metric.
     fn add_nodes(
         &self,
         mut sums: PodSums,
@@ -144,7 +145,7 @@ impl Hpa {
 }
 
 impl HpaState {
-    /// Notes that a decision of `hpa` was carried out.
+    /// Records an executed change, so that it counts towards the rate limits of `hpa`.
     pub(crate) fn executed(&mut self, hpa: &Hpa, change: Executed) {
         let behavior = hpa.spec.behavior.as_ref();
         self.written(
@@ -156,10 +157,10 @@ impl HpaState {
     }
 }
 
-/// The class of the pods that `node` stands for.
+/// Returns the pod class of the nodes that the sample `node` describes.
 ///
-/// A ready node whose start is not known has long been ready; a node that is not ready and whose
-/// start is not known may never have been.
+/// If the start time is unknown, a ready node is assumed to have been ready for a long time, and an unready node is
+/// assumed never to have been ready.
 fn classify(
     node: &NodeSample,
     resource: Option<ResourceName>,
@@ -314,7 +315,7 @@ mod tests {
         };
         let silent = nodes(9, 2, NodeState::Ready, stale);
         let record = evaluate_once(&Hpa::default(), vec![idle, silent], &[]);
-        // 30 % and 100 % average to 65 %: four nodes times 0.8125.
+        // The missing nodes count as 100%, so the average is 65%. Four nodes times 65 / 80 rounds up to 4.
         assert_eq!(record.metrics[0].pods.missing, 2);
         assert_eq!(record.metrics[0].source_and_replicas().1.unwrap(), 4);
     }

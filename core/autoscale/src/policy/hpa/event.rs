@@ -1,11 +1,10 @@
-//! What the fleet did in the recent past, for limits of the form "so many per period".
+//! Logs of recent scale events, used to enforce rate limits such as "4 pods per minute".
 //!
-//! A limit per evaluation is not a limit per minute: it depends on how often is evaluated.
-//! The changes are therefore noted when they were carried out, and each limit looks back over its
-//! own period.
+//! A limit on each evaluation would make the scaling rate depend on the evaluation interval. Each change is therefore
+//! logged when it is executed, and each rate limit sums the changes within its own period.
 //!
-//! As in `horizontal.go` of Kubernetes an entry that is older than every period is marked outdated,
-//! and the last outdated slot is used again. An age equal to a period is outside of it.
+//! As in Kubernetes' `horizontal.go`, an event that is older than every policy period is marked as outdated, and a new
+//! event reuses the last outdated slot. An event whose age equals a period is outside that period.
 
 use alloc::vec::Vec;
 
@@ -32,24 +31,22 @@ pub struct ScaleEvent {
     serde(from = "Vec<ScaleEvent>", into = "Vec<ScaleEvent>")
 )]
 pub struct EventLog {
-    /// At most [`Self::CAPACITY`].
+    /// Holds at most [`Self::CAPACITY`] events.
     entries: Vec<ScaleEvent>,
 }
 
 impl EventLog {
-    /// The maximum number of replica count changes that a Kubernetes HPA's log keeps. When the log is full, a new event
-    /// replaces the oldest.
+    /// The maximum number of events in the log. When the log is full, a new event replaces the oldest.
     pub const CAPACITY: usize = 4096;
 
-    /// Creates a Kubernetes HPA's log of recent replica count changes from `entries`, keeping their order and only the
-    /// last [`Self::CAPACITY`] of them.
+    /// Creates a log from the last [`Self::CAPACITY`] of `entries`, keeping their order.
     pub fn new(mut entries: Vec<ScaleEvent>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);
         Self { entries }
     }
 
-    /// Returns the logged changes of the replica count in storage order, which need not be chronological.
+    /// Returns the events in storage order, which need not be chronological.
     pub fn entries(&self) -> &[ScaleEvent] {
         &self.entries
     }
@@ -62,8 +59,9 @@ impl EventLog {
             .fold(0, |sum, event| sum.saturating_add(event.change))
     }
 
-    /// Notes `change` replicas, carried out at `now`. Nothing will be asked about more than the
-    /// `longest_period`. O(n).
+    /// Records that `change` replicas were added or removed at `now`.
+    ///
+    /// No rate limit reads events older than `longest_period`, so their slots are reused. O(n).
     pub(super) fn record(&mut self, longest_period: Micros, change: i32, now: Micros) {
         self.mark_outdated(longest_period, now);
         let event = ScaleEvent {
@@ -86,6 +84,7 @@ impl EventLog {
         }
     }
 
+    /// Returns the slot of the oldest event if the log is full.
     fn oldest_if_full(&self) -> Option<usize> {
         if self.entries.len() < Self::CAPACITY {
             return None;

@@ -1,4 +1,4 @@
-//! The record of an HPA in words.
+//! Formats an [`HpaRecord`] as a human-readable explanation.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -56,6 +56,7 @@ impl HpaRecord {
         }
     }
 
+    /// Returns the step that determined the size.
     fn binding_step(&self) -> StepName {
         match self.rule() {
             HpaRule::ScaleUpWindow | HpaRule::ScaleDownWindow => StepName::Stabilized,
@@ -110,7 +111,7 @@ impl HpaRecord {
         (detail, desired.to_string())
     }
 
-    /// Why no metric decided.
+    /// Describes why the size was not computed from a metric.
     fn reason_without_metric(&self) -> String {
         match self.course {
             Course::Disabled => {
@@ -145,7 +146,7 @@ fn limited_step(limited: Limited) -> (String, String) {
 }
 
 impl fmt::Display for MetricRecord {
-    /// The measurement against its target: `CPU is at 91%, above the target of 80%`.
+    /// Compares the measurement with its target, as in `CPU is at 91%, above the target of 80%`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.metric {
             HpaMetric::Utilization { resource, .. }

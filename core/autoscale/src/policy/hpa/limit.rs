@@ -1,9 +1,11 @@
-//! The last word inside the policy: bounds, and how fast the fleet may change.
+//! The last step of an evaluation: applies the replica bounds and the rate limits.
 //!
-//! Clamping to the bounds alone lets one bogus sample order the whole maximum. So the step is
-//! limited too: with a `behavior` by its policies, without one to twice the fleet (or four). And
-//! a limit only ever holds back: a fleet that already changed more than a limit allows stays where
-//! it is, it is not pushed the other way.
+//! With bounds alone, one bad sample could scale the fleet to its maximum, so the size of each step is limited too.
+//! With a `behavior`, its policies set the limit. Without one, the fleet grows to at most twice its size or four
+//! replicas, whichever is larger.
+//!
+//! A rate limit never reverses a change. If the fleet has already changed by more than a limit allows, it keeps its
+//! size.
 
 use core::fmt;
 
@@ -22,12 +24,12 @@ pub struct ReplicaBounds {
     pub max: i32,
 }
 
-/// `nodes` as the API counts them.
+/// Converts a node count to the `i32` replica count of the Kubernetes API, saturating at `i32::MAX`.
 pub(super) fn to_replicas(nodes: u32) -> i32 {
     i32::try_from(nodes).unwrap_or(i32::MAX)
 }
 
-/// A Kubernetes HPA's desired replica count after clamping to its bounds and rate limits, with the limit that applied.
+/// The desired replica count after clamping to the bounds and rate limits, with the limit that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Limited {
@@ -39,8 +41,7 @@ pub struct Limited {
     pub rate_limit: Option<i32>,
 }
 
-/// The reason in a Kubernetes HPA's `ScalingLimited` status condition: which bound or rate limit, if any, changed the
-/// desired replica count.
+/// The reason in the `ScalingLimited` condition: which bound or rate limit, if any, changed the desired replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum LimitReason {
@@ -97,9 +98,9 @@ impl fmt::Display for LimitReason {
 /// The scale-up limit of an HPA without a `behavior`: at most `max(factor * current, minimum)` replicas.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ScaleUpLimit {
-    /// Finite.
+    /// The largest growth factor of one step. Always finite.
     factor: f64,
-    /// Finite.
+    /// The replica count that one step may always reach. Always finite.
     minimum: f64,
 }
 
@@ -170,7 +171,7 @@ pub fn limit_by_behavior(
     };
     if desired > current {
         let limit = behavior.scale_up.scale_up_limit(current, events, now);
-        // What was added already may exceed the limit; that is no reason to remove it.
+        // Earlier scale-ups may already exceed the limit. That must not cause a scale-down.
         let limit = limit.max(current);
         let (replicas, reason) = if bounds.max > limit {
             (limit, LimitReason::ScaleUpLimit)

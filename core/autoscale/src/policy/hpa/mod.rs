@@ -6,7 +6,7 @@
 //! slots are reused. Each step is a separate function that takes its state and the time as arguments, so you can check
 //! it against Kubernetes' test tables.
 //!
-//! | step | here |
+//! | step | API |
 //! |---|---|
 //! | which pods count | [`classify`], [`PodSums`] |
 //! | proposal by pods | [`propose_utilization`], [`propose_average`], with [`Tolerance`] |
@@ -14,7 +14,7 @@
 //! | stabilization | [`RecommendationLog`] |
 //! | rate of change | [`ScalingRules`], [`EventLog`], [`Events`] |
 //! | bounds and limits | [`limit_by_default`], [`limit_by_behavior`] |
-//! | all of it | [`reconcile`], with [`HpaState`] and [`Conditions`] |
+//! | the whole evaluation | [`reconcile`], with [`HpaState`] and [`Conditions`] |
 //!
 //! ```
 //! use quorate::autoscale::hpa::{PodClass, PodSums, Tolerance, propose_utilization};
@@ -31,10 +31,9 @@
 //!
 //! [`Hpa`] combines these steps for a fleet of nodes, and [`HpaRecord`] holds the intermediate values.
 //!
-//! Replica counts are `i32`, as in the Kubernetes API; what exceeds them stops at the end of the
-//! range. Metric values are milli-units. Ratios are IEEE doubles like those of the original, with
-//! nothing but `+ - * /`, comparison and exact rounding, so they are the same on every platform;
-//! targets are checked to be above zero, so that none of them is infinite or not a number.
+//! Replica counts are `i32`, as in the Kubernetes API, and saturate instead of overflowing. Metric values are in
+//! milli-units. Ratios are IEEE doubles, as in Kubernetes. They use only `+ - * /`, comparisons and exact rounding, so
+//! the results are the same on every platform. Targets must be above zero, so no ratio is infinite or NaN.
 //!
 //! # Choosing types
 //!

@@ -1,12 +1,12 @@
-//! Pods, and which of them a metric may speak for.
+//! Pods, and their classification by whether their metric samples are usable.
 //!
-//! Averaging over whatever reported is the naive way. A pod that is still starting burns CPU for
-//! its own initialisation and would order more pods, which would burn more; a pod that never
-//! reported would pass for idle, or not count at all. So every pod is put into one of four
-//! classes first, and the proposal decides what each class means for its direction.
+//! A plain average of the reported samples is misleading. A starting pod uses CPU for its own initialization, which
+//! would add more pods, which would use more CPU. A pod that never reported would look idle, or would not count at all.
+//! Each pod is therefore first assigned one of four classes. The proposal then treats each class according to the
+//! direction of scaling.
 //!
-//! The rules are those of `groupPods` in Kubernetes (`pkg/controller/podautoscaler`,
-//! `replica_calculator.go`). Its comparisons of times are strict, and so are these.
+//! The rules follow `groupPods` in Kubernetes (`pkg/controller/podautoscaler/replica_calculator.go`), including its
+//! strict comparisons of times.
 
 use alloc::vec::Vec;
 
@@ -46,8 +46,8 @@ pub enum ConditionStatus {
 pub struct Readiness {
     /// Whether the pod is ready.
     pub status: ConditionStatus,
-    /// When the status last changed. The kubelet reports the first status at the start of the
-    /// pod, so a pod that was never ready changed (almost) when it started.
+    /// The time when the status last changed. The kubelet reports the first status when the pod starts, so for a pod
+    /// that was never ready, this is close to its start time.
     #[cfg_attr(feature = "serde", serde(rename = "changed_at_micros"))]
     pub changed_at: Micros,
 }
@@ -66,7 +66,7 @@ pub struct Sample {
     pub window: Micros,
 }
 
-/// One Kubernetes pod as an HPA sees it when it evaluates one metric, including its phase, readiness and metric sample.
+/// A pod's phase, readiness, request and sample, as input to the evaluation of one metric.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
@@ -98,8 +98,8 @@ impl Pod {
     }
 }
 
-/// The resource that a Kubernetes HPA metric measures: CPU or memory. CPU samples of a starting pod may be ignored,
-/// because start-up itself uses CPU. A custom metric has no resource.
+/// The resource that a metric measures: CPU or memory. CPU samples of a starting pod may be ignored, because start-up
+/// itself uses CPU. A custom metric has no resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -122,8 +122,7 @@ impl ResourceName {
     }
 }
 
-/// Whether a Kubernetes HPA treats a pod as ready, unready, missing or ignored, which determines how its sample counts
-/// towards a metric.
+/// The class of a pod, which determines how its sample counts towards a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -138,7 +137,7 @@ pub enum PodClass {
     Ignored,
 }
 
-/// The Kubernetes controller flags that determine how long an HPA ignores the CPU samples of a pod that is starting.
+/// The controller flags that determine how long the CPU samples of a starting pod are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
@@ -173,14 +172,14 @@ impl StartUp {
         }
     }
 
-    /// Whether the CPU sample of `pod` tells more about its start than about its load.
+    /// Returns whether the CPU sample of `pod` may reflect its start-up rather than its load.
     fn is_starting(&self, pod: &Pod, sample: Sample, now: Micros) -> bool {
         let (Some(readiness), Some(started_at)) = (pod.readiness, pod.started_at) else {
             return true;
         };
         let is_unready = readiness.status == ConditionStatus::False;
         if started_at + self.cpu_initialization_period > now {
-            // The window of the sample must lie wholly after the pod became ready.
+            // The sample is usable only if the pod was ready for the whole measurement window.
             is_unready || sample.at < readiness.changed_at + sample.window
         } else {
             let never_ready = started_at + self.initial_readiness_delay > readiness.changed_at;
@@ -199,8 +198,7 @@ impl Default for StartUp {
     }
 }
 
-/// A workload's pods as a Kubernetes HPA groups them for one metric (ready, unready, missing or ignored), as indexes
-/// into the slice that was classified.
+/// A workload's pods grouped by class for one metric, as indexes into the slice that was classified.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Grouping {
     /// The number of pods with a usable sample.
@@ -217,7 +215,7 @@ pub struct Grouping {
 ///
 /// Pass `None` as the resource of a custom metric. O(n).
 ///
-/// To make a proposal, [`PodSums`](super::PodSums) is enough and needs no lists.
+/// If you only need a proposal, use [`PodSums`](super::PodSums), which allocates no lists.
 pub fn classify(
     pods: &[Pod],
     resource: Option<ResourceName>,

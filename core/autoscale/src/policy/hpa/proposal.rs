@@ -1,14 +1,16 @@
-//! What one metric alone would make of the fleet.
+//! Computes the replica count that a single metric proposes.
 //!
-//! The naive proposal is `replicas * usage / target`. It takes starting pods for idle or busy
-//! ones, lets a pod whose exporter died shrink the fleet, and follows every flicker. Here a
-//! proposal is made twice when pods are missing or unready: once from the samples that count, and
-//! once with those pods filled in against the direction of the first. If the second contradicts
-//! the first, nothing happens.
+//! The simple formula `replicas * usage / target` has three flaws. It mistakes starting pods for idle or busy ones, it
+//! lets a pod whose metrics exporter has failed shrink the fleet, and it reacts to every fluctuation.
 //!
-//! The arithmetic is that of `replica_calculator.go` in Kubernetes: sums and averages in integers
-//! (rounded towards zero), ratios in doubles, replicas rounded up. Where the original wraps around
-//! at the end of its integers, these functions stop there.
+//! This module therefore applies a tolerance, and computes the usage ratio twice when pods are missing or unready. The
+//! first ratio uses only the usable samples. The second also *fills in* the missing and unready pods, with assumed
+//! values that work against the change. If the two ratios point in opposite directions, the replica count stays the
+//! same.
+//!
+//! The arithmetic follows `replica_calculator.go` in Kubernetes: sums and averages are integers (rounded towards zero),
+//! ratios are doubles, and replica counts are rounded up. Where Kubernetes' integers wrap around on overflow, these
+//! functions saturate.
 
 use libm::ceil;
 
@@ -26,14 +28,13 @@ pub struct Proposal {
     pub usage: Usage,
     /// The ratio of usage to target, before values are assumed for missing and unready pods.
     ///
-    /// Zero for a per-pod target on a total if there are no pods.
+    /// It is zero if the metric is a total with a per-pod target and there are no pods.
     pub ratio: f64,
     /// The rule by which `replicas` was computed.
     pub basis: Basis,
 }
 
-/// The measured value of a Kubernetes HPA metric, in the same form as its target: a utilization, a per-pod average or a
-/// total.
+/// The measured value of a metric, in the same form as its target: a utilization, a per-pod average or a total.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -51,8 +52,8 @@ pub enum Usage {
     Total(i64),
 }
 
-/// The rule by which a Kubernetes HPA turned one metric into a proposed replica count, such as scaling proportionally
-/// or staying within the tolerance.
+/// The rule that turned one metric into a proposed replica count, such as scaling proportionally or staying within the
+/// tolerance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -71,7 +72,7 @@ pub enum Basis {
     Total,
 }
 
-/// The reason why a Kubernetes HPA cannot compute a replica count from a metric, such as missing samples.
+/// The reason why no replica count can be computed from a metric, such as missing samples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -193,8 +194,8 @@ pub fn propose_average(
 ///
 /// `total` is an object metric or the sum of external values. Both it and `target` are in milli-units.
 ///
-/// `ready_pods` is `None` if there is no pod at all. An empty fleet is scaled to the ratio itself,
-/// with no tolerance, or it could never leave zero.
+/// Pass `None` as `ready_pods` if there are no pods at all. If `current` is zero, the proposal is the ratio itself,
+/// rounded up, and the tolerance does not apply. Otherwise an empty fleet could never scale up.
 ///
 /// # Errors
 ///
@@ -229,8 +230,8 @@ pub fn propose_total(
 
 /// Proposes a replica count by dividing `total` by the per-pod `target`, both in milli-units.
 ///
-/// `status_replicas` is how many pods there are (not how many are wanted); only the tolerance
-/// depends on it.
+/// `status_replicas` is the number of pods that exist, not the number requested. It affects the replica count only
+/// through the tolerance check.
 ///
 /// # Errors
 ///
@@ -244,7 +245,7 @@ pub fn propose_average_of_total(
     if target <= 0 {
         return Err(MetricError::TargetNotPositive);
     }
-    // Without pods the original divides by zero, and neither infinity nor NaN is ever tolerated.
+    // Without pods, Kubernetes divides by zero. The result, infinity or NaN, is never within the tolerance.
     let ratio = if status_replicas == 0 {
         0.0
     } else {
@@ -270,7 +271,7 @@ pub fn sum_of_values(values: &[i64]) -> i64 {
     for &value in values {
         match sum.checked_add(value) {
             Some(next) => sum = next,
-            // As in the original: after an overflow upwards no further value is looked at.
+            // As in Kubernetes, a positive overflow ends the sum, and the remaining values are ignored.
             None if value > 0 => return i64::MAX,
             None => sum = i64::MIN,
         }
@@ -292,7 +293,7 @@ pub fn sum_of_average_values(values: &[i64]) -> i64 {
     sum
 }
 
-/// Usage and requests of the pods that count.
+/// The total usage and requests of the pods that are included in a usage ratio.
 #[derive(Clone, Copy)]
 struct Load {
     usage: i128,
@@ -301,8 +302,8 @@ struct Load {
 }
 
 impl Load {
-    /// The pods whose samples count, and samples of pods that are not listed: those add a pod, but
-    /// no usage of a known one.
+    /// Returns the load of the ready pods. A sample from a pod that is not in the pod list adds to the pod count, but
+    /// not to the usage.
     fn measured(sums: &PodSums) -> Self {
         Self {
             usage: sums.ready.usage,
@@ -311,9 +312,10 @@ impl Load {
         }
     }
 
-    /// The load with missing and unready pods filled in against the direction of `ratio`: missing
-    /// pods use `assumed` in all if the fleet might shrink and nothing if it might grow, unready
-    /// ones use nothing if it might grow. `None` if there is no pod to fill in.
+    /// Adds the missing and unready pods, with assumed values that work against the change that `ratio` asks for.
+    ///
+    /// For a scale-down, the missing pods together use `assumed_usage`. For a scale-up, the missing and the unready
+    /// pods use nothing. Returns `None` if there are no pods to fill in.
     fn filled_in(self, sums: &PodSums, ratio: f64, assumed_usage: i128) -> Option<Self> {
         let up_with_unready = sums.unready.pods > 0 && ratio > 1.0;
         if !up_with_unready && sums.missing.pods == 0 {
@@ -351,7 +353,7 @@ fn check_samples(sums: &PodSums) -> Result<(), MetricError> {
     Ok(())
 }
 
-/// The answer if every pod counts.
+/// Returns the proposed replica count when no pods had to be filled in.
 fn replicas_for_ratio(ratio: f64, pods: u32, current: i32, tolerance: Tolerance) -> (i32, Basis) {
     if tolerance.contains(ratio) {
         (current, Basis::Tolerated)
@@ -360,7 +362,7 @@ fn replicas_for_ratio(ratio: f64, pods: u32, current: i32, tolerance: Tolerance)
     }
 }
 
-/// The answer if pods were filled in, which turned `ratio` into `filled`.
+/// Returns the proposed replica count when filling in pods has changed the usage ratio from `ratio` to `filled_ratio`.
 fn replicas_for_filled_ratio(
     ratio: f64,
     filled_ratio: f64,
@@ -383,13 +385,14 @@ fn replicas_for_filled_ratio(
     }
 }
 
-/// Percent of `request` that `usage` is, rounded towards zero; `None` of nothing.
+/// Returns `usage` as a percentage of `request`, rounded towards zero, or `None` if `request` is zero.
 fn percent_of(usage: i128, request: i128) -> Option<i32> {
     let percent = quotient(usage.saturating_mul(100), request)?;
     Some(i32::try_from(percent).unwrap_or(if percent > 0 { i32::MAX } else { i32::MIN }))
 }
 
-/// Milli-units of `total` per pod, rounded up; zero without pods, and not more than there is.
+/// Returns `total` per pod in milli-units, rounded up. A saturated total gives `i64::MAX`, and any other total gives
+/// zero if there are no pods.
 fn per_pod(total: i64, status_replicas: i32) -> i64 {
     if from_i64(total) >= from_i64(i64::MAX) {
         i64::MAX
@@ -400,13 +403,14 @@ fn per_pod(total: i64, status_replicas: i32) -> i64 {
     }
 }
 
-/// Milli-units of `usage` per pod, rounded towards zero.
+/// Returns `usage` per pod in milli-units, rounded towards zero.
 fn average(usage: i128, pods: u32) -> i64 {
     saturated(quotient(usage, i128::from(pods.max(1))).unwrap_or(0))
 }
 
-/// `dividend / divisor`, rounded towards zero; `None` if there is none. Nearly all sums fit into 64
-/// bits, where a division takes a tenth of the time.
+/// Returns `dividend / divisor` rounded towards zero, or `None` on division by zero or overflow.
+///
+/// Nearly all sums fit in 64 bits, and a 64-bit division takes a tenth of the time of a 128-bit one.
 fn quotient(dividend: i128, divisor: i128) -> Option<i128> {
     match (i64::try_from(dividend), i64::try_from(divisor)) {
         (Ok(dividend), Ok(divisor)) if divisor > 0 => Some(i128::from(dividend / divisor)),

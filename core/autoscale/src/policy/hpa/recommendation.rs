@@ -1,15 +1,13 @@
-//! Recent recommendations, and the calmest answer that they allow.
+//! Stabilization: smooths the replica count with a log of recent recommendations.
 //!
-//! Acting on each recommendation as it comes makes a fleet follow every dip of a noisy metric and
-//! pay a start-up time for it a minute later. Waiting a fixed time after each action (a cooldown)
-//! is no better: it also delays the action that a burst needs. A stabilization window looks back
-//! instead: the fleet shrinks to no less than was wanted at any moment of the window, and, with a
-//! window for growth, grows to no more.
+//! A fleet that acts on every recommendation shrinks at each dip of a noisy metric, and soon has to wait for new pods
+//! to start. A cooldown after each action is no better, because it also delays the response to a burst. A stabilization
+//! window uses past recommendations instead. The fleet shrinks no further than the highest recommendation in the
+//! scale-down window, and grows no further than the lowest one in the scale-up window.
 //!
-//! The log is kept as in `horizontal.go` of Kubernetes: the newest recommendation takes the slot of
-//! the last one in the list that is too old, and is appended if there is none. An entry is inside a
-//! window as long as it is *younger* than the window is long; the original reads its clock again
-//! for each comparison, so that an age equal to the window is already outside.
+//! The log works as in Kubernetes' `horizontal.go`: a new recommendation replaces the last expired entry, or is
+//! appended if no entry has expired. An entry whose age equals the length of a window is outside that window. This
+//! matches Kubernetes, which reads its clock again for each comparison.
 
 use alloc::vec::Vec;
 
@@ -34,7 +32,7 @@ pub struct Recommendation {
     serde(from = "Vec<Recommendation>", into = "Vec<Recommendation>")
 )]
 pub struct RecommendationLog {
-    /// At most [`Self::CAPACITY`].
+    /// Holds at most [`Self::CAPACITY`] recommendations.
     entries: Vec<Recommendation>,
 }
 
@@ -45,8 +43,7 @@ impl RecommendationLog {
     /// oldest.
     pub const CAPACITY: usize = 4096;
 
-    /// Creates a Kubernetes HPA's log of recently recommended replica counts, for stabilization, from the last
-    /// [`Self::CAPACITY`] of `entries`, in their order.
+    /// Creates a log from the last [`Self::CAPACITY`] of `entries`, keeping their order.
     pub fn new(mut entries: Vec<Recommendation>) -> Self {
         let surplus = entries.len().saturating_sub(Self::CAPACITY);
         entries.drain(..surplus);
@@ -104,6 +101,8 @@ impl RecommendationLog {
         current.max(lowest).min(highest)
     }
 
+    /// Stores a recommendation in the `reusable` slot. Without one, appends it, or replaces the oldest if the log is
+    /// full.
     fn record(&mut self, replicas: i32, reusable: Option<usize>, now: Micros) {
         let entry = Recommendation { replicas, at: now };
         match reusable.or_else(|| self.oldest_if_full()) {

@@ -1,13 +1,17 @@
-//! One whole evaluation of an HPA, from the metrics to the size that is to be written.
+//! One complete HPA evaluation, from the metrics to the new replica count.
 //!
-//! The order of the steps is half of the algorithm. A fleet outside of its bounds is brought back
-//! without asking any metric; the largest proposal wins; if a metric failed, the others may still
-//! grow the fleet but not shrink it, because the missing one might have wanted more; stabilization
-//! sees what the metrics wanted, and only what comes out of it is limited.
+//! The order of the steps matters:
 //!
-//! [`reconcile`] decides and writes nothing. The host that carried the change out says so with
-//! [`HpaState::written`]; only then does it count towards the limits on the rate of change. Source:
-//! `reconcileAutoscaler` and `computeReplicasForMetrics` in `horizontal.go` of Kubernetes.
+//! 1. A fleet outside its bounds is scaled to the nearest bound, without reading any metric.
+//! 2. The largest proposal wins. If a metric failed, the others may grow the fleet but not shrink it, because the
+//!    failed metric might have needed more replicas.
+//! 3. Stabilization is applied to the winning proposal, before any limit.
+//! 4. The bounds and rate limits are applied to the stabilized count.
+//!
+//! [`reconcile`] only decides. The host applies the change and reports it with [`HpaState::written`]. Only then does
+//! the change count towards the rate limits.
+//!
+//! Source: `reconcileAutoscaler` and `computeReplicasForMetrics` in Kubernetes' `horizontal.go`.
 
 use alloc::format;
 use alloc::string::String;
@@ -28,7 +32,7 @@ use super::sums::PodSums;
 use super::tolerance::Tolerance;
 use crate::Micros;
 
-/// One metric's measurement and target value, as the input of one Kubernetes HPA evaluation.
+/// One metric's measurement and target value, as input to [`reconcile`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MetricReading {
     /// The metric's source type.
@@ -37,8 +41,7 @@ pub struct MetricReading {
     pub value: MetricValue,
 }
 
-/// The measured value of a Kubernetes HPA metric, together with the value at which the HPA tries to keep it. All values
-/// are in milli-units.
+/// A metric's measured value and its target. Values other than percentages are in milli-units.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MetricValue {
     /// Resource usage relative to the pods' requests; see [`propose_utilization`].
@@ -133,8 +136,7 @@ pub struct Target {
     pub selector: Selector,
 }
 
-/// The result of checking the label selector with which a Kubernetes HPA finds its pods: valid, invalid, or overlapping
-/// with another autoscaler's.
+/// The result of checking the label selector that finds the workload's pods.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Selector {
     /// The selector is valid, and no other autoscaler selects the same pods.
@@ -167,7 +169,8 @@ impl HpaState {
     pub fn written(&mut self, behavior: Option<&Behavior>, from: i32, to: i32, now: Micros) {
         self.conditions.able_to_scale = Some(AbleToScale::SucceededRescale { to });
         if self.is_disabled() {
-            // The report of its own change may arrive after the observation that shows it.
+            // The HPA may observe its own scale to zero before this call, and mistake it for a manual one. Enable
+            // scaling again.
             self.conditions.scaling_active = None;
         }
         if to > from {
@@ -216,8 +219,8 @@ impl Reconciliation {
     }
 }
 
-/// The case that decided the replica count in one Kubernetes HPA evaluation, such as autoscaling being disabled or the
-/// workload being above its maximum.
+/// The case that decided the replica count in one evaluation, such as autoscaling being disabled or the workload being
+/// above its maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -250,7 +253,7 @@ pub enum Course {
 }
 
 impl Course {
-    /// Returns the replica count that this outcome of a Kubernetes HPA evaluation leads to, given the `current` count.
+    /// Returns the replica count that this case leads to, given the `current` count.
     pub const fn replicas(self, current: i32) -> i32 {
         match self {
             Self::Disabled | Self::Failed => current,
@@ -319,7 +322,7 @@ pub fn reconcile(
     }
 }
 
-/// The part of a reconcile that asks no metric. `None` if the metrics are to decide.
+/// Runs the steps of a reconcile that need no metric. Returns `None` if the metrics must decide.
 pub(super) fn decide_without_metrics(
     state: &mut HpaState,
     target: Target,
@@ -335,7 +338,7 @@ pub(super) fn decide_without_metrics(
             at: now,
         }])
     });
-    // Kubernetes does not wake a workload that someone else scaled to zero (KEP-2021).
+    // Kubernetes does not scale up a workload that someone else scaled to zero (KEP-2021).
     if current == 0 && (bounds.min != 0 || state.is_disabled()) {
         state.conditions.scaling_active = Some(ScalingActive::ScalingDisabled);
         return Some(Course::Disabled);
@@ -355,7 +358,7 @@ pub(super) fn decide_without_metrics(
     Some(Course::Failed)
 }
 
-/// The part of a reconcile that follows from what the metrics propose.
+/// Runs the remaining steps of a reconcile: selects the largest proposal, stabilizes it and limits it.
 pub(super) fn decide_from_proposals(
     spec: &Spec,
     state: &mut HpaState,
@@ -381,7 +384,8 @@ pub(super) fn decide_from_proposals(
     }
 }
 
-/// The metric with the largest proposal, and that proposal.
+/// Returns the metric index and replica count of the largest proposal, or the condition that explains why no proposal
+/// can be used.
 fn largest_proposal(
     current: i32,
     proposals: impl Iterator<Item = (MetricSource, Result<i32, MetricError>)>,
@@ -390,8 +394,8 @@ fn largest_proposal(
     let mut first_failure = None;
     for (metric, (source, proposal)) in (0_u32..).zip(proposals) {
         match proposal {
-            // A proposal of zero gives way to any later one, even to a negative one; the original
-            // cannot tell it from none.
+            // Any later proposal, even a negative one, replaces a proposal of zero, because Kubernetes uses zero to
+            // mean "no proposal yet".
             Ok(replicas) => {
                 if winner.is_none_or(|(_, best)| best == 0 || replicas > best) {
                     winner = Some((metric, replicas));
@@ -408,14 +412,14 @@ fn largest_proposal(
     }
     match (winner, first_failure) {
         (Some(winner), None) => Ok(winner),
-        // The metric that failed might have wanted more: growing is safe, shrinking is not.
+        // The failed metric might have needed more replicas, so a scale-up is safe but a scale-down is not.
         (Some((metric, replicas)), Some(_)) if replicas >= current => Ok((metric, replicas)),
         (_, Some(failure)) => Err(failure),
         (None, None) => Err(ScalingActive::NoMetrics),
     }
 }
 
-/// Stabilizes and limits what the metrics want.
+/// Stabilizes and limits `desired`, and updates the conditions. Returns the stabilized count and the limited count.
 fn stabilize_and_limit(
     spec: &Spec,
     state: &mut HpaState,

@@ -1,4 +1,4 @@
-//! Every number of one evaluation of an HPA.
+//! The record of one HPA evaluation: its result and intermediate values.
 
 use alloc::vec::Vec;
 
@@ -29,7 +29,7 @@ pub struct HpaRecord {
 }
 
 impl HpaRecord {
-    /// Returns the fleet size that this Kubernetes HPA evaluation proposed, before guards (safety limits) are applied.
+    /// Returns the fleet size that this evaluation proposed, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -73,7 +73,7 @@ impl HpaRecord {
         }
     }
 
-    /// How the proposal of the metric with an index came about.
+    /// Returns the rule behind the proposal of the metric at index `metric`, or `None` if it made no proposal.
     pub(super) fn basis(&self, metric: u32) -> Option<Basis> {
         match self.metric(metric)?.outcome {
             Outcome::Proposed { basis, .. } => Some(basis),
@@ -111,7 +111,7 @@ impl MetricRecord {
         }
     }
 
-    /// Where the metric comes from and the size that it wants.
+    /// Returns the metric's source type, and its proposed replica count or error.
     pub(super) const fn source_and_replicas(&self) -> (MetricSource, Result<i32, MetricError>) {
         let replicas = match self.outcome {
             Outcome::Proposed { replicas, .. } => Ok(replicas),
@@ -123,7 +123,7 @@ impl MetricRecord {
 
 /// The result of evaluating one metric: a proposed size or an error.
 ///
-/// The ratio is kept as a whole number: a double does not survive the way through JSON.
+/// The ratio is stored as an integer, because writing an `f64` to JSON and parsing it again can change its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

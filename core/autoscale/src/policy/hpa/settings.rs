@@ -1,8 +1,8 @@
-//! The settings of an HPA, and the check that they make sense.
+//! The settings of an HPA, and their validation.
 //!
-//! They follow the `spec` of `autoscaling/v2` field by field, with the flags of the controller
-//! beside it. What the API fills in is filled in here too, and what its validation refuses is
-//! refused; an HPA with a target of zero must not get as far as a division.
+//! The settings mirror the `spec` of `autoscaling/v2` field by field, and add the controller's flags. They have the
+//! same defaults as the Kubernetes API, and validation rejects what the API rejects. For example, a target of zero is
+//! rejected before it can be used as a divisor.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -147,7 +147,7 @@ impl HpaMetric {
 }
 
 impl fmt::Display for HpaMetric {
-    /// As Kubernetes names metrics in its messages.
+    /// Writes the metric's name as it appears in Kubernetes' messages.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Utilization { resource, .. } => write!(
@@ -218,17 +218,17 @@ impl DirectionSettings {
     serde(try_from = "HpaSettings", into = "HpaSettings")
 )]
 pub struct Hpa {
-    /// One to [`Hpa::MAX_METRICS`] metrics with targets above zero; every list of policies that is
-    /// given has one to [`Hpa::MAX_POLICIES`] with values and periods above zero; no window and no
-    /// period is longer than the API allows.
+    /// The validated settings. There are 1 to [`Hpa::MAX_METRICS`] metrics, all with positive targets. Each policy list
+    /// has 1 to [`Hpa::MAX_POLICIES`] policies, all with positive values and periods. No window or period is longer
+    /// than the Kubernetes API allows.
     settings: HpaSettings,
-    /// The settings with everything filled in.
+    /// The settings with all defaults applied.
     pub(super) spec: Spec,
     pub(super) start_up: StartUp,
 }
 
 impl Hpa {
-    /// The maximum number of metrics that one Kubernetes HPA strategy can scale on.
+    /// The maximum number of metrics in the settings.
     pub const MAX_METRICS: usize = 32;
     /// The maximum number of scaling policies per direction.
     pub const MAX_POLICIES: usize = 32;
@@ -280,7 +280,7 @@ impl Hpa {
 }
 
 impl Default for Hpa {
-    /// CPU at 80 %, see [`HpaSettings::default`].
+    /// Returns an HPA that targets 80% CPU; see [`HpaSettings::default`].
     fn default() -> Self {
         Self::new(HpaSettings::default()).expect("Kubernetes' defaults are valid")
     }
@@ -288,7 +288,7 @@ impl Default for Hpa {
 
 checked!(HpaSettings => Hpa, HpaError);
 
-/// Fills in what the API and the controller fill in.
+/// Builds the [`Spec`] by applying the defaults of the Kubernetes API and controller to `settings`.
 fn build_spec(settings: &HpaSettings) -> Spec {
     let tolerance_of = |direction: fn(&BehaviorSettings) -> &DirectionSettings| {
         settings

@@ -1,11 +1,10 @@
-//! A million pods in a few numbers.
+//! Pod counts, usage and requests, summed by pod class.
 //!
-//! A proposal needs sums and counts by class, not the pods. The naive way keeps a map from pod to
-//! sample, removes the classes that do not count and inserts made-up samples for those that are
-//! missing; here one pass adds everything up, and each proposal afterwards costs O(1).
+//! A proposal needs only the sums and counts of each class, not the individual pods. One pass over the pods computes
+//! them, and each proposal then costs O(1). This avoids keeping a map from pods to samples, from which unusable samples
+//! would have to be removed and into which assumed ones would have to be inserted.
 //!
-//! Sums are kept in 128 bits, where those of every fleet that can exist are exact. The order of
-//! the pods therefore changes nothing.
+//! The sums have 128 bits, so they are exact for any real fleet and do not depend on the order of the pods.
 
 use super::pod::{Pod, PodClass, ResourceName, StartUp};
 use crate::Micros;
@@ -13,46 +12,44 @@ use crate::Micros;
 /// The pod counts, usage sums and request sums from which one metric's proposal is computed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PodSums {
-    /// All pods, of every class.
+    /// The number of pods in the workload's pod list, in all classes.
     pub(super) listed: u32,
-    /// Samples that came in, of pods of every class and of pods that are not listed.
+    /// The number of samples received, including unusable ones and those from pods that are not in the pod list.
     pub(super) samples: u32,
-    /// Pods of every class whose request is unknown.
+    /// The number of pods, in any class, whose resource request is unknown.
     pub(super) without_request: u32,
     pub(super) ready: ClassSum,
     pub(super) unready: ClassSum,
     pub(super) missing: ClassSum,
-    /// Samples of pods that are not listed (any more).
+    /// The samples from pods that are not, or no longer, in the pod list.
     pub(super) foreign: ClassSum,
-    /// What the missing pods are taken to use if the fleet might shrink: [`Self::assumed_percent`]
-    /// of each request, rounded down pod by pod.
+    /// The total usage assumed for the missing pods when checking a scale-down. Each pod contributes
+    /// [`Self::assumed_percent`] of its request, rounded down.
     pub(super) missing_assumed: i128,
-    /// Percent of its request that a missing pod is taken to use if the fleet might shrink.
+    /// The usage assumed for a missing pod when checking a scale-down, in percent of its request.
     assumed_percent: i32,
 }
 
-/// Pods of one class.
+/// The count and sums of the pods in one class.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct ClassSum {
     pub(super) pods: u32,
-    /// Milli-units.
+    /// The total usage, in milli-units.
     pub(super) usage: i128,
-    /// Milli-units.
+    /// The total resource request, in milli-units.
     pub(super) request: i128,
 }
 
 impl PodSums {
-    /// Creates an empty accumulator of pod counts and usage, from which a Kubernetes HPA computes a replica count for
-    /// an average-value metric.
+    /// Creates empty sums for a metric with an average-value target.
     pub fn for_average() -> Self {
         Self::for_utilization(0)
     }
 
-    /// Creates an empty accumulator of pod usage and requests, from which a Kubernetes HPA computes a replica count for
-    /// a utilization target of `target_percent`.
+    /// Creates empty sums for a metric with a utilization target of `target_percent`.
     ///
-    /// A missing pod is taken to use its whole request when the fleet might shrink, or the target
-    /// where that is higher.
+    /// When checking a scale-down, a missing pod is assumed to use 100% of its request, or `target_percent` if that is
+    /// higher.
     pub fn for_utilization(target_percent: i32) -> Self {
         Self {
             assumed_percent: target_percent.max(100),
@@ -60,8 +57,8 @@ impl PodSums {
         }
     }
 
-    /// Classifies all `pods` by readiness and adds them to these totals for a Kubernetes HPA metric of `resource`
-    /// (`None` for a custom one). O(n).
+    /// Classifies `pods` for a metric of `resource` and adds them to the sums. Pass `None` as the resource of a custom
+    /// metric. O(n).
     #[must_use]
     pub fn with_pods(
         mut self,
@@ -77,15 +74,14 @@ impl PodSums {
         self
     }
 
-    /// Adds one pod of `class` to the totals for a Kubernetes HPA metric, with its `usage` and its resource `request`
-    /// in milli-units.
+    /// Adds one pod of `class` to the sums, with its `usage` and its resource `request` in milli-units.
     ///
     /// A ready pod without usage counts as a missing one.
     pub fn add(&mut self, class: PodClass, usage: Option<i64>, request: Option<i64>) {
         self.add_alike(1, class, usage, request);
     }
 
-    /// Adds `pods` identical pods at once to the totals for a Kubernetes HPA metric; see [`add`](Self::add). O(1).
+    /// Adds `pods` identical pods at once; see [`add`](Self::add). O(1).
     pub fn add_alike(
         &mut self,
         pods: u32,
@@ -121,8 +117,7 @@ impl PodSums {
         self.foreign.add(1, usage, 0);
     }
 
-    /// Returns the number of pods counted for this Kubernetes HPA metric in `class`: ready, unready, missing or
-    /// ignored.
+    /// Returns the number of pods in `class`.
     pub const fn pods(&self, class: PodClass) -> u32 {
         match class {
             PodClass::Ready => self.ready.pods,

@@ -1,17 +1,16 @@
-//! How far a metric may be off its target before anything happens.
+//! The tolerance: how far a metric may deviate from its target without causing scaling.
 //!
-//! Without a tolerance the fleet follows the noise of the metric. One number for both directions
-//! is not enough either: too few nodes hurt at once, too many only cost, so the two sides are set
-//! apart (KEP-4951).
+//! Without a tolerance, the fleet size would follow the metric's noise. Each direction has its own tolerance
+//! (KEP-4951), because too few nodes harm the service immediately, while too many only cost money.
 
 /// The range around a usage-to-target ratio of 1 in which an HPA does not scale.
 ///
 /// As in Kubernetes, the comparison uses doubles and includes both ends: `1 - down <= ratio <= 1 + up`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Tolerance {
-    /// Finite.
+    /// The tolerance below a ratio of 1. Always finite.
     down: f64,
-    /// Finite.
+    /// The tolerance above a ratio of 1. Always finite.
     up: f64,
 }
 
@@ -46,7 +45,7 @@ impl Tolerance {
 }
 
 impl Default for Tolerance {
-    /// 0.1 in both directions, the controller's `--horizontal-pod-autoscaler-tolerance`.
+    /// Returns 0.1 in both directions, the default of `--horizontal-pod-autoscaler-tolerance`.
     fn default() -> Self {
         Self { down: 0.1, up: 0.1 }
     }

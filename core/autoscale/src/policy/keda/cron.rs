@@ -2,7 +2,7 @@
 
 use super::zone::{DAY, Zone, date, weekday};
 
-/// How far ahead a schedule is searched. February 29 occurs at least once in eight years.
+/// How far ahead to search for a schedule's next match, in seconds. February 29 occurs at least once in eight years.
 const SEARCH_SPAN: i64 = 9 * 366 * DAY;
 
 const MONTHS: [&str; 12] = [
@@ -13,7 +13,7 @@ const WEEKDAYS: [&str; 7] = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 /// The bit that marks a field written as `*` or `?`.
 const WILDCARD: u64 = 1 << 63;
 
-/// The time between each start and the following end.
+/// A recurring time window, which opens at each match of `start` and closes at the following match of `end`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Window {
     pub(super) start: Schedule,
@@ -26,7 +26,7 @@ impl Window {
     pub(super) fn state_at(&self, at: i64) -> (bool, i64) {
         let next = |schedule: &Schedule| schedule.next(at, &self.zone).unwrap_or(at + SEARCH_SPAN);
         let (start, end) = (next(&self.start), next(&self.end));
-        // KEDA does not look back: the window is open unless the next start precedes the next end.
+        // KEDA ignores past matches: the window is open unless the next start precedes the next end.
         (end <= start, start.min(end))
     }
 }
@@ -42,7 +42,7 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    /// Parses `text`. The error completes a sentence about the expression.
+    /// Parses `text`. The error is a phrase to follow the setting's name, such as "matches no date".
     pub(super) fn parse(text: &str) -> Result<Self, &'static str> {
         if text.split_whitespace().count() != 5 {
             return Err("needs five fields: minute, hour, day, month and weekday");
@@ -67,8 +67,8 @@ impl Schedule {
         }
     }
 
-    /// The first match after `after`. A local time that daylight saving skips does not match, and one that it repeats
-    /// matches twice.
+    /// Returns the first match after `after`. A local time that daylight saving skips does not match, and one that it
+    /// repeats matches twice.
     fn next(&self, after: i64, zone: &Zone) -> Option<i64> {
         let limit = after + SEARCH_SPAN;
         let mut from = after + 1;
@@ -83,7 +83,7 @@ impl Schedule {
         None
     }
 
-    /// The first match in `from..until`, in local time.
+    /// Returns the first match in `from..until`, in local time.
     fn first_between(&self, from: i64, until: i64) -> Option<i64> {
         let mut at = (from + 59).div_euclid(60) * 60;
         while at < until {
@@ -105,7 +105,7 @@ impl Schedule {
         let (_, month, day_of_month) = date(day);
         let by_date = has_bit(self.days, day_of_month);
         let by_weekday = has_bit(self.weekdays, weekday(day));
-        // If both fields are restricted, either one is enough.
+        // If neither the day nor the weekday is a wildcard, a match of either one is enough.
         let matches = if (self.days | self.weekdays) & WILDCARD == 0 {
             by_date || by_weekday
         } else {
@@ -119,7 +119,7 @@ const fn has_bit(bits: u64, value: i64) -> bool {
     (bits >> value) & 1 == 1
 }
 
-/// Parses a list of values and ranges, each with an optional step.
+/// Parses a list of values and ranges, each with an optional step, into a bit set.
 fn parse_field(text: &str, min: usize, max: usize, names: &[&str]) -> Option<u64> {
     let value = |text: &str| {
         let position = names

@@ -30,6 +30,7 @@ pub(crate) struct KedaState {
     by_operator: bool,
 }
 
+/// The combined state of the triggers at a poll.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -55,6 +56,7 @@ struct OpenWindows {
 }
 
 impl KedaState {
+    /// Records an executed change for the HPA's rate limits, unless the operator made it.
     pub(crate) fn executed(&mut self, keda: &Keda, change: Executed) {
         if !self.by_operator {
             self.hpa.executed(&keda.hpa, change);
@@ -124,7 +126,7 @@ impl Keda {
         }
     }
 
-    /// The operator's decision, or `None` if the HPA decides.
+    /// Returns the operator's rule and size, or `None` if the HPA decides.
     fn operator_decision(
         &self,
         activity: Activity,
@@ -202,6 +204,7 @@ impl Keda {
         };
     }
 
+    /// Updates each fleet-wide metric's count of consecutive failures, if a fallback is configured.
     fn count_failures(&self, state: &mut KedaState, input: &Input<'_>) {
         let settings = self.settings();
         if settings.fallback.is_none() {
@@ -218,6 +221,7 @@ impl Keda {
         }
     }
 
+    /// Recomputes which cron windows are open, unless `cache` is still valid at `utc`.
     fn update_windows(&self, cache: &mut OpenWindows, utc: Micros) {
         let now = i64::try_from(utc.as_secs()).expect("a `Micros` in seconds fits in an `i64`");
         if cache.cron_hash == self.cron_hash && (cache.from..cache.until).contains(&now) {
@@ -239,7 +243,8 @@ impl Keda {
         }
     }
 
-    /// The size that KEDA reports in place of a measurement for the HPA's metric at `index`, and the reason.
+    /// Returns the rule and size that KEDA supplies in place of a measurement for the HPA's metric at `index`, or
+    /// `None` if the metric is measured. `open` has one bit per cron trigger.
     fn supplied_size(
         &self,
         index: usize,
@@ -257,7 +262,7 @@ impl Keda {
             .then(|| (KedaRule::Fallback, fallback.size(current)))
     }
 
-    /// Evaluates `metric` at the value that proposes `nodes`.
+    /// Evaluates `metric` with a synthetic value, chosen so that the HPA proposes `nodes`.
     fn evaluate_supplied(
         &self,
         metric: &HpaMetric,

@@ -62,7 +62,7 @@ words!(KedaRule {
 });
 
 impl KedaRecord {
-    /// The rule that determined the size: the HPA's if it limited KEDA's proposal, and otherwise KEDA's own.
+    /// Returns the rule that determined the size: the HPA's if it limited KEDA's proposal, and otherwise KEDA's own.
     pub(crate) fn binding(&self) -> StrategyRule {
         match (self.rule, self.hpa.as_ref().map(HpaRecord::rule)) {
             (KedaRule::Cooldown, _)

@@ -214,10 +214,10 @@ pub enum Pause {
 )]
 pub struct Keda {
     settings: KedaSettings,
-    /// The generated HPA. One metric per cron trigger follows those of the settings.
+    /// The generated HPA. It has the metrics of the settings, followed by one metric per cron trigger.
     pub(super) hpa: Box<Hpa>,
     pub(super) windows: Vec<Window>,
-    /// A hash of the cron triggers, which invalidates a saved cache when they change.
+    /// A hash of the cron triggers, used to invalidate the saved cache of open windows when the triggers change.
     pub(super) cron_hash: u32,
 }
 
@@ -285,7 +285,7 @@ impl Default for Keda {
 
 checked!(KedaSettings => Keda, KedaError);
 
-/// The name of `metric`, if it is fleet-wide.
+/// Returns the name of `metric` if it is fleet-wide.
 pub(super) const fn fleet_metric(metric: &HpaMetric) -> Option<&MetricName> {
     match metric {
         HpaMetric::FleetValue { name, .. } | HpaMetric::FleetAverage { name, .. } => Some(name),

@@ -18,7 +18,7 @@ struct Daylight {
     end: Transition,
 }
 
-/// A yearly clock change, written `Mmonth.week.weekday/time`. Week 5 is the last one.
+/// A yearly clock change, written `Mmonth.week.weekday/time`. Week 5 means the last week of the month.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Transition {
     month: i64,
@@ -93,7 +93,7 @@ impl Transition {
         numbers.next().is_none().then_some(transition)
     }
 
-    /// The local time of the change in `year`.
+    /// Returns the local time of the change in `year`.
     fn local(self, year: i64) -> i64 {
         let first = first_day(year, self.month);
         let mut day = first + (self.weekday - weekday(first)).rem_euclid(7) + 7 * (self.week - 1);
@@ -132,21 +132,21 @@ fn parse_time(text: &str) -> Option<i64> {
     Some(sign * seconds)
 }
 
-/// The day of the week of a day since 1970. Sunday is 0.
+/// Returns the weekday of `day`, which counts days since 1970. Sunday is 0.
 pub(super) const fn weekday(day: i64) -> i64 {
     (day + 4).rem_euclid(7)
 }
 
-/// The first day of a month, in days since 1970.
+/// Returns the first day of a month, in days since 1970.
 const fn first_day(year: i64, month: i64) -> i64 {
-    // Years that start in March end with their leap day.
+    // Count years from March, so that the leap day is the last day of a year.
     let months = year * 12 + month - 3;
     let (year, month) = (months.div_euclid(12), months.rem_euclid(12));
     let leap_days = year.div_euclid(4) - year.div_euclid(100) + year.div_euclid(400);
     year * 365 + leap_days + (153 * month + 2) / 5 - 719_468
 }
 
-/// The year, month and day of the month of a day since 1970.
+/// Returns the year, month and day of the month of `day`, which counts days since 1970.
 pub(super) const fn date(day: i64) -> (i64, i64, i64) {
     // 400 years have 4,800 months and 146,097 days. Start one month after the estimate, and walk back.
     let mut months = 1970 * 12 + (day * 4_800).div_euclid(146_097) + 1;

@@ -1,10 +1,10 @@
-//! One average over a sliding window, from samples that arrive one by one.
+//! A sliding-window average of samples that arrive one at a time.
 //!
-//! The naive average divides by the length of the window, and a revision that started ten seconds
-//! ago looks five sixths idle. Here the average is over the part of the window that was seen:
-//! from the first sample on, and up to the last one, for a source that falls silent. What is
-//! missing *between* two samples counts as zero. After `TimedFloat64Buckets` and
-//! `WeightedFloat64Buckets` of Knative's `pkg/autoscaler/aggregation`.
+//! Dividing by the full length of a 60 s window would make a workload that started 10 s ago look five-sixths idle. The
+//! average therefore covers only the part of the window from the first sample to the last, which also handles a source
+//! that stops reporting. A gap *between* two samples counts as zero.
+//!
+//! Source: `TimedFloat64Buckets` and `WeightedFloat64Buckets` in Knative's `pkg/autoscaler/aggregation`.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -15,8 +15,7 @@ use super::NotFinite;
 use crate::Micros;
 use crate::policy::double::from_i64;
 
-/// How Knative's autoscaler averages a metric over a time window: with equal weights, or with more weight on newer
-/// samples.
+/// How the samples in a window are averaged: with equal weights, or with more weight on newer samples.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -30,16 +29,17 @@ pub enum Aggregation {
     WeightedExponential,
 }
 
-/// The most buckets of a window: the longest stable window is an hour, of buckets of a second.
+/// The maximum number of buckets: enough for the longest stable window, one hour, at one bucket per second.
 const MAX_BUCKETS: u64 = 3_600;
 
-/// Larger samples count as this. 3,600 of them still add up without overflow.
+/// The magnitude to which samples are clamped, so that the sum of 3,600 of them cannot overflow.
 const LARGEST_SAMPLE: f64 = 9_223_372_036_854_775_807.0;
 
-/// The weights of the exponential average add up to at least 1 - 1/10,000.
+/// The largest share of the exponential weights that may fall outside the window. The weights inside it add up to at
+/// least 0.9999.
 const NEGLECTED_WEIGHT: f64 = 1.0 - 0.9999;
 
-/// The smallest share of the newest bucket, lest a long window become the plain average.
+/// The minimum weight of the newest bucket. Without it, a long exponential window would approach the plain average.
 const SMALLEST_SHARE: f64 = 0.2;
 
 /// A sliding-window average of samples, kept in fixed-width time buckets.
@@ -51,17 +51,16 @@ pub struct AverageWindow {
     /// The length of the window.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
     window: Micros,
-    /// The width of a bucket; not zero.
+    /// The width of a bucket. Never zero.
     #[cfg_attr(feature = "serde", serde(rename = "granularity_micros"))]
     granularity: Micros,
-    /// What was recorded per bucket, at the number of the bucket modulo their count. At least one.
+    /// A ring buffer of the sum in each bucket, indexed by bucket number modulo its length. Never empty.
     buckets: Vec<f64>,
     /// The sum of `buckets`.
     total: f64,
-    /// The first and the last bucket that was written, in this order, numbered from the start of
-    /// time.
+    /// The numbers of the first and last buckets that were written, counted from time zero.
     written: Option<(u64, u64)>,
-    /// The share of the newest bucket in the exponential average.
+    /// The weight of the newest bucket in the exponential average.
     #[cfg_attr(feature = "serde", serde(skip_serializing))]
     share: f64,
 }
@@ -161,7 +160,8 @@ impl AverageWindow {
         }
     }
 
-    /// The mean of the buckets between the first and the last write that are still inside.
+    /// Returns the mean of the buckets from `first` to `last` that are still inside the window, rounded to six
+    /// decimals. `silent_buckets` is the number of buckets that have started since `last`.
     fn linear(&self, first: u64, last: u64, silent_buckets: u64) -> f64 {
         if silent_buckets > 0 && self.span(silent_buckets) >= self.window {
             return 0.0;
@@ -173,7 +173,8 @@ impl AverageWindow {
         round(total / to_double(bucket_count) * scale) / scale
     }
 
-    /// The newest bucket with `share`, each older one with `1 - share` of the weight of the next.
+    /// Returns the exponentially weighted average. The current bucket has the weight `share`, and each step back in
+    /// time multiplies the weight by `1 - share`.
     fn exponential(&self, last: u64, silent_buckets: u64) -> f64 {
         if self.span(silent_buckets) > self.window {
             return 0.0;
@@ -188,14 +189,14 @@ impl AverageWindow {
         average
     }
 
-    /// Forgets everything; the window begins with `bucket`.
+    /// Discards all samples and starts the window at `bucket`.
     fn restart(&mut self, bucket: u64) {
         self.buckets.fill(0.0);
         self.total = 0.0;
         self.written = Some((bucket, bucket));
     }
 
-    /// Empties the buckets after `last` up to `bucket`, whose content is one window old.
+    /// Empties the slots of the buckets `last + 1..=bucket`, which still hold samples from one window earlier.
     fn clear(&mut self, last: u64, bucket: u64) {
         for outdated in last + 1..=bucket {
             let index = self.index(outdated);
@@ -216,7 +217,7 @@ impl AverageWindow {
     }
 
     fn index(&self, bucket: u64) -> usize {
-        // The remainder is smaller than a length, which is a `usize`.
+        // The remainder is less than the vector's length, so it fits in a `usize`.
         usize::try_from(bucket % self.buckets()).unwrap_or(0)
     }
 
@@ -229,15 +230,15 @@ impl AverageWindow {
     }
 }
 
-/// The share of the newest of `count` buckets: so large that what the oldest would still miss
-/// does not matter.
+/// Returns the weight of the newest of `count` buckets. It is large enough that at most [`NEGLECTED_WEIGHT`] of the
+/// total weight falls outside the window.
 fn newest_share(count: u64) -> f64 {
     let decay = root(NEGLECTED_WEIGHT, count);
     (1.0 - decay).max(SMALLEST_SHARE)
 }
 
-/// The `degree`th root of a number between 0 and 1, by halving the interval around it until no
-/// double lies inside.
+/// Returns the `degree`th root of `value`, which must be between 0 and 1. Bisects until the bounds are adjacent
+/// doubles.
 fn root(value: f64, degree: u64) -> f64 {
     let (mut low, mut high) = (0.0_f64, 1.0_f64);
     loop {
@@ -253,7 +254,7 @@ fn root(value: f64, degree: u64) -> f64 {
     }
 }
 
-/// `base` to a whole power, squaring from the lowest bit up, as Go's `math.Pow` does it.
+/// Raises `base` to `exponent` by repeated squaring from the lowest bit up, as Go's `math.Pow` does.
 fn power(mut base: f64, mut exponent: u64) -> f64 {
     let mut product = 1.0;
     while exponent > 0 {
@@ -284,7 +285,8 @@ pub enum WindowError {
     Inconsistent,
 }
 
-/// What is kept of a window. Samples that are whole numbers survive any JSON parser bit for bit.
+/// The serialized form of an [`AverageWindow`], before validation. Any JSON parser restores samples that are whole
+/// numbers exactly.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 struct StoredWindow {

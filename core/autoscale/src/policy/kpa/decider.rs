@@ -1,8 +1,8 @@
-//! One tick of the autoscaler: two averages in, a number of pods out.
+//! The decider: computes a pod count from the stable and panic averages. One run of it is called a tick.
 //!
-//! The order of the steps matters and is Knative's: rate limits first, then the activation scale,
-//! which may exceed them; the panic threshold is tested on the *unlimited* count, or a low rate
-//! limit would hide every surge; the burst capacity uses the fast average only.
+//! The order of the steps matters, and follows Knative. The rate limits are applied before the activation scale, which
+//! may exceed them. The panic threshold is compared with the pod count *before* rate limiting, because a low rate limit
+//! would otherwise hide every burst. The burst capacity uses only the panic average.
 
 use libm::{ceil, floor};
 
@@ -11,8 +11,7 @@ use crate::Micros;
 use crate::policy::double::{from_i64, to_i32, to_pods};
 use crate::words::words;
 
-/// The unvalidated parameters of a [`Decider`], Knative's calculation of a pod count from the load (Knative's
-/// `DeciderSpec`).
+/// The unvalidated parameters of a [`Decider`], as in Knative's `DeciderSpec`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct DeciderSpec {
     /// The target load per pod.
@@ -42,12 +41,11 @@ pub struct DeciderSpec {
 /// Knative's scaling calculation, which turns the stable and panic load averages into a pod count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Decider {
-    /// All numbers finite; `target`, the rates and the threshold positive.
+    /// The validated parameters. All numbers are finite, and the target, rates and panic threshold are positive.
     spec: DeciderSpec,
 }
 
-/// The input of one evaluation of Knative's autoscaler: the ready pods, and the load averaged over the long (stable)
-/// and the short (panic) window.
+/// The input of one tick: the number of ready pods, and the load averaged over the stable and panic windows.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Load {
     /// The number of ready pods.
@@ -58,26 +56,24 @@ pub struct Load {
     pub panic: f64,
 }
 
-/// The state that a [`Decider`], Knative's scaling calculation, keeps between evaluations: its panic mode and its
-/// scale-down delay.
+/// The state that a [`Decider`] keeps between ticks: its panic mode and its scale-down delay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct State {
-    /// When the panic began or was last extended.
+    /// The time when panic mode began or was last extended, or `None` in stable mode.
     panic_since: Option<Micros>,
-    /// The most pods that this panic asked for; none are removed while it lasts.
+    /// The highest pod count desired since panic mode began. The count does not fall below it until panic mode ends.
     max_panic_pods: u32,
-    /// `None` without a scale-down delay.
+    /// The recent desired counts, or `None` if there is no scale-down delay.
     delay: Option<DelayWindow>,
 }
 
 impl State {
-    /// Creates the initial state of Knative's scaling calculation, for an autoscaler that starts at `now` with
-    /// `ready_pods` ready pods.
+    /// Creates the initial state of an autoscaler that starts at `now` with `ready_pods` ready pods.
     ///
-    /// With more than one pod it starts in panic: a restarted autoscaler has lost its averages,
-    /// and must not remove anything until it has new ones.
+    /// With more than one pod, the autoscaler starts in panic mode. A restart loses the averages, so no pod may be
+    /// removed until there are new ones.
     pub fn created(spec: &DeciderSpec, ready_pods: u32, now: Micros) -> Self {
         Self {
             panic_since: (ready_pods > 1).then_some(now),
@@ -86,8 +82,7 @@ impl State {
         }
     }
 
-    /// Returns this Knative autoscaler state in panic (burst) mode, entered at `since` and with a peak of `max_pods`
-    /// desired pods.
+    /// Returns this state in panic mode, entered at `since` and with a peak of `max_pods` desired pods.
     #[must_use]
     pub fn in_panic(self, since: Micros, max_pods: u32) -> Self {
         Self {
@@ -97,7 +92,7 @@ impl State {
         }
     }
 
-    /// Returns whether Knative's autoscaler is in stable mode or in panic mode, in which it reacts to a burst of load.
+    /// Returns the current mode: stable or panic.
     pub const fn mode(&self) -> Mode {
         match self.panic_since {
             Some(_) => Mode::Panic,
@@ -105,18 +100,18 @@ impl State {
         }
     }
 
-    /// Returns when the Knative autoscaler's panic (burst) mode began or was last extended, or `None` in stable mode.
+    /// Returns when panic mode began or was last extended, or `None` in stable mode.
     pub const fn panic_since(&self) -> Option<Micros> {
         self.panic_since
     }
 
-    /// Returns the highest pod count that Knative's autoscaler has desired during its current period in panic (burst)
-    /// mode.
+    /// Returns the highest pod count desired since panic mode began.
     pub const fn max_panic_pods(&self) -> u32 {
         self.max_panic_pods
     }
 
-    /// Begins, extends or ends the panic. It ends only *after* a whole stable window.
+    /// Enters or extends panic mode if `over_threshold`. Leaves it once the load has been below the threshold for
+    /// strictly longer than `stable_window`.
     fn update_panic_mode(&mut self, over_threshold: bool, stable_window: Micros, now: Micros) {
         if over_threshold {
             self.panic_since = Some(now);
@@ -139,8 +134,7 @@ pub enum Mode {
     Panic,
 }
 
-/// The desired pod count from one evaluation of Knative's autoscaler, with the intermediate values in the order in
-/// which they are computed.
+/// The desired pod count from one tick, with the intermediate values in the order in which they are computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Tick {
@@ -174,8 +168,7 @@ pub struct Tick {
 }
 
 impl Decider {
-    /// Creates Knative's scaling calculation, which turns load averages into a desired pod count, after validating its
-    /// parameters in `spec`.
+    /// Validates `spec` and creates a decider.
     ///
     /// # Errors
     ///
@@ -204,19 +197,18 @@ impl Decider {
         Ok(Self { spec })
     }
 
-    /// Returns the parameters with which this Knative scaling calculation turns load into a pod count.
+    /// Returns the decider's parameters.
     pub const fn spec(&self) -> &DeciderSpec {
         &self.spec
     }
 
-    /// The same numbers for a revision that can be reached, or cannot.
+    /// Returns this decider with [`DeciderSpec::reachable`] set to `reachable`.
     pub(super) const fn with_reachable(mut self, reachable: bool) -> Self {
         self.spec.reachable = reachable;
         self
     }
 
-    /// Runs one evaluation of Knative's autoscaler: computes the desired pod count for `load` at `now`, and updates
-    /// `state`. O(1) amortized.
+    /// Computes the desired pod count for `load` at `now`, and updates `state`. O(1) amortized.
     ///
     /// # Errors
     ///
@@ -226,7 +218,7 @@ impl Decider {
             return Err(NotFinite);
         }
         let spec = &self.spec;
-        // Rates are relative to what is there, and nothing could ever grow from zero.
+        // The rate limits multiply the ready count. Use at least one, or an empty fleet could never grow.
         let ready = from_i64(i64::from(load.ready_pods.max(1)));
         let max_scale_up = ceil(spec.max_scale_up_rate * ready);
         let max_scale_down = if spec.reachable {
@@ -270,7 +262,7 @@ impl Decider {
         })
     }
 
-    /// Lifts a need that is not zero to the activation scale, whatever the rates say.
+    /// Raises `limited` to the activation scale if any pods are needed, even if that exceeds the rate limits.
     fn apply_activation_scale(&self, needed: f64, limited: u32) -> u32 {
         if self.spec.activation_scale > 1 && needed > 0.0 {
             limited.max(self.spec.activation_scale)
@@ -292,12 +284,12 @@ impl Decider {
     }
 }
 
-/// True for -1, the only negative burst capacity.
+/// Returns whether `burst` is exactly -1, which means unlimited and is the only valid negative burst capacity.
 fn is_unlimited(burst: f64) -> bool {
     to_i32(burst) == -1 && floor(burst) >= burst
 }
 
-/// The name of a Knative autoscaler parameter (a [`DeciderSpec`] field) that failed validation.
+/// The name of a [`DeciderSpec`] field that failed validation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SpecField {
     /// The `target` field.
@@ -323,7 +315,7 @@ words!(SpecField {
     MaxScaleDownRate => "max_scale_down_rate",
 });
 
-/// An invalid value among the parameters of Knative's scaling calculation, a [`DeciderSpec`].
+/// An invalid value in a [`DeciderSpec`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SpecError {
     /// The field is not a finite number above zero.

@@ -1,32 +1,31 @@
-//! The scale-down delay: the largest answer of the last while is the answer.
+//! The scale-down delay: a sliding-window maximum of the recent desired pod counts.
 //!
-//! Remembering every answer of five minutes and taking the maximum each time is quadratic. An
-//! answer that is smaller than a later one can never be the maximum again, so only a falling
-//! sequence is kept, oldest and largest first ("ascending minima", R. Harter): O(1) amortized.
-//! Time is cut into buckets of one tick of 2 s, as in Knative's `max.TimeWindow`, so an answer
-//! leaves the window up to one tick earlier than the delay says.
+//! Storing every count and scanning for the maximum on each tick would take quadratic time. A count that is smaller
+//! than a later one can never be the maximum again, so the window keeps only a decreasing sequence, oldest and largest
+//! first (R. Harter's "ascending minima" algorithm). Each tick costs O(1) amortized.
+//!
+//! As in Knative's `max.TimeWindow`, time is divided into buckets of one tick (2 s). A count can therefore expire up to
+//! one tick before the delay has passed.
 
 use alloc::collections::VecDeque;
 
 use crate::Micros;
 
-/// The time between two evaluations of Knative's autoscaler, which is also the width of a time bucket in its scale-down
-/// delay window.
+/// The time between two ticks, which is also the width of a bucket in a [`DelayWindow`].
 pub const TICK_INTERVAL: Micros = Micros::from_secs(2);
 
 /// A sliding-window maximum of desired pod counts, which implements the scale-down delay.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct DelayWindow {
-    /// How many buckets the window has; at least one.
+    /// The number of buckets in the window. At least one.
     buckets: u64,
-    /// Bucket and pods: buckets ascending, pods descending, at most one entry per bucket.
+    /// Pairs of bucket number and pod count, at most one per bucket. Bucket numbers ascend and pod counts descend.
     maxima: VecDeque<(u64, u32)>,
 }
 
 impl DelayWindow {
-    /// Creates a sliding-window maximum of desired pod counts that postpones scale-downs by `delay`, or returns `None`
-    /// if `delay` is zero.
+    /// Creates a window that postpones scale-downs by `delay`, or returns `None` if `delay` is zero.
     ///
     /// A one-bucket window differs from no window: of two counts in the same bucket, it returns the larger.
     pub fn new(delay: Micros) -> Option<Self> {
@@ -38,7 +37,7 @@ impl DelayWindow {
 
     /// Records the pod count desired at `now`, and returns the largest count in the window.
     ///
-    /// A clock that goes backwards stays in the newest bucket.
+    /// If the clock goes backwards, the count is recorded in the newest bucket.
     pub fn record(&mut self, now: Micros, pods: u32) -> u32 {
         let newest = self.maxima.back().map_or(0, |&(bucket, _)| bucket);
         let bucket = (now.0 / TICK_INTERVAL.0).max(newest);

@@ -1,9 +1,8 @@
-//! From a fleet of nodes to the ticks of the decider.
+//! Evaluates a fleet: samples its load, runs one tick of the decider, and handles scaling to zero.
 //!
-//! Knative scrapes its pods every second and sums the seconds up in buckets. A fleet is looked at
-//! once per evaluation, so the buckets are as wide as the evaluations are apart, and a sample
-//! stands for the time since the evaluation before it: a tick that comes late or twice changes
-//! the average by nothing.
+//! Knative scrapes its pods every second and sums the samples in buckets. Here the fleet is sampled once per
+//! evaluation, so a bucket is as wide as the evaluation interval. Each sample covers the time since the previous
+//! evaluation, so a late or repeated evaluation does not distort the average.
 
 use libm::floor;
 
@@ -15,43 +14,42 @@ use crate::policy::Input;
 use crate::policy::double::{from_i64, to_i64};
 use crate::policy::signal::Seen;
 
-/// The most buckets of a window.
+/// The maximum number of buckets in an [`AverageWindow`].
 const MAX_BUCKETS: u64 = 3_600;
 
-/// The state that a [`Kpa`] (Knative Pod Autoscaler) strategy keeps between evaluations. Its size depends only on the
-/// settings.
+/// The state that a [`Kpa`] strategy keeps between evaluations. Its size depends only on the settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct KpaState {
-    /// `None` before the first evaluation.
+    /// The decider's state, or `None` before the first evaluation with load data.
     decider: Option<State>,
     windows: Option<Windows>,
-    /// `None` before the first load.
+    /// The scale-to-zero state, or `None` until an evaluation has load data and bounds that allow zero nodes.
     activity: Option<Activity>,
 }
 
-/// The two averages.
+/// The stable and panic averaging windows.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Windows {
     stable: AverageWindow,
     panic: AverageWindow,
-    /// Up to when every bucket was looked at, with or without a sample.
+    /// The time up to which all buckets have been processed, whether or not they received a sample.
     #[cfg_attr(feature = "serde", serde(rename = "covered_micros"))]
     covered: Option<Micros>,
 }
 
 impl KpaState {
-    /// Returns the panic mode and scale-down delay state of Knative's scaling calculation, or `None` before the first
-    /// evaluation with load data.
+    /// Returns the decider's panic mode and scale-down delay state, or `None` before the first evaluation with load
+    /// data.
     pub const fn decider(&self) -> Option<&State> {
         self.decider.as_ref()
     }
 }
 
 impl Kpa {
-    /// Takes a sample and makes one tick. O(buckets since the last evaluation).
+    /// Records a load sample and runs one tick of the decider. O(buckets since the last evaluation).
     pub(crate) fn evaluate(&self, state: &mut KpaState, input: &Input<'_>) -> KpaRecord {
         let now = input.now;
         let windows = self.ensure_windows(&mut state.windows, input.interval);
@@ -85,7 +83,7 @@ impl Kpa {
         let decider = self
             .decider
             .with_reachable(input.observation.is_reachable());
-        // The sums of finite samples in a bounded number of buckets are finite.
+        // This cannot fail: a bounded number of finite samples has a finite sum.
         let Ok(tick) = decider.tick(decider_state, &load, now) else {
             return record;
         };
@@ -95,14 +93,15 @@ impl Kpa {
             panic: to_i64(floor(load.panic)),
             tick,
         });
-        // Where one node stays anyway, the guards see to it.
+        // If the minimum is above zero, the guards keep the last node.
         if input.bounds.min_nodes() == 0 {
             record.sleep = self.apply_scale_to_zero(&mut state.activity, &mut record.nodes, input);
         }
         record
     }
 
-    /// The windows of these settings; windows of others are replaced.
+    /// Returns the averaging windows. Creates empty ones if there are none, or if the settings or `interval` no longer
+    /// match them.
     fn ensure_windows<'a>(
         &self,
         windows: &'a mut Option<Windows>,
@@ -136,7 +135,8 @@ impl Kpa {
         })
     }
 
-    /// The way to zero and back, where zero is allowed.
+    /// Updates `activity`. If `nodes` is zero, runs the scale-to-zero procedure, stores the resulting size in `nodes`,
+    /// and returns the decision.
     fn apply_scale_to_zero(
         &self,
         activity: &mut Option<Activity>,
@@ -151,7 +151,7 @@ impl Kpa {
         }
         let settings = self.settings();
         let mut scale_to_zero = settings.scale_to_zero;
-        // Nothing would see the load that should wake the fleet again.
+        // If the signal is measured only on nodes, an empty fleet would never see the load that should start it again.
         scale_to_zero.enabled &= settings.signal.outlives_nodes(input.observation);
         let current = activity.unwrap_or(before);
         let decision = scale_to_zero.decide(0, current, settings.stable_window, now);
@@ -159,7 +159,7 @@ impl Kpa {
             ZeroDecision::Scale(nodes) => nodes,
             ZeroDecision::KeepOne { .. } => 1,
             ZeroDecision::Deactivate => {
-                // The part that buffers requests is told by this very decision.
+                // This decision itself tells the request buffer to take over, so buffering starts now.
                 *activity = Some(Activity::Inactive {
                     since: now,
                     buffered_since: Some(now),
@@ -172,7 +172,7 @@ impl Kpa {
     }
 }
 
-/// What becomes of the activity when `desired` nodes are wanted and `ready` serve.
+/// Returns the next activity state, given the numbers of `desired` and `ready` nodes.
 const fn next_activity(before: Activity, desired: u32, ready: u32, now: Micros) -> Activity {
     match (before, desired, ready) {
         (Activity::Inactive { .. }, 0, _) | (Activity::Activating { .. }, _, 0) => before,
@@ -183,7 +183,7 @@ const fn next_activity(before: Activity, desired: u32, ready: u32, now: Micros) 
 }
 
 impl Windows {
-    /// Notes what is seen now, for the time since the last look.
+    /// Records the sample `seen` in every bucket since the previous evaluation.
     fn record_sample(&mut self, seen: Option<Seen>, now: Micros) {
         let granularity = self.stable.granularity();
         let bucket = |at: Micros| at.0 / granularity.0;
@@ -196,19 +196,19 @@ impl Windows {
             return;
         };
         let value = from_i64(seen.total);
-        // A gap of a whole window starts a new one, and needs no filling.
+        // After a long gap, skip the buckets that have already left the stable window.
         let earliest = bucket(now).saturating_sub(self.stable.buckets());
         let first = last.map_or(bucket(now), |last| (last + 1).max(earliest));
         for index in first..=bucket(now) {
             let at = granularity.times(index);
             for window in [&mut self.stable, &mut self.panic] {
-                // An integer is a finite number.
+                // This cannot fail: `value` comes from an integer, so it is finite.
                 let _ = window.record(at, value);
             }
         }
     }
 
-    /// The averages; `None` if there is nothing to scale on.
+    /// Returns both averages, or `None` if the stable window has no samples.
     fn load(&self, ready_pods: u32, now: Micros) -> Option<Load> {
         (!self.stable.is_empty(now)).then(|| Load {
             ready_pods,

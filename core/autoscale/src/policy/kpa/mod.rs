@@ -1,25 +1,26 @@
 //! The algorithm of the Knative Pod Autoscaler, with a stable window and a panic window.
 //!
-//! The load of the whole fleet is averaged twice, over a stable window (60 s) and over a panic
-//! window (a tenth of that). Scaling by the slow average alone is late for every burst; scaling by
-//! the fast one alone follows every dip. So the slow one decides, until the fast one asks for
-//! twice as many pods as are ready: then the policy *panics*, takes the larger of the two, and
-//! removes nothing until the surge has been over for a whole stable window.
+//! The fleet's total load is averaged over a stable window (60 s) and over a panic window (a tenth of that). The stable
+//! average alone would react late to every burst, and the panic average alone would follow every dip. The stable
+//! average therefore decides until the panic average needs twice as many pods as are ready. The autoscaler then enters
+//! *panic mode*: it uses the larger of the two averages, and removes no pods until the burst has been over for a whole
+//! stable window.
 //!
-//! Each stage is a function of its own with explicit state and time:
+//! Each stage is a separate function that takes its state and the time as arguments:
 //!
 //! | stage | file |
 //! |---|---|
-//! | samples become two averages | `average_window` |
-//! | one tick: rates, activation, panic, burst capacity | `decider` |
-//! | a removal waits until it was wanted for the whole delay | `delay_window` |
-//! | the last pod goes only when requests are buffered elsewhere | `scale_to_zero` |
+//! | average the samples over both windows | `average_window` |
+//! | apply the rate limits, activation scale and panic mode; compute the burst capacity | `decider` |
+//! | delay a scale-down until the lower count has been sufficient for long enough | `delay_window` |
+//! | remove the last pod once requests are routed through a buffer | `scale_to_zero` |
 //!
 //! [`Kpa`] combines these stages for a fleet of nodes, and [`KpaRecord`] holds the intermediate values.
 //!
-//! Knative computes in IEEE doubles, and so does this copy, with the same operations in the same
-//! order. After `knative/serving`, `pkg/autoscaler/scaling/autoscaler.go`,
-//! `pkg/autoscaler/aggregation` and `pkg/reconciler/autoscaling/kpa/scaler.go` (Apache-2.0).
+//! Like Knative, this module computes in IEEE doubles, with the same operations in the same order.
+//!
+//! Sources: `pkg/autoscaler/scaling/autoscaler.go`, `pkg/autoscaler/aggregation` and
+//! `pkg/reconciler/autoscaling/kpa/scaler.go` in `knative/serving` (Apache-2.0).
 //!
 //! # Choosing types
 //!

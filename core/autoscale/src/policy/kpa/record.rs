@@ -1,4 +1,4 @@
-//! Every number of one evaluation, and the words for them.
+//! The record of one KPA evaluation, and its explanation.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -12,7 +12,7 @@ use crate::policy::signal::Seen;
 use crate::words::{Nodes, Span, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// The result and intermediate values of one [`Kpa`](super::Kpa) (Knative Pod Autoscaler) evaluation.
+/// The result and intermediate values of one [`Kpa`](super::Kpa) evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KpaRecord {
@@ -28,7 +28,7 @@ pub struct KpaRecord {
     pub nodes: u32,
 }
 
-/// The load averaged over Knative's long (stable) and short (panic) windows, with the pod count computed from the two.
+/// The load averaged over the stable and panic windows, with the pod count computed from the two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Reading {
@@ -40,8 +40,7 @@ pub struct Reading {
     pub tick: Tick,
 }
 
-/// The decision on whether Knative's autoscaler may scale to zero yet, recorded when an evaluation finds that no nodes
-/// are needed.
+/// The decision on whether the fleet may scale to zero yet, recorded when an evaluation finds that no nodes are needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sleep {
@@ -87,8 +86,7 @@ words!(KpaRule {
 });
 
 impl KpaRecord {
-    /// Returns the fleet size that this Knative autoscaler evaluation proposed, before guards (safety limits) are
-    /// applied.
+    /// Returns the fleet size that this evaluation proposed, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -160,7 +158,7 @@ impl KpaRecord {
 }
 
 impl Tick {
-    /// Returns the rule that determined the desired pod count in this evaluation of Knative's autoscaler.
+    /// Returns the rule that determined the desired pod count in this tick.
     pub fn rule(&self) -> KpaRule {
         if self.desired != self.undelayed {
             return KpaRule::ScaleDownDelay;
@@ -171,7 +169,7 @@ impl Tick {
             }
             Mode::Panic | Mode::Stable => (self.stable, self.stable_needed, KpaRule::StableWindow),
         };
-        // The upper rate has the last word, as the rates may be crossed for one pod.
+        // As in `Decider::tick`, the scale-up limit is applied last, so it wins if the two limits cross.
         let limited = needed.max(self.max_scale_down).min(self.max_scale_up);
         if self.undelayed > wanted {
             KpaRule::Panic
@@ -266,8 +264,8 @@ impl fmt::Display for Sleep {
 }
 
 impl ZeroDecision {
-    /// Returns how long Knative's autoscaler still waits before scaling to zero, or `None` if the decision involves no
-    /// wait or its length is unknown.
+    /// Returns the remaining wait before scaling to zero, or `None` if the decision involves no wait or its length is
+    /// unknown.
     pub const fn remaining(&self) -> Option<Micros> {
         match self {
             Self::KeepOne { remaining } => Some(*remaining),

@@ -1,9 +1,10 @@
-//! From one pod to none, without losing the request that arrives in between.
+//! Scaling to zero: removes the last pod without losing requests that arrive in the meantime.
 //!
-//! The naive way removes the last pod when the load is zero, and the next request finds no pod.
-//! Knative first routes requests through a buffer (its activator), waits until that has taken
-//! effect everywhere (the grace period), and only then removes the pod; an optional retention
-//! keeps it longer. After `handleScaleToZero` of `pkg/reconciler/autoscaling/kpa/scaler.go`.
+//! If the last pod were removed as soon as the load is zero, the next request would find no pod. Knative first routes
+//! requests through a buffer (its activator), then waits for the new route to take effect everywhere (the grace
+//! period), and only then removes the pod. An optional retention period keeps the pod for longer.
+//!
+//! Source: `handleScaleToZero` in Knative's `pkg/reconciler/autoscaling/kpa/scaler.go`.
 
 use crate::Micros;
 
@@ -28,7 +29,7 @@ pub struct ScaleToZero {
 }
 
 impl Default for ScaleToZero {
-    /// Enabled, 30 s of grace, no retention, 610 s for a start.
+    /// Returns Knative's defaults: enabled, with a 30 s grace period, no retention and a 610 s activation timeout.
     fn default() -> Self {
         Self {
             enabled: true,
@@ -63,8 +64,7 @@ pub enum Activity {
     },
 }
 
-/// The next step that Knative's autoscaler takes in scaling an idle workload to zero, such as keeping the last pod for
-/// longer.
+/// The next step in scaling an idle workload to zero, such as keeping the last pod for longer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -86,8 +86,8 @@ pub enum ZeroDecision {
 }
 
 impl ScaleToZero {
-    /// Decides whether Knative's autoscaler may remove the last pod of an idle workload at `now`. A `desired` count
-    /// above zero is passed through unchanged.
+    /// Decides whether the last pod of an idle workload may be removed at `now`. A `desired` count above zero is passed
+    /// through unchanged.
     pub fn decide(
         &self,
         desired: u32,
@@ -122,7 +122,7 @@ impl ScaleToZero {
         }
     }
 
-    /// A start that takes too long will not succeed any more.
+    /// Waits for an activation that began `age` ago. After the timeout, treats it as failed and scales to zero.
     fn decide_while_activating(&self, age: Micros) -> ZeroDecision {
         if age >= self.activation_timeout {
             ZeroDecision::Scale(0)
@@ -133,6 +133,8 @@ impl ScaleToZero {
         }
     }
 
+    /// Waits for the retention and grace periods. `idle` is the time since the workload became inactive, and `buffered`
+    /// is the time since requests were first routed through the buffer.
     fn decide_while_inactive(&self, idle: Micros, buffered: Micros) -> ZeroDecision {
         if idle >= self.grace_period.max(self.pod_retention) {
             return ZeroDecision::Scale(0);

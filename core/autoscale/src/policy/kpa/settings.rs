@@ -1,8 +1,7 @@
-//! The settings of a [`Kpa`], and the check that they make sense.
+//! The settings of a [`Kpa`], and their validation.
 //!
-//! They follow the config map `config-autoscaler` and its annotations. What Knative writes as a
-//! decimal number is a whole percentage or a number of thousandths here, so that settings can be
-//! compared and written without loss.
+//! The settings mirror Knative's `config-autoscaler` config map and its annotations. Knative's decimal numbers are
+//! stored as whole percentages or thousandths, so that settings can be compared and serialized exactly.
 
 use super::{Aggregation, Decider, DeciderSpec, ScaleToZero, SpecError};
 use crate::Micros;
@@ -95,9 +94,9 @@ impl Default for KpaSettings {
     serde(try_from = "KpaSettings", into = "KpaSettings")
 )]
 pub struct Kpa {
-    /// Windows and percentages are within Knative's ranges.
+    /// The validated settings. The windows and percentages are within Knative's ranges.
     settings: KpaSettings,
-    /// The same numbers as the tick wants them.
+    /// The decider built from `settings`.
     pub(super) decider: Decider,
 }
 
@@ -160,14 +159,15 @@ impl Kpa {
         self.settings.signal.needs_a_node()
     }
 
-    /// The length of the panic window.
+    /// Returns the length of the panic window.
     pub(super) const fn panic_window(&self) -> Micros {
         let percentage = self.settings.panic_window_percentage as u64;
         Micros(self.settings.stable_window.0 / 100 * percentage)
     }
 }
 
-/// Loads stay in thousandths, so that sums of samples are whole numbers and exact.
+/// Converts `settings` to the decider's parameters. Loads stay in thousandths, so that sums of samples are exact whole
+/// numbers.
 fn decider_spec(settings: &KpaSettings) -> DeciderSpec {
     let total = from_i64(settings.capacity_per_node);
     let share = |percentage: u32| from_i64(i64::from(percentage)) / 100.0;
@@ -194,7 +194,7 @@ impl Default for Kpa {
 
 checked!(KpaSettings => Kpa, KpaError);
 
-/// The name of a percentage setting of the Knative Pod Autoscaler ([`KpaSettings`]) that is out of range.
+/// The name of a percentage in [`KpaSettings`] that is out of range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Percentage {
     /// The `target_percentage` field, which must be from 1 to 100.
@@ -211,7 +211,7 @@ words!(Percentage {
     PanicThreshold => "panic_threshold_percentage must be from 110 to 1000",
 });
 
-/// Invalid settings for a [`Kpa`] (Knative Pod Autoscaler) strategy.
+/// Invalid settings for a [`Kpa`] strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KpaError {
     /// The stable window is shorter than 6 s or longer than an hour.

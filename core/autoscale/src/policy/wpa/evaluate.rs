@@ -1,4 +1,4 @@
-//! From a fleet of nodes to proposals and a step.
+//! Evaluates a fleet: computes each metric's proposal and reconciles the largest one.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use crate::policy::Input;
 use crate::rules::Rules;
 use crate::{Executed, Rule};
 
-/// The state that a [`Wpa`] (Watermark Pod Autoscaler) strategy keeps between evaluations.
+/// The state that a [`Wpa`] strategy keeps between evaluations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -19,21 +19,20 @@ pub struct WpaState {
 }
 
 impl WpaState {
-    /// Returns when the Watermark Pod Autoscaler last scaled, and since when metrics have been beyond their high or low
-    /// thresholds (watermarks).
+    /// Returns the time of the last change, and the times since which metrics have been beyond their watermarks.
     pub const fn status(&self) -> &Status {
         &self.status
     }
 
-    /// Notes that a decision was carried out. Every change counts, in both directions.
+    /// Records an executed change. A change in either direction starts both forbidden windows.
     pub(crate) const fn executed(&mut self, change: Executed) {
         self.status.last_scale = Some(change.at);
     }
 }
 
 impl Wpa {
-    /// Asks every metric, takes the largest proposal and sees whether it is time. O(m + n) for m
-    /// metrics and n samples.
+    /// Evaluates every metric, and applies the limits and waiting times to the largest proposal. O(m + n) for m metrics
+    /// and n samples.
     pub(crate) fn evaluate(&self, state: &mut WpaState, input: &Input<'_>) -> WpaRecord {
         let fleet = input.fleet;
         let availability = Availability {
@@ -116,7 +115,7 @@ impl WpaMetric {
 }
 
 impl WpaRecord {
-    /// The largest proposal; `None` if any metric is missing.
+    /// Returns the largest proposal and which watermarks were crossed, or `None` if any metric is missing.
     fn combine_proposals(&self, rules: Rules) -> Option<(u32, Outside)> {
         let (mut replicas, mut outside) = (0, Outside::default());
         for metric in &self.metrics {

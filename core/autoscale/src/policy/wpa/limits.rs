@@ -1,4 +1,4 @@
-//! How fast the count may change, and between which ends.
+//! The replica bounds, and the velocity limits on the size of one scaling step.
 
 use libm::floor;
 
@@ -23,8 +23,8 @@ pub struct Limits {
     pub scale_down_factor: i64,
 }
 
-/// The bound or rate limit, if any, that changed the Watermark Pod Autoscaler's proposed replica count, named as in its
-/// `ScalingLimited` condition.
+/// The bound or rate limit, if any, that changed the proposed replica count, named as in Datadog's `ScalingLimited`
+/// condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -49,8 +49,7 @@ words!(LimitReason {
     TooManyReplicas => "TooManyReplicas",
 });
 
-/// The Watermark Pod Autoscaler's replica count after clamping to its rate (velocity) limits and bounds, with the limit
-/// that applied.
+/// The replica count after clamping to the velocity limits and bounds, with the limit that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Normalized {
@@ -109,10 +108,11 @@ impl Limits {
         }
     }
 
+    /// Returns the lowest allowed replica count, and the reason to report if `desired` is below it.
     fn lower_limit(&self, current: u32, desired: u32, ready: u32) -> (u32, LimitReason) {
         let limit = self.scale_down_limit(current);
         if self.min == 0 {
-            // The original gives this case no name.
+            // Datadog's controller has no named reason for this case.
             (1, LimitReason::TooFewReplicas)
         } else if desired >= limit {
             (self.min, LimitReason::TooFewReplicas)
@@ -125,7 +125,7 @@ impl Limits {
     }
 }
 
-/// `factor` thousandths of a percent of `current`, at least one.
+/// Returns the largest allowed step: `factor` thousandths of a percent of `current`, but at least one pod.
 fn step_size(factor: i64, current: f64) -> f64 {
     floor(from_i64(factor) / 1_000.0 * current / 100.0).max(1.0)
 }

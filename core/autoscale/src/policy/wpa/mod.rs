@@ -3,22 +3,23 @@
 //!
 //! Between the two watermarks, nothing happens by default, so small deviations cause no scaling. Outside them, the
 //! count changes to bring the metric back *to the watermark that was crossed*. Each step is limited to a percentage of
-//! the current count, waits for a forbidden window after the last change, and requires the metric to have been outside
-//! for long enough.
+//! the current count (the velocity limit). A step also waits until the cooldown after the last change (the forbidden
+//! window) has ended, and until the metric has been outside the watermarks for long enough (the delay).
 //!
 //! | stage | file |
 //! |---|---|
-//! | usage and watermarks become a proposal | `watermark` |
-//! | how many pods are ready enough to be believed | `readiness` |
-//! | velocity limits and bounds | `limits` |
-//! | forbidden windows and delays | `patience` |
-//! | the whole step with its short cuts | `reconcile` |
+//! | compare a metric with its watermarks and propose a count | `watermark` |
+//! | check that enough pods are ready | `readiness` |
+//! | apply the velocity limits and bounds | `limits` |
+//! | wait for the forbidden windows and delays | `patience` |
+//! | combine the limits and waiting times, and handle special cases | `reconcile` |
 //!
 //! [`Wpa`] combines these stages for a fleet of nodes, and [`WpaRecord`] holds the intermediate values.
 //!
-//! The original computes in IEEE doubles between `i32` counts, and so does this copy. After
-//! `DataDog/watermarkpodautoscaler`, `controllers/datadoghq/replica_calculator.go` and
-//! `watermarkpodautoscaler_controller.go` (Apache-2.0).
+//! Like Datadog's controller, this module computes in IEEE doubles and converts the results to `i32` counts.
+//!
+//! Sources: `controllers/datadoghq/replica_calculator.go` and `watermarkpodautoscaler_controller.go` in
+//! `DataDog/watermarkpodautoscaler` (Apache-2.0).
 //!
 //! # Choosing types
 //!

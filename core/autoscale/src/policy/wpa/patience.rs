@@ -1,16 +1,15 @@
-//! How long to wait: after the last change, and after a watermark was crossed.
+//! Waiting times before scaling: cooldowns (forbidden windows) after a change, and delays after a watermark is crossed.
 //!
-//! One cooldown for both directions makes a removal block the next emergency. Here each direction
-//! has its own window, which any change starts, and its own delay, for which the metric must have
-//! been outside without a break.
+//! With one cooldown for both directions, a scale-down would block an urgent scale-up. Each direction therefore has its
+//! own forbidden window, and a change in either direction starts both. Each direction also has its own delay, during
+//! which a metric must stay beyond the watermark without interruption.
 
 use core::cmp::Ordering;
 
 use super::watermark::Outside;
 use crate::Micros;
 
-/// How long the Watermark Pod Autoscaler waits before it scales: cooldowns after a change, and delays after a metric
-/// crosses a threshold (watermark).
+/// The waiting times before scaling: cooldowns after a change, and delays after a metric crosses a watermark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -45,8 +44,7 @@ impl Default for Patience {
     }
 }
 
-/// The times at which the Watermark Pod Autoscaler last scaled, and since which metrics have been beyond their high or
-/// low thresholds (watermarks).
+/// The time of the last change, and the times since which metrics have been beyond their watermarks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -63,8 +61,7 @@ pub struct Status {
 }
 
 impl Status {
-    /// Records whether any metric is beyond its high or low threshold (watermark) at `now`, to time the Watermark Pod
-    /// Autoscaler's scaling delays.
+    /// Records whether any metric is beyond its high or low watermark at `now`, to time the delays.
     ///
     /// A direction's timer resets when no metric is beyond that watermark.
     pub fn observe(&mut self, outside: Outside, now: Micros) {
@@ -73,8 +70,7 @@ impl Status {
     }
 }
 
-/// Whether all metrics of a Watermark Pod Autoscaler are between their low and high thresholds (stable) or not
-/// (unstable).
+/// Whether all metrics are between their watermarks (stable) or not (unstable).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -85,7 +81,7 @@ pub enum Regime {
     Unstable,
 }
 
-/// The time until the Watermark Pod Autoscaler's cooldowns (forbidden windows) allow scaling up and scaling down again.
+/// The time until the forbidden windows allow scaling up and scaling down again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Countdown {
@@ -95,8 +91,7 @@ pub struct Countdown {
     pub down: Micros,
 }
 
-/// Whether the Watermark Pod Autoscaler's cooldowns (forbidden windows) and delays allow it to change the replica count
-/// now.
+/// Whether the forbidden windows and delays allow the replica count to change now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -118,8 +113,7 @@ pub enum Permission {
 }
 
 impl Patience {
-    /// Returns how long after `now` the Watermark Pod Autoscaler's cooldowns (forbidden windows) still block scaling up
-    /// and scaling down.
+    /// Returns how long after `now` the forbidden windows still block scaling up and scaling down.
     pub fn countdown(&self, status: &Status, now: Micros) -> Countdown {
         let Some(last) = status.last_scale else {
             return Countdown::default();
@@ -131,10 +125,10 @@ impl Patience {
         }
     }
 
-    /// Returns whether the Watermark Pod Autoscaler's cooldowns and delays let the replica count change from `current`
-    /// to `desired` at `now`.
+    /// Returns whether the forbidden windows and delays let the replica count change from `current` to `desired` at
+    /// `now`.
     ///
-    /// The very first change is always allowed, as in the original, delays or not.
+    /// As in Datadog's controller, the first change is always allowed, regardless of the delays.
     pub fn permission(
         &self,
         status: &Status,
@@ -152,7 +146,7 @@ impl Patience {
             Ordering::Equal => return Permission::NoChange,
         };
         if delay > Micros::ZERO && regime == Regime::Unstable {
-            // Whole seconds are compared, so 59.9 s are 59.
+            // The elapsed time is rounded down to whole seconds, so 59.9 s counts as 59 s.
             let outside = outside_since.map(|at| Micros::from_secs(now.since(at).as_secs()));
             let remaining = outside.map(|outside| delay.since(outside));
             if remaining != Some(Micros::ZERO) {

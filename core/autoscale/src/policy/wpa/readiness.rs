@@ -1,7 +1,7 @@
-//! How many pods are ready enough to be believed.
+//! Checks that enough pods are ready for their metrics to be trusted.
 //!
-//! With half of the pods gone the usage per ready pod says nothing about the load, so below a
-//! share of ready pods nothing is done at all (`minAvailableReplicaPercentage`).
+//! If many pods are down, the usage per ready pod does not reflect the load. The autoscaler therefore does not scale
+//! while the share of ready pods is below `minAvailableReplicaPercentage`.
 
 /// The pod counts for checking whether enough pods are ready to scale on their metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub struct Availability {
 impl Availability {
     /// Checks that enough pods are ready, and returns the ready count to use in calculations.
     ///
-    /// The result is at most `current`, because some ready pods may belong to another object.
+    /// The result is at most `current`, because some ready pods may belong to another workload.
     ///
     /// `min_percentage` is the smallest share of ready pods, in whole percent; the share is
     /// rounded down before it is compared.
@@ -36,7 +36,7 @@ impl Availability {
         let percentage = u64::from(ready) * 100 / u64::from(self.pods);
         if percentage < u64::from(min_percentage) {
             return Err(NotAvailable::TooFewReady {
-                // A share of a hundred times a 32-bit number of one pod fits.
+                // The percentage is below `min_percentage`, so it fits in a `u32`.
                 percentage: u32::try_from(percentage).unwrap_or(u32::MAX),
                 min_percentage,
             });

@@ -1,13 +1,12 @@
-//! The whole step: what the metrics propose, within the limits, if it is time.
+//! Applies the limits and waiting times to the metrics' proposal.
 //!
-//! A count outside the ends is brought back at once, past every window: the ends were changed by a
-//! person, and waiting helps nobody.
+//! A replica count outside the bounds is corrected immediately, regardless of forbidden windows and delays. It means
+//! that a person has changed the bounds, so there is no reason to wait.
 
 use super::{Limits, Normalized, Patience, Permission, Regime, Status};
 use crate::Micros;
 
-/// The requested, existing, ready and proposed pod counts that are the input of one Watermark Pod Autoscaler
-/// evaluation.
+/// The requested, existing, ready and proposed pod counts that [`reconcile`] takes as input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scale {
     /// The most recently requested replica count. Zero disables the autoscaler.
@@ -20,7 +19,7 @@ pub struct Scale {
     pub proposed: u32,
 }
 
-/// The rule that determined the replica count in one Watermark Pod Autoscaler evaluation.
+/// The rule that determined the replica count in one evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -39,8 +38,7 @@ pub enum ReconcileRule {
     FromZero,
 }
 
-/// The desired replica count from one Watermark Pod Autoscaler evaluation, with the limits and waiting times that
-/// applied.
+/// The desired replica count from one evaluation, with the limits and waiting times that applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Reconciled {

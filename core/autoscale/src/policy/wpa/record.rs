@@ -1,4 +1,4 @@
-//! Every number of one evaluation, and the words for them.
+//! The record of one WPA evaluation, and its explanation.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -13,7 +13,7 @@ use crate::fixed::Milli;
 use crate::words::{Nodes, Span, join, steps_in_words, words};
 use crate::{Step, StepName};
 
-/// The result and intermediate values of one [`Wpa`](super::Wpa) (Watermark Pod Autoscaler) evaluation.
+/// The result and intermediate values of one [`Wpa`](super::Wpa) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WpaRecord {
@@ -29,7 +29,7 @@ pub struct WpaRecord {
     pub nodes: u32,
 }
 
-/// One metric's value, and the replica count that it proposed, in one Watermark Pod Autoscaler evaluation.
+/// One metric's value and the replica count that it proposed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MetricRecord {
@@ -39,8 +39,7 @@ pub struct MetricRecord {
     pub proposal: Option<Proposal>,
 }
 
-/// The replica count that the Watermark Pod Autoscaler chose from its metrics' proposals, or the reason why it could
-/// not choose one.
+/// The replica count chosen from the metrics' proposals, or the reason why none could be chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -112,8 +111,7 @@ words!(WpaRule {
 });
 
 impl WpaRecord {
-    /// Returns the fleet size that this Watermark Pod Autoscaler evaluation proposed, before guards (safety limits) are
-    /// applied.
+    /// Returns the fleet size that this evaluation proposed, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -155,7 +153,7 @@ impl WpaRecord {
         }
     }
 
-    /// The position of the metric whose proposal won.
+    /// Returns the position, relative to its watermarks, of the metric with the largest proposal.
     fn winning_position(&self) -> Position {
         let proposals = self.metrics.iter().filter_map(|metric| metric.proposal);
         proposals
@@ -255,7 +253,7 @@ fn limits_step(proposed: u32, step: &Reconciled) -> (String, String) {
 }
 
 impl fmt::Display for MetricRecord {
-    /// `the metric is at 0.912, above the high watermark of 0.88, and needs 7 nodes`.
+    /// Writes, for example, `the metric is at 0.912, above the high watermark of 0.88, and needs 7 nodes`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(proposal) = self.proposal else {
             return match self.sum {

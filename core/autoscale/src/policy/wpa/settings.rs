@@ -1,4 +1,4 @@
-//! The settings of a [`Wpa`], and the check that they make sense.
+//! The settings of a [`Wpa`], and their validation.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -78,7 +78,8 @@ pub struct WpaMetric {
     serde(try_from = "WpaSettings", into = "WpaSettings")
 )]
 pub struct Wpa {
-    /// At least one metric, valid watermarks, factors within their ranges.
+    /// The validated settings. There is at least one metric, all watermarks are valid, and the limit factors are in
+    /// range.
     settings: WpaSettings,
 }
 
@@ -132,8 +133,7 @@ impl Wpa {
         Ok(Self { settings })
     }
 
-    /// Returns the Watermark Pod Autoscaler's limits on the size of one scaling step, combined with the fleet size
-    /// `bounds`.
+    /// Returns the limits on the size of one scaling step, combined with the fleet size `bounds`.
     pub const fn limits(&self, bounds: Bounds) -> Limits {
         Limits {
             min: bounds.min_nodes(),
@@ -152,7 +152,7 @@ impl Default for Wpa {
 
 checked!(WpaSettings => Wpa, WpaError);
 
-/// Invalid settings for a [`Wpa`] (Watermark Pod Autoscaler) strategy.
+/// Invalid settings for a [`Wpa`] strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WpaError {
     /// There is no metric, or more than [`Wpa::MAX_METRICS`].

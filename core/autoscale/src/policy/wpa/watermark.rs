@@ -1,12 +1,11 @@
-//! One metric against its two watermarks.
+//! Compares one metric with its low and high thresholds (watermarks), and proposes a replica count.
 
 use libm::{ceil, floor};
 
 use crate::fixed::per_mille;
 use crate::policy::double::{from_i64, to_i64, to_pods};
 
-/// Whether the Watermark Pod Autoscaler compares a metric with its thresholds (watermarks) directly, or first divides
-/// it by the number of ready pods.
+/// Whether a metric is compared with its watermarks directly, or first divided by the number of ready pods.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -20,8 +19,7 @@ pub enum Algorithm {
     Average,
 }
 
-/// Whether the Watermark Pod Autoscaler keeps, removes or adds pods while a metric is between its low and high
-/// thresholds (watermarks).
+/// Whether pods are kept, removed or added while a metric is between its watermarks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -70,7 +68,7 @@ pub struct Watermarks {
     pub tolerate_zero: bool,
 }
 
-/// A metric's value and the pod counts from which the Watermark Pod Autoscaler computes a proposed replica count.
+/// A metric's value and the pod counts from which a proposal is computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Usage {
     /// The metric's value in thousandths, before any division by the ready pods.
@@ -85,7 +83,7 @@ pub struct Usage {
     pub max: u32,
 }
 
-/// Where a metric lies relative to its low and high thresholds (watermarks).
+/// Where a metric lies relative to its watermarks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -133,7 +131,7 @@ impl Watermarks {
         }
     }
 
-    /// Validates a metric's low and high thresholds (watermarks) and their options.
+    /// Validates the watermarks and their options.
     ///
     /// # Errors
     ///
@@ -200,20 +198,23 @@ impl Watermarks {
         }
     }
 
-    /// The tolerance around `mark`, in whole thousandths.
+    /// Returns the tolerance around `watermark`, in whole thousandths.
     fn margin(&self, watermark: i64) -> i64 {
         per_mille(watermark, self.tolerance)
     }
 
+    /// Returns the count that brings the metric down to the high watermark.
     fn scale_up_count(&self, usage: &Usage, compared: f64) -> u32 {
         to_pods(ceil(ready_pods(usage) * compared / from_i64(self.high)))
     }
 
-    /// At least one pod stays.
+    /// Returns the count that brings the metric up to the low watermark, but at least one pod.
     fn scale_down_count(&self, usage: &Usage, compared: f64) -> u32 {
         to_pods(floor(ready_pods(usage) * compared / from_i64(self.low))).max(1)
     }
 
+    /// Returns the count for a metric between its watermarks: the current count, or one step in the direction that
+    /// [`Converge`] selects.
     fn converged_count(&self, usage: &Usage, compared: f64) -> u32 {
         let bounded = |count: f64| clamp(to_pods(count), usage.min.max(1), usage.max);
         match self.converge {
@@ -231,7 +232,7 @@ impl Watermarks {
         }
     }
 
-    /// The next multiple of the modulo.
+    /// Rounds `count` up to a multiple of `modulo`.
     fn round_up_to_modulo(&self, count: u32) -> u32 {
         match count % self.modulo.max(1) {
             0 => count,
@@ -240,8 +241,7 @@ impl Watermarks {
     }
 }
 
-/// Combines the Watermark Pod Autoscaler's per-metric proposals into the largest replica count, and whether any metric
-/// is beyond its thresholds.
+/// Returns the largest replica count in `proposals`, and which watermarks any of the metrics has crossed.
 ///
 /// Returns `None` if `proposals` is empty.
 pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
@@ -254,8 +254,7 @@ pub fn combine(proposals: &[Proposal]) -> Option<(u32, Outside)> {
     Some((replicas, outside))
 }
 
-/// Whether any metric of a Watermark Pod Autoscaler is above its high threshold or below its low one. With several
-/// metrics, both can be true.
+/// Whether any metric is above its high watermark or below its low one. With several metrics, both can be true.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Outside {
@@ -269,7 +268,7 @@ fn ready_pods(usage: &Usage) -> f64 {
     from_i64(i64::from(usage.ready))
 }
 
-/// The lower end is tested first, and the ends may be crossed.
+/// Clamps `count`, checking `min` first. Unlike [`Ord::clamp`], it accepts a `min` above `max`.
 const fn clamp(count: u32, min: u32, max: u32) -> u32 {
     if count < min {
         min
@@ -288,7 +287,7 @@ const fn default_modulo() -> u32 {
     1
 }
 
-/// Invalid thresholds (watermarks) or options for a metric of the Watermark Pod Autoscaler.
+/// Invalid watermarks or options for a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatermarkError {
     /// The low watermark is zero or negative.
