@@ -48,7 +48,7 @@ impl ApplicationScalingState {
         if from == to {
             return;
         }
-        scaling.resize(self);
+        scaling.resize_state(self);
         let asked = |policy: &PolicyState| {
             policy
                 .proposed
@@ -82,7 +82,7 @@ impl ApplicationScaling {
         input: &Input<'_>,
     ) -> ApplicationScalingRecord {
         let (settings, current) = (self.settings(), input.current);
-        self.resize(state);
+        self.resize_state(state);
         let (tracking, stepping) = state.policies.split_at_mut(settings.targets.len());
         let mut alarms = Vec::with_capacity(tracking.len() + stepping.len());
         let mut cooldown = Micros::ZERO;
@@ -90,7 +90,11 @@ impl ApplicationScaling {
         for (policy, state) in settings.targets.iter().zip(tracking.iter_mut()) {
             let record = policy.evaluate(state, input);
             all_are_low &= policy.disable_scale_in || record.wanted.is_some();
-            cooldown = cooldown.max(remaining(state.scaled_in, policy.scale_in_cooldown, input));
+            cooldown = cooldown.max(remaining_cooldown(
+                state.scaled_in,
+                policy.scale_in_cooldown,
+                input,
+            ));
             alarms.push(record);
         }
         let mut is_vetoed = false;
@@ -102,7 +106,7 @@ impl ApplicationScaling {
         }
         for (policy, state) in settings.steps.iter().zip(stepping) {
             policy.evaluate(state, input, &mut alarms);
-            cooldown = cooldown.max(remaining(state.scaled_in, policy.cooldown, input));
+            cooldown = cooldown.max(remaining_cooldown(state.scaled_in, policy.cooldown, input));
         }
         let firing = (0..alarms.len()).filter(|&index| alarms[index].nodes.is_some());
         let winner = firing.rev().max_by_key(|&index| alarms[index].nodes);
@@ -139,7 +143,7 @@ impl ApplicationScaling {
         }
     }
 
-    fn resize(&self, state: &mut ApplicationScalingState) {
+    fn resize_state(&self, state: &mut ApplicationScalingState) {
         let count = self.settings().targets.len() + self.settings().steps.len();
         state.policies.resize_with(count, PolicyState::default);
     }
@@ -210,7 +214,7 @@ impl Steps {
 impl PolicyState {
     /// The size that a scale-out starts from: the current one, less the nodes added during the cooldown.
     fn base(&mut self, cooldown: Micros, input: &Input<'_>) -> u32 {
-        if remaining(self.scaled_out, cooldown, input) == Micros::ZERO {
+        if remaining_cooldown(self.scaled_out, cooldown, input) == Micros::ZERO {
             (self.scaled_out, self.added) = (None, 0);
         }
         input.current.saturating_sub(self.added)
@@ -231,7 +235,7 @@ fn fires(since: &mut Option<Micros>, is_breached: bool, minutes: u32, input: &In
 }
 
 /// The remaining time of a cooldown. However short the interval is, a policy acts at most once a minute.
-fn remaining(start: Option<Micros>, cooldown: Micros, input: &Input<'_>) -> Micros {
+fn remaining_cooldown(start: Option<Micros>, cooldown: Micros, input: &Input<'_>) -> Micros {
     let cooldown = if input.interval < MINUTE {
         cooldown.max(MINUTE)
     } else {

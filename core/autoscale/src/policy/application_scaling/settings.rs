@@ -152,11 +152,11 @@ impl ApplicationScaling {
             return Err(ApplicationScalingError::TargetNotPositive(index));
         }
         for (index, steps) in settings.steps.iter().enumerate() {
-            let alone = StepScalingSettings {
+            let step_settings = StepScalingSettings {
                 policies: steps.alarms.clone(),
                 ..StepScalingSettings::default()
             };
-            StepScaling::new(alone).map_err(|error| match error {
+            StepScaling::new(step_settings).map_err(|error| match error {
                 StepScalingError::Policies(_) => ApplicationScalingError::Alarms(index),
                 StepScalingError::NegativeCapacity { .. } => {
                     ApplicationScalingError::NegativeCapacity(index)

@@ -73,9 +73,9 @@ impl Nomad {
         if record.failed.is_some() && input.rules.keep(Rule::NomadFailedCheckHolds) {
             return record;
         }
-        record.winner = winner(checks.len(), |at| Vote {
-            group: &checks[at].group,
-            action: record.checks[at].action.as_ref(),
+        record.winner = winner(checks.len(), |index| Vote {
+            group: &checks[index].group,
+            action: record.checks[index].action.as_ref(),
         });
         if let Some(action) = record.winning_action().cloned() {
             let count = u32::try_from(action.count.max(0)).unwrap_or(u32::MAX);
@@ -112,13 +112,14 @@ impl NomadCheck {
             Check::Threshold(tier) => interval.map(|interval| (tier, interval)),
             _ => None,
         };
-        series.forget_before(input.now - self.query_window);
+        series.drop_before(input.now - self.query_window);
         if let Some(value) = value {
             series.push(input.now, from_i64(value) / 1_000.0);
         }
-        let is_blind = series.values.is_empty() && !matches!(self.strategy, Check::FixedValue(_));
+        let lacks_samples =
+            series.values.is_empty() && !matches!(self.strategy, Check::FixedValue(_));
         let mut samples = series.values.len() as u64;
-        let action = (!is_blind).then(|| {
+        let action = (!lacks_samples).then(|| {
             let count = i64::from(input.current);
             let mut action = match resampled {
                 None => self.strategy.run(count, &series.values),
@@ -151,7 +152,7 @@ impl NomadCheck {
 
 impl Series {
     /// Drops what was seen before `time`.
-    fn forget_before(&mut self, time: Micros) {
+    fn drop_before(&mut self, time: Micros) {
         let outdated = self.at.iter().take_while(|at| **at < time).count();
         self.drop_oldest(outdated);
     }

@@ -64,12 +64,12 @@ struct WrittenCooldowns {
 #[cfg(feature = "serde")]
 impl From<WrittenCooldowns> for Cooldowns {
     fn from(written: WrittenCooldowns) -> Self {
-        let usual = written.cooldown_micros.map_or(Self::default(), Self::both);
+        let general = written.cooldown_micros.map_or(Self::default(), Self::both);
         Self {
             cooldown_on_scale_up: written
                 .cooldown_on_scale_up_micros
-                .unwrap_or(usual.cooldown_on_scale_up),
-            ..usual
+                .unwrap_or(general.cooldown_on_scale_up),
+            ..general
         }
     }
 }

@@ -39,7 +39,7 @@ pub struct Vote<'a> {
 ///
 /// For the same direction, the higher count wins. A tie goes to `first`.
 pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
-    if second_goes_first(first, second) {
+    if second_is_safer(first, second) {
         second
     } else {
         first
@@ -52,21 +52,22 @@ pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
 /// Within a named group, votes for no change count only if the whole group votes that way. A tie goes to the earliest
 /// vote. O(n²) for n votes.
 pub fn merge(votes: &[Vote<'_>]) -> Option<usize> {
-    winner(votes.len(), |at| votes[at])
+    winner(votes.len(), |index| votes[index])
 }
 
 /// The same for `count` votes that are not in a row.
 pub(super) fn winner<'a>(count: usize, vote: impl Fn(usize) -> Vote<'a>) -> Option<usize> {
-    let better = |winner: usize, other: usize| match (vote(winner).action, vote(other).action) {
-        (Some(first), Some(second)) if !second_goes_first(first, second) => winner,
+    let safer = |winner: usize, other: usize| match (vote(winner).action, vote(other).action) {
+        (Some(first), Some(second)) if !second_is_safer(first, second) => winner,
         (Some(_), None) => winner,
         _ => other,
     };
-    let is_first = |at: &usize| (0..*at).all(|other| vote(other).group != vote(*at).group);
+    let is_first_of_group =
+        |index: &usize| (0..*index).all(|other| vote(other).group != vote(*index).group);
     (0..count)
-        .filter(is_first)
-        .filter_map(|first| winner_of_group(first, count, &vote, better))
-        .reduce(better)
+        .filter(is_first_of_group)
+        .filter_map(|first| winner_of_group(first, count, &vote, safer))
+        .reduce(safer)
 }
 
 /// The winner of the group that begins with the vote `first`.
@@ -74,22 +75,24 @@ fn winner_of_group<'a>(
     first: usize,
     count: usize,
     vote: &impl Fn(usize) -> Vote<'a>,
-    better: impl Fn(usize, usize) -> usize,
+    safer: impl Fn(usize, usize) -> usize,
 ) -> Option<usize> {
     let group = vote(first).group;
-    let members = || (first..count).filter(|at| vote(*at).group == group);
-    let direction = |at: usize| vote(at).action.map(|action| action.direction);
-    let stays = |at: usize| direction(at) == Some(Direction::None);
-    if !group.is_empty() && members().all(stays) {
+    let members = || (first..count).filter(|index| vote(*index).group == group);
+    let direction = |index: usize| vote(index).action.map(|action| action.direction);
+    let wants_no_change = |index: usize| direction(index) == Some(Direction::None);
+    if !group.is_empty() && members().all(wants_no_change) {
         return Some(first);
     }
     members()
-        .filter(|&at| direction(at).is_some() && (group.is_empty() || !stays(at)))
-        .reduce(better)
+        .filter(|&index| {
+            direction(index).is_some() && (group.is_empty() || !wants_no_change(index))
+        })
+        .reduce(safer)
 }
 
-fn second_goes_first(first: &Action, second: &Action) -> bool {
-    let moves = first.direction != Direction::None;
+fn second_is_safer(first: &Action, second: &Action) -> bool {
+    let changes_count = first.direction != Direction::None;
     second.direction > first.direction
-        || (moves && second.direction == first.direction && second.count > first.count)
+        || (changes_count && second.direction == first.direction && second.count > first.count)
 }

@@ -129,8 +129,11 @@ impl NomadRecord {
     /// if none did.
     pub fn evidence(&self) -> String {
         match self.failed.or(self.winner) {
-            Some(at) => self.check(at),
-            None => join((0..self.checks.len()).map(|at| self.check(at)), "; "),
+            Some(index) => self.describe_check(index),
+            None => join(
+                (0..self.checks.len()).map(|index| self.describe_check(index)),
+                "; ",
+            ),
         }
     }
 
@@ -141,24 +144,27 @@ impl NomadRecord {
             Some(Some(count)) => count.to_string(),
         };
         (
-            join((0..self.checks.len()).map(|at| self.check(at)), " · "),
+            join(
+                (0..self.checks.len()).map(|index| self.describe_check(index)),
+                " · ",
+            ),
             join(self.checks.iter().map(wanted), " · "),
         )
     }
 
     fn winner_step(&self) -> (String, String) {
-        let Some((at, action)) = self.winner.zip(self.winning_action()) else {
+        let Some((index, action)) = self.winner.zip(self.winning_action()) else {
             return (String::from("no check has data"), self.current.to_string());
         };
         match action.wanted() {
             None => (
-                format!("check {} is the safest choice: no change", at + 1),
+                format!("check {} is the safest choice: no change", index + 1),
                 self.current.to_string(),
             ),
             Some(count) => (
                 format!(
                     "check {} is the safest choice: scale {}",
-                    at + 1,
+                    index + 1,
                     action.direction
                 ),
                 count.to_string(),
@@ -177,11 +183,11 @@ impl NomadRecord {
     }
 
     /// One check's measurement and proposal, followed by Nomad's own reason.
-    fn check(&self, at: usize) -> String {
-        let Some(check) = self.checks.get(at) else {
+    fn describe_check(&self, index: usize) -> String {
+        let Some(check) = self.checks.get(index) else {
             return String::new();
         };
-        let number = at + 1;
+        let number = index + 1;
         let Some(action) = &check.action else {
             return format!("check {number} has no samples");
         };

@@ -75,10 +75,10 @@ struct WrittenSettings {
 #[cfg(feature = "serde")]
 impl Default for WrittenSettings {
     fn default() -> Self {
-        let usual = Self::from(Nomad::default());
+        let defaults = Self::from(Nomad::default());
         Self {
             cooldown_on_scale_up: None,
-            ..usual
+            ..defaults
         }
     }
 }
@@ -118,7 +118,7 @@ fn add_sample_interval(schema: &mut schemars::Schema) {
     });
     if let Some(properties) = schema
         .get_mut("properties")
-        .and_then(|own| own.as_object_mut())
+        .and_then(|properties| properties.as_object_mut())
     {
         properties.insert("sample_interval_micros".into(), field.into());
     }
@@ -159,7 +159,7 @@ pub struct NomadCheck {
     /// How long samples are kept for the check.
     #[cfg_attr(
         feature = "serde",
-        serde(default = "usual_window", rename = "query_window_micros")
+        serde(default = "default_window", rename = "query_window_micros")
     )]
     pub query_window: Micros,
     /// The strategy that turns the samples into a proposed count.
@@ -176,14 +176,14 @@ impl NomadCheck {
         Self {
             group: String::new(),
             signal,
-            query_window: usual_window(),
+            query_window: default_window(),
             strategy,
             on_error: None,
         }
     }
 }
 
-const fn usual_window() -> Micros {
+const fn default_window() -> Micros {
     Micros::from_secs(60)
 }
 

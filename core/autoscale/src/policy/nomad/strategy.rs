@@ -20,7 +20,7 @@ pub struct TargetValue {
     /// The target value of the metric.
     pub target: f64,
     /// How far the ratio of metric to target may deviate from 1 without scaling. The default is 0.01.
-    #[cfg_attr(feature = "serde", serde(default = "usual_threshold"))]
+    #[cfg_attr(feature = "serde", serde(default = "default_threshold"))]
     pub threshold: f64,
     /// The maximum number of nodes added in one action.
     #[cfg_attr(feature = "serde", serde(default))]
@@ -48,7 +48,7 @@ pub struct Tier {
     /// The change to apply to the count when the check triggers.
     pub change: TierChange,
     /// The number of samples that must lie within the range to trigger the change. The default is 5.
-    #[cfg_attr(feature = "serde", serde(default = "usual_trigger"))]
+    #[cfg_attr(feature = "serde", serde(default = "default_trigger"))]
     pub within_bounds_trigger: u32,
 }
 
@@ -124,7 +124,7 @@ impl Check {
             Self::FixedValue(strategy) if strategy.fixed < 0 => Err(StrategyError::NegativeCount),
             Self::FixedValue(_) => Ok(()),
             Self::PassThrough(strategy) => {
-                not_negative(strategy.max_scale_up, strategy.max_scale_down)
+                validate_step_limits(strategy.max_scale_up, strategy.max_scale_down)
             }
         }
     }
@@ -147,7 +147,7 @@ impl TargetValue {
     pub const fn new(target: f64) -> Self {
         Self {
             target,
-            threshold: usual_threshold(),
+            threshold: default_threshold(),
             max_scale_up: None,
             max_scale_down: None,
         }
@@ -157,7 +157,7 @@ impl TargetValue {
         if !(self.target.is_finite() && self.threshold.is_finite()) {
             return Err(StrategyError::NotFinite);
         }
-        not_negative(self.max_scale_up, self.max_scale_down)
+        validate_step_limits(self.max_scale_up, self.max_scale_down)
     }
 
     /// Returns the scaling factor: `metric` divided by the target, or `metric` itself if the target is zero.
@@ -184,7 +184,7 @@ impl TargetValue {
         } else {
             to_i64(ceil(from_i64(count) * factor))
         };
-        let wanted = limit(
+        let wanted = limit_step(
             count,
             wanted,
             direction,
@@ -307,7 +307,7 @@ impl PassThrough {
             return Action::NONE;
         };
         let metric = to_i64(sample);
-        let wanted = limit(
+        let wanted = limit_step(
             count,
             metric,
             direction,
@@ -319,7 +319,7 @@ impl PassThrough {
 }
 
 /// No further from `count` than the largest step in that direction.
-fn limit(
+fn limit_step(
     count: i64,
     wanted: i64,
     direction: Direction,
@@ -327,8 +327,8 @@ fn limit(
     max_scale_down: Option<i64>,
 ) -> i64 {
     match (direction, max_scale_up, max_scale_down) {
-        (Direction::Up, Some(most), _) => wanted.min(count.saturating_add(most)),
-        (Direction::Down, _, Some(most)) => wanted.max(count.saturating_sub(most)),
+        (Direction::Up, Some(max_step), _) => wanted.min(count.saturating_add(max_step)),
+        (Direction::Down, _, Some(max_step)) => wanted.max(count.saturating_sub(max_step)),
         _ => wanted,
     }
 }
@@ -341,20 +341,20 @@ fn newest(samples: &[f64]) -> Option<f64> {
         .find(|sample| sample.is_finite())
 }
 
-fn not_negative(up: Option<i64>, down: Option<i64>) -> Result<(), StrategyError> {
-    if up.is_some_and(|most| most < 0) || down.is_some_and(|most| most < 0) {
+fn validate_step_limits(up: Option<i64>, down: Option<i64>) -> Result<(), StrategyError> {
+    if up.is_some_and(|max_step| max_step < 0) || down.is_some_and(|max_step| max_step < 0) {
         Err(StrategyError::NegativeStep)
     } else {
         Ok(())
     }
 }
 
-const fn usual_threshold() -> f64 {
+const fn default_threshold() -> f64 {
     0.01
 }
 
 #[cfg(feature = "serde")]
-const fn usual_trigger() -> u32 {
+const fn default_trigger() -> u32 {
     5
 }
 

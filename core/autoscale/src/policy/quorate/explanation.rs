@@ -58,15 +58,15 @@ impl QuorateRecord {
         format!(
             "{demand} {} nodes, or {} with forecast and headroom, which needs {} at {}% \
              utilization{held}",
-            work(self.demand),
-            work(self.work),
+            in_nodes(self.demand),
+            in_nodes(self.work),
             Nodes(u64::from(self.need)),
             percent(self.slo_utilization),
         )
     }
 
     fn demand_step(&self) -> (String, String) {
-        let served = work(self.served_milli.saturating_mul(1_000));
+        let served = in_nodes(self.served_milli.saturating_mul(1_000));
         let detail = match (self.sight, self.queue_milli) {
             (Sight::Nothing, _) => {
                 return (
@@ -75,12 +75,12 @@ impl QuorateRecord {
                 );
             }
             (_, Some(_)) => {
-                let grown = self
+                let growth = self
                     .demand
                     .saturating_sub(self.served_milli.saturating_mul(1_000));
                 format!(
                     "{served} nodes of work served, queue growth {:+}",
-                    work(grown)
+                    in_nodes(growth)
                 )
             }
             (_, None) => format!("{served} nodes of work served, queue unknown"),
@@ -89,7 +89,7 @@ impl QuorateRecord {
             Sight::Partial => format!("{detail}; some ready nodes did not report"),
             _ => detail,
         };
-        (detail, work(self.demand).to_string())
+        (detail, in_nodes(self.demand).to_string())
     }
 
     fn forecast_step(&self) -> (String, String) {
@@ -97,30 +97,30 @@ impl QuorateRecord {
         let scored = match forecast.expected {
             Some(expected) => format!(
                 "forecast {}, actual {}; ",
-                work(expected),
-                work(self.demand)
+                in_nodes(expected),
+                in_nodes(self.demand)
             ),
             None => String::new(),
         };
         let detail = format!(
             "{scored}typical error {}; level {}, trend {:+} per minute, looking {} ahead",
-            work(forecast.usual_error),
-            work(forecast.level),
-            work(forecast.trend),
+            in_nodes(forecast.usual_error),
+            in_nodes(forecast.level),
+            in_nodes(forecast.trend),
             Span(forecast.horizon),
         );
-        (detail, work(forecast.demand).to_string())
+        (detail, in_nodes(forecast.demand).to_string())
     }
 
     fn headroom_step(&self) -> (String, String) {
-        let (base, error) = (work(self.base_headroom), work(self.error_headroom));
+        let (base, error) = (in_nodes(self.base_headroom), in_nodes(self.error_headroom));
         let detail = if self.base_headroom >= self.error_headroom {
             format!("the base headroom of {base} covers the {error} needed for forecast error")
         } else {
             format!("forecast error needs {error}, more than the base headroom of {base}")
         };
         let larger = self.base_headroom.max(self.error_headroom);
-        (detail, format!("{:+}", work(larger)))
+        (detail, format!("{:+}", in_nodes(larger)))
     }
 
     fn mode_step(&self) -> (String, String) {
@@ -130,24 +130,24 @@ impl QuorateRecord {
             let left = Span(self.panic_left);
             format!(
                 "the service level was missed: {:+} for another {left}",
-                work(self.panic)
+                in_nodes(self.panic)
             )
         };
         let detail = if self.backlog == 0 {
             panic
         } else {
-            format!("{panic}; {:+} to drain the queue", work(self.backlog))
+            format!("{panic}; {:+} to drain the queue", in_nodes(self.backlog))
         };
         (
             detail,
-            format!("{:+}", work(self.panic.saturating_add(self.backlog))),
+            format!("{:+}", in_nodes(self.panic.saturating_add(self.backlog))),
         )
     }
 
     fn need_step(&self) -> (String, String) {
         let detail = format!(
             "{} nodes of work at {}% utilization",
-            work(self.work),
+            in_nodes(self.work),
             percent(self.slo_utilization)
         );
         (detail, self.need.to_string())
@@ -180,7 +180,7 @@ impl QuorateRecord {
 }
 
 fn season_step(season: Season) -> (String, String) {
-    let (seasonal, is_followed) = match season {
+    let (seasonal, is_trusted) = match season {
         Season::Unknown => {
             return (
                 String::from("no data for this time yesterday"),
@@ -194,7 +194,7 @@ fn season_step(season: Season) -> (String, String) {
         Some(error) => format!("{}% error over the last 4 h", percent(error)),
         None => String::from("less than 4 h of accuracy data"),
     };
-    let verdict = if is_followed {
+    let verdict = if is_trusted {
         ""
     } else {
         ", so it is not used"
@@ -202,10 +202,10 @@ fn season_step(season: Season) -> (String, String) {
     let detail = format!(
         "this time yesterday peaked at {}, and today runs at {}% of yesterday; \
          {scored}{verdict}",
-        work(seasonal.yesterday),
+        in_nodes(seasonal.yesterday),
         percent(seasonal.ratio),
     );
-    (detail, work(seasonal.demand).to_string())
+    (detail, in_nodes(seasonal.demand).to_string())
 }
 
 impl QuorateRule {
@@ -237,7 +237,7 @@ words!(QuorateRule {
 });
 
 /// Micro-nodes, as nodes with two decimals: `7.41`.
-fn work(micro: i64) -> Decimal {
+fn in_nodes(micro: i64) -> Decimal {
     Decimal::new(micro, 6, 2)
 }
 

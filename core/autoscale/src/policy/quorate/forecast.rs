@@ -83,8 +83,8 @@ impl Forecaster {
         let slope = scaled(level.saturating_sub(before), MICROS_PER_MINUTE, dt);
         self.trend = smoothed(self.trend, slope, signed(settings.trend_time), dt);
         self.level = Some(level);
-        let forecast = level.saturating_add(rise(self.trend, horizon));
-        self.remember(forecast, horizon, now);
+        let forecast = level.saturating_add(extrapolated_rise(self.trend, horizon));
+        self.keep_for_scoring(forecast, horizon, now);
         Forecast {
             level,
             trend: self.trend,
@@ -117,13 +117,13 @@ impl Forecaster {
     }
 
     /// Keeps a forecast until `now + horizon`, unless one is kept for almost that time.
-    fn remember(&mut self, demand: i64, horizon: Micros, now: Micros) {
+    fn keep_for_scoring(&mut self, demand: i64, horizon: Micros, now: Micros) {
         let due = now + horizon;
-        let is_apart = self
+        let is_far_enough = self
             .outstanding
             .back()
             .is_none_or(|last| due > last.due && due.since(last.due) >= spacing(horizon));
-        if !is_apart {
+        if !is_far_enough {
             return;
         }
         while self.outstanding.len() as u64 >= MAX_OUTSTANDING {
@@ -148,6 +148,6 @@ const fn spacing(horizon: Micros) -> Micros {
 
 /// What a trend adds until the horizon. A fall is never extrapolated: a forecast below the level
 /// would give up nodes that are needed if the fall ends, and saves at most one start-up time.
-fn rise(trend: i64, horizon: Micros) -> i64 {
+fn extrapolated_rise(trend: i64, horizon: Micros) -> i64 {
     scaled(trend.max(0), signed(horizon), MICROS_PER_MINUTE)
 }

@@ -14,7 +14,7 @@ use crate::fixed::{per_mille, scaled, signed};
 /// The most needs that are remembered.
 const MAX_NEEDS: u64 = 240;
 /// Needs closer together than this are one.
-const LEAST_BUCKET: Micros = Micros::from_secs(15);
+const MIN_BUCKET: Micros = Micros::from_secs(15);
 /// What one regretted scale-in adds to the penalty.
 const REGRET: i64 = 1_000;
 
@@ -47,13 +47,13 @@ impl Needs {
         while self.needs.back().is_some_and(|last| last.nodes <= nodes) {
             self.needs.pop_back();
         }
-        let bucket = Micros(limit.0.div_ceil(MAX_NEEDS)).max(LEAST_BUCKET);
+        let bucket = Micros(limit.0.div_ceil(MAX_NEEDS)).max(MIN_BUCKET);
         match self.needs.back_mut() {
             // The larger need of the same bucket stands for both, and lives as long as the later.
             Some(last) if now.0 / bucket.0 <= last.at.0 / bucket.0 => last.at = last.at.max(now),
             _ => self.needs.push_back(Need { at: now, nodes }),
         }
-        while self.is_first_useless(now, limit) {
+        while self.should_drop_oldest(now, limit) {
             self.needs.pop_front();
         }
     }
@@ -68,7 +68,7 @@ impl Needs {
             .copied()
     }
 
-    fn is_first_useless(&self, now: Micros, limit: Micros) -> bool {
+    fn should_drop_oldest(&self, now: Micros, limit: Micros) -> bool {
         let is_too_many = self.needs.len() as u64 > MAX_NEEDS + 1;
         is_too_many
             || self
@@ -90,14 +90,14 @@ pub(super) fn hold(settings: &QuorateSettings, penalty: i64) -> Micros {
 
 /// The penalty one interval later. A rest below `1 + tau / dt` is too small to fade in whole
 /// numbers and stays: some seconds of hold, for good.
-pub(super) fn faded(settings: &QuorateSettings, penalty: i64, interval: Micros) -> i64 {
+pub(super) fn decayed_penalty(settings: &QuorateSettings, penalty: i64, interval: Micros) -> i64 {
     let dt = signed(interval);
     let tau = signed(settings.damping_time);
     penalty - scaled(penalty, dt, tau.saturating_add(dt))
 }
 
 /// The penalty after a scale-in was regretted.
-pub(super) const fn regretted(penalty: i64) -> i64 {
+pub(super) const fn raised_penalty(penalty: i64) -> i64 {
     penalty.saturating_add(REGRET)
 }
 
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn memory_is_bounded_however_often_and_however_long() {
+    fn the_number_of_needs_is_bounded_for_any_interval_and_limit() {
         for (step, limit) in [(1, HOUR), (1_000_000, Micros::from_secs(366 * 86_400))] {
             let mut needs = Needs::default();
             for tick in 0..200_000_u32 {

@@ -47,26 +47,26 @@
 mod explanation;
 mod forecast;
 mod hold;
+mod observation;
 mod record;
 mod season;
 mod settings;
 mod state;
-mod wiring;
 
 pub use forecast::Forecast;
 pub use hold::Need;
+pub use observation::{BACKLOG, SERVED};
 pub use record::{QuorateRecord, QuorateRule, Sight};
 pub use season::{Season, SeasonSettings, Seasonal};
 pub use settings::{QuorateError, QuorateSettings};
 pub use state::QuorateState;
-pub use wiring::{BACKLOG, SERVED};
 
 use crate::Micros;
 use crate::checked::checked;
 use crate::fixed::{MICRO_PER_MILLI, ceil_nodes, micro, per_mille, scaled, signed};
 use crate::rules::Rules;
 use crate::{Executed, Rule};
-use season::Span;
+use season::Timing;
 
 /// The default strategy, which forecasts demand and adapts its headroom and scale-in delay to the load.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -105,8 +105,8 @@ impl Quorate {
     ///
     /// Fails if a setting is out of range, or if `hold` exceeds `hold_limit`. [`QuorateError`] lists the cases.
     pub fn new(settings: QuorateSettings) -> Result<Self, QuorateError> {
-        match settings.fault() {
-            Some(fault) => Err(fault),
+        match settings.first_error() {
+            Some(error) => Err(error),
             None => Ok(Self { settings }),
         }
     }
@@ -127,10 +127,10 @@ impl Quorate {
 
     /// Proposes a fleet size for one interval, without applying guards or recording the change as executed.
     pub fn evaluate(&self, state: &mut QuorateState, tick: &Tick, now: Micros) -> QuorateRecord {
-        self.evaluate_by(Rules::default(), state, tick, now)
+        self.evaluate_with_rules(Rules::default(), state, tick, now)
     }
 
-    fn evaluate_by(
+    fn evaluate_with_rules(
         &self,
         rules: Rules,
         state: &mut QuorateState,
@@ -141,18 +141,18 @@ impl Quorate {
         let interval = tick.interval.max(Micros(1));
         let demand = state.demand(tick);
         let forecast = state.forecaster.observe(settings, demand, interval, now);
-        let mut record = QuorateRecord::of(tick, demand, forecast, now);
+        let mut record = QuorateRecord::new(tick, demand, forecast, now);
         record.base_headroom = self.base_headroom(forecast.demand);
         record.error_headroom = self.error_headroom(forecast.usual_error);
         let headroom = record.base_headroom.max(record.error_headroom);
         record.covered = forecast.demand.saturating_add(headroom).max(demand);
         if let Some(season) = settings.season {
-            let span = Span {
+            let timing = Timing {
                 interval,
                 horizon: forecast.horizon,
                 now,
             };
-            let season = Season::observe(season, &mut state.day, demand, span);
+            let season = Season::observe(season, &mut state.day, demand, timing);
             self.cover_season(rules, &mut record, season);
         }
         record.panic = self.panic(state, tick, forecast.demand, now);
@@ -164,13 +164,13 @@ impl Quorate {
             .saturating_add(record.backlog);
         record.slo_utilization = settings.slo_utilization;
         record.need = self.nodes_for(record.work).max(1);
-        state.penalty = hold::faded(settings, state.penalty, interval);
+        state.penalty = hold::decayed_penalty(settings, state.penalty, interval);
         record.penalty = state.penalty;
         record.hold = hold::hold(settings, state.penalty);
         state.needs.push(record.need, now, settings.hold_limit);
         record.held = state.needs.largest(record.hold, now);
-        record.roomy = self.nodes_for(self.with_room(record.work));
-        record.decide(|record| self.needed_by(record));
+        record.roomy = self.nodes_for(self.with_hysteresis(record.work));
+        record.decide(|record| self.rule_behind_need(record));
         record
     }
 
@@ -186,7 +186,7 @@ impl Quorate {
         let season = if rules.keep(Rule::QuorateSeasonEarnsTrust) {
             season
         } else {
-            season.believed()
+            season.force_trusted()
         };
         record.season = Some(season);
         if let Some(demand) = season.trusted() {
@@ -199,19 +199,19 @@ impl Quorate {
     fn base_headroom(&self, forecast: i64) -> i64 {
         let relative = per_mille(forecast, i64::from(self.settings.relative_headroom));
         let absolute = i64::from(self.settings.base_headroom) * MICRO_PER_MILLI;
-        self.covered(relative.saturating_add(absolute))
+        self.scaled_by_cover(relative.saturating_add(absolute))
     }
 
     /// Step 5, for noisy load: as much as the forecast is usually wrong.
     fn error_headroom(&self, usual_error: i64) -> i64 {
-        self.covered(per_mille(
+        self.scaled_by_cover(per_mille(
             usual_error,
             i64::from(self.settings.error_headroom),
         ))
     }
 
     /// The one knob.
-    fn covered(&self, headroom: i64) -> i64 {
+    fn scaled_by_cover(&self, headroom: i64) -> i64 {
         per_mille(headroom, i64::from(self.settings.cover))
     }
 
@@ -231,14 +231,14 @@ impl Quorate {
 
     /// Step 8: the share of the waiting work that has to be done in each interval.
     fn backlog(&self, tick: &Tick, interval: Micros) -> i64 {
-        let waiting = tick.queue_milli.unwrap_or(0).max(0);
+        let queued = tick.queue_milli.unwrap_or(0).max(0);
         let dt = signed(interval);
         let drain = signed(self.settings.drain_time);
-        scaled(micro(waiting), dt, drain.max(dt))
+        scaled(micro(queued), dt, drain.max(dt))
     }
 
     /// Step 11: the work that a smaller fleet must be able to do.
-    fn with_room(&self, work: i64) -> i64 {
+    fn with_hysteresis(&self, work: i64) -> i64 {
         work.saturating_add(per_mille(work, i64::from(self.settings.hysteresis)))
     }
 
@@ -249,14 +249,14 @@ impl Quorate {
     }
 
     /// The part of the work without which the need would be smaller, the last one first.
-    fn needed_by(&self, record: &QuorateRecord) -> QuorateRule {
-        let is_needed_for =
+    fn rule_behind_need(&self, record: &QuorateRecord) -> QuorateRule {
+        let raises_need =
             |part: i64| part > 0 && self.nodes_for(record.work.saturating_sub(part)) < record.need;
         if self.nodes_for(record.work) == 0 {
             QuorateRule::OneNode
-        } else if is_needed_for(record.backlog) {
+        } else if raises_need(record.backlog) {
             QuorateRule::Backlog
-        } else if is_needed_for(record.panic) {
+        } else if raises_need(record.panic) {
             QuorateRule::Panic
         } else if record.covered == record.demand {
             QuorateRule::Demand

@@ -114,17 +114,17 @@ pub enum QuorateRule {
 
 impl QuorateRecord {
     /// A record of what was seen, the rest still to be filled in.
-    pub(super) fn of(tick: &Tick, demand: i64, forecast: Forecast, now: Micros) -> Self {
+    pub(super) fn new(tick: &Tick, demand: i64, forecast: Forecast, now: Micros) -> Self {
         Self {
             demand,
             forecast,
-            ..Self::unseen(tick.current, tick.ready, now)
+            ..Self::without_data(tick.current, tick.ready, now)
         }
-        .seeing(tick)
+        .with_load(tick)
     }
 
     /// The record of an evaluation that saw nothing and leaves the fleet as it is.
-    pub(super) fn unseen(current: u32, ready: u32, now: Micros) -> Self {
+    pub(super) fn without_data(current: u32, ready: u32, now: Micros) -> Self {
         Self {
             at: now,
             sight: Sight::Nothing,
@@ -153,7 +153,7 @@ impl QuorateRecord {
         }
     }
 
-    fn seeing(self, tick: &Tick) -> Self {
+    fn with_load(self, tick: &Tick) -> Self {
         Self {
             sight: Sight::Complete,
             served_milli: tick.served_milli,
@@ -171,9 +171,9 @@ impl QuorateRecord {
     /// Step 11: out at once, in only as far as the hold and the hysteresis allow.
     ///
     /// What the need is for is only asked where nothing else decides.
-    pub(super) fn decide(&mut self, needed_by: impl FnOnce(&Self) -> QuorateRule) {
+    pub(super) fn decide(&mut self, rule_behind_need: impl FnOnce(&Self) -> QuorateRule) {
         if self.need >= self.current {
-            (self.nodes, self.rule) = (self.need, needed_by(self));
+            (self.nodes, self.rule) = (self.need, rule_behind_need(self));
             return;
         }
         let held = self.held.map_or(1, |held| held.nodes.max(1));
@@ -183,12 +183,12 @@ impl QuorateRecord {
         } else if self.roomy > self.need {
             QuorateRule::Hysteresis
         } else {
-            needed_by(self)
+            rule_behind_need(self)
         };
     }
 
     /// Not every ready node was seen: a smaller fleet is not taken on the word of some.
-    pub(super) fn distrust(&mut self) {
+    pub(super) fn mark_partial(&mut self) {
         self.sight = Sight::Partial;
         if self.nodes < self.current {
             self.nodes = self.current;

@@ -128,7 +128,7 @@ impl QuorateSettings {
     }
 
     /// The first thing that makes no sense, if there is one.
-    pub(super) fn fault(&self) -> Option<QuorateError> {
+    pub(super) fn first_error(&self) -> Option<QuorateError> {
         if self.slo_utilization == 0 || self.slo_utilization > 1_000 {
             return Some(QuorateError::SloUtilization(self.slo_utilization));
         }

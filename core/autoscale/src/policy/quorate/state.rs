@@ -82,7 +82,7 @@ impl QuorateState {
                 Some(LastAction::In(before)) if at.since(before) <= settings.regret_window
             );
             if is_regretted {
-                self.penalty = hold::regretted(self.penalty);
+                self.penalty = hold::raised_penalty(self.penalty);
             }
             self.last_action = Some(LastAction::Out(at));
         } else if to < from {

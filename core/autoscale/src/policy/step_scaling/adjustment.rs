@@ -56,7 +56,7 @@ impl Adjustment {
             }
         };
         let change_milli = saturated(exact);
-        let change = self.at_least(round_change(change_milli));
+        let change = self.with_min_magnitude(round_change(change_milli));
         let capacity = i64::from(current).saturating_add(change);
         Adjusted {
             change_milli,
@@ -65,11 +65,11 @@ impl Adjustment {
         }
     }
 
-    fn at_least(&self, change: i64) -> i64 {
-        let least = i64::from(self.min_adjustment_magnitude);
+    fn with_min_magnitude(&self, change: i64) -> i64 {
+        let min_magnitude = i64::from(self.min_adjustment_magnitude);
         match self.adjustment_type {
-            AdjustmentType::PercentChangeInCapacity if change.abs() < least => {
-                self.value.signum() * least
+            AdjustmentType::PercentChangeInCapacity if change.abs() < min_magnitude => {
+                self.value.signum() * min_magnitude
             }
             _ => change,
         }

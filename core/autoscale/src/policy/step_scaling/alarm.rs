@@ -29,7 +29,7 @@ pub struct Alarm {
     /// The comparison that counts as a breach of the threshold.
     pub comparison: Comparison,
     /// The number of consecutive breaching evaluations that triggers the alarm. Zero counts as one.
-    #[cfg_attr(feature = "serde", serde(default = "one"))]
+    #[cfg_attr(feature = "serde", serde(default = "default_periods"))]
     pub evaluation_periods: u32,
 }
 
@@ -81,6 +81,6 @@ impl Alarm {
 }
 
 #[cfg(feature = "serde")]
-const fn one() -> u32 {
+const fn default_periods() -> u32 {
     1
 }

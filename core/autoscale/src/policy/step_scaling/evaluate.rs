@@ -63,8 +63,8 @@ impl StepScaling {
             cooldown,
             nodes: input.current,
         };
-        let is_ready = cooldown == Micros::ZERO || !input.rules.keep(Rule::StepCooldownHolds);
-        if let Some(step) = record.winning_step().filter(|_| is_ready) {
+        let may_scale = cooldown == Micros::ZERO || !input.rules.keep(Rule::StepCooldownHolds);
+        if let Some(step) = record.winning_step().filter(|_| may_scale) {
             record.nodes = step.desired;
         }
         record
@@ -80,14 +80,14 @@ impl StepPolicy {
     ) -> PolicyRecord {
         let seen = self.signal.read(input);
         let value = seen.as_ref().map(|seen| self.signal.measured(seen));
-        let is_on = self.alarm.observe(alarm, value);
+        let is_firing = self.alarm.observe(alarm, value);
         let group = Group {
             min_size: input.bounds.min_nodes(),
             max_size: input.bounds.max_nodes(),
         };
         let breach = value.map(|value| self.alarm.breach(value));
         let band = breach
-            .filter(|_| is_on)
+            .filter(|_| is_firing)
             .and_then(|breach| self.bands.find(breach));
         let step = band
             .and_then(|band| self.adjustment(band))
@@ -105,25 +105,25 @@ impl StepPolicy {
 /// The first policy of those with the largest capacity.
 fn largest(policies: &[PolicyRecord]) -> Option<usize> {
     let mut winner: Option<(usize, u32)> = None;
-    for (number, policy) in policies.iter().enumerate() {
+    for (index, policy) in policies.iter().enumerate() {
         if let Some(step) = &policy.step
             && winner.is_none_or(|(_, desired)| step.desired > desired)
         {
-            winner = Some((number, step.desired));
+            winner = Some((index, step.desired));
         }
     }
-    winner.map(|(number, _)| number)
+    winner.map(|(index, _)| index)
 }
 
 /// A node warms up until it is there, and for as long after it was ordered as is set. One that an
 /// update starts beside those that were ordered is no capacity.
 fn capacity(warm_up: &mut WarmUp, input: &Input<'_>) -> Capacity {
     let fleet = input.fleet;
-    let is_there = fleet.ready.saturating_add(fleet.unready);
+    let started = fleet.ready.saturating_add(fleet.unready);
     let warming = if input.rules.keep(Rule::StepWarmUpCounts) {
         warm_up
             .warming(input.now)
-            .max(input.current.saturating_sub(is_there))
+            .max(input.current.saturating_sub(started))
             .min(input.current)
     } else {
         0

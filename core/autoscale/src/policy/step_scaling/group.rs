@@ -82,33 +82,33 @@ impl Group {
     /// O(1).
     pub fn step(self, adjustment: &Adjustment, capacity: &Capacity) -> GroupStep {
         let running = capacity.in_service;
-        let outward = adjustment.apply(running);
-        if outward.capacity > running {
+        let scale_out = adjustment.apply(running);
+        if scale_out.capacity > running {
             return self.bounded(
                 running,
-                outward,
+                scale_out,
                 capacity,
-                outward.capacity.max(capacity.desired),
+                scale_out.capacity.max(capacity.desired),
             );
         }
         let base = running.saturating_add(capacity.terminating);
-        let inward = adjustment.apply(base);
-        if inward.capacity == base {
-            return self.bounded(base, inward, capacity, capacity.desired);
+        let scale_in = adjustment.apply(base);
+        if scale_in.capacity == base {
+            return self.bounded(base, scale_in, capacity, capacity.desired);
         }
         if capacity.warming > 0 {
             return GroupStep {
                 base,
-                adjusted: inward,
+                adjusted: scale_in,
                 desired: capacity.desired,
                 rule: GroupRule::WarmingUp,
             };
         }
         self.bounded(
             base,
-            inward,
+            scale_in,
             capacity,
-            inward.capacity.min(capacity.desired),
+            scale_in.capacity.min(capacity.desired),
         )
     }
 

@@ -94,8 +94,8 @@ impl StepScalingRecord {
     /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> StepScalingRule {
         let Some(step) = self.winning_step() else {
-            let is_blind = self.policies.iter().all(|policy| policy.value.is_none());
-            return if is_blind {
+            let has_no_data = self.policies.iter().all(|policy| policy.value.is_none());
+            return if has_no_data {
                 StepScalingRule::MissingData
             } else {
                 StepScalingRule::NoAlarm
@@ -123,8 +123,8 @@ impl StepScalingRecord {
         };
         let mut steps = Vec::with_capacity(4);
         steps.push((StepName::Proposals, self.alarms_step()));
-        if let Some((number, step)) = self.winner.zip(self.winning_step()) {
-            steps.push((StepName::Winner, winner_step(number, step)));
+        if let Some((index, step)) = self.winner.zip(self.winning_step()) {
+            steps.push((StepName::Winner, winner_step(index, step)));
             steps.push((StepName::Bounded, bounded_step(step)));
         }
         if self.cooldown > Micros::ZERO {
@@ -137,8 +137,11 @@ impl StepScalingRecord {
     /// Returns a description of the winning alarm, or of all alarms if none won.
     pub fn evidence(&self) -> String {
         match self.winner {
-            Some(number) => self.alarm(number),
-            None => join((0..self.policies.len()).map(|at| self.alarm(at)), "; "),
+            Some(index) => self.describe_alarm(index),
+            None => join(
+                (0..self.policies.len()).map(|index| self.describe_alarm(index)),
+                "; ",
+            ),
         }
     }
 
@@ -149,15 +152,18 @@ impl StepScalingRecord {
                 .map_or_else(|| String::from("-"), |step| step.desired.to_string())
         };
         (
-            join((0..self.policies.len()).map(|at| self.alarm(at)), " · "),
+            join(
+                (0..self.policies.len()).map(|index| self.describe_alarm(index)),
+                " · ",
+            ),
             join(self.policies.iter().map(desired), " · "),
         )
     }
 
     /// `the metric of alarm 1 is at 0.72, 0.12 above its threshold (in band 2)`.
-    fn alarm(&self, number: usize) -> String {
-        let name = number + 1;
-        let Some(policy) = self.policies.get(number) else {
+    fn describe_alarm(&self, index: usize) -> String {
+        let name = index + 1;
+        let Some(policy) = self.policies.get(index) else {
             return String::new();
         };
         let Some((value, breach)) = policy.value.zip(policy.breach) else {
@@ -181,13 +187,13 @@ impl StepScalingRecord {
     }
 }
 
-fn winner_step(number: usize, step: &GroupStep) -> (String, String) {
+fn winner_step(index: usize, step: &GroupStep) -> (String, String) {
     let adjusted = &step.adjusted;
     let base = Nodes(u64::from(step.base));
     (
         format!(
             "alarm {} changes {base} by {}, rounded to {}",
-            number + 1,
+            index + 1,
             Milli(adjusted.change_milli),
             adjusted.change
         ),

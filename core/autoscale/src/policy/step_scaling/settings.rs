@@ -152,11 +152,11 @@ impl StepScaling {
         if count == 0 || count > Self::MAX_POLICIES {
             return Err(StepScalingError::Policies(count));
         }
-        for (number, policy) in settings.policies.iter().enumerate() {
+        for (index, policy) in settings.policies.iter().enumerate() {
             let is_exact = policy.adjustment_type == AdjustmentType::ExactCapacity;
             let bands = policy.bands.as_slice();
             if is_exact && bands.iter().any(|band| band.adjustment < 0) {
-                return Err(StepScalingError::NegativeCapacity { policy: number });
+                return Err(StepScalingError::NegativeCapacity { policy: index });
             }
         }
         Ok(Self { settings })

@@ -37,15 +37,15 @@ impl Threshold {
                     .iter()
                     .filter(|each| each.verdict == Verdict::High)
                 {
-                    set(&mut reading, high.resource, high.level.map(|_| high.up - 1));
+                    set_level(&mut reading, high.resource, high.level.map(|_| high.up - 1));
                 }
             }
             Change::Rises { resource, level } => {
-                let risen = match reading.level(resource) {
+                let raised = match reading.level(resource) {
                     Level::Complete(_) => Level::Complete(level),
                     Level::Partial(_) | Level::Unknown => Level::Partial(level),
                 };
-                set(&mut reading, resource, risen);
+                set_level(&mut reading, resource, raised);
             }
             Change::AllLow => {
                 for each in proposals {
@@ -53,7 +53,7 @@ impl Threshold {
                         .level
                         .value()
                         .map_or(each.down, |value| value.min(each.down));
-                    set(&mut reading, each.resource, Level::Complete(low));
+                    set_level(&mut reading, each.resource, Level::Complete(low));
                 }
             }
             _ => return None,
@@ -64,24 +64,24 @@ impl Threshold {
 
 fn smallest_change(current: u32, record: &ThresholdRecord, bounds: Bounds) -> Option<Change> {
     let proposals = &record.proposals;
-    let out = (current < bounds.max_nodes())
-        .then(|| nearest_to_up(proposals))
+    let scale_out = (current < bounds.max_nodes())
+        .then(|| raise_to_upper_threshold(proposals))
         .flatten();
     match record.rule {
         ThresholdRule::Cooldown => Some(Change::CooldownOver {
             remaining: record.cooldown.remaining(),
         }),
         ThresholdRule::UpThreshold(_) => Some(Change::HighOnesFall),
-        ThresholdRule::DownThresholds if current <= bounds.min_nodes() => out,
-        ThresholdRule::DownThresholds => nearest_to_down(proposals),
+        ThresholdRule::DownThresholds if current <= bounds.min_nodes() => scale_out,
+        ThresholdRule::DownThresholds => raise_above_lower_threshold(proposals),
         ThresholdRule::MissingData if current > bounds.min_nodes() => Some(Change::AllLow),
-        ThresholdRule::MissingData => out,
-        ThresholdRule::WithinRange => out.or(Some(Change::AllLow)),
+        ThresholdRule::MissingData => scale_out,
+        ThresholdRule::WithinRange => scale_out.or(Some(Change::AllLow)),
     }
 }
 
 /// Makes `level` the level of `resource`; that of the queue is per node.
-fn set(reading: &mut Reading, resource: Resource, level: Level) {
+fn set_level(reading: &mut Reading, resource: Resource, level: Level) {
     match resource {
         Resource::Cpu => reading.cpu = level,
         Resource::Memory => reading.memory = level,
@@ -93,7 +93,7 @@ fn set(reading: &mut Reading, resource: Resource, level: Level) {
 }
 
 /// The resource that lacks the smallest share of its upper threshold, at that threshold.
-fn nearest_to_up(proposals: &[Proposal]) -> Option<Change> {
+fn raise_to_upper_threshold(proposals: &[Proposal]) -> Option<Change> {
     let nearest = nearest(proposals, |each| each.up)?;
     Some(Change::Rises {
         resource: nearest.resource,
@@ -102,7 +102,7 @@ fn nearest_to_up(proposals: &[Proposal]) -> Option<Change> {
 }
 
 /// The resource that lacks the smallest share of its lower threshold, just above it.
-fn nearest_to_down(proposals: &[Proposal]) -> Option<Change> {
+fn raise_above_lower_threshold(proposals: &[Proposal]) -> Option<Change> {
     let nearest = nearest(proposals, |each| each.down)?;
     Some(Change::Rises {
         resource: nearest.resource,

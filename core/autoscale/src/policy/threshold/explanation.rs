@@ -28,8 +28,8 @@ impl ThresholdRecord {
             ThresholdRule::MissingData => Verdict::Unproven,
             ThresholdRule::WithinRange | ThresholdRule::Cooldown => Verdict::Between,
         };
-        let speaking = self.proposals.iter().filter(|each| each.verdict == wanted);
-        join(speaking.map(ToString::to_string), "; ")
+        let supporting = self.proposals.iter().filter(|each| each.verdict == wanted);
+        join(supporting.map(ToString::to_string), "; ")
     }
 
     /// The high resources, each below its threshold: `CPU below 80% and memory below 85%`.
@@ -52,12 +52,12 @@ impl ThresholdRecord {
 
     /// What is not low yet, at its lower threshold.
     pub(crate) fn lowered(&self) -> String {
-        let rest = self
+        let not_low = self
             .proposals
             .iter()
             .filter(|each| each.verdict != Verdict::Low);
         join(
-            rest.map(|each| {
+            not_low.map(|each| {
                 format!(
                     "{} at or below {}",
                     each.resource.quantity(),

@@ -137,7 +137,7 @@ impl Threshold {
             current: input.current,
             ..Reading::of(input.fleet, since_last_action(input))
         };
-        self.evaluate_keeping(&reading, input.rules)
+        self.evaluate_with_rules(&reading, input.rules)
     }
 }
 

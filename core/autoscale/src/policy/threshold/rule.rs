@@ -176,10 +176,10 @@ impl Cooldown {
 impl Threshold {
     /// Applies the threshold rule to `reading` and returns the proposed size with its reasons. O(1), no allocation.
     pub fn evaluate(&self, reading: &Reading) -> ThresholdRecord {
-        self.evaluate_keeping(reading, Rules::default())
+        self.evaluate_with_rules(reading, Rules::default())
     }
 
-    pub(super) fn evaluate_keeping(&self, reading: &Reading, rules: Rules) -> ThresholdRecord {
+    pub(super) fn evaluate_with_rules(&self, reading: &Reading, rules: Rules) -> ThresholdRecord {
         let settings = self.settings();
         let current = reading.current;
         let proposals = Resource::ALL.map(|resource| {
@@ -196,8 +196,9 @@ impl Threshold {
             length: settings.cooldown,
             since_last_action: reading.since_last_action,
         };
-        let is_held = winner.nodes > current || rules.keep(Rule::CooldownHoldsBothDirections);
-        let (nodes, rule) = if cooldown.is_active() && is_held {
+        let cooldown_applies =
+            winner.nodes > current || rules.keep(Rule::CooldownHoldsBothDirections);
+        let (nodes, rule) = if cooldown.is_active() && cooldown_applies {
             (current, ThresholdRule::Cooldown)
         } else {
             (winner.nodes, winner.rule)
@@ -221,7 +222,7 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
         Level::Partial(_) | Level::Unknown => Verdict::Unproven,
     };
     let nodes = match verdict {
-        Verdict::High => grown(current, rules),
+        Verdict::High => grown_by_half(current, rules),
         Verdict::Low => current.saturating_sub(1),
         Verdict::Between | Verdict::Unproven => current,
     };
@@ -236,7 +237,7 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
 }
 
 /// Half as many nodes again, at least one more.
-fn grown(current: u32, rules: Rules) -> u32 {
+fn grown_by_half(current: u32, rules: Rules) -> u32 {
     let half = if rules.keep(Rule::HalfIsRoundedUp) {
         current.div_ceil(2)
     } else {
@@ -249,15 +250,15 @@ fn grown(current: u32, rules: Rules) -> u32 {
 fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
     let has = |verdict| proposals.iter().any(|proposal| proposal.verdict == verdict);
     let is_high = |proposal: &&Proposal| proposal.verdict == Verdict::High;
-    let is_enough =
+    let may_scale_out =
         rules.keep(Rule::AnyHighResourceAdds) || proposals.iter().all(|each| is_high(&each));
-    if let Some(high) = proposals.iter().find(is_high).filter(|_| is_enough) {
+    if let Some(high) = proposals.iter().find(is_high).filter(|_| may_scale_out) {
         Winner {
             nodes: high.nodes,
             rule: ThresholdRule::UpThreshold(high.resource),
         }
     } else if has(Verdict::Low) && !rules.keep(Rule::AllMustBeLowToRemove) {
-        removal(current)
+        remove_one(current)
     } else if has(Verdict::Between) {
         Winner {
             nodes: current,
@@ -269,12 +270,12 @@ fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
             rule: ThresholdRule::MissingData,
         }
     } else {
-        removal(current)
+        remove_one(current)
     }
 }
 
 /// One node fewer.
-const fn removal(current: u32) -> Winner {
+const fn remove_one(current: u32) -> Winner {
     Winner {
         nodes: current.saturating_sub(1),
         rule: ThresholdRule::DownThresholds,

@@ -14,11 +14,11 @@ const BUCKET: Micros = Micros::from_secs(300);
 /// The buckets of a day.
 const BUCKETS: usize = 288;
 /// The buckets of the hour in which today is compared with yesterday.
-const COMPARED: usize = 12;
+const RATIO_BUCKETS: usize = 12;
 /// The buckets of the four hours in which forecasts are scored.
-const SCORED: usize = 48;
+const ERROR_BUCKETS: usize = 48;
 /// What today may be of yesterday, per mille.
-const RATIO: core::ops::RangeInclusive<i128> = 500..=2_000;
+const RATIO_RANGE: core::ops::RangeInclusive<i128> = 500..=2_000;
 
 /// The buckets of the last 24 hours. Demands are micro-nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -61,24 +61,24 @@ impl Day {
 
     /// Takes in the demand of the interval that ends at `now`. A clock that goes back by less
     /// than a day is waited for; one that jumps by more begins a new day.
-    pub(super) fn enter(&mut self, demand: i64, interval: Micros, now: Micros) {
-        let last = number(now);
+    pub(super) fn record(&mut self, demand: i64, interval: Micros, now: Micros) {
+        let last = bucket_index(now);
         if self.newest.abs_diff(last) >= BUCKETS as u64 {
             self.buckets.clear();
         }
-        let first = number(now - interval).saturating_add(1).min(last);
+        let first = bucket_index(now - interval).saturating_add(1).min(last);
         let oldest = last.saturating_sub(BUCKETS as u64 - 1);
-        for number in first.max(oldest)..=last {
-            self.enter_bucket(number, demand);
+        for index in first.max(oldest)..=last {
+            self.record_in_bucket(index, demand);
         }
     }
 
     /// The largest maximum of yesterday's buckets from `now` to `now + horizon`.
-    pub(super) fn ahead(&self, horizon: Micros, now: Micros) -> Option<i64> {
-        if number(now) != self.newest {
+    pub(super) fn yesterdays_peak(&self, horizon: Micros, now: Micros) -> Option<i64> {
+        if bucket_index(now) != self.newest {
             return None;
         }
-        let buckets = number(now + horizon) - self.newest;
+        let buckets = bucket_index(now + horizon) - self.newest;
         let buckets = usize::try_from(buckets).unwrap_or(usize::MAX);
         // Yesterday's bucket of now has made room for today's, which remembers it.
         let current = self.buckets.back().and_then(|bucket| (*bucket)?.before);
@@ -100,28 +100,28 @@ impl Day {
     /// What the last four hours missed, per mille of what came; `None` if not all of it was seen
     /// and expected, or if nothing came.
     pub(super) fn error(&self) -> Option<u32> {
-        let (mut missed, mut came, mut scored) = (0_i128, 0_i128, 0);
-        for bucket in self.closed().take(SCORED) {
+        let (mut error_sum, mut demand_sum, mut scored) = (0_i128, 0_i128, 0);
+        for bucket in self.closed().take(ERROR_BUCKETS) {
             let bucket = bucket?;
-            missed += i128::from(bucket.expected?.abs_diff(bucket.maximum));
-            came += i128::from(bucket.maximum);
+            error_sum += i128::from(bucket.expected?.abs_diff(bucket.maximum));
+            demand_sum += i128::from(bucket.maximum);
             scored += 1;
         }
-        if scored < SCORED || came <= 0 {
+        if scored < ERROR_BUCKETS || demand_sum <= 0 {
             return None;
         }
-        Some(u32::try_from(missed * 1_000 / came).unwrap_or(u32::MAX))
+        Some(u32::try_from(error_sum * 1_000 / demand_sum).unwrap_or(u32::MAX))
     }
 
-    fn enter_bucket(&mut self, number: u64, demand: i64) {
+    fn record_in_bucket(&mut self, index: u64, demand: i64) {
         if let Some(open) = self.buckets.back_mut() {
-            if number <= self.newest {
-                if let (true, Some(open)) = (number == self.newest, open) {
+            if index <= self.newest {
+                if let (true, Some(open)) = (index == self.newest, open) {
                     open.maximum = open.maximum.max(demand);
                 }
                 return;
             }
-            for _ in self.newest + 1..number {
+            for _ in self.newest + 1..index {
                 self.push(None);
             }
         }
@@ -139,7 +139,7 @@ impl Day {
             before,
             expected,
         }));
-        self.newest = number;
+        self.newest = index;
     }
 
     fn push(&mut self, bucket: Option<Bucket>) {
@@ -158,7 +158,7 @@ impl Day {
 /// Today over yesterday in the first buckets of `closed`, the newest of which comes first.
 fn ratio(closed: impl Iterator<Item = Option<Bucket>>) -> Option<u32> {
     let mut pairs = closed
-        .take(COMPARED)
+        .take(RATIO_BUCKETS)
         .flatten()
         .filter_map(|bucket| Some((i128::from(bucket.maximum), i128::from(bucket.before?))))
         .peekable();
@@ -166,13 +166,13 @@ fn ratio(closed: impl Iterator<Item = Option<Bucket>>) -> Option<u32> {
     let (today, yesterday) = pairs.fold((0, 0), |sums, pair| (sums.0 + pair.0, sums.1 + pair.1));
     let ratio = match yesterday {
         0 if today == 0 => 1_000,
-        0 => *RATIO.end(),
+        0 => *RATIO_RANGE.end(),
         _ => today * 1_000 / yesterday,
     };
-    u32::try_from(ratio.clamp(*RATIO.start(), *RATIO.end())).ok()
+    u32::try_from(ratio.clamp(*RATIO_RANGE.start(), *RATIO_RANGE.end())).ok()
 }
 
 /// The bucket in which a time lies.
-const fn number(at: Micros) -> u64 {
+const fn bucket_index(at: Micros) -> u64 {
     at.0 / BUCKET.0
 }

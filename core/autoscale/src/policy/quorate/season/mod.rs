@@ -89,10 +89,13 @@ impl Season {
         settings: SeasonSettings,
         day: &mut Day,
         demand: i64,
-        span: Span,
+        timing: Timing,
     ) -> Self {
-        day.enter(demand, span.interval, span.now);
-        let Some((yesterday, ratio)) = day.ahead(span.horizon, span.now).zip(day.ratio()) else {
+        day.record(demand, timing.interval, timing.now);
+        let Some((yesterday, ratio)) = day
+            .yesterdays_peak(timing.horizon, timing.now)
+            .zip(day.ratio())
+        else {
             return Self::Unknown;
         };
         let error = day.error();
@@ -118,7 +121,7 @@ impl Season {
     }
 
     /// The same, believed whatever it was worth: what a broken policy does.
-    pub(super) const fn believed(self) -> Self {
+    pub(super) const fn force_trusted(self) -> Self {
         match self {
             Self::Distrusted(seasonal) => Self::Trusted(seasonal),
             Self::Unknown | Self::Trusted(_) => self,
@@ -128,7 +131,7 @@ impl Season {
 
 /// The interval that was seen and the time that is looked ahead.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Span {
+pub(super) struct Timing {
     /// Not zero.
     pub(super) interval: Micros,
     pub(super) horizon: Micros,

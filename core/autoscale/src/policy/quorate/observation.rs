@@ -29,18 +29,18 @@ impl Quorate {
     ) -> QuorateRecord {
         let fleet = input.fleet;
         let Some(served) = served(input.observation, fleet) else {
-            return QuorateRecord::unseen(input.current, fleet.ready, input.now);
+            return QuorateRecord::without_data(input.current, fleet.ready, input.now);
         };
         let tick = Tick {
             served_milli: served.milli,
             queue_milli: self
-                .waiting(input.observation, fleet, input.interval)
+                .queued_work(input.observation, fleet, input.interval)
                 .filter(|_| input.rules.keep(Rule::QuorateQueueIsDemand)),
             ready: fleet.ready,
             current: input.current,
             interval: input.interval,
         };
-        let mut record = self.evaluate_by(input.rules, state, &tick, input.now);
+        let mut record = self.evaluate_with_rules(input.rules, state, &tick, input.now);
         if !input.rules.keep(Rule::QuorateRegretsWhatWasDone) {
             let change = Executed {
                 from: input.current,
@@ -50,13 +50,18 @@ impl Quorate {
             self.executed(state, change);
         }
         if !served.is_complete && input.rules.keep(Rule::QuorateSilenceRemovesNothing) {
-            record.distrust();
+            record.mark_partial();
         }
         record
     }
 
     /// The work that waits, in milli-nodes, if it is known of the whole fleet.
-    fn waiting(&self, observation: &Observation, fleet: &Fleet, interval: Micros) -> Option<i64> {
+    fn queued_work(
+        &self,
+        observation: &Observation,
+        fleet: &Fleet,
+        interval: Micros,
+    ) -> Option<i64> {
         if let Some(backlog) = observation.metric(BACKLOG).fresh() {
             return Some(backlog);
         }
