@@ -52,14 +52,16 @@ mod record;
 mod season;
 mod settings;
 mod state;
+mod tick;
 
 pub use forecast::Forecast;
 pub use hold::Need;
 pub use observation::{BACKLOG, SERVED};
 pub use record::{QuorateRecord, QuorateRule, Sight};
-pub use season::{Season, SeasonSettings, Seasonal};
-pub use settings::{QuorateError, QuorateSettings};
+pub use season::{Season, Seasonal};
+pub use settings::{QuorateError, QuorateSettings, SeasonSettings};
 pub use state::QuorateState;
+pub use tick::Tick;
 
 use crate::Micros;
 use crate::checked::checked;
@@ -80,21 +82,6 @@ pub struct Quorate {
     /// The utilization is from 1 to 1,000, no time is above a year, no share above a million, and
     /// the hold begins within its limit.
     settings: QuorateSettings,
-}
-
-/// The input of the `Quorate` forecasting strategy for one evaluation interval: the measured load and the node counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tick {
-    /// The work served during the interval, in thousandths of what one node can do in the interval.
-    pub served_milli: i64,
-    /// The work queued at the end of the interval, in the unit of `served_milli`, or `None` if unknown.
-    pub queue_milli: Option<i64>,
-    /// The number of nodes that serve requests.
-    pub ready: u32,
-    /// The requested number of nodes, including those that are still starting.
-    pub current: u32,
-    /// The length of the evaluation interval. Zero is treated as one microsecond.
-    pub interval: Micros,
 }
 
 impl Quorate {

@@ -1,6 +1,5 @@
 //! The settings of the strategy and their validation.
 
-use super::SeasonSettings;
 use crate::Micros;
 
 /// The settings of the `Quorate` forecasting strategy.
@@ -88,7 +87,7 @@ pub struct QuorateSettings {
 /// The longest time of a setting: a year. Beyond it a mistake in the unit is likelier.
 const MAX_TIME: Micros = Micros::from_secs(366 * 86_400);
 /// The largest share or number of milli-nodes: a million times the whole.
-pub(super) const MAX_SHARE: u32 = 1_000_000_000;
+const MAX_SHARE: u32 = 1_000_000_000;
 
 impl QuorateSettings {
     /// Returns the default settings, which aim to keep under-provisioning rare.
@@ -186,6 +185,26 @@ impl Default for QuorateSettings {
     /// [`QuorateSettings::balanced`].
     fn default() -> Self {
         Self::balanced()
+    }
+}
+
+/// The settings of the seasonal forecast, which predicts load from the same time yesterday. Every field is optional.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(inline))]
+#[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
+pub struct SeasonSettings {
+    /// The forecast error over the last four hours, per mille of actual demand, below which the
+    /// seasonal forecast is used.
+    #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
+    pub error_limit: u32,
+}
+
+impl Default for SeasonSettings {
+    /// Returns an error limit of 10%.
+    fn default() -> Self {
+        Self { error_limit: 100 }
     }
 }
 

@@ -21,7 +21,6 @@ pub use rule::{Cooldown, Proposal, Reading, ThresholdRecord, ThresholdRule, Verd
 use crate::Micros;
 use crate::Resource;
 use crate::checked::checked;
-use crate::policy::Input;
 
 /// The unvalidated settings of the threshold strategy.
 ///
@@ -130,20 +129,6 @@ impl Threshold {
         }
         Ok(Self { settings })
     }
-
-    /// Applies the rule to what was seen.
-    pub(crate) fn evaluate_input(&self, input: &Input<'_>) -> ThresholdRecord {
-        let reading = Reading {
-            current: input.current,
-            ..Reading::of(input.fleet, since_last_action(input))
-        };
-        self.evaluate_with_rules(&reading, input.rules)
-    }
-}
-
-/// The time since the last action; a clock that went backwards makes it zero.
-fn since_last_action(input: &Input<'_>) -> Option<Micros> {
-    input.last_action.map(|action| input.now.since(action.at))
 }
 
 checked!(ThresholdSettings => Threshold, ThresholdError);

@@ -7,6 +7,7 @@ use core::fmt;
 
 use super::{Band, Threshold};
 use crate::Micros;
+use crate::policy::Input;
 use crate::rules::Rules;
 use crate::{Fleet, Level, Resource, Rule};
 
@@ -179,7 +180,16 @@ impl Threshold {
         self.evaluate_with_rules(reading, Rules::default())
     }
 
-    pub(super) fn evaluate_with_rules(&self, reading: &Reading, rules: Rules) -> ThresholdRecord {
+    /// Applies the rule to what was seen.
+    pub(crate) fn evaluate_input(&self, input: &Input<'_>) -> ThresholdRecord {
+        let reading = Reading {
+            current: input.current,
+            ..Reading::of(input.fleet, since_last_action(input))
+        };
+        self.evaluate_with_rules(&reading, input.rules)
+    }
+
+    fn evaluate_with_rules(&self, reading: &Reading, rules: Rules) -> ThresholdRecord {
         let settings = self.settings();
         let current = reading.current;
         let proposals = Resource::ALL.map(|resource| {
@@ -211,6 +221,11 @@ impl Threshold {
             rule,
         }
     }
+}
+
+/// The time since the last action; a clock that went backwards makes it zero.
+fn since_last_action(input: &Input<'_>) -> Option<Micros> {
+    input.last_action.map(|action| input.now.since(action.at))
 }
 
 fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Rules) -> Proposal {

@@ -29,28 +29,9 @@ mod day;
 
 pub(super) use day::Day;
 
+use super::SeasonSettings;
 use crate::Micros;
 use crate::fixed::per_mille;
-
-/// The settings of the seasonal forecast, which predicts load from the same time yesterday. Every field is optional.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(inline))]
-#[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
-pub struct SeasonSettings {
-    /// The forecast error over the last four hours, per mille of actual demand, below which the
-    /// seasonal forecast is used.
-    #[cfg_attr(feature = "schema", schemars(range(max = super::settings::MAX_SHARE)))]
-    pub error_limit: u32,
-}
-
-impl Default for SeasonSettings {
-    /// Returns an error limit of 10%.
-    fn default() -> Self {
-        Self { error_limit: 100 }
-    }
-}
 
 /// A demand forecast based on yesterday's load at the same time of day, and whether it is accurate enough to use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
