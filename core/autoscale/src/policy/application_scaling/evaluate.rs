@@ -9,9 +9,9 @@ use crate::{Executed, Micros, Signal};
 
 /// The period of an alarm, and the time after which a firing alarm invokes its policy again.
 const MINUTE: Micros = Micros::from_secs(60);
-/// The minutes above its target after which target tracking scales out.
+/// The number of minutes that a metric must stay above its target before target tracking scales out.
 const HIGH_MINUTES: u32 = 3;
-/// The minutes below 90% of its target after which target tracking scales in.
+/// The number of minutes that a metric must stay below 90% of its target before target tracking scales in.
 const LOW_MINUTES: u32 = 15;
 
 /// The state that an [`ApplicationScaling`] strategy keeps between evaluations.
@@ -30,7 +30,7 @@ struct PolicyState {
     /// The start of each alarm's current breach.
     #[cfg_attr(feature = "serde", serde(rename = "breaches_micros"))]
     breaches: Vec<Option<Micros>>,
-    /// The size that the policy last proposed, which attributes a reported change to it.
+    /// The size that the policy last proposed. It identifies the policy that caused an executed change.
     proposed: Option<u32>,
     #[cfg_attr(feature = "serde", serde(rename = "scaled_out_micros"))]
     scaled_out: Option<Micros>,
@@ -41,8 +41,8 @@ struct PolicyState {
 }
 
 impl ApplicationScalingState {
-    /// Starts the cooldown of the policies that asked for `change`. If none did, it starts that of every policy that
-    /// could have.
+    /// Starts the cooldown of each policy that proposed a change in the direction of `change`. If none did, starts the
+    /// cooldown of every policy that is able to scale in that direction.
     pub(crate) fn executed(&mut self, scaling: &ApplicationScaling, change: Executed) {
         let Executed { from, to, at } = change;
         if from == to {
@@ -153,7 +153,7 @@ impl ApplicationScaling {
         let Some(steps) = index.checked_sub(settings.targets.len()) else {
             return !settings.targets[index].disable_scale_in;
         };
-        // An alarm on low values is breached by the lowest one.
+        // A step policy can scale in if it has an alarm on low values. `i64::MIN` breaches such an alarm.
         let mut alarms = settings.steps[steps].alarms.iter();
         alarms.any(|policy| policy.alarm.is_breached_by(i64::MIN))
     }
@@ -212,7 +212,7 @@ impl Steps {
 }
 
 impl PolicyState {
-    /// The size that a scale-out starts from: the current one, less the nodes added during the cooldown.
+    /// Returns the size that a scale-out starts from: the current size minus the nodes added during the cooldown.
     fn base(&mut self, cooldown: Micros, input: &Input<'_>) -> u32 {
         if remaining_cooldown(self.scaled_out, cooldown, input) == Micros::ZERO {
             (self.scaled_out, self.added) = (None, 0);
@@ -225,8 +225,8 @@ fn measure(signal: &Signal, input: &Input<'_>) -> Option<i64> {
     signal.read(input).map(|seen| signal.measured(&seen))
 }
 
-/// Records whether an alarm is breached, and returns whether it has been for `minutes`. A measurement covers the
-/// evaluation interval before it.
+/// Records whether an alarm is breached, and returns whether the breach has lasted for `minutes`. Each measurement
+/// counts for the whole evaluation interval that precedes it.
 fn fires(since: &mut Option<Micros>, is_breached: bool, minutes: u32, input: &Input<'_>) -> bool {
     *since = is_breached.then(|| since.unwrap_or(input.now));
     since.is_some_and(|since| {
@@ -234,7 +234,7 @@ fn fires(since: &mut Option<Micros>, is_breached: bool, minutes: u32, input: &In
     })
 }
 
-/// The remaining time of a cooldown. However short the interval is, a policy acts at most once a minute.
+/// Returns the remaining time of a cooldown. A policy acts at most once a minute, even if it is evaluated more often.
 fn remaining_cooldown(start: Option<Micros>, cooldown: Micros, input: &Input<'_>) -> Micros {
     let cooldown = if input.interval < MINUTE {
         cooldown.max(MINUTE)

@@ -39,7 +39,7 @@ pub struct AlarmRecord {
     pub is_breached: bool,
     /// The size that the firing alarm asks for, before cooldowns.
     pub wanted: Option<u32>,
-    /// The size that it proposes, after the scale-out cooldown. `None` if it does not fire or is overruled.
+    /// The size that the alarm proposes after the scale-out cooldown, or `None` if it does not fire or is overruled.
     pub nodes: Option<u32>,
 }
 
@@ -121,7 +121,7 @@ impl AlarmRecord {
         }
     }
 
-    /// `CPU is at 75%, above 70%`.
+    /// Describes the alarm's metric and threshold: `CPU is at 75%, above 70%`.
     fn describe(&self) -> String {
         let name = match &self.signal {
             Signal::Cpu => String::from("CPU"),

@@ -191,13 +191,13 @@ checked!(ApplicationScalingSettings => ApplicationScaling, ApplicationScalingErr
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ApplicationScalingError {
-    /// There is no policy, or more than [`ApplicationScaling::MAX_POLICIES`].
+    /// The number of policies is zero or exceeds [`ApplicationScaling::MAX_POLICIES`].
     #[error("targets and steps have {0} entries; they need 1 to {most}", most = ApplicationScaling::MAX_POLICIES)]
     Policies(usize),
     /// The target tracking policy with this index has a target of zero or less.
     #[error("targets[{0}].target must be above 0")]
     TargetNotPositive(usize),
-    /// The step policy with this index has no alarm, or more than [`StepScaling::MAX_POLICIES`].
+    /// The step policy with this index has no alarms or more than [`StepScaling::MAX_POLICIES`] alarms.
     #[error("steps[{0}].alarms needs 1 to {most} entries", most = StepScaling::MAX_POLICIES)]
     Alarms(usize),
     /// The step policy with this index sets a negative capacity.

@@ -1,4 +1,4 @@
-//! What a check wants done, why, and what became of it within the limits.
+//! The scaling action that a check proposes, its reason, and how it is capped to the limits.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -42,8 +42,7 @@ words!(Direction {
     Up => "up",
 });
 
-/// The reason that the Nomad Autoscaler gives for the node count of a scaling action, such as the ratio of a metric to
-/// its target. It displays with Nomad's wording.
+/// The reason for an action's count, such as the ratio of a metric to its target. It displays with Nomad's wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -111,13 +110,12 @@ impl fmt::Display for Reason {
     }
 }
 
-/// The metadata of a Nomad Autoscaler scaling action: its node count before capping, its earlier reasons, and the count
-/// that a dry run would have set.
+/// The metadata of an action: its count before capping, its earlier reasons, and the count of a dry run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Meta {
-    /// The count before it was capped, if it was (`count.original`; `count.capped` is true then).
+    /// The count before capping, or `None` if it was not capped (Nomad's `count.original` and `count.capped`).
     pub count_original: Option<i64>,
     /// The action's earlier reasons, oldest first (`reason_history`).
     pub reason_history: Vec<Reason>,
@@ -125,8 +123,7 @@ pub struct Meta {
     pub dry_run_count: Option<i64>,
 }
 
-/// A scaling action that one check (metric rule) of the Nomad Autoscaler proposes: a node count, a direction and a
-/// reason.
+/// A scaling action that one check proposes: a node count, a direction and a reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
@@ -154,7 +151,7 @@ impl Action {
         },
     };
 
-    /// `count` instead of the current one.
+    /// Creates an action that sets the node count to `count`.
     pub(super) fn new(count: i64, direction: Direction, reason: Reason) -> Self {
         Self {
             count,
@@ -164,18 +161,17 @@ impl Action {
         }
     }
 
-    /// Returns the node count that this Nomad Autoscaler action asks for, or `None` if it scales neither up nor down.
+    /// Returns the node count that the action asks for, or `None` if it scales neither up nor down.
     pub fn wanted(&self) -> Option<i64> {
         (self.direction != Direction::None).then_some(self.count)
     }
 
-    /// Clamps this scaling action's node count to `min..=max`, and moves its previous reason to its list of earlier
-    /// reasons if the count changes.
+    /// Clamps the count to `min..=max`. If that changes the count, the previous reason moves to the reason history.
     ///
     /// The direction is unchanged, so a check that wants to grow a fleet at its maximum still votes for scaling up. A
     /// dry run is not capped.
     ///
-    /// If the limits are crossed, `min` is checked first.
+    /// If `min` exceeds `max`, `min` is checked first.
     pub fn cap(&mut self, min: i64, max: i64) {
         let capped = if self.count < min {
             min

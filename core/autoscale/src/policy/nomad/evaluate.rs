@@ -1,4 +1,4 @@
-//! From a fleet of nodes to the votes of the checks.
+//! One Nomad evaluation: samples the fleet, runs each check and merges the votes.
 
 use alloc::vec::Vec;
 
@@ -12,7 +12,7 @@ use crate::policy::Input;
 use crate::policy::double::from_i64;
 use crate::{Executed, Rule};
 
-/// The most samples of one check; older ones are forgotten.
+/// The maximum number of samples stored per check. Older ones are dropped.
 const MAX_SAMPLES: usize = 64;
 
 /// The state that a [`Nomad`] strategy keeps between evaluations. Its size depends only on the settings.
@@ -21,7 +21,7 @@ const MAX_SAMPLES: usize = 64;
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct NomadState {
     handler: Handler,
-    /// One per check, in the order of the checks.
+    /// The samples of each check, in the order of the checks.
     series: Vec<Series>,
 }
 
@@ -30,20 +30,19 @@ pub struct NomadState {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 struct Series {
-    /// When the values were seen: as many as there are values, ascending.
+    /// The time of each entry in `values`, in ascending order.
     at: Vec<Micros>,
-    /// In the unit of the signal.
+    /// The sampled values, in the unit of the signal.
     values: Vec<f64>,
 }
 
 impl NomadState {
-    /// Returns the state machine that tracks whether the Nomad Autoscaler policy is idle, waiting, scaling or in
-    /// cooldown.
+    /// Returns the state machine that tracks whether the policy is idle, waiting, scaling or in cooldown.
     pub const fn handler(&self) -> &Handler {
         &self.handler
     }
 
-    /// Notes that a decision of `nomad` was carried out.
+    /// Records that `change` was executed, and starts the cooldown.
     pub(crate) fn executed(&mut self, nomad: &Nomad, change: Executed) {
         let direction = Direction::between(i64::from(change.from), i64::from(change.to));
         self.handler.granted();
@@ -88,7 +87,7 @@ impl Nomad {
         record
     }
 
-    /// The first check without samples for which that ends the evaluation.
+    /// Returns the index of the first check that has no samples and is configured to abort the evaluation.
     fn first_failure(&self, records: &[CheckRecord]) -> Option<usize> {
         let policy = Some(self.settings().on_check_error);
         let mut checks = self.settings().checks.iter().zip(records);
@@ -99,7 +98,7 @@ impl Nomad {
 }
 
 impl NomadCheck {
-    /// Takes a sample and runs the strategy, within the bounds.
+    /// Adds the current sample to `series`, runs the check's strategy, and caps its action to the fleet's bounds.
     fn vote(
         &self,
         series: &mut Series,
@@ -151,13 +150,14 @@ impl NomadCheck {
 }
 
 impl Series {
-    /// Drops what was seen before `time`.
+    /// Drops the samples that are older than `time`.
     fn drop_before(&mut self, time: Micros) {
         let outdated = self.at.iter().take_while(|at| **at < time).count();
         self.drop_oldest(outdated);
     }
 
-    /// A sample of a time that was seen already replaces it, as do samples of a time to come.
+    /// Appends a sample. It replaces any stored samples from `now` or later, which exist if the clock has stood still
+    /// or gone backwards.
     fn push(&mut self, now: Micros, value: f64) {
         let kept = self.at.iter().take_while(|at| **at < now).count();
         self.at.truncate(kept);
@@ -169,7 +169,8 @@ impl Series {
         self.values.push(value);
     }
 
-    /// Drops the previous value if it is on the same side of the bounds as the last, so that a long window fits.
+    /// Drops the second-newest value if it and the newest are both inside or both outside the tier's bounds. This lets
+    /// a long query window fit into [`MAX_SAMPLES`] entries.
     fn merge_last(&mut self, tier: &Tier) {
         if let [.., previous, last] = self.values[..]
             && tier.contains(previous) == tier.contains(last)
@@ -181,8 +182,10 @@ impl Series {
         }
     }
 
-    /// Counts the samples within the bounds, of `total` that lie `interval` apart and end at `now`. A value stands for
-    /// the time since the previous one, and the oldest for the rest of the window.
+    /// Resamples the series at `total` points that are `interval` apart and end at `now`, and returns how many of them
+    /// lie within the tier's bounds.
+    ///
+    /// Each stored value covers the time since the previous one. The oldest value covers the rest of the window.
     fn count_within(&self, tier: &Tier, now: Micros, interval: Micros, total: u64) -> u64 {
         let (mut within, mut remaining) = (0, total);
         for (&at, &value) in self.at.iter().zip(&self.values) {

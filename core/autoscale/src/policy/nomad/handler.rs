@@ -1,18 +1,17 @@
-//! What may happen when: the states of a policy.
+//! The state machine that decides when a policy may scale.
 //!
 //! ```text
 //! idle ──action──▶ waiting ──slot──▶ scaling ──done──▶ cooldown ──time──▶ idle
 //!                     └──timeout──▶ idle  └──error──▶ idle
 //! ```
 //!
-//! Checks are evaluated in every state, so that what is carried out when the turn comes is the
-//! newest action and not the one that was first in the queue.
+//! Checks are evaluated in every state. When the policy's turn comes, it therefore executes its newest action, and not
+//! the one that it queued first.
 
 use super::{Action, Direction};
 use crate::Micros;
 
-/// The times for which the Nomad Autoscaler waits before it scales again: one after a scale-up, and one after any other
-/// action.
+/// The waiting times before the next scaling action: one after a scale-up, and one after any other action.
 ///
 /// In JSON, the scale-up cooldown defaults to the general cooldown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,13 +45,13 @@ impl Cooldowns {
 }
 
 impl Default for Cooldowns {
-    /// 5 minutes in both directions, the default of Nomad's agent.
+    /// Returns five minutes for both directions, the default of Nomad's agent.
     fn default() -> Self {
         Self::both(Micros::from_secs(300))
     }
 }
 
-/// Cooldowns as people write them.
+/// The serialized form of [`Cooldowns`], in which both fields are optional.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -74,8 +73,7 @@ impl From<WrittenCooldowns> for Cooldowns {
     }
 }
 
-/// The phase of a Nomad Autoscaler policy in executing scaling actions: idle, waiting for its turn, scaling or in
-/// cooldown.
+/// The state of a [`Handler`]: idle, waiting for its turn, scaling or in cooldown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -94,8 +92,7 @@ pub enum HandlerState {
     },
 }
 
-/// What happens to a scaling action submitted to the Nomad Autoscaler's policy handler: it is queued, blocked or
-/// unnecessary.
+/// The outcome of submitting an action to a [`Handler`]: the action is queued, blocked or unnecessary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -121,13 +118,12 @@ pub enum Offer {
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Handler {
     state: HandlerState,
-    /// The newest action that was needed.
+    /// The most recently submitted action that scales up or down.
     next: Option<Action>,
 }
 
 impl Handler {
-    /// Creates the state machine that queues a Nomad policy's scaling actions and enforces its cooldown, for a fleet
-    /// last scaled at `last_event`.
+    /// Creates a handler for a fleet that was last scaled at `last_event`.
     ///
     /// The direction of that event is unknown, so the shorter cooldown applies from then on. A restart therefore does
     /// not skip the cooldown.
@@ -140,20 +136,17 @@ impl Handler {
         Self { state, next: None }
     }
 
-    /// Returns the phase of a Nomad Autoscaler policy in executing scaling actions: idle, waiting, scaling or in
-    /// cooldown.
+    /// Returns whether the handler is idle, waiting, scaling or in cooldown.
     pub const fn state(&self) -> HandlerState {
         self.state
     }
 
-    /// Returns the scaling action that a Nomad policy most recently submitted for execution, or `None` if there was
-    /// none since the last success.
+    /// Returns the most recently submitted action, or `None` if there was none since the last success.
     pub const fn next_action(&self) -> Option<&Action> {
         self.next.as_ref()
     }
 
-    /// Submits the scaling action that a Nomad policy's checks chose, and returns whether it is queued for execution,
-    /// blocked or unnecessary.
+    /// Submits the winning action, and returns whether it is queued, blocked or unnecessary.
     ///
     /// A cooldown includes its last instant. The handler leaves it only when a later action needs a change.
     pub fn offer(&mut self, action: Action, now: Micros) -> Offer {
@@ -174,8 +167,7 @@ impl Handler {
         }
     }
 
-    /// Starts executing a Nomad policy's newest queued scaling action and returns it, or returns `None` if no action is
-    /// waiting.
+    /// Starts executing the newest queued action and returns it, or returns `None` if no action is waiting.
     pub fn granted(&mut self) -> Option<&Action> {
         if self.state != HandlerState::WaitingTurn {
             return None;
@@ -184,7 +176,7 @@ impl Handler {
         self.next.as_ref()
     }
 
-    /// Records that a Nomad policy's scaling action completed at `now`, and starts the cooldown for `direction`.
+    /// Records that the action completed at `now`, and starts the cooldown for `direction`.
     pub fn succeeded(&mut self, direction: Direction, cooldowns: Cooldowns, now: Micros) {
         self.state = HandlerState::Cooldown {
             until: now + cooldowns.after(direction),
@@ -192,7 +184,7 @@ impl Handler {
         self.next = None;
     }
 
-    /// Records that a Nomad policy's scaling action failed or timed out in the queue, and returns the policy to idle.
+    /// Records that the action failed or timed out in the queue, and returns the handler to idle.
     pub fn failed(&mut self) {
         self.state = HandlerState::Idle;
     }

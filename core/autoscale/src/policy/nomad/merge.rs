@@ -1,7 +1,7 @@
-//! The safest of several actions.
+//! Chooses the safest of the actions that the checks propose.
 //!
-//! Adding up or averaging votes lets two idle metrics outvote one that is on fire. Here the
-//! riskiest thing that can happen is what the *most careful* check wants.
+//! If votes were summed or averaged, two idle metrics could outvote an overloaded one. Instead, the most cautious check
+//! wins.
 
 use super::{Action, Direction};
 
@@ -19,14 +19,12 @@ pub enum OnError {
     Fail,
 }
 
-/// Returns how the Nomad Autoscaler handles a failed check (metric rule): by the check's setting, otherwise the
-/// policy's, otherwise `Ignore`.
+/// Returns how to handle a failed check: by the check's setting, otherwise the policy's, otherwise `Ignore`.
 pub fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
     check.or(policy).unwrap_or_default()
 }
 
-/// The scaling action that one Nomad Autoscaler check proposes, with the check's group, from which [`merge()`] picks
-/// the safest.
+/// One check's proposed action and its group, as input to [`merge()`].
 #[derive(Clone, Copy, Debug)]
 pub struct Vote<'a> {
     /// The name of the check's group, or an empty string if it has no group.
@@ -46,8 +44,7 @@ pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
     }
 }
 
-/// Picks the safest of the scaling actions that a Nomad policy's checks (metric rules) propose, and returns its index
-/// in `votes`, or `None` if no vote has an action.
+/// Returns the index of the vote with the safest action, or `None` if no vote has an action.
 ///
 /// Within a named group, votes for no change count only if the whole group votes that way. A tie goes to the earliest
 /// vote. O(n²) for n votes.
@@ -55,7 +52,7 @@ pub fn merge(votes: &[Vote<'_>]) -> Option<usize> {
     winner(votes.len(), |index| votes[index])
 }
 
-/// The same for `count` votes that are not in a row.
+/// Like [`merge()`], but reads the `count` votes through the function `vote`, so that they need not be in a slice.
 pub(super) fn winner<'a>(count: usize, vote: impl Fn(usize) -> Vote<'a>) -> Option<usize> {
     let safer = |winner: usize, other: usize| match (vote(winner).action, vote(other).action) {
         (Some(first), Some(second)) if !second_is_safer(first, second) => winner,
@@ -70,7 +67,7 @@ pub(super) fn winner<'a>(count: usize, vote: impl Fn(usize) -> Vote<'a>) -> Opti
         .reduce(safer)
 }
 
-/// The winner of the group that begins with the vote `first`.
+/// Returns the index of the winning vote in the group whose first member has the index `first`.
 fn winner_of_group<'a>(
     first: usize,
     count: usize,

@@ -7,17 +7,16 @@
 //!
 //! | stage | file |
 //! |---|---|
-//! | one check: samples and count become an action | `strategy` |
-//! | an action, its reasons, its limits | `action` |
-//! | the safest of several actions | `merge` |
-//! | idle, waiting, scaling, cooldown | `handler` |
+//! | computing one check's action from its samples and the count | `strategy` |
+//! | capping an action to the limits, and recording its reasons | `action` |
+//! | choosing the safest of several actions | `merge` |
+//! | queueing actions and enforcing the cooldown | `handler` |
 //!
 //! [`Nomad`] combines these stages for a fleet of nodes, and [`NomadRecord`] holds the intermediate values.
 //!
-//! Nomad computes counts in IEEE doubles, noise included: 100 plus 10 % is 111, because
-//! 100 * 1.1 is a little more than 110 and is rounded up. This copy does the same. After
-//! `hashicorp/nomad-autoscaler`, `plugins/builtin/strategy`, `sdk/strategy.go` and
-//! `policy/handler.go` (MPL-2.0).
+//! Nomad computes counts in IEEE doubles, including their rounding errors: 100 plus 10% is 111, because `100 * 1.1` is
+//! slightly more than 110 and is rounded up. This implementation does the same. It follows `plugins/builtin/strategy`,
+//! `sdk/strategy.go` and `policy/handler.go` in `hashicorp/nomad-autoscaler` (MPL-2.0).
 //!
 //! # Choosing types
 //!

@@ -1,4 +1,4 @@
-//! Every number of one evaluation, and the words for them.
+//! The record of one Nomad evaluation, and its explanation.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -27,7 +27,7 @@ pub struct NomadRecord {
     pub nodes: u32,
 }
 
-/// The result of one Nomad Autoscaler check (metric rule) in one evaluation of a scaling policy.
+/// The result of one check in one evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct CheckRecord {
@@ -77,14 +77,12 @@ words!(NomadRule {
 });
 
 impl NomadRecord {
-    /// Returns the fleet size that this Nomad Autoscaler evaluation proposed, before guards (safety limits) are
-    /// applied.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
 
-    /// Returns the scaling action that the Nomad Autoscaler chose among those of its checks (metric rules), or `None`
-    /// if it chose none.
+    /// Returns the action of the winning check, or `None` if no check won.
     pub fn winning_action(&self) -> Option<&Action> {
         self.checks.get(self.winner?)?.action.as_ref()
     }
@@ -125,8 +123,7 @@ impl NomadRecord {
         steps_in_words(binding, steps)
     }
 
-    /// Returns a description of the Nomad check (metric rule) that failed or decided the fleet size, or of all checks
-    /// if none did.
+    /// Returns a description of the check that failed or won, or of all checks if none did.
     pub fn evidence(&self) -> String {
         match self.failed.or(self.winner) {
             Some(index) => self.describe_check(index),
@@ -182,7 +179,7 @@ impl NomadRecord {
         (detail, self.nodes.to_string())
     }
 
-    /// One check's measurement and proposal, followed by Nomad's own reason.
+    /// Describes one check's measurement and proposal, followed by Nomad's own reason.
     fn describe_check(&self, index: usize) -> String {
         let Some(check) = self.checks.get(index) else {
             return String::new();

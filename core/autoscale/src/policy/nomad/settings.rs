@@ -1,4 +1,4 @@
-//! The settings of a [`Nomad`], and the check that they make sense.
+//! The settings of the [`Nomad`] strategy, and their validation.
 
 use alloc::string::String;
 use alloc::vec;
@@ -54,7 +54,7 @@ impl Default for NomadSettings {
     }
 }
 
-/// Settings as people write them.
+/// The serialized form of [`Nomad`] and [`NomadSettings`], in which every field is optional.
 #[cfg(feature = "serde")]
 #[derive(serde::Serialize, serde::Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -106,7 +106,7 @@ impl TryFrom<WrittenSettings> for Nomad {
     }
 }
 
-/// Adds the field that [`Nomad`] has besides its [`NomadSettings`].
+/// Adds `sample_interval_micros` to the schema. [`Nomad`] stores that field outside its [`NomadSettings`].
 #[cfg(feature = "schema")]
 fn add_sample_interval(schema: &mut schemars::Schema) {
     let field = schemars::json_schema!({
@@ -170,8 +170,7 @@ pub struct NomadCheck {
 }
 
 impl NomadCheck {
-    /// Creates a Nomad Autoscaler rule that applies `strategy` to the last minute of the metric `signal`, and belongs
-    /// to no group of checks.
+    /// Creates a check that applies `strategy` to the last minute of `signal` and belongs to no group.
     pub const fn new(signal: Signal, strategy: Check) -> Self {
         Self {
             group: String::new(),
@@ -200,9 +199,9 @@ const fn default_window() -> Micros {
     schemars(try_from = "NomadSettings", into = "NomadSettings")
 )]
 pub struct Nomad {
-    /// At least one check, and every strategy is valid.
+    /// Validated: there is at least one check, and every check's strategy is valid.
     settings: NomadSettings,
-    /// Not zero.
+    /// The time between the samples that `threshold` checks count. It is never zero.
     sample_interval: Option<Micros>,
 }
 
@@ -210,7 +209,7 @@ impl Nomad {
     /// How often Nomad's agent evaluates a policy.
     pub const USUAL_INTERVAL: Micros = Micros::from_secs(10);
 
-    /// The maximum number of checks (metric rules) in a Nomad Autoscaler policy.
+    /// The maximum number of checks in a policy.
     pub const MAX_CHECKS: usize = 64;
 
     /// Validates `settings` and creates a scaling strategy that reproduces the Nomad Autoscaler.
@@ -269,8 +268,7 @@ impl Nomad {
         })
     }
 
-    /// Returns how long the Nomad Autoscaler waits before it scales again: after a scale-up, and after any other
-    /// action.
+    /// Returns the cooldowns that follow a scale-up and any other action.
     pub const fn cooldowns(&self) -> Cooldowns {
         Cooldowns {
             cooldown: self.settings.cooldown,
@@ -281,7 +279,7 @@ impl Nomad {
 
 impl Default for Nomad {
     fn default() -> Self {
-        Self::new(NomadSettings::default()).expect("the default check is a valid one")
+        Self::new(NomadSettings::default()).expect("the default settings are valid")
     }
 }
 
@@ -290,7 +288,7 @@ checked!(NomadSettings => Nomad, NomadError);
 /// Invalid settings for a [`Nomad`] strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NomadError {
-    /// There is no check, or more than [`Nomad::MAX_CHECKS`].
+    /// The list of checks is empty or has more than [`Nomad::MAX_CHECKS`] entries.
     #[error("checks has {0} entries; it needs 1 to {most}", most = Nomad::MAX_CHECKS)]
     Checks(usize),
     /// A check's strategy is invalid.

@@ -1,7 +1,6 @@
-//! The strategies: the current count and samples in, an action out.
+//! Nomad's built-in strategies, which compute an action from the current count and the metric samples.
 //!
-//! All of them look at samples in the order of their time. A sample that is infinite or not a
-//! number is as if it had not come, which is what Nomad's sources do with it.
+//! Samples are ordered oldest first. Infinite and NaN samples are ignored, as Nomad's metric sources ignore them.
 
 use libm::{ceil, floor};
 
@@ -112,7 +111,7 @@ pub enum Check {
 }
 
 impl Check {
-    /// Validates the parameters of this Nomad Autoscaler strategy for turning metric samples into a node count.
+    /// Validates the strategy's parameters.
     ///
     /// # Errors
     ///
@@ -129,8 +128,7 @@ impl Check {
         }
     }
 
-    /// Returns the scaling action that this Nomad Autoscaler strategy proposes for the current node `count` and the
-    /// metric `samples`, oldest first.
+    /// Returns the action that the strategy proposes for the current `count` and the `samples`, oldest first.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         match self {
             Self::TargetValue(strategy) => strategy.run(count, samples),
@@ -142,8 +140,7 @@ impl Check {
 }
 
 impl TargetValue {
-    /// Creates a Nomad Autoscaler strategy that scales to keep a metric at `target`, with a tolerance (`threshold`) of
-    /// 0.01 and no step limits.
+    /// Creates a strategy that keeps a metric at `target`, with a tolerance (`threshold`) of 0.01 and no step limits.
     pub const fn new(target: f64) -> Self {
         Self {
             target,
@@ -240,8 +237,7 @@ impl Tier {
         }
     }
 
-    /// Returns the scaling action that applies this Nomad threshold strategy's change to the node `count`, if enough
-    /// metric `samples` lie within its bounds.
+    /// Returns the action that applies the change to `count`, if enough `samples` lie within the bounds.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let within = samples.iter().filter(|sample| self.contains(**sample));
         let enough = usize::try_from(self.within_bounds_trigger).unwrap_or(usize::MAX);
@@ -251,7 +247,7 @@ impl Tier {
         self.step(count)
     }
 
-    /// The action once enough samples lie within the bounds.
+    /// Returns the action that applies the change to `count`. The caller checks that enough samples are in bounds.
     pub(super) fn step(&self, count: i64) -> Action {
         let wanted = self.change.apply(count);
         match Direction::between(count, wanted) {
@@ -260,7 +256,7 @@ impl Tier {
         }
     }
 
-    /// The lower bound is inside, the upper one is not.
+    /// Returns whether `sample` is within the bounds. The lower bound is inclusive and the upper bound exclusive.
     pub(super) fn contains(&self, sample: f64) -> bool {
         sample.is_finite()
             && self.lower_bound.is_none_or(|lower| sample >= lower)
@@ -269,7 +265,7 @@ impl Tier {
 }
 
 impl TierChange {
-    /// The count after the step; not below zero.
+    /// Returns the count after the change, which is never below zero.
     fn apply(self, count: i64) -> i64 {
         let wanted = match self {
             Self::Delta(delta) => count.saturating_add(delta),
@@ -281,7 +277,7 @@ impl TierChange {
 }
 
 impl FixedValue {
-    /// Returns the Nomad scaling action that changes the node `count` to this strategy's fixed value.
+    /// Returns the action that changes `count` to the fixed value.
     pub fn run(&self, count: i64) -> Action {
         let fixed = self.fixed;
         match Direction::between(count, fixed) {
@@ -292,13 +288,13 @@ impl FixedValue {
 }
 
 impl PassThrough {
-    /// Returns the Nomad scaling action that changes the node `count` to the newest finite metric sample, within the
-    /// step limits.
+    /// Returns the action that changes `count` to the newest finite sample, within the step limits.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let Some(sample) = newest(samples) else {
             return Action::NONE;
         };
-        // Compared with its fraction, set without: 2.5 is more than 2, and is 2.
+        // The direction uses the exact sample, but the new count is truncated. With a count of 2, a sample of 2.5 gives
+        // the direction `Up` and a count of 2.
         let direction = if sample > from_i64(count) {
             Direction::Up
         } else if sample < from_i64(count) {
@@ -318,7 +314,7 @@ impl PassThrough {
     }
 }
 
-/// No further from `count` than the largest step in that direction.
+/// Limits `wanted` so that it differs from `count` by at most the maximum step in `direction`.
 fn limit_step(
     count: i64,
     wanted: i64,

@@ -1,4 +1,4 @@
-//! The record in words.
+//! Explains a [`QuorateRecord`] as human-readable text.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -209,7 +209,7 @@ fn season_step(season: Season) -> (String, String) {
 }
 
 impl QuorateRule {
-    /// The step in which the rule decides.
+    /// Returns the step of the explanation to which this rule belongs.
     const fn step(self) -> StepName {
         match self {
             Self::NoData | Self::MissingData | Self::Demand => StepName::Demand,
@@ -236,12 +236,12 @@ words!(QuorateRule {
     Hysteresis => "the scale-in margin",
 });
 
-/// Micro-nodes, as nodes with two decimals: `7.41`.
+/// Formats micro-nodes as nodes with two decimals: `7.41`.
 fn in_nodes(micro: i64) -> Decimal {
     Decimal::new(micro, 6, 2)
 }
 
-/// Per mille as a percentage: `80`, `12.5`.
+/// Formats a per-mille value as a percentage: `80`, `12.5`.
 fn percent(permille: u32) -> Milli {
     Milli(i64::from(permille) * 100)
 }

@@ -1,10 +1,11 @@
-//! The load when a node that is ordered now is ready, and how wrong such forecasts were.
+//! Forecasts the demand one node start-up time ahead, and tracks the error of those forecasts.
 //!
-//! Sizing for the load of this minute is sizing for the past: a node ordered now serves its first
-//! request a start-up time later. Sizing for a fixed margin on top fits one trace and no other.
-//! Here level and trend are smoothed (Holt 1957, with weights that follow from the interval), the
-//! forecast looks exactly one start-up time ahead, and every forecast is kept until it can be
-//! compared with what came: the mean absolute error is the margin that this load deserves.
+//! A node that is requested now serves its first request one start-up time later, so a fleet sized for the current load
+//! lags behind it. A fixed safety margin does not solve this, because each load needs a different margin.
+//!
+//! The forecaster smooths the level and the trend of the demand (Holt 1957, with weights derived from the interval). It
+//! keeps each forecast until it can compare it with the actual demand. The mean absolute error then determines the
+//! headroom for this load.
 
 use alloc::collections::VecDeque;
 
@@ -12,25 +13,25 @@ use super::QuorateSettings;
 use crate::Micros;
 use crate::fixed::{MICROS_PER_MINUTE, scaled, signed, smoothed};
 
-/// The most forecasts that wait for their time.
+/// The maximum number of stored forecasts that are not due yet.
 const MAX_OUTSTANDING: u64 = 64;
 
-/// Level, trend and error of the demand. Everything in micro-nodes.
+/// The smoothed level, trend and forecast error of the demand, all in micro-nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(super) struct Forecaster {
-    /// The smoothed demand; `None` before the first one.
+    /// The smoothed demand, or `None` before the first observation.
     level: Option<i64>,
-    /// Change of the level per minute.
+    /// The change in the level per minute.
     trend: i64,
     /// The mean absolute error of past forecasts.
     usual_error: i64,
-    /// Forecasts whose time has not come, ascending by `due`; at most [`MAX_OUTSTANDING`].
+    /// The forecasts that are not due yet, in ascending order of `due`. There are at most [`MAX_OUTSTANDING`].
     outstanding: VecDeque<Outstanding>,
 }
 
-/// A forecast that waits for its time.
+/// A stored forecast, which is compared with the actual demand at the time `due`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Outstanding {
@@ -57,7 +58,7 @@ pub struct Forecast {
 }
 
 impl Forecaster {
-    /// Takes in the demand of the interval that ends at `now`. O(1) amortised.
+    /// Records the demand of the interval that ends at `now`, and returns a new forecast. Amortized O(1).
     pub(super) fn observe(
         &mut self,
         settings: &QuorateSettings,
@@ -95,8 +96,9 @@ impl Forecaster {
         }
     }
 
-    /// The newest forecast whose time came during this interval. Older ones are dropped: after a
-    /// pause of the autoscaler there is nothing to compare them with.
+    /// Removes all due forecasts, and returns the newest one if it became due during this interval.
+    ///
+    /// Older ones are discarded: after the autoscaler was paused, there is no measurement to compare them with.
     fn take_due(&mut self, interval: Micros, now: Micros) -> Option<i64> {
         let mut newest = None;
         while let Some(first) = self.outstanding.front().filter(|first| first.due <= now) {
@@ -106,6 +108,7 @@ impl Forecaster {
         newest
     }
 
+    /// Adds the absolute `error` of one forecast to the smoothed mean error.
     fn score(&mut self, settings: &QuorateSettings, error: u64, interval: Micros) {
         let error = i64::try_from(error).unwrap_or(i64::MAX);
         self.usual_error = smoothed(
@@ -116,7 +119,7 @@ impl Forecaster {
         );
     }
 
-    /// Keeps a forecast until `now + horizon`, unless one is kept for almost that time.
+    /// Stores a forecast that is due at `now + horizon`, unless the previous one is due at almost the same time.
     fn keep_for_scoring(&mut self, demand: i64, horizon: Micros, now: Micros) {
         let due = now + horizon;
         let is_far_enough = self
@@ -133,21 +136,23 @@ impl Forecaster {
     }
 }
 
-/// The start-up time in whole intervals, at least one: the first evaluation at which a node
-/// ordered now can be seen working.
+/// Returns the start-up time, rounded up to at least one whole interval. This is the time until the first evaluation
+/// that can observe a node that is requested now serving requests.
 fn horizon(start_up: Micros, interval: Micros) -> Micros {
     let intervals = start_up.0.div_ceil(interval.0).max(1);
     interval.times(intervals)
 }
 
-/// The least time between two forecasts that are kept. Longer than the interval only where more
-/// than [`MAX_OUTSTANDING`] intervals fit into the horizon.
+/// Returns the minimum time between two stored forecasts. It exceeds the evaluation interval only if the horizon spans
+/// more than [`MAX_OUTSTANDING`] intervals.
 const fn spacing(horizon: Micros) -> Micros {
     Micros(horizon.0.div_ceil(MAX_OUTSTANDING))
 }
 
-/// What a trend adds until the horizon. A fall is never extrapolated: a forecast below the level
-/// would give up nodes that are needed if the fall ends, and saves at most one start-up time.
+/// Returns the demand that `trend` adds by the end of the horizon.
+///
+/// A falling trend is never extrapolated. A forecast below the current level would remove nodes that are needed if the
+/// fall stops, and would save their cost for at most one start-up time.
 fn extrapolated_rise(trend: i64, horizon: Micros) -> i64 {
     scaled(trend.max(0), signed(horizon), MICROS_PER_MINUTE)
 }

@@ -1,9 +1,9 @@
-//! The window of needs that a scale-in must cover, and how regret lengthens it.
+//! The scale-in delay (the *hold*): a scale-in must keep enough nodes for the peak need within a recent window.
 //!
-//! A cooldown after every action stops the scale-out that a burst needs. A fixed window before
-//! a scale-in is too short where traffic flaps and too long where it does not. Here nothing ever
-//! delays a scale-out, and the window learns: each scale-in that had to be taken back lengthens
-//! it, and that is forgotten within hours.
+//! A cooldown after every action would block the scale-out that a burst needs, so this strategy never delays a
+//! scale-out. A fixed window would be too short for flapping traffic and too long for steady traffic, so the window
+//! adapts. Each premature scale-in, which had to be reversed soon, adds a penalty that lengthens the window. The
+//! penalty decays within hours.
 
 use alloc::collections::VecDeque;
 
@@ -11,22 +11,22 @@ use super::QuorateSettings;
 use crate::Micros;
 use crate::fixed::{per_mille, scaled, signed};
 
-/// The most needs that are remembered.
+/// The number of time buckets into which `hold_limit` is divided at most. It bounds the number of stored needs.
 const MAX_NEEDS: u64 = 240;
-/// Needs closer together than this are one.
+/// The minimum length of a time bucket. Needs in the same bucket are merged into one entry.
 const MIN_BUCKET: Micros = Micros::from_secs(15);
-/// What one regretted scale-in adds to the penalty.
+/// The amount that one premature scale-in adds to the penalty.
 const REGRET: i64 = 1_000;
 
-/// The needs of the last hour that could still matter.
+/// The recent needs, stored for sliding-window maximum queries.
 ///
-/// Only a need that is larger than every later one can ever be the largest of a window that ends
-/// now. So needs are strictly descending, and the largest of *any* window is its oldest.
+/// A need can be the maximum of a window that ends now only if it is larger than every later need, so all others are
+/// dropped. The stored needs are therefore strictly descending, and the maximum of any window is its oldest entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(transparent))]
 pub(super) struct Needs {
-    /// Ascending by time, strictly descending by nodes, at most [`MAX_NEEDS`] and one.
+    /// Ascending by time and strictly descending by node count, with at most [`MAX_NEEDS`] + 1 entries.
     needs: VecDeque<Need>,
 }
 
@@ -41,15 +41,14 @@ pub struct Need {
 }
 
 impl Needs {
-    /// Remembers that `nodes` are needed at `now`; forgets what is older than `limit`.
-    /// O(1) amortised.
+    /// Records that `nodes` are needed at `now`, and drops the needs that are older than `limit`. Amortized O(1).
     pub(super) fn push(&mut self, nodes: u32, now: Micros, limit: Micros) {
         while self.needs.back().is_some_and(|last| last.nodes <= nodes) {
             self.needs.pop_back();
         }
         let bucket = Micros(limit.0.div_ceil(MAX_NEEDS)).max(MIN_BUCKET);
         match self.needs.back_mut() {
-            // The larger need of the same bucket stands for both, and lives as long as the later.
+            // This bucket already has a larger need. Keep that one, but let it expire as late as the new one.
             Some(last) if now.0 / bucket.0 <= last.at.0 / bucket.0 => last.at = last.at.max(now),
             _ => self.needs.push_back(Need { at: now, nodes }),
         }
@@ -58,7 +57,7 @@ impl Needs {
         }
     }
 
-    /// The largest need that is younger than `hold`, with its time.
+    /// Returns the largest need that is more recent than `hold`.
     pub(super) fn largest(&self, hold: Micros, now: Micros) -> Option<Need> {
         self.needs
             .iter()
@@ -78,7 +77,7 @@ impl Needs {
     }
 }
 
-/// How long a scale-in waits now, given what past ones cost.
+/// Returns the current scale-in delay: the base delay extended by `penalty`, up to `hold_limit`.
 ///
 /// The extension is counted in whole seconds.
 pub(super) fn hold(settings: &QuorateSettings, penalty: i64) -> Micros {
@@ -88,15 +87,17 @@ pub(super) fn hold(settings: &QuorateSettings, penalty: i64) -> Micros {
     (settings.hold + extension).min(settings.hold_limit)
 }
 
-/// The penalty one interval later. A rest below `1 + tau / dt` is too small to fade in whole
-/// numbers and stays: some seconds of hold, for good.
+/// Returns the penalty after one interval of exponential decay.
+///
+/// Integer division rounds the decay of a penalty below `1 + tau / dt` to zero. That remainder never decays, and
+/// permanently adds a few seconds to the delay.
 pub(super) fn decayed_penalty(settings: &QuorateSettings, penalty: i64, interval: Micros) -> i64 {
     let dt = signed(interval);
     let tau = signed(settings.damping_time);
     penalty - scaled(penalty, dt, tau.saturating_add(dt))
 }
 
-/// The penalty after a scale-in was regretted.
+/// Returns the penalty after one more premature scale-in.
 pub(super) const fn raised_penalty(penalty: i64) -> i64 {
     penalty.saturating_add(REGRET)
 }

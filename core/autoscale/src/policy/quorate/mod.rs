@@ -79,14 +79,13 @@ use season::Timing;
     serde(try_from = "QuorateSettings", into = "QuorateSettings")
 )]
 pub struct Quorate {
-    /// The utilization is from 1 to 1,000, no time is above a year, no share above a million, and
-    /// the hold begins within its limit.
+    /// Validated: `slo_utilization` is from 1 to 1,000, no duration exceeds a year, no per-mille setting exceeds
+    /// 1,000,000,000, and `hold` does not exceed `hold_limit`.
     settings: QuorateSettings,
 }
 
 impl Quorate {
-    /// Creates Quorate's own scaling strategy, which sizes the fleet from a forecast of demand, after validating
-    /// `settings`.
+    /// Validates `settings` and creates the strategy.
     ///
     /// # Errors
     ///
@@ -117,6 +116,7 @@ impl Quorate {
         self.evaluate_with_rules(Rules::default(), state, tick, now)
     }
 
+    /// Runs steps 1 to 11 of the module documentation. Mutation tests use `rules` to inject a bug.
     fn evaluate_with_rules(
         &self,
         rules: Rules,
@@ -168,7 +168,8 @@ impl Quorate {
         state.executed(&self.settings, change);
     }
 
-    /// Step 6: what the season expects, with the headroom for every load. It only ever adds.
+    /// Step 6: raises the covered demand to the seasonal forecast plus base headroom, if that forecast is trusted. It
+    /// never lowers the covered demand.
     fn cover_season(&self, rules: Rules, record: &mut QuorateRecord, season: Season) {
         let season = if rules.keep(Rule::QuorateSeasonEarnsTrust) {
             season
@@ -182,14 +183,14 @@ impl Quorate {
         }
     }
 
-    /// Step 5, for every load: a little, and a little of the forecast.
+    /// Step 5: returns the minimum headroom, which is a fixed amount plus a share of the forecast.
     fn base_headroom(&self, forecast: i64) -> i64 {
         let relative = per_mille(forecast, i64::from(self.settings.relative_headroom));
         let absolute = i64::from(self.settings.base_headroom) * MICRO_PER_MILLI;
         self.scaled_by_cover(relative.saturating_add(absolute))
     }
 
-    /// Step 5, for noisy load: as much as the forecast is usually wrong.
+    /// Step 5: returns the headroom for noisy load, which is proportional to the usual forecast error.
     fn error_headroom(&self, usual_error: i64) -> i64 {
         self.scaled_by_cover(per_mille(
             usual_error,
@@ -197,13 +198,15 @@ impl Quorate {
         ))
     }
 
-    /// The one knob.
+    /// Multiplies `headroom` by `cover`, the one setting that operators are meant to tune.
     fn scaled_by_cover(&self, headroom: i64) -> i64 {
         per_mille(headroom, i64::from(self.settings.cover))
     }
 
-    /// Step 7. A breach is seen in the utilization, not in the forecast: it says that the model
-    /// was wrong in a way that it does not know.
+    /// Step 7: returns the extra capacity to add for `panic_time` after the service level was missed.
+    ///
+    /// A miss is detected from the measured utilization and not from the forecast, because a miss means that the
+    /// forecast failed in a way that its error estimate did not predict.
     fn panic(&self, state: &mut QuorateState, tick: &Tick, forecast: i64, now: Micros) -> i64 {
         let limit = i64::from(self.settings.slo_utilization) * i64::from(tick.ready);
         if tick.served_milli >= limit {
@@ -216,7 +219,7 @@ impl Quorate {
         }
     }
 
-    /// Step 8: the share of the waiting work that has to be done in each interval.
+    /// Step 8: returns the part of the queued work to do in each interval to clear the queue within `drain_time`.
     fn backlog(&self, tick: &Tick, interval: Micros) -> i64 {
         let queued = tick.queue_milli.unwrap_or(0).max(0);
         let dt = signed(interval);
@@ -224,18 +227,19 @@ impl Quorate {
         scaled(micro(queued), dt, drain.max(dt))
     }
 
-    /// Step 11: the work that a smaller fleet must be able to do.
+    /// Step 11: returns `work` plus the scale-in margin. A smaller fleet must be able to handle this much.
     fn with_hysteresis(&self, work: i64) -> i64 {
         work.saturating_add(per_mille(work, i64::from(self.settings.hysteresis)))
     }
 
-    /// The fleet that does `work` micro-nodes of work within the service level.
+    /// Returns the number of nodes that can do `work` micro-nodes of work within the service level.
     fn nodes_for(&self, work: i64) -> u32 {
         let per_node = i64::from(self.settings.slo_utilization) * MICRO_PER_MILLI;
         ceil_nodes(work, per_node)
     }
 
-    /// The part of the work without which the need would be smaller, the last one first.
+    /// Returns the rule that explains `record.need`: the part of the work without which fewer nodes would be needed.
+    /// The parts are tested in the reverse of the order in which they were added.
     fn rule_behind_need(&self, record: &QuorateRecord) -> QuorateRule {
         let raises_need =
             |part: i64| part > 0 && self.nodes_for(record.work.saturating_sub(part)) < record.need;

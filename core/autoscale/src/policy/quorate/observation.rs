@@ -1,10 +1,13 @@
-//! From an observation of a fleet to what the policy looks at.
+//! Converts an observation of the fleet to a [`Tick`].
 //!
-//! The policy thinks in work, a fleet reports utilizations and queue lengths. Work that was
-//! served is the sum of the utilizations, or the fleet's own metric `served` where a system
-//! measures it; work that waits is the metric `backlog`, or the queues divided by what a node
-//! does. Guessing the second from the first would make demand out of nothing, so without either
-//! the queue is unknown and said to be.
+//! The strategy computes with amounts of work, but a fleet reports utilizations and queue lengths:
+//!
+//! - Served work is the fleet-wide metric `served` if it is measured, and otherwise the sum of the CPU utilizations.
+//! - Queued work is the metric `backlog` if it is measured, and otherwise the total queue length divided by the
+//!   throughput of one node.
+//!
+//! If neither source of queued work is available, it is reported as unknown. Estimating it from the served work would
+//! invent demand.
 
 use super::{Quorate, QuorateRecord, QuorateState, Tick};
 use crate::Micros;
@@ -21,7 +24,7 @@ pub const SERVED: &str = "served";
 pub const BACKLOG: &str = "backlog";
 
 impl Quorate {
-    /// Steps 1 to 11 for a fleet as it was seen. O(1) beyond what counting the fleet costs.
+    /// Runs steps 1 to 11 of the strategy on the observed fleet. Takes O(1) time, given the fleet's totals.
     pub(crate) fn evaluate_input(
         &self,
         state: &mut QuorateState,
@@ -41,6 +44,7 @@ impl Quorate {
             interval: input.interval,
         };
         let mut record = self.evaluate_with_rules(input.rules, state, &tick, input.now);
+        // An injected bug for mutation tests: the proposal is recorded as if it had been executed.
         if !input.rules.keep(Rule::QuorateRegretsWhatWasDone) {
             let change = Executed {
                 from: input.current,
@@ -55,7 +59,7 @@ impl Quorate {
         record
     }
 
-    /// The work that waits, in milli-nodes, if it is known of the whole fleet.
+    /// Returns the queued work in milli-nodes, or `None` unless it is known for the whole fleet.
     fn queued_work(
         &self,
         observation: &Observation,
@@ -81,11 +85,12 @@ impl Quorate {
 #[derive(Clone, Copy)]
 struct Served {
     milli: i64,
-    /// False if some ready nodes did not say how busy they were.
+    /// Whether every ready node reported its load.
     is_complete: bool,
 }
 
-/// What the fleet served, if that was said. Nodes that say nothing are taken for their like.
+/// Returns the work that the fleet served, or `None` if it was not reported. Ready nodes that did not report are
+/// assumed to have the average load of the others.
 fn served(observation: &Observation, fleet: &Fleet) -> Option<Served> {
     if let Some(milli) = observation.metric(SERVED).fresh() {
         return Some(Served {

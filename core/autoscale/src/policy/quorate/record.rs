@@ -1,4 +1,4 @@
-//! Every number of one evaluation.
+//! The record of one evaluation: its intermediate values and its result.
 
 use super::{Forecast, Need, Season, Tick};
 use crate::Micros;
@@ -113,7 +113,7 @@ pub enum QuorateRule {
 }
 
 impl QuorateRecord {
-    /// A record of what was seen, the rest still to be filled in.
+    /// Creates a record of the measured load and the forecast. The caller fills in the remaining fields.
     pub(super) fn new(tick: &Tick, demand: i64, forecast: Forecast, now: Micros) -> Self {
         Self {
             demand,
@@ -123,7 +123,7 @@ impl QuorateRecord {
         .with_load(tick)
     }
 
-    /// The record of an evaluation that saw nothing and leaves the fleet as it is.
+    /// Creates the record of an evaluation that has no load data and keeps the current size.
     pub(super) fn without_data(current: u32, ready: u32, now: Micros) -> Self {
         Self {
             at: now,
@@ -162,15 +162,16 @@ impl QuorateRecord {
         }
     }
 
-    /// Step 5: what would be covered without a season, unless more arrives already.
+    /// Step 5: returns the forecast plus the larger of the two headrooms.
     pub(super) fn forecast_with_headroom(&self) -> i64 {
         let headroom = self.base_headroom.max(self.error_headroom);
         self.forecast.demand.saturating_add(headroom)
     }
 
-    /// Step 11: out at once, in only as far as the hold and the hysteresis allow.
+    /// Steps 10 and 11: sets the proposed size and its rule. A scale-out happens at once, but a scale-in goes only as
+    /// far as the hold and the hysteresis allow.
     ///
-    /// What the need is for is only asked where nothing else decides.
+    /// `rule_behind_need` is called only if neither the hold nor the hysteresis determines the size.
     pub(super) fn decide(&mut self, rule_behind_need: impl FnOnce(&Self) -> QuorateRule) {
         if self.need >= self.current {
             (self.nodes, self.rule) = (self.need, rule_behind_need(self));
@@ -187,7 +188,7 @@ impl QuorateRecord {
         };
     }
 
-    /// Not every ready node was seen: a smaller fleet is not taken on the word of some.
+    /// Records that only some ready nodes reported, and cancels a proposed scale-in: the others may be overloaded.
     pub(super) fn mark_partial(&mut self) {
         self.sight = Sight::Partial;
         if self.nodes < self.current {

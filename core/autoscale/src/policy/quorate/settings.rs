@@ -84,9 +84,9 @@ pub struct QuorateSettings {
     pub season: Option<SeasonSettings>,
 }
 
-/// The longest time of a setting: a year. Beyond it a mistake in the unit is likelier.
+/// The maximum of a duration setting: one year. A longer value is probably in the wrong unit.
 const MAX_TIME: Micros = Micros::from_secs(366 * 86_400);
-/// The largest share or number of milli-nodes: a million times the whole.
+/// The maximum of a setting that is given in thousandths: a factor of one million, or one million nodes.
 const MAX_SHARE: u32 = 1_000_000_000;
 
 impl QuorateSettings {
@@ -116,8 +116,8 @@ impl QuorateSettings {
         }
     }
 
-    /// Returns cheaper settings for the forecasting autoscaler, with half the default minimum headroom (spare
-    /// capacity). They use fewer node-hours, but under-provision more often on smooth traffic.
+    /// Returns cheaper settings, with half the default minimum headroom. They use fewer node-hours, but under-provision
+    /// more often on smooth traffic.
     pub const fn thrifty() -> Self {
         Self {
             base_headroom: 50,
@@ -126,7 +126,7 @@ impl QuorateSettings {
         }
     }
 
-    /// The first thing that makes no sense, if there is one.
+    /// Returns the error for the first invalid setting, or `None` if all are valid.
     pub(super) fn first_error(&self) -> Option<QuorateError> {
         if self.slo_utilization == 0 || self.slo_utilization > 1_000 {
             return Some(QuorateError::SloUtilization(self.slo_utilization));
@@ -182,7 +182,7 @@ impl QuorateSettings {
 }
 
 impl Default for QuorateSettings {
-    /// [`QuorateSettings::balanced`].
+    /// Returns [`QuorateSettings::balanced`].
     fn default() -> Self {
         Self::balanced()
     }

@@ -1,4 +1,4 @@
-//! What the policy remembers between two evaluations.
+//! The state that the strategy keeps between evaluations.
 
 use super::QuorateSettings;
 use super::Tick;
@@ -18,14 +18,14 @@ use crate::fixed::{micro, scaled};
 pub struct QuorateState {
     pub(super) forecaster: Forecaster,
     pub(super) needs: Needs,
-    /// What waited at the end of the last interval, in milli-nodes; `None` if it was not known.
+    /// The work queued at the end of the previous interval, in milli-nodes, or `None` if it was unknown.
     queue: Option<i64>,
-    /// Panic lasts until then.
+    /// The time at which the extra capacity for a missed service level ends.
     pub(super) panic_until: Micros,
-    /// A thousand per regretted scale-in, fading; not negative.
+    /// Lengthens the scale-in delay. Each premature scale-in adds 1,000, and the sum decays. It is never negative.
     pub(super) penalty: i64,
     last_action: Option<LastAction>,
-    /// Empty without a season.
+    /// The demand of the last 24 hours. It is empty if seasonal forecasting is off.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Day::is_empty"))]
     pub(super) day: Day,
 }
@@ -55,10 +55,11 @@ impl Default for QuorateState {
 }
 
 impl QuorateState {
-    /// What arrived in the interval, in micro-nodes: what was served and what the queue grew by.
+    /// Returns the work that arrived in the interval, in micro-nodes: the served work plus the growth of the queue.
+    /// Stores the queue length for the next call.
     ///
-    /// Without a queue a fleet that is full says only that there is at least so much, and half
-    /// as much again is assumed. An interval whose queue follows one without counts as no growth.
+    /// If the queue is unknown and the fleet is saturated, the served work is only a lower bound, so the demand is
+    /// estimated at 1.5 times that work. If only the previous queue length is unknown, the growth counts as zero.
     pub(super) fn demand(&mut self, tick: &Tick) -> i64 {
         let served = tick.served_milli.max(0);
         let queue = tick.queue_milli.map(|queue| queue.max(0));
@@ -73,7 +74,7 @@ impl QuorateState {
         micro(arrived)
     }
 
-    /// Notes a change of the fleet, and whether it takes back a scale-in.
+    /// Records a change of the fleet size. A scale-out within `regret_window` of a scale-in raises the penalty.
     pub(super) fn executed(&mut self, settings: &QuorateSettings, change: Executed) {
         let Executed { from, to, at } = change;
         if to > from {
@@ -91,7 +92,7 @@ impl QuorateState {
     }
 }
 
-/// True if no node has anything left to give.
+/// Returns whether there are ready nodes and all of them are fully used.
 const fn is_saturated(served_milli: i64, ready: u32) -> bool {
     ready > 0 && served_milli >= ready as i64 * 1_000
 }

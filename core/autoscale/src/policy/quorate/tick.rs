@@ -2,7 +2,7 @@
 
 use crate::Micros;
 
-/// The input of the `Quorate` forecasting strategy for one evaluation interval: the measured load and the node counts.
+/// The measured load and the node counts of one evaluation interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tick {
     /// The work served during the interval, in thousandths of what one node can do in the interval.

@@ -1,4 +1,4 @@
-//! From a step to a capacity.
+//! Applies a step's adjustment to a capacity.
 
 use crate::fixed::saturated;
 
@@ -30,8 +30,7 @@ pub struct Adjustment {
     pub min_adjustment_magnitude: u32,
 }
 
-/// The new instance count, and the change before and after rounding, that result from applying an EC2 step scaling
-/// [`Adjustment`].
+/// The result of applying an [`Adjustment`]: the new capacity, and the change before and after rounding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Adjusted {
@@ -44,14 +43,13 @@ pub struct Adjusted {
 }
 
 impl Adjustment {
-    /// Returns the instance count that results from applying this EC2 step scaling adjustment to `current` instances.
-    /// O(1), saturating.
+    /// Applies the adjustment to `current` instances. Takes O(1) time, and saturates instead of overflowing.
     pub fn apply(&self, current: u32) -> Adjusted {
         let exact = match self.adjustment_type {
             AdjustmentType::ChangeInCapacity => i128::from(self.value) * 1_000,
             AdjustmentType::ExactCapacity => (i128::from(self.value) - i128::from(current)) * 1_000,
             AdjustmentType::PercentChangeInCapacity => {
-                // A hundredth of an instance times a percent: ten thousandths.
+                // One percent of one instance is 10 thousandths of an instance.
                 i128::from(self.value) * i128::from(current) * 10
             }
         };
@@ -65,6 +63,7 @@ impl Adjustment {
         }
     }
 
+    /// Enlarges a percentage change to at least `min_adjustment_magnitude` instances.
     fn with_min_magnitude(&self, change: i64) -> i64 {
         let min_magnitude = i64::from(self.min_adjustment_magnitude);
         match self.adjustment_type {

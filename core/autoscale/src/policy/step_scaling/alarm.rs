@@ -1,4 +1,4 @@
-//! The alarm that invokes a policy: a comparison that must hold for some periods.
+//! The alarm that invokes a policy. It fires when a metric breaches a threshold in enough consecutive evaluations.
 
 /// The comparison of a metric with its threshold that triggers an alarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub struct Alarm {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct AlarmState {
-    /// How many evaluations in a row have breached; stops counting when it is enough.
+    /// The number of consecutive breaching evaluations, capped at the number that triggers the alarm.
     breaches: u32,
 }
 

@@ -1,8 +1,8 @@
-//! Which step a breach gets.
+//! The bands of a step policy, which map the size of a breach to an adjustment.
 //!
-//! Bounds are relative to the threshold. Above it a band includes its lower bound, below it its
-//! upper bound: the end that is nearer to the threshold. That way a metric *at* a bound gets the
-//! stronger step on both sides, and at the threshold the weakest.
+//! Bounds are relative to the alarm threshold. Each band includes the bound that is nearer to the threshold: its lower
+//! bound above the threshold, and its upper bound below it. A metric exactly on the boundary between two bands
+//! therefore gets the larger step, and a metric exactly at the threshold gets the smallest.
 
 use alloc::vec::Vec;
 
@@ -36,17 +36,15 @@ pub struct StepAdjustment {
     serde(try_from = "Vec<StepAdjustment>", into = "Vec<StepAdjustment>")
 )]
 pub struct Bands {
-    /// Each begins where the one before it ends. At most [`Bands::MAX`]; at least one.
+    /// From 1 to [`Bands::MAX`] bands, each of which begins where the previous one ends.
     bands: Vec<StepAdjustment>,
 }
 
 impl Bands {
-    /// The maximum number of bands (metric ranges, each with its own capacity adjustment) in an EC2 step scaling
-    /// policy.
+    /// The maximum number of bands in a policy.
     pub const MAX: usize = 20;
 
-    /// Creates the metric ranges of an EC2 step scaling policy, each with its capacity adjustment, by sorting `bands`
-    /// and validating them as the EC2 API does.
+    /// Sorts `bands` and validates them as the EC2 API does.
     ///
     /// # Errors
     ///
@@ -59,7 +57,7 @@ impl Bands {
         if bands.len() > Self::MAX {
             return Err(BandError::TooMany(bands.len()));
         }
-        // `None`, the negative infinity, sorts before every number.
+        // A lower bound of `None` means negative infinity, and sorts before every number.
         bands.sort_by_key(|band| band.lower_bound);
         for band in &bands {
             match (band.lower_bound, band.upper_bound) {
@@ -90,17 +88,15 @@ impl Bands {
         Ok(Self { bands })
     }
 
-    /// Returns the metric ranges of an EC2 step scaling policy, each with its capacity adjustment, in ascending order.
+    /// Returns the bands in ascending order.
     pub fn as_slice(&self) -> &[StepAdjustment] {
         &self.bands
     }
 
-    /// Returns the index of the step scaling range (band) that contains `breach`, the metric minus the alarm threshold,
-    /// or `None` if no band does.
+    /// Returns the index of the band that contains `breach`, the metric minus the alarm threshold, or `None` if no band
+    /// does. Takes O(bands) time.
     ///
-    /// O(bands).
-    ///
-    /// Exactly at the threshold both neighbours apply; the upper one is taken.
+    /// If two bands meet exactly at the threshold, a breach of zero selects the upper one.
     pub fn find(&self, breach: i64) -> Option<usize> {
         let above = |band: &StepAdjustment| {
             band.lower_bound.is_none_or(|lower| breach >= lower)
@@ -120,7 +116,7 @@ impl Bands {
 
 checked!(Vec<StepAdjustment> => Bands.bands, BandError);
 
-/// An invalid set of bands (metric ranges with capacity adjustments) for an EC2 step scaling policy.
+/// An invalid list of bands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BandError {
     /// The list of bands is empty.
@@ -148,10 +144,10 @@ pub enum BandError {
         /// The lower bound of the next band.
         lower: Option<i64>,
     },
-    /// There are bands below the threshold and none without a lower bound.
+    /// A band has a negative lower bound, but no band is unbounded below.
     #[error("with a negative lower bound, one band must have no lower bound")]
     OpenBelow,
-    /// There are bands above the threshold and none without an upper bound.
+    /// A band has a positive upper bound, but no band is unbounded above.
     #[error("with a positive upper bound, one band must have no upper bound")]
     OpenAbove,
 }

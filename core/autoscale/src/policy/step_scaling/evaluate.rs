@@ -1,4 +1,4 @@
-//! From a fleet of nodes to alarms and a step.
+//! One step scaling evaluation: checks each alarm against the fleet and picks the winning step.
 
 use alloc::vec::Vec;
 
@@ -13,7 +13,7 @@ use crate::{Executed, Rule};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct StepScalingState {
-    /// One per policy, in the order of the policies.
+    /// The state of each policy's alarm, in the order of the policies.
     alarms: Vec<AlarmState>,
     warm_up: WarmUp,
     /// When the capacity was last changed.
@@ -22,7 +22,7 @@ pub struct StepScalingState {
 }
 
 impl StepScalingState {
-    /// Notes that a decision of `scaling` was carried out.
+    /// Records that `change` was executed, which starts the cooldown and the warm-up of any new instances.
     pub(crate) fn executed(&mut self, scaling: &StepScaling, change: Executed) {
         let until = change.at + scaling.settings().instance_warmup;
         self.warm_up
@@ -34,7 +34,7 @@ impl StepScalingState {
 }
 
 impl StepScaling {
-    /// Evaluates all alarms and takes the largest capacity of those that are on. O(p + n) for p
+    /// Evaluates all alarms, and proposes the largest capacity that a firing alarm asks for. Takes O(p + n) time for p
     /// policies and n samples.
     pub(crate) fn evaluate(
         &self,
@@ -102,7 +102,7 @@ impl StepPolicy {
     }
 }
 
-/// The first policy of those with the largest capacity.
+/// Returns the index of the policy with the largest desired capacity. A tie goes to the first.
 fn largest(policies: &[PolicyRecord]) -> Option<usize> {
     let mut winner: Option<(usize, u32)> = None;
     for (index, policy) in policies.iter().enumerate() {
@@ -115,8 +115,10 @@ fn largest(policies: &[PolicyRecord]) -> Option<usize> {
     winner.map(|(index, _)| index)
 }
 
-/// A node warms up until it is there, and for as long after it was ordered as is set. One that an
-/// update starts beside those that were ordered is no capacity.
+/// Returns the group's instance counts.
+///
+/// A node counts as warming up until it has started and `instance_warmup` has passed since it was requested. Surplus
+/// nodes that a rolling update starts do not count as capacity.
 fn capacity(warm_up: &mut WarmUp, input: &Input<'_>) -> Capacity {
     let fleet = input.fleet;
     let started = fleet.ready.saturating_add(fleet.unready);

@@ -1,9 +1,12 @@
-//! A step applied to a group of which a part is on its way in or out.
+//! Applies an adjustment to a group in which some instances are still warming up or terminating.
 //!
-//! Applying every alarm to the desired capacity would add the same ten percent again each minute
-//! until the first new instance helps. So a way out starts from the capacity that has warmed up
-//! and never takes back what is on its way, and a way in starts from what is there including what
-//! terminates, and never removes twice. While instances warm up there is no way in at all.
+//! If every alarm adjusted the desired capacity, the same 10% would be added every minute until the first new instance
+//! took load. These rules prevent that:
+//!
+//! - A scale-out starts from the instances that have warmed up, and never cancels a launch in progress.
+//! - A scale-in starts from the running instances, including terminating ones, so it does not repeat a scale-in that is
+//!   in progress.
+//! - No scale-in happens while any instance is warming up.
 
 use alloc::collections::VecDeque;
 
@@ -112,7 +115,7 @@ impl Group {
         )
     }
 
-    /// The lower end wins if the ends are crossed.
+    /// Clamps `wanted` to the group's size limits. If `min_size` exceeds `max_size`, `min_size` wins.
     fn bounded(self, base: u32, adjusted: Adjusted, capacity: &Capacity, wanted: u32) -> GroupStep {
         let desired = wanted.min(self.max_size).max(self.min_size);
         let rule = if desired < wanted {
@@ -138,13 +141,13 @@ impl Group {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct WarmUp {
-    /// When how many instances will have warmed up, oldest first. At most [`WarmUp::MAX`].
+    /// For each launch, the end of its warm-up and its number of instances, oldest first. There are at most
+    /// [`WarmUp::MAX`] entries.
     until: VecDeque<(Micros, u32)>,
 }
 
 impl WarmUp {
-    /// The maximum number of EC2 instance launches whose warm-up periods are tracked separately. Beyond it, the oldest
-    /// launches are merged.
+    /// The maximum number of launches that are tracked separately. Beyond it, the oldest launches are merged.
     pub const MAX: usize = 64;
 
     /// Records that `instances` were launched and will finish warming up at `until`.
@@ -158,7 +161,7 @@ impl WarmUp {
         {
             *next = next.saturating_add(oldest);
         }
-        // A clock that goes backwards must not let an instance overtake another one.
+        // Keep the queue sorted even if the clock goes backwards, because `warming` expires entries from the front.
         let last = self.until.back().map_or(Micros::ZERO, |&(at, _)| at);
         self.until.push_back((until.max(last), instances));
     }

@@ -5,16 +5,18 @@
 //!
 //! | stage | file |
 //! |---|---|
-//! | how long the metric must breach | `alarm` |
-//! | which band a breach falls into | `bands` |
-//! | what a step makes of a capacity, and how that is rounded | `adjustment` |
-//! | instances that warm up or terminate, bounds | `group` |
+//! | deciding whether the metric has breached for long enough | `alarm` |
+//! | finding the band that contains the breach | `bands` |
+//! | applying an adjustment to a capacity, with rounding | `adjustment` |
+//! | accounting for size limits and for warming or terminating instances | `group` |
 //!
 //! [`StepScaling`] combines these stages for a fleet of nodes, and [`StepScalingRecord`] holds the intermediate values.
 //!
-//! All of it is integer arithmetic: metrics are thousandths, percentages are of whole instances
-//! and rounded as documented, which is neither down nor up. After the Amazon EC2 Auto Scaling
-//! User Guide, "Step and simple scaling policies", and the API reference of `StepAdjustment`.
+//! All arithmetic is on integers, and metrics are in thousandths. A percentage change is rounded to whole instances as
+//! AWS documents it: see [`round_change`].
+//!
+//! Sources: "Step and simple scaling policies" in the Amazon EC2 Auto Scaling User Guide, and the API reference of
+//! `StepAdjustment`.
 //!
 //! # Choosing types
 //!

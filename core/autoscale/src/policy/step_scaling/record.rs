@@ -1,4 +1,4 @@
-//! Every number of one evaluation, and the words for them.
+//! The record of one step scaling evaluation, and its explanation.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -80,8 +80,7 @@ words!(StepScalingRule {
 });
 
 impl StepScalingRecord {
-    /// Returns the fleet size that this EC2 step scaling evaluation proposed, before guards (safety limits) are
-    /// applied.
+    /// Returns the proposed fleet size, before guards are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -160,7 +159,7 @@ impl StepScalingRecord {
         )
     }
 
-    /// `the metric of alarm 1 is at 0.72, 0.12 above its threshold (in band 2)`.
+    /// Describes one alarm: `the metric of alarm 1 is at 0.72, 0.12 above its threshold (in band 2)`.
     fn describe_alarm(&self, index: usize) -> String {
         let name = index + 1;
         let Some(policy) = self.policies.get(index) else {

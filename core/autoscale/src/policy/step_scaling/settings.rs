@@ -1,4 +1,4 @@
-//! The settings of a [`StepScaling`], and the check that they make sense.
+//! The settings of the [`StepScaling`] strategy, and their validation.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -53,7 +53,7 @@ pub struct StepPolicy {
 }
 
 impl StepPolicy {
-    /// The step of the band with this number.
+    /// Returns the adjustment of the band at index `band`.
     pub(crate) fn adjustment(&self, band: usize) -> Option<Adjustment> {
         Some(Adjustment {
             adjustment_type: self.adjustment_type,
@@ -80,7 +80,8 @@ impl Default for StepScalingSettings {
     }
 }
 
-/// Two bands, of which the second one has no end: the bound that is zero there.
+/// Creates a CPU policy with two percentage bands, each given as `(lower bound, upper bound, percent)`. In `far`, a
+/// bound of zero means unbounded.
 fn percent_of_capacity(
     comparison: Comparison,
     threshold: i64,
@@ -106,7 +107,7 @@ fn percent_of_capacity(
             evaluation_periods: 1,
         },
         adjustment_type: AdjustmentType::PercentChangeInCapacity,
-        bands: bands.expect("the bands of the worked example are those of one policy"),
+        bands: bands.expect("the default bands are valid"),
         min_adjustment_magnitude: 0,
     }
 }
@@ -120,7 +121,7 @@ fn percent_of_capacity(
     serde(try_from = "StepScalingSettings", into = "StepScalingSettings")
 )]
 pub struct StepScaling {
-    /// At least one policy; no exact capacity is negative.
+    /// Validated: there is at least one policy, and no exact capacity is negative.
     settings: StepScalingSettings,
 }
 
@@ -171,7 +172,7 @@ impl StepScaling {
 
 impl Default for StepScaling {
     fn default() -> Self {
-        Self::new(StepScalingSettings::default()).expect("the worked example is a valid policy")
+        Self::new(StepScalingSettings::default()).expect("the default settings are valid")
     }
 }
 
@@ -180,7 +181,7 @@ checked!(StepScalingSettings => StepScaling, StepScalingError);
 /// Invalid settings for a [`StepScaling`] strategy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StepScalingError {
-    /// There is no policy, or more than [`StepScaling::MAX_POLICIES`].
+    /// The list of policies is empty or has more than [`StepScaling::MAX_POLICIES`] entries.
     #[error("policies has {0} entries; it needs 1 to {most}", most = StepScaling::MAX_POLICIES)]
     Policies(usize),
     /// An exact capacity is negative.

@@ -1,15 +1,15 @@
-//! What would have led to another answer.
+//! Counterfactuals: the smallest change that would make the threshold rule propose a different size.
 //!
-//! "Why is it not scaling?" is the question that operators ask most, and a guess is worse than
-//! no answer. So a change is not described, it is made: on a copy of the reading or of the
-//! settings, which the same rule then judges. The target in a [`Counterfactual`] is what the rule
-//! answered, and a change that leads to the same answer is not offered.
+//! Operators most often ask "Why is it not scaling?", and a wrong guess is worse than no answer. So each change is
+//! tested: it is applied to a copy of the reading, and the same rule evaluates that copy. The target of a
+//! [`Counterfactual`](crate::Counterfactual) comes from that evaluation. The caller discards a change of the load that
+//! leaves the target the same.
 
 use super::{Proposal, Reading, Threshold, ThresholdRecord, ThresholdRule, Verdict};
 use crate::{Bounds, Change, Level, Resource};
 
 impl Threshold {
-    /// The smallest change that speaks to the rule of `record`, and what the rule answers then.
+    /// Returns the smallest change that affects the deciding rule of `record`, and the size proposed after that change.
     pub(crate) fn after_smallest_change(
         &self,
         reading: &Reading,
@@ -23,7 +23,7 @@ impl Threshold {
         ))
     }
 
-    /// What the rule answers after `change`; `None` if the change is not one of the load.
+    /// Returns the size proposed after `change`, or `None` if `change` affects neither the load nor the cooldown.
     fn nodes_after(
         &self,
         change: Change,
@@ -62,6 +62,7 @@ impl Threshold {
     }
 }
 
+/// Chooses the change to test, based on the rule that decided `record` and on the room that `bounds` leave.
 fn smallest_change(current: u32, record: &ThresholdRecord, bounds: Bounds) -> Option<Change> {
     let proposals = &record.proposals;
     let scale_out = (current < bounds.max_nodes())
@@ -80,7 +81,7 @@ fn smallest_change(current: u32, record: &ThresholdRecord, bounds: Bounds) -> Op
     }
 }
 
-/// Makes `level` the level of `resource`; that of the queue is per node.
+/// Sets the level of `resource` in `reading`. For the queue, `level` is in requests per node.
 fn set_level(reading: &mut Reading, resource: Resource, level: Level) {
     match resource {
         Resource::Cpu => reading.cpu = level,
@@ -92,7 +93,7 @@ fn set_level(reading: &mut Reading, resource: Resource, level: Level) {
     }
 }
 
-/// The resource that lacks the smallest share of its upper threshold, at that threshold.
+/// Picks the resource that is relatively closest to its upper threshold, and raises it to that threshold.
 fn raise_to_upper_threshold(proposals: &[Proposal]) -> Option<Change> {
     let nearest = nearest(proposals, |each| each.up)?;
     Some(Change::Rises {
@@ -101,7 +102,7 @@ fn raise_to_upper_threshold(proposals: &[Proposal]) -> Option<Change> {
     })
 }
 
-/// The resource that lacks the smallest share of its lower threshold, just above it.
+/// Picks the resource that is relatively closest to its lower threshold, and raises it just above that threshold.
 fn raise_above_lower_threshold(proposals: &[Proposal]) -> Option<Change> {
     let nearest = nearest(proposals, |each| each.down)?;
     Some(Change::Rises {
@@ -110,7 +111,7 @@ fn raise_above_lower_threshold(proposals: &[Proposal]) -> Option<Change> {
     })
 }
 
-/// The first of the proposals whose level is the largest share of `threshold`.
+/// Returns the proposal with the highest ratio of level to `threshold`. A tie goes to the first.
 fn nearest(proposals: &[Proposal], threshold: impl Fn(&Proposal) -> i64) -> Option<&Proposal> {
     let share = |each: &Proposal| {
         let level = i128::from(each.level.value().unwrap_or(0));

@@ -1,4 +1,4 @@
-//! The record of the threshold rule in words.
+//! Explains a [`ThresholdRecord`] as human-readable text.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -32,7 +32,7 @@ impl ThresholdRecord {
         join(supporting.map(ToString::to_string), "; ")
     }
 
-    /// The high resources, each below its threshold: `CPU below 80% and memory below 85%`.
+    /// Describes the levels to which the high resources would have to fall: `CPU below 80% and memory below 85%`.
     pub(crate) fn fallen(&self) -> String {
         let high = self
             .proposals
@@ -50,7 +50,7 @@ impl ThresholdRecord {
         )
     }
 
-    /// What is not low yet, at its lower threshold.
+    /// Describes the levels that the resources that are not yet low would have to reach: `CPU at or below 30%`.
     pub(crate) fn lowered(&self) -> String {
         let not_low = self
             .proposals
@@ -125,7 +125,7 @@ impl ThresholdRecord {
 }
 
 impl fmt::Display for Proposal {
-    /// The level against the threshold that matters: `CPU is at 91%, above the 80% limit`.
+    /// Compares the level with the relevant threshold: `CPU is at 91%, above the 80% limit`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (resource, quantity) = (self.resource, self.resource.quantity());
         let (up, down) = (resource.amount(self.up), resource.amount(self.down));

@@ -48,7 +48,7 @@ pub struct ThresholdSettings {
 }
 
 impl ThresholdSettings {
-    /// The upper and the lower threshold of `resource`.
+    /// Returns the upper and lower thresholds of `resource`.
     const fn band(&self, resource: Resource) -> Band {
         let (up, down) = match resource {
             Resource::Cpu => (self.cpu_up, self.cpu_down),
@@ -60,7 +60,8 @@ impl ThresholdSettings {
 }
 
 impl Default for ThresholdSettings {
-    /// CPU 80 and 30 %, memory 85 and 40 %, queue 100 and 10 per node, 60 s of cooldown.
+    /// Returns upper and lower thresholds of 80% and 30% for CPU, 85% and 40% for memory, and 100 and 10 queued
+    /// requests per node, with a cooldown of 60 seconds.
     fn default() -> Self {
         Self {
             cpu_up: 800,
@@ -77,9 +78,9 @@ impl Default for ThresholdSettings {
 /// The thresholds of one resource.
 #[derive(Clone, Copy)]
 struct Band {
-    /// High from here on.
+    /// A level at or above this value is high.
     up: i64,
-    /// Low down to here; less than `up`.
+    /// A level at or below this value is low. It is less than `up`.
     down: i64,
 }
 
@@ -92,13 +93,12 @@ struct Band {
     serde(try_from = "ThresholdSettings", into = "ThresholdSettings")
 )]
 pub struct Threshold {
-    /// Every band has `down < up`.
+    /// For every resource, the lower threshold is below the upper one.
     settings: ThresholdSettings,
 }
 
 impl Threshold {
-    /// Validates `settings` and creates a strategy that scales when CPU, memory or queue length crosses an upper or a
-    /// lower threshold.
+    /// Validates `settings` and creates the strategy.
     ///
     /// ```
     /// use quorate::autoscale::threshold::Reading;

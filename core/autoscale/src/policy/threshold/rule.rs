@@ -1,7 +1,11 @@
-//! The rule on plain numbers: no fleet, no clock, no allocation.
+//! The threshold rule. It works on plain numbers, reads no clock and does not allocate.
 //!
-//! In this order: a cooldown that is not over forbids everything; one high resource adds
-//! `max(1, ceil(current / 2))` nodes; if all are low, one node goes; otherwise nothing.
+//! The first case that applies decides:
+//!
+//! 1. During the cooldown, the size stays the same.
+//! 2. If any resource is high, `max(1, ceil(current / 2))` nodes are added.
+//! 3. If all resources are low, one node is removed.
+//! 4. Otherwise, the size stays the same.
 
 use core::fmt;
 
@@ -31,8 +35,7 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Creates the input of the threshold scaling strategy from the resource usage of `fleet`, using its observed size
-    /// as the current size.
+    /// Creates a reading from the resource usage of `fleet`, with its observed size as the current size.
     pub const fn of(fleet: &Fleet, since_last_action: Option<Micros>) -> Self {
         Self {
             current: fleet.size(),
@@ -44,7 +47,7 @@ impl Reading {
         }
     }
 
-    /// The level that the thresholds of `resource` apply to.
+    /// Returns the level to compare with the thresholds of `resource`. For the queue, that is whole requests per node.
     pub(super) fn level(&self, resource: Resource) -> Level {
         match resource {
             Resource::Cpu => self.cpu,
@@ -138,8 +141,7 @@ pub enum Verdict {
     Unproven,
 }
 
-/// The fleet size that the threshold strategy picks from the proposals for CPU, memory and queue length, before it
-/// applies the cooldown.
+/// The fleet size chosen from the three proposals, before the cooldown is applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Winner {
@@ -180,7 +182,7 @@ impl Threshold {
         self.evaluate_with_rules(reading, Rules::default())
     }
 
-    /// Applies the rule to what was seen.
+    /// Applies the threshold rule to the observed fleet.
     pub(crate) fn evaluate_input(&self, input: &Input<'_>) -> ThresholdRecord {
         let reading = Reading {
             current: input.current,
@@ -189,6 +191,7 @@ impl Threshold {
         self.evaluate_with_rules(&reading, input.rules)
     }
 
+    /// Applies the threshold rule. Mutation tests use `rules` to inject a bug.
     fn evaluate_with_rules(&self, reading: &Reading, rules: Rules) -> ThresholdRecord {
         let settings = self.settings();
         let current = reading.current;
@@ -223,7 +226,7 @@ impl Threshold {
     }
 }
 
-/// The time since the last action; a clock that went backwards makes it zero.
+/// Returns the time since the last action, which is zero if the clock went backwards.
 fn since_last_action(input: &Input<'_>) -> Option<Micros> {
     input.last_action.map(|action| input.now.since(action.at))
 }
@@ -251,7 +254,7 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
     }
 }
 
-/// Half as many nodes again, at least one more.
+/// Returns `current` plus 50%, rounded up. It adds at least one node.
 fn grown_by_half(current: u32, rules: Rules) -> u32 {
     let half = if rules.keep(Rule::HalfIsRoundedUp) {
         current.div_ceil(2)
@@ -261,7 +264,7 @@ fn grown_by_half(current: u32, rules: Rules) -> u32 {
     current.saturating_add(half.max(1))
 }
 
-/// Any high resource wins; removing takes all of them.
+/// Combines the proposals. One high resource is enough to scale out, but all resources must be low to scale in.
 fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
     let has = |verdict| proposals.iter().any(|proposal| proposal.verdict == verdict);
     let is_high = |proposal: &&Proposal| proposal.verdict == Verdict::High;
@@ -289,7 +292,6 @@ fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
     }
 }
 
-/// One node fewer.
 const fn remove_one(current: u32) -> Winner {
     Winner {
         nodes: current.saturating_sub(1),

@@ -1,8 +1,8 @@
-//! The last day in five-minute maxima.
+//! The peak demand of every five minutes of the last 24 hours.
 //!
-//! Keeping the samples of a day would be a memory that grows with how often one asks. A ring of
-//! 288 buckets is the same size for ever, and each bucket carries what the questions of the
-//! season need: its own maximum, that of the same bucket a day before, and what was expected.
+//! Storing every sample of a day would take more space the more often the strategy is evaluated. A ring buffer of 288
+//! buckets has a fixed size. Each bucket holds the three values that the seasonal forecast needs: its peak demand, the
+//! peak at the same time on the previous day, and the peak that was predicted for it.
 
 use alloc::collections::VecDeque;
 
@@ -11,40 +11,39 @@ use crate::fixed::per_mille;
 
 /// The length of a bucket.
 const BUCKET: Micros = Micros::from_secs(300);
-/// The buckets of a day.
+/// The number of buckets in a day.
 const BUCKETS: usize = 288;
-/// The buckets of the hour in which today is compared with yesterday.
+/// The number of recent buckets (one hour) over which today's demand is compared with yesterday's.
 const RATIO_BUCKETS: usize = 12;
-/// The buckets of the four hours in which forecasts are scored.
+/// The number of recent buckets (four hours) over which the forecast error is measured.
 const ERROR_BUCKETS: usize = 48;
-/// What today may be of yesterday, per mille.
+/// The limits on the ratio of today's demand to yesterday's, per mille.
 const RATIO_RANGE: core::ops::RangeInclusive<i128> = 500..=2_000;
 
-/// The buckets of the last 24 hours. Demands are micro-nodes.
+/// The buckets of the last 24 hours. Demand is in micro-nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(in crate::policy::quorate) struct Day {
-    /// The number of the newest bucket, which is still open; the first one after time zero is 0.
+    /// The index of the newest bucket, which is still open. The bucket that starts at time zero has index 0.
     newest: u64,
-    /// Ascending by time, one after the other, the last is `newest`; at most [`BUCKETS`]. `None`
-    /// where nothing was seen.
+    /// Up to [`BUCKETS`] consecutive buckets, oldest first, ending with `newest`. A bucket without samples is `None`.
     buckets: VecDeque<Option<Bucket>>,
 }
 
-/// Five minutes.
+/// The demand during one five-minute period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Bucket {
-    /// The largest demand.
+    /// The peak demand in this period.
     maximum: i64,
-    /// That of the same bucket a day before.
+    /// The peak demand in the same period of the previous day.
     #[cfg_attr(
         feature = "serde",
         serde(default, skip_serializing_if = "Option::is_none")
     )]
     before: Option<i64>,
-    /// The maximum that was expected when the bucket began.
+    /// The peak demand that was predicted for this period when it began.
     #[cfg_attr(
         feature = "serde",
         serde(default, skip_serializing_if = "Option::is_none")
@@ -53,14 +52,16 @@ struct Bucket {
 }
 
 impl Day {
-    /// True if nothing was ever seen.
+    /// Returns whether no demand has been recorded.
     #[cfg(feature = "serde")]
     pub(in crate::policy::quorate) fn is_empty(&self) -> bool {
         self.buckets.is_empty()
     }
 
-    /// Takes in the demand of the interval that ends at `now`. A clock that goes back by less
-    /// than a day is waited for; one that jumps by more begins a new day.
+    /// Records the demand of the interval that ends at `now`.
+    ///
+    /// If the clock goes back by less than a day, samples are ignored until it catches up. If it jumps by a day or more
+    /// in either direction, the history is cleared.
     pub(super) fn record(&mut self, demand: i64, interval: Micros, now: Micros) {
         let last = bucket_index(now);
         if self.newest.abs_diff(last) >= BUCKETS as u64 {
@@ -73,14 +74,14 @@ impl Day {
         }
     }
 
-    /// The largest maximum of yesterday's buckets from `now` to `now + horizon`.
+    /// Returns yesterday's peak demand for the time of day from `now` to `now + horizon`.
     pub(super) fn yesterdays_peak(&self, horizon: Micros, now: Micros) -> Option<i64> {
         if bucket_index(now) != self.newest {
             return None;
         }
         let buckets = bucket_index(now + horizon) - self.newest;
         let buckets = usize::try_from(buckets).unwrap_or(usize::MAX);
-        // Yesterday's bucket of now has made room for today's, which remembers it.
+        // Yesterday's bucket for `now` has been evicted, but today's bucket keeps its peak in `before`.
         let current = self.buckets.back().and_then(|bucket| (*bucket)?.before);
         let is_full = self.buckets.len() == BUCKETS;
         let later = self.buckets.iter().take(buckets.min(BUCKETS - 1));
@@ -91,14 +92,14 @@ impl Day {
             .max()
     }
 
-    /// The last hour over the same hour yesterday, per mille, within limits; `None` if nothing of
-    /// it was seen on both days.
+    /// Returns the ratio of the last hour's demand to that of the same hour yesterday, per mille and clamped to
+    /// [`RATIO_RANGE`]. Returns `None` if no bucket of that hour has data for both days.
     pub(super) fn ratio(&self) -> Option<u32> {
         ratio(self.closed())
     }
 
-    /// What the last four hours missed, per mille of what came; `None` if not all of it was seen
-    /// and expected, or if nothing came.
+    /// Returns the forecast error over the last four hours, per mille of the actual demand. Returns `None` if a bucket
+    /// in that period lacks a measurement or a prediction, or if there was no demand.
     pub(super) fn error(&self) -> Option<u32> {
         let (mut error_sum, mut demand_sum, mut scored) = (0_i128, 0_i128, 0);
         for bucket in self.closed().take(ERROR_BUCKETS) {
@@ -129,7 +130,7 @@ impl Day {
             Some(first) if self.buckets.len() == BUCKETS => first.map(|first| first.maximum),
             _ => None,
         };
-        // Nothing is open now: the newest bucket has just been closed.
+        // The newest bucket has just closed and its successor is not added yet, so every stored bucket counts.
         let ratio = ratio(self.buckets.iter().rev().copied());
         let expected = before
             .zip(ratio)
@@ -149,13 +150,13 @@ impl Day {
         self.buckets.push_back(bucket);
     }
 
-    /// The closed buckets, the newest first.
+    /// Returns the closed buckets, newest first.
     fn closed(&self) -> impl Iterator<Item = Option<Bucket>> {
         self.buckets.iter().rev().skip(1).copied()
     }
 }
 
-/// Today over yesterday in the first buckets of `closed`, the newest of which comes first.
+/// Computes [`Day::ratio`] from the first [`RATIO_BUCKETS`] buckets of `closed`, which must be ordered newest first.
 fn ratio(closed: impl Iterator<Item = Option<Bucket>>) -> Option<u32> {
     let mut pairs = closed
         .take(RATIO_BUCKETS)
@@ -172,7 +173,7 @@ fn ratio(closed: impl Iterator<Item = Option<Bucket>>) -> Option<u32> {
     u32::try_from(ratio.clamp(*RATIO_RANGE.start(), *RATIO_RANGE.end())).ok()
 }
 
-/// The bucket in which a time lies.
+/// Returns the index of the bucket that contains the time `at`.
 const fn bucket_index(at: Micros) -> u64 {
     at.0 / BUCKET.0
 }

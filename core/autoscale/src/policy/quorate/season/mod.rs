@@ -1,29 +1,26 @@
-//! Yesterday as a forecast, for load that has a day.
+//! The seasonal forecast: predicts demand from the same time yesterday, for load with a daily pattern.
 //!
-//! A trend sees a rise after it has begun. Most of the load of people has a daily shape, so the
-//! rise of this morning was seen yesterday at the same time. But a copy of yesterday is wrong on
-//! the first Saturday, on the day of a campaign, and for ever on load without a day. So the season
-//! is optional, it only ever adds to what the rest of the policy wants, and it is followed only
-//! while it was right.
+//! A trend detects a rise only after it has begun. Most load that people generate repeats daily, so yesterday's load
+//! shows this morning's rise in advance. But yesterday is a bad guide on the first Saturday, on the day of a campaign,
+//! and for load without a daily pattern. The seasonal forecast is therefore optional, can only raise the proposed size,
+//! and is used only while it has been accurate.
 //!
-//! The published rule is one sentence: *5-minute maxima of the last 24 h; at t take the next
-//! buckets times clamp(today/yesterday, 0.5, 2), plus base; use max; only while the 4 h error of
-//! that forecast is below 10 %.* It is read like this:
+//! It works as follows:
 //!
-//! - **Buckets** are five minutes of the clock that the policy is given, counted from its zero; a
-//!   bucket keeps the largest demand of the evaluations in it. An interval that is longer than a
-//!   bucket counts for every bucket that it fills.
-//! - The **next buckets** are yesterday's of the time from now until a node that is ordered now
-//!   is ready, the one in which now falls included. Their largest maximum is taken.
-//! - **Today over yesterday** is the sum of the maxima of the last hour's closed buckets over the
-//!   sum of the same ones a day before, from 500 to 2,000 per mille.
-//! - **Plus base**: the headroom for every load (step 5), of this forecast. The headroom for
-//!   errors belongs to the other forecast: here the gate stands for it.
-//! - **Use max**: step 6 takes the largest of forecast with headroom, season with base, demand.
-//! - The **4 h error**: when a bucket begins, what is expected of it is written down; the error is
-//!   the sum of what the last 48 closed buckets missed, over the sum of what came. All of
-//!   them must have been seen and expected, so nothing is followed before the 29th hour, nor
-//!   within four hours of a pause.
+//! 1. Time is divided into five-minute **buckets**, counted from zero on the strategy's clock. Each bucket stores the
+//!    peak demand of its evaluations. An interval that is longer than a bucket counts for every bucket that it fills.
+//! 2. **Yesterday's peak** is the maximum of yesterday's buckets from this time of day until a node requested now would
+//!    be ready, including the bucket that contains the current time.
+//! 3. The **ratio** is the sum of the peaks of the last hour's closed buckets, divided by the same sum a day earlier.
+//!    It is clamped to the range from 0.5 to 2. The forecast is yesterday's peak times this ratio.
+//! 4. The **base headroom** is added to the forecast. The error headroom is not, because it measures the error of the
+//!    trend forecast. The accuracy check below takes its place.
+//! 5. The strategy covers the **largest** of this result, the trend forecast plus headroom, and the current demand.
+//!
+//! The forecast is used only while its **error** is below `error_limit`, which is 10% by default. When a bucket begins,
+//! its predicted peak is stored. The error is the sum of the absolute errors of the last 48 closed buckets (four
+//! hours), divided by the sum of their actual peaks. All 48 need both a measurement and a prediction, so the forecast
+//! is not used in the first 28 hours, or within four hours of a pause.
 
 mod day;
 
@@ -63,9 +60,9 @@ pub struct Seasonal {
 }
 
 impl Season {
-    /// Takes in the demand of the interval that ends at `now`, and looks `horizon` ahead.
+    /// Records the demand of the interval that ends at `timing.now`, and forecasts `timing.horizon` ahead.
     ///
-    /// O(1): at most a day's buckets are looked at.
+    /// Takes O(1) time, because it reads at most one day of buckets.
     pub(super) fn observe(
         settings: SeasonSettings,
         day: &mut Day,
@@ -93,7 +90,7 @@ impl Season {
         }
     }
 
-    /// The demand that has to be provided for, if there is one.
+    /// Returns the predicted demand if the forecast is trusted.
     pub(super) const fn trusted(self) -> Option<i64> {
         match self {
             Self::Trusted(seasonal) => Some(seasonal.demand),
@@ -101,7 +98,7 @@ impl Season {
         }
     }
 
-    /// The same, believed whatever it was worth: what a broken policy does.
+    /// Marks the forecast as trusted regardless of its error. This is an injected bug for mutation tests.
     pub(super) const fn force_trusted(self) -> Self {
         match self {
             Self::Distrusted(seasonal) => Self::Trusted(seasonal),
@@ -110,10 +107,10 @@ impl Season {
     }
 }
 
-/// The interval that was seen and the time that is looked ahead.
+/// The evaluation interval, the forecast horizon and the time of one evaluation.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Timing {
-    /// Not zero.
+    /// The length of the evaluation interval. It is never zero.
     pub(super) interval: Micros,
     pub(super) horizon: Micros,
     pub(super) now: Micros,
