@@ -61,7 +61,7 @@ fn propose<T>(
     state.correct_early_change(policy, now);
     let corrected;
     let observation = if observation.has_samples_after(now)
-        && policy.rules().keep(Rule::ReadingsFromTheFutureAreStale)
+        && policy.rules().enforces(Rule::ReadingsFromTheFutureAreStale)
     {
         corrected = observation.with_future_samples_stale(now);
         &corrected

@@ -11,7 +11,7 @@ use core::fmt;
 use super::fixed::Decimal;
 use super::policy::StrategyRecord;
 use super::policy::threshold::ThresholdRecord;
-use super::words::{Nodes, Span, Step, StepName, join};
+use super::text::{Nodes, Span, Step, StepName, join};
 use super::{
     Action, BindingRule, Change, Counterfactual, Decision, GuardReason, Level, Resource,
     SampleCount,
@@ -71,7 +71,7 @@ impl Decision {
             Change::HighOnesFall => {
                 format!(
                     "With {}, {outcome}.",
-                    self.threshold_text(ThresholdRecord::fallen)
+                    self.threshold_text(ThresholdRecord::describe_high_falling)
                 )
             }
             Change::Rises { resource, level } => {
@@ -82,7 +82,7 @@ impl Decision {
                 )
             }
             Change::AllLow => {
-                let lowered = self.threshold_text(ThresholdRecord::lowered);
+                let lowered = self.threshold_text(ThresholdRecord::describe_all_low);
                 format!("With {lowered} on every ready node, {outcome}.")
             }
             Change::MaxNodes(nodes) => format!("With max_nodes set to {nodes}, {outcome}."),

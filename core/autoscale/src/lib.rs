@@ -85,7 +85,7 @@ mod rules;
 #[cfg(feature = "serde")]
 mod saved;
 mod state;
-mod words;
+mod text;
 
 use quorate_base::{Micros, NodeId, Random};
 
@@ -113,7 +113,7 @@ pub use rules::Rule;
 #[cfg(feature = "serde")]
 pub use saved::{Saved, SavedError};
 pub use state::State;
-pub use words::{Step, StepName};
+pub use text::{Step, StepName};
 
 use self::counterfactual::CounterfactualSearch;
 

@@ -12,7 +12,7 @@ use core::fmt;
 
 use crate::Micros;
 use crate::checked::checked;
-use crate::words::{Percent, words};
+use crate::text::{Percent, impl_display};
 
 /// One measurement of a node or of the fleet, which is fresh, stale or absent.
 ///
@@ -117,7 +117,7 @@ impl Resource {
     }
 }
 
-words!(Resource {
+impl_display!(Resource {
     Cpu => "cpu",
     Memory => "memory",
     Queue => "queue",

@@ -167,7 +167,7 @@ impl Rules {
 
     /// Returns whether `rule` is enforced.
     #[cfg(feature = "mutants")]
-    pub(super) fn keep(self, rule: Rule) -> bool {
+    pub(super) fn enforces(self, rule: Rule) -> bool {
         self.broken != Some(rule)
     }
 
@@ -177,7 +177,7 @@ impl Rules {
         clippy::unused_self,
         reason = "with the feature `mutants` it depends on the policy"
     )]
-    pub(super) const fn keep(self, _: Rule) -> bool {
+    pub(super) const fn enforces(self, _: Rule) -> bool {
         true
     }
 }

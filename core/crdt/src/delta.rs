@@ -227,11 +227,11 @@ impl FullState {
                 .binary_search_by_key(dot, |event| event.dot)
                 .is_ok_and(|index| !self.live[index].is_text())
         };
-        self.validate_beside(self.live.iter().map(|event| event.dot), is_live)
+        self.validate_shape_with(self.live.iter().map(|event| event.dot), is_live)
     }
 
     /// Like [`validate_shape`](Self::validate_shape), but takes the live events from the caller instead of `self.live`.
-    pub(super) fn validate_beside(
+    pub(super) fn validate_shape_with(
         &self,
         live: impl Iterator<Item = Dot>,
         is_live: impl Fn(&Dot) -> bool,

@@ -142,7 +142,7 @@ impl News {
 
 impl Delta {
     /// Iterates over the delta's base dots: the last dot in `since` of each replica that has new events in the delta.
-    pub(super) fn joints(&self) -> impl Iterator<Item = Dot> + '_ {
+    pub(super) fn base_dots(&self) -> impl Iterator<Item = Dot> + '_ {
         base_dots(&self.since, &self.upto)
     }
 }

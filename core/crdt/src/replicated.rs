@@ -65,7 +65,7 @@ pub trait Replicated: Layout {
 
     /// Creates the response to a sync request, or `None` if there is nothing to send.
     fn answer(&mut self, greeting: &Greeting) -> Option<Answer> {
-        if self.store().is_told_by(greeting) {
+        if self.store().has_same_state(greeting) {
             self.confirmed();
         }
         self.store().answer(greeting)
@@ -73,7 +73,7 @@ pub trait Replicated: Layout {
 
     /// Creates an encoded sync response, in about half the time of [`answer`](Self::answer) followed by encoding.
     fn answer_bytes(&mut self, greeting: &Greeting) -> Option<NewsBytes> {
-        if self.store().is_told_by(greeting) {
+        if self.store().has_same_state(greeting) {
             self.confirmed();
         }
         self.store().answer_bytes(greeting)
@@ -85,7 +85,7 @@ pub trait Replicated: Layout {
     ///
     /// Fails if the response shows that two different events have the same ID, or if its update cannot be merged.
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
-        self.store().check_names(answer, |_, _| Some(0))?;
+        self.store().check_dot_reuse(answer, |_, _| Some(0))?;
         let report = self.join(&answer.news)?;
         if self.context() == answer.news.context() {
             self.confirmed();

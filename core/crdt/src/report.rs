@@ -26,7 +26,7 @@ pub struct MergeReport {
 
 impl MergeReport {
     /// Creates an otherwise empty report for a merge that delivers `new_events` events.
-    pub(super) fn expecting(new_events: u64) -> Self {
+    pub(super) fn with_new_events(new_events: u64) -> Self {
         Self {
             new_events,
             ..Self::default()

@@ -71,7 +71,7 @@ impl Rule {
 
     /// The rules that make all members agree on the events of a closed replica. If a test disables one of them, the
     /// agreement no longer holds, so the store does not verify it when it applies the membership change.
-    pub(super) const OF_AGREEMENT: [Self; 4] = [
+    pub(super) const AGREEMENT_RULES: [Self; 4] = [
         Self::CloseNeedsEquality,
         Self::ReportsEndWithEpoch,
         Self::FreezeIsDurable,
@@ -95,7 +95,7 @@ impl Rules {
 
     /// Returns whether a rule is enabled.
     #[cfg(feature = "mutants")]
-    pub(super) fn keep(self, rule: Rule) -> bool {
+    pub(super) fn enforces(self, rule: Rule) -> bool {
         self.broken != Some(rule)
     }
 
@@ -105,7 +105,7 @@ impl Rules {
         clippy::unused_self,
         reason = "with the feature `mutants` it depends on the store"
     )]
-    pub(super) const fn keep(self, _: Rule) -> bool {
+    pub(super) const fn enforces(self, _: Rule) -> bool {
         true
     }
 }

@@ -271,7 +271,7 @@ impl Controller {
         self.effects.must_save = true;
         match self.state.open.take() {
             Some(mut order) if order.id.term == term => {
-                if !self.policy.rules().keep(Rule::OrdersKeepTheirId) {
+                if !self.policy.rules().enforces(Rule::OrdersKeepTheirId) {
                     self.state.orders += 1;
                     order.id.number = self.state.orders;
                 }
@@ -348,17 +348,17 @@ impl Controller {
     fn act(&mut self, now: Micros, decision: Decision, observation: &Observation) {
         let rules = self.policy.rules();
         if let Some(order) = &self.state.open
-            && rules.keep(Rule::OneOrderAtATime)
+            && rules.enforces(Rule::OneOrderAtATime)
         {
             let is_overtaken = order.is_draining() && decision.target > order.to;
-            if is_overtaken && rules.keep(Rule::ScaleOutOvertakesDrain) {
+            if is_overtaken && rules.enforces(Rule::ScaleOutOvertakesDrain) {
                 self.close(|controller, order| {
                     controller.cancel(now, order, Failure::Overtaken);
                 });
             }
             return;
         }
-        if self.state.settling.is_some() && rules.keep(Rule::OrdersSettle) {
+        if self.state.settling.is_some() && rules.enforces(Rule::OrdersSettle) {
             return;
         }
         if decision.action != Action::None && now >= self.state.backoff(decision.action).until {
@@ -415,7 +415,11 @@ impl Controller {
                 size: order.to,
                 until: settle_until,
             });
-            if controller.policy.rules().keep(Rule::SuccessResetsBackoff) {
+            if controller
+                .policy
+                .rules()
+                .enforces(Rule::SuccessResetsBackoff)
+            {
                 controller.state.backoff_mut(order.action()).reset();
             }
             controller.effects.events.push(order.completed());
@@ -443,7 +447,7 @@ impl Controller {
             return;
         }
         match &order.phase {
-            Phase::Draining { .. } if !self.policy.rules().keep(Rule::LateDrainIsCalledOff) => {
+            Phase::Draining { .. } if !self.policy.rules().enforces(Rule::LateDrainIsCalledOff) => {
                 order.phase = Phase::asked(now, self.settings.report_timeout);
                 self.effects.orders.push(order.request());
             }
@@ -467,7 +471,7 @@ impl Controller {
     /// keeps a late report on an earlier order from completing or failing the current one.
     fn reported_order(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
         let leads = self.leads?;
-        let is_fenced = self.policy.rules().keep(Rule::ReportsAreFenced);
+        let is_fenced = self.policy.rules().enforces(Rule::ReportsAreFenced);
         self.state
             .open
             .as_mut()
@@ -485,7 +489,7 @@ impl Controller {
     /// Abandons an order of an older term. If the executor has received the order, it may have executed it, so the
     /// order is charged to the budgets.
     fn abandon(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
-        if !order.is_draining() && self.policy.rules().keep(Rule::UnknownFateIsCharged) {
+        if !order.is_draining() && self.policy.rules().enforces(Rule::UnknownFateIsCharged) {
             self.charge(now, &order);
         }
         self.cancel(now, order, failure);
@@ -505,7 +509,7 @@ impl Controller {
     }
 
     fn back_off(&mut self, now: Micros, order: &OpenOrder) {
-        if !self.policy.rules().keep(Rule::FailuresBackOff) {
+        if !self.policy.rules().enforces(Rule::FailuresBackOff) {
             return;
         }
         let (settings, id) = (self.settings, order.id);

@@ -73,7 +73,7 @@ impl OpenOrder {
         let to = decision.target.max(from.saturating_sub(MAX_REMOVED));
         let remove = choose_nodes_to_remove(observation, from.saturating_sub(to));
         let phase = match settings.drain_timeout {
-            Some(timeout) if !remove.is_empty() && rules.keep(Rule::DrainComesFirst) => {
+            Some(timeout) if !remove.is_empty() && rules.enforces(Rule::DrainComesFirst) => {
                 Phase::Draining {
                     waiting: remove.clone(),
                     until: now + timeout,

@@ -4,7 +4,7 @@
 //! follow UTC. One offset converts between the two: the UTC time at which the host's clock was zero.
 
 use crate::Micros;
-use crate::words::words;
+use crate::text::impl_display;
 
 pub(super) const HOUR: u64 = 3_600_000_000;
 pub(super) const DAY: u64 = 24 * HOUR;
@@ -78,7 +78,7 @@ impl CostPeriod {
     }
 }
 
-words!(CostPeriod {
+impl_display!(CostPeriod {
     Hour => "this hour",
     Day => "today",
 });

@@ -282,7 +282,7 @@ impl ChangeLog {
 
     /// Returns the changes within the window that ends at `now`.
     fn within(&self, window: Micros, now: Micros, rules: Rules) -> &[Change] {
-        let first = if rules.keep(Rule::BudgetWindowSlides) {
+        let first = if rules.enforces(Rule::BudgetWindowSlides) {
             self.changes
                 .partition_point(|change| now.since(change.at) >= window)
         } else {
@@ -301,7 +301,7 @@ impl ChangeLog {
     ) -> Option<Allowance> {
         let within = self.within(window.window, now, request.rules);
         let base = match within.first() {
-            Some(change) if request.rules.keep(Rule::BudgetShareIsOfTheStart) => change.from,
+            Some(change) if request.rules.enforces(Rule::BudgetShareIsOfTheStart) => change.from,
             _ => request.current,
         };
         let limit = window.limit(request.direction).allowed_nodes(base)?;

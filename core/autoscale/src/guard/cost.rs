@@ -109,7 +109,7 @@ impl CostCeiling {
             .map(|(period, ceiling)| (self.affordable(input, period, ceiling), period, ceiling))
             .min_by_key(|(nodes, ..)| *nodes)
             .expect("`CostCeiling::new` requires at least one ceiling");
-        let min_nodes = if input.rules.keep(Rule::CostLeavesMinNodes) {
+        let min_nodes = if input.rules.enforces(Rule::CostLeavesMinNodes) {
             input.bounds.min_nodes()
         } else {
             0
@@ -166,7 +166,7 @@ impl CostCeiling {
             min_fleet_usage + draining_next_period,
             removal_time,
         );
-        if input.rules.keep(Rule::CostCoversTheNextPeriod) {
+        if input.rules.enforces(Rule::CostCoversTheNextPeriod) {
             this_period.min(next_period)
         } else {
             this_period
@@ -225,7 +225,7 @@ impl CostInput<'_> {
     /// Returns the future usage of the draining nodes in node-microseconds: in the `remaining` time of this period, and
     /// in the next period. The nodes are assumed to be gone `removal_time` after the latest drain began.
     fn draining_usage(&self, removal_time: u64, remaining: u64) -> (u128, u128) {
-        if !self.rules.keep(Rule::DrainingNodesCost) {
+        if !self.rules.enforces(Rule::DrainingNodesCost) {
             return (0, 0);
         }
         let since = self.calendar.now().since(self.spending.draining_since);

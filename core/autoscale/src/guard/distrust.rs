@@ -233,7 +233,7 @@ impl Distrust {
             })
         };
         (unchanged_for >= self.settings.frozen_after?
-            && (loaded() || !rules.keep(Rule::IdleIsNotFrozen)))
+            && (loaded() || !rules.enforces(Rule::IdleIsNotFrozen)))
         .then_some(Doubt::Frozen { unchanged_for })
     }
 
@@ -272,7 +272,7 @@ fn values(sample: &NodeSample) -> impl Iterator<Item = Metric> {
 
 fn has_fresh_values(sample: &NodeSample, rules: Rules) -> bool {
     let is_silent = !values(sample).any(|value| value.fresh().is_some());
-    if is_silent && rules.keep(Rule::AbsentIsNotFresh) {
+    if is_silent && rules.enforces(Rule::AbsentIsNotFresh) {
         return false;
     }
     !values(sample).any(|value| matches!(value, Metric::Stale { .. }))

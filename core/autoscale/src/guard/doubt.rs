@@ -4,7 +4,7 @@ use core::fmt;
 
 use super::reason::GuardReason;
 use crate::Micros;
-use crate::words::Percent;
+use crate::text::Percent;
 
 /// The reason why metrics are considered unreliable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -84,7 +84,7 @@ impl FlapBudget {
     /// Blocks a scale-in if it, together with the scale-out that may follow, would exceed the budget.
     pub(super) fn judge(&self, log: &FlapLog, proposal: Proposal, now: Micros) -> GuardVerdict {
         let removal = proposal.target < proposal.current;
-        let reserve = u32::from(proposal.rules.keep(Rule::RemovalPaysForTwoFlaps));
+        let reserve = u32::from(proposal.rules.enforces(Rule::RemovalPaysForTwoFlaps));
         let held = removal && !self.affords_removal(log, now, reserve);
         GuardVerdict {
             reason: if held {

@@ -162,7 +162,7 @@ pub(super) fn judge(
     } = proposal;
     let action = Action::between(current, target);
     let utc = calendar.utc_now();
-    let both = proposal.rules.keep(Rule::FreezeHoldsBothDirections);
+    let both = proposal.rules.enforces(Rule::FreezeHoldsBothDirections);
     let forbidding =
         |each: &FreezeWindow| each.direction.forbids(action) && (both || action == Action::In);
     let frozen = latest_ending(windows, utc, forbidding);

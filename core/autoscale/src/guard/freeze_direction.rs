@@ -1,7 +1,7 @@
 //! The scaling direction that a freeze window forbids.
 
 use crate::Action;
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The scaling direction that a freeze window forbids.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,7 +29,7 @@ impl FreezeDirection {
     }
 }
 
-words!(FreezeDirection {
+impl_display!(FreezeDirection {
     All => "any change",
     Removals => "removals",
     Additions => "additions",

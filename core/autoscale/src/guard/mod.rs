@@ -98,7 +98,7 @@ impl Guards {
             utc_at_zero: _,
         } = self.settings()
             && freeze.is_empty()
-            && self.rules().keep(Rule::BoundsHold)
+            && self.rules().enforces(Rule::BoundsHold)
         {
             state.advance(input.now, self.rules());
             return bounds.clamp(input.proposed);
@@ -156,7 +156,7 @@ impl Guards {
         }
         if let Some(budget) = &settings.change_budget {
             limits.push(proposal.accept(budget.judge(&state.changes, proposal, now)));
-            if !rules.keep(Rule::OnlyExecutedIsCharged) {
+            if !rules.enforces(Rule::OnlyExecutedIsCharged) {
                 state.changes.executed(proposal.as_if_executed(now));
             }
         }

@@ -53,7 +53,7 @@ impl Proposal {
     /// Returns the verdict of the bounds guard, which clamps the target to `bounds`.
     pub(super) fn clamp_to(self, bounds: Bounds) -> GuardVerdict {
         let before = self.target;
-        let after = if self.rules.keep(Rule::BoundsHold) {
+        let after = if self.rules.enforces(Rule::BoundsHold) {
             bounds.clamp(before)
         } else {
             before

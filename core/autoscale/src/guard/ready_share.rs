@@ -46,7 +46,7 @@ impl ReadyShare {
     /// Limits a scale-in so that enough of the remaining nodes are ready.
     pub(super) fn judge(self, input: &GuardInput<'_>, proposal: Proposal) -> GuardVerdict {
         let (ready, size) = (input.fleet.ready, proposal.current);
-        let removable = if proposal.rules.keep(Rule::ReadyShareAssumesTheWorst) {
+        let removable = if proposal.rules.enforces(Rule::ReadyShareAssumesTheWorst) {
             self.removable(ready, size)
         } else {
             size.saturating_sub(ready)

@@ -1,6 +1,6 @@
 //! The reason why a guard objects to a proposed fleet size.
 
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The reason why a guard objects to a proposed fleet size, such as stale metrics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -37,7 +37,7 @@ pub enum GuardReason {
 }
 
 // Each phrase names a guard within a sentence, as in "Without the flap budget, the fleet would scale to 3 nodes."
-words!(GuardReason {
+impl_display!(GuardReason {
     Passed => "no guard",
     StaleMetrics => "the check for stale metrics",
     FrozenMetrics => "the check for frozen metrics",

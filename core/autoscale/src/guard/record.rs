@@ -6,7 +6,7 @@ use core::fmt;
 
 use super::{Bounds, CostPeriod, Doubt, FreezeDirection, GuardReason};
 use crate::fixed::Decimal;
-use crate::words::{Nodes, Percent, Span};
+use crate::text::{Nodes, Percent, Span};
 use crate::{Micros, NodeId};
 use crate::{Step, StepName};
 

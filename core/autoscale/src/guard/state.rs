@@ -60,7 +60,7 @@ impl GuardState {
     /// Advances the guards' clock to `now` and returns it. The clock never goes backwards, because the logs of the
     /// budgets must stay sorted by time.
     pub(super) fn advance(&mut self, now: Micros, rules: Rules) -> Micros {
-        if !rules.keep(Rule::GuardClockNeverGoesBack) {
+        if !rules.enforces(Rule::GuardClockNeverGoesBack) {
             return now;
         }
         self.clock = self.clock.max(now);

@@ -15,7 +15,7 @@ use super::quorate::{QuorateRecord, QuorateRule};
 use super::step_scaling::{StepScalingRecord, StepScalingRule};
 use super::threshold::{ThresholdRecord, ThresholdRule};
 use super::wpa::{WpaRecord, WpaRule};
-use crate::words::words;
+use crate::text::impl_display;
 use crate::{Step, StepName};
 
 /// The intermediate numbers and proposed size from one evaluation of a strategy.
@@ -62,7 +62,7 @@ pub enum SizeDoubt {
 }
 
 // Each phrase names the mismatch when it is displayed as the binding rule of a decision.
-words!(SizeDoubt {
+impl_display!(SizeDoubt {
     Surplus => "surplus nodes that were not requested",
     Replaced => "nodes that are being replaced",
     Missing => "requested nodes that are missing",

@@ -45,7 +45,7 @@ impl Signal {
     }
 
     /// Returns whether `observation` has a fleet-wide value for this signal, which can scale the fleet up from zero.
-    pub(crate) fn outlives_nodes(&self, observation: &Observation) -> bool {
+    pub(crate) fn can_scale_from_zero(&self, observation: &Observation) -> bool {
         let is_measured = |name| observation.metric(name) != Metric::Absent;
         match self {
             Self::Fleet(name) => is_measured(name.as_str()),
@@ -56,7 +56,7 @@ impl Signal {
 
     /// Returns the value that a query for this signal would give: the total for a custom fleet-wide metric, and
     /// otherwise the average per ready node.
-    pub(crate) const fn measured(&self, seen: &Seen) -> i64 {
+    pub(crate) const fn query_value(&self, seen: &Seen) -> i64 {
         match self {
             Self::Fleet(_) => seen.total,
             _ => seen.average,

@@ -74,7 +74,7 @@ pub(crate) use api::levels::{Level, Register};
 pub use api::structs::Draft;
 #[cfg(feature = "serde")]
 pub use api::typed::{Item, List, Map};
-pub(crate) use compat::repair::{can_mean, is_repair, is_repair_time};
+pub(crate) use compat::repair::{can_remove, is_repair, is_repair_time};
 #[cfg(feature = "serde")]
 pub use containers::counter::handle::CounterMut;
 pub(crate) use containers::counter::label::Label;

@@ -94,7 +94,7 @@ impl Answer {
         let content = read_hash(&mut reader)?;
         let news = News::decode(reader.bytes()?)?;
         let base_times = match &news {
-            News::Delta(delta) => delta.joints().count(),
+            News::Delta(delta) => delta.base_dots().count(),
             News::Full(_) => 0,
         };
         let mut follows = Vec::new();

@@ -241,7 +241,7 @@ impl Store {
         let mut store = Self::assemble(replica, table, retired, &rest, &live)?;
         store.texts = texts;
         if is_superseded {
-            store.supersede();
+            store.mark_id_reused();
         }
         Ok(store)
     }

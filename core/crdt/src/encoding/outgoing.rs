@@ -29,10 +29,10 @@ impl Store {
     ///
     /// Returns `None` if the requester lacks nothing.
     pub fn answer_bytes(&self, greeting: &Greeting) -> Option<NewsBytes> {
-        if !self.has_news_for(greeting) {
+        if !self.needs_response(greeting) {
             return None;
         }
-        let since = self.basis(greeting);
+        let since = self.delta_base(greeting);
         let update = self.news_since(since);
         let since = since.filter(|_| !update.is_full);
         let follows = since.map(|since| since.meet(self.context()));

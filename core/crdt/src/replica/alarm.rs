@@ -138,7 +138,7 @@ impl Replica {
         if claimed <= made {
             return ReplicaError::Stranger { from: replica };
         }
-        self.store.supersede();
+        self.store.mark_id_reused();
         ReplicaError::Apply(ApplyError::OwnEventsAhead {
             replica,
             claimed,

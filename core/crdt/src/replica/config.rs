@@ -93,7 +93,7 @@ impl ReplicaConfig {
         };
         let mut store = durable.breaking(rule);
         if rule == Rule::CounterOutlivesEvents {
-            store.count_on_from_live();
+            store.reset_counter_to_last_live();
         }
         store
     }

@@ -12,7 +12,7 @@ impl Replica {
         let entered = enter(&mut self.store, index, &entry)?;
         match entered {
             Entered::Table => {
-                if self.store.keeps(Rule::ReportsEndWithEpoch) {
+                if self.store.enforces(Rule::ReportsEndWithEpoch) {
                     self.acks.enter(self.store.table());
                 } else {
                     self.acks.carry(self.store.table());
@@ -32,7 +32,7 @@ impl Replica {
         if is_news {
             self.persist(Change::Entered { index, entry });
         }
-        if !self.store.keeps(Rule::FreezeIsDurable) {
+        if !self.store.enforces(Rule::FreezeIsDurable) {
             self.believe_durable();
         }
         Ok(())
@@ -59,7 +59,7 @@ impl Replica {
         match self.acks.closable(self.store.table(), replica) {
             Ok(at) => Some(at),
             Err(NotClosable::Unequal { highest, .. }) => {
-                (!self.store.keeps(Rule::CloseNeedsEquality)).then_some(highest)
+                (!self.store.enforces(Rule::CloseNeedsEquality)).then_some(highest)
             }
             Err(_) => None,
         }

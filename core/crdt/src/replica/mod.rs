@@ -400,7 +400,7 @@ impl Replica {
             Change::Entered { index, entry } => {
                 epochs::enter(image, *index, entry)?;
             }
-            Change::Superseded => image.supersede(),
+            Change::Superseded => image.mark_id_reused(),
             Change::Readmitted { table, full } => {
                 image.readmit(table, full).map_err(ReplicaError::Readmit)?;
             }
@@ -546,7 +546,7 @@ impl Replica {
     /// Sends as soon as everything it may cover is durable.
     fn send_held(&mut self, to: ReplicaId, message: Message) {
         let outgoing = Outgoing { to, message };
-        if self.unpersisted.is_empty() || !self.store.keeps(Rule::DurableBeforeShown) {
+        if self.unpersisted.is_empty() || !self.store.enforces(Rule::DurableBeforeShown) {
             self.outbox.push(outgoing);
         } else {
             self.held.push_back((self.last_io, outgoing));

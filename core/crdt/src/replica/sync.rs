@@ -94,7 +94,7 @@ impl Replica {
         if epoch > self.store.epoch() {
             self.effects.behind = Some(epoch);
         }
-        if self.store.retired().is_none() && self.store.hears_although_fenced(from, epoch) {
+        if self.store.retired().is_none() && self.store.accepts_fenced_sender(from, epoch) {
             return Ok(true);
         }
         if self.store.retired().is_some() {

@@ -34,7 +34,7 @@ impl Store {
     /// without all of its causal dependencies. Takes time for the batch and for the tombstones after `since`,
     /// but not for the other live events.
     pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
-        if !self.reaches(since) || self.is_one_batch(since, limit) {
+        if !self.has_tombstones_since(since) || self.is_one_batch(since, limit) {
             return self.delta_since(since);
         }
         Some(self.next_batch(since, limit, &self.removals_since(since)))
@@ -76,7 +76,7 @@ impl Store {
     /// Returns a sorted list of `(removed event, removing event)` for the tombstones after `since`.
     fn removals_since(&self, since: &VersionVector) -> Vec<(Dot, Dot)> {
         let mut removals = Vec::new();
-        if self.keeps(Rule::CutKeepsKillers) {
+        if self.enforces(Rule::CutKeepsKillers) {
             for record in self.records_beyond(since) {
                 removals.extend(record.kills.iter().map(|&removed| (removed, record.dot)));
             }

@@ -25,12 +25,12 @@ impl Store {
     /// A requester with the same version vector but different content gets the full state, so that it detects the
     /// conflict.
     pub fn answer(&self, greeting: &Greeting) -> Option<Answer> {
-        if !self.has_news_for(greeting) {
+        if !self.needs_response(greeting) {
             return None;
         }
-        let since = self.basis(greeting);
+        let since = self.delta_base(greeting);
         let delta = since.and_then(|since| self.delta_since(since));
-        let follows = delta.iter().flat_map(Delta::joints);
+        let follows = delta.iter().flat_map(Delta::base_dots);
         Some(Answer {
             follows: follows.map(|dot| self.made_at(dot)).collect(),
             news: delta.map_or_else(|| News::Full(self.full_state()), News::Delta),
@@ -45,22 +45,22 @@ impl Store {
     }
 
     /// Returns whether a sync request needs a response.
-    pub(crate) fn has_news_for(&self, greeting: &Greeting) -> bool {
-        match self.basis(greeting) {
+    pub(crate) fn needs_response(&self, greeting: &Greeting) -> bool {
+        match self.delta_base(greeting) {
             Some(since) => !since.covers(&self.context),
-            None => !self.is_told_by(greeting),
+            None => !self.has_same_state(greeting),
         }
     }
 
     /// Returns the version from which to compute a delta for the requester. Returns `None` if its epoch differs or its
     /// version vector equals this store's, because only a full state can help it then.
-    pub(crate) fn basis<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
+    pub(crate) fn delta_base<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
         let is_usable = greeting.epoch == self.epoch() && greeting.context != self.context;
         is_usable.then_some(&greeting.context)
     }
 
     /// Returns whether the requester has the same epoch, version vector and content as this store.
-    pub(crate) fn is_told_by(&self, greeting: &Greeting) -> bool {
+    pub(crate) fn has_same_state(&self, greeting: &Greeting) -> bool {
         greeting.epoch == self.epoch()
             && greeting.content == self.content_hash()
             && greeting.context == self.context
@@ -71,7 +71,7 @@ impl Store {
     /// The merge itself reports all other problems with the response. O(size of the response · log n).
     ///
     /// `expected_text_hash` is the counterpart of [`expected_hash`](Self::expected_hash) for texts.
-    pub(crate) fn check_names(
+    pub(crate) fn check_dot_reuse(
         &self,
         answer: &Answer,
         expected_text_hash: fn(&Self, &Delta) -> Option<u64>,
@@ -93,7 +93,7 @@ impl Store {
         }
         let expected = match news {
             News::Delta(delta) if self.context.covers(&delta.since) => {
-                for (dot, their_time) in delta.joints().zip(&answer.follows) {
+                for (dot, their_time) in delta.base_dots().zip(&answer.follows) {
                     let our_time = self.made_at(dot);
                     if our_time.is_some() && their_time.is_some() && our_time != *their_time {
                         return Err(clash(dot));

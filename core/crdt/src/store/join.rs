@@ -51,11 +51,11 @@ impl Store {
                 } else {
                     Vec::new()
                 },
-                ..MergeReport::expecting(1)
+                ..MergeReport::with_new_events(1)
             });
         }
         if let Some((event, record)) = self.next_overwrite(delta) {
-            let mut report = MergeReport::expecting(1);
+            let mut report = MergeReport::with_new_events(1);
             report.inserted.push(event.dot);
             if self
                 .live
@@ -73,14 +73,14 @@ impl Store {
         delta.validate(&self.table)?;
         self.check_own_events(&delta.upto)?;
         // After a gap, the missing events would count as seen, and this replica would never request them.
-        if !self.context.covers(&delta.since) && self.keeps(Rule::DeltaAttaches) {
+        if !self.context.covers(&delta.since) && self.enforces(Rule::DeltaAttaches) {
             let since = delta.since.clone();
             return Err(ApplyError::Gap {
                 since,
                 have: self.context.clone(),
             });
         }
-        let mut report = MergeReport::expecting(delta.upto.excess_over(&self.context));
+        let mut report = MergeReport::with_new_events(delta.upto.excess_over(&self.context));
         self.join_events(delta, &mut report);
         self.context.join(&delta.upto);
         Ok(report)
@@ -164,17 +164,17 @@ impl Store {
         self.check_sender(full.sender, full.epoch)?;
         full.validate(&self.table)?;
         self.check_own_events(&full.context)?;
-        if !self.keeps(Rule::FullStateIsJoined) && !self.context.covers(&full.context) {
+        if !self.enforces(Rule::FullStateIsJoined) && !self.context.covers(&full.context) {
             return Ok(self.replaced_by(full));
         }
-        let mut report = MergeReport::expecting(full.context.excess_over(&self.context));
-        let removed = self.not_listed(full, &self.table, is_omitted);
+        let mut report = MergeReport::with_new_events(full.context.excess_over(&self.context));
+        let removed = self.removed_by_state(full, &self.table, is_omitted);
         self.insert_unseen(&full.live, &mut report);
         self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
         // Merge the version vector first, because `raise_floor` caps the pruning horizon at it.
         self.context.join(&full.context);
-        if self.keeps(Rule::FloorComesWithFullState) {
+        if self.enforces(Rule::FloorComesWithFullState) {
             report.records_pruned = self.raise_floor(&full.floor);
         }
         self.add_tombstones(&records);
@@ -192,7 +192,7 @@ impl Store {
     ) -> Result<Self, ApplyError> {
         let mut store = Self::new(replica);
         store.live = LiveSet::of(live);
-        rest.validate_beside(live.dots(), |&dot| store.live.get(dot).is_some())?;
+        rest.validate_shape_with(live.dots(), |&dot| store.live.get(dot).is_some())?;
         store.table = table;
         store.retired = retired;
         store.context.clone_from(&rest.context);
@@ -208,7 +208,7 @@ impl Store {
 
     /// Fails unless the sender is in this store's epoch and the membership table admits it.
     pub(super) fn check_sender(&self, sender: ReplicaId, epoch: Epoch) -> Result<(), ApplyError> {
-        if self.hears_although_fenced(sender, epoch) {
+        if self.accepts_fenced_sender(sender, epoch) {
             return Ok(());
         }
         check_sender(&self.table, sender, epoch)
@@ -270,7 +270,7 @@ impl Store {
 
     /// Returns the live dots that the sender of `full` has removed: it has seen them, according to `table`, and neither
     /// lists nor omits them.
-    pub(crate) fn not_listed(
+    pub(crate) fn removed_by_state(
         &self,
         full: &FullState,
         table: &Table,

@@ -53,7 +53,7 @@ impl Store {
         validate_entries(&other.context, &self.table)?;
         self.check_own_events(&other.context)?;
         let seen = self.context.clone();
-        let mut report = MergeReport::expecting(other.context.excess_over(&seen));
+        let mut report = MergeReport::with_new_events(other.context.excess_over(&seen));
         let has_all_tombstones = seen.covers(&other.floor);
         if other.context.covers(&seen)
             && report.new_events.saturating_mul(2) > other.live.len() as u64

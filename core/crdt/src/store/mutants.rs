@@ -14,7 +14,7 @@ use crate::{
 impl Store {
     /// Breaks [`Rule::FullStateIsJoined`]: replaces the local state with a full state that has unseen events.
     pub(super) fn replaced_by(&mut self, full: &FullState) -> MergeReport {
-        let report = MergeReport::expecting(full.context.excess_over(&self.context));
+        let report = MergeReport::with_new_events(full.context.excess_over(&self.context));
         let mut live = super::LiveSet::default();
         for event in &full.live {
             live.insert(event.into());
@@ -29,25 +29,29 @@ impl Store {
 
     /// Breaks [`Rule::CounterOutlivesEvents`]: resets this replica's event counter to its last live event.
     #[cfg(feature = "mutants")]
-    pub(crate) fn count_on_from_live(&mut self) {
+    pub(crate) fn reset_counter_to_last_live(&mut self) {
         let live = self.live.above(self.replica, 0).last();
         self.truncate_events(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
     /// Breaks [`Rule::FencedIsNotHeard`]: returns whether to accept a sender even if it is fenced or in an older epoch.
-    pub(crate) fn hears_although_fenced(&self, sender: ReplicaId, epoch: Epoch) -> bool {
-        !self.keeps(Rule::FencedIsNotHeard) && epoch <= self.epoch() && self.table.is_open(sender)
+    pub(crate) fn accepts_fenced_sender(&self, sender: ReplicaId, epoch: Epoch) -> bool {
+        !self.enforces(Rule::FencedIsNotHeard)
+            && epoch <= self.epoch()
+            && self.table.is_open(sender)
     }
 
     /// Returns whether the store checks a closed replica's agreed event count against its own count.
     pub(super) fn checks_agreement(&self) -> bool {
-        Rule::OF_AGREEMENT.into_iter().all(|rule| self.keeps(rule))
+        Rule::AGREEMENT_RULES
+            .into_iter()
+            .all(|rule| self.enforces(rule))
     }
 
     /// Breaks [`Rule::ReadmittedKeepsDots`]: removes and returns the live events of other authors that the members have
     /// not agreed on. Does nothing if the rule is in force.
     pub(super) fn remove_for_reissue(&mut self, table: &Table) -> Vec<LiveEvent> {
-        if self.keeps(Rule::ReadmittedKeepsDots) {
+        if self.enforces(Rule::ReadmittedKeepsDots) {
             return Vec::new();
         }
         let seen = self.table.expand(&self.context);

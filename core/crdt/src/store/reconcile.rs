@@ -20,18 +20,18 @@ use crate::{
 ///
 /// Writing a set element again is harmless, but a counter sums its amounts. If an amount were written again under a new
 /// dot and the original also arrived through sync, it would count twice.
-pub(crate) struct Amounts {
+pub(crate) struct CounterRules {
     /// Returns whether the events at a path are counter amounts.
-    pub(crate) are_at: fn(PathRef<'_>) -> bool,
+    pub(crate) is_amount: fn(PathRef<'_>) -> bool,
     /// Returns whether to skip an event, because the caller writes it again itself.
-    pub(crate) is_left_out: fn(Live<'_>) -> bool,
+    pub(crate) is_skipped: fn(Live<'_>) -> bool,
     /// Returns whether a tombstone can refer to this event. Under a reused ID, it may refer to another event with the
     /// same dot.
-    pub(crate) can_mean: fn(&Record, Live<'_>) -> bool,
+    pub(crate) can_remove: fn(&Record, Live<'_>) -> bool,
     /// Returns the path at which to write an amount again under the given replica ID.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
-    /// The events of other authors that this store has and the other side lacks. See [`Store::news_of_others`].
-    pub(crate) of_others: Option<Delta>,
+    /// The events of other authors that this store has and the other side lacks. See [`Store::delta_of_other_authors`].
+    pub(crate) others_delta: Option<Delta>,
 }
 
 impl Store {
@@ -41,7 +41,7 @@ impl Store {
         &mut self,
         replica: ReplicaId,
         theirs: &FullState,
-        amounts: Option<&Amounts>,
+        amounts: Option<&CounterRules>,
     ) -> Result<(), ReconcileError> {
         self.refuse_text(&theirs.live)?;
         *self = self.reconciled(replica, theirs, amounts)?;
@@ -53,18 +53,18 @@ impl Store {
         &self,
         replica: ReplicaId,
         theirs: &FullState,
-        amounts: Option<&Amounts>,
+        amounts: Option<&CounterRules>,
     ) -> Result<Self, ReconcileError> {
         self.check_unused(replica, theirs)?;
         let mut joined = Self::new(replica);
         joined.rules = self.rules;
         joined.apply_full_events(theirs)?;
-        // Applying `of_others` can remove values that are live in `theirs`. Those must not be lost either, so the loop
+        // Applying `others_delta` can remove values that are live in `theirs`. Those must not be lost either, so the loop
         // below then checks the live events of both sides.
         let mut their_live = &theirs.live[..0];
-        if let Some(Amounts {
-            of_others: Some(delta),
-            can_mean,
+        if let Some(CounterRules {
+            others_delta: Some(delta),
+            can_remove,
             ..
         }) = amounts
         {
@@ -73,7 +73,7 @@ impl Store {
             let mut delta = delta.clone();
             delta.records.retain_mut(|record| {
                 let is_meant =
-                    |dot: &Dot| joined.get(*dot).is_none_or(|live| can_mean(record, live));
+                    |dot: &Dot| joined.get(*dot).is_none_or(|live| can_remove(record, live));
                 let kills = record.kills.iter().copied().filter(is_meant).collect();
                 restrict_tombstone(record, kills)
             });
@@ -86,7 +86,7 @@ impl Store {
                 .filter(|event| !event.is_text())
                 .map(Live::from),
         ) {
-            let counter_rules = amounts.filter(|amounts| (amounts.are_at)(live.path));
+            let counter_rules = amounts.filter(|amounts| (amounts.is_amount)(live.path));
             let (path, is_present) = match counter_rules {
                 None => (live.path.to_path(), joined.has_equal_value(live)),
                 // Another author's amount keeps its dot and arrives through sync. Writing it would count it twice.
@@ -95,7 +95,7 @@ impl Store {
                     live.dot.replica != self.replica || joined.get(live.dot) == Some(live),
                 ),
             };
-            if !is_present && !amounts.is_some_and(|amounts| (amounts.is_left_out)(live)) {
+            if !is_present && !amounts.is_some_and(|amounts| (amounts.is_skipped)(live)) {
                 joined.record(live.at, &path, Write::Append(live.payload.into()))?;
             }
         }
@@ -123,7 +123,7 @@ impl Store {
 
     /// Returns the delta since `theirs`, without text and without this replica's own events. Returns `None` if the
     /// tombstones that it needs were pruned.
-    pub(crate) fn news_of_others(&self, theirs: &VersionVector) -> Option<Delta> {
+    pub(crate) fn delta_of_other_authors(&self, theirs: &VersionVector) -> Option<Delta> {
         let mut delta = self.delta_since(theirs)?;
         let (own, known) = (self.replica, theirs.get(self.replica));
         let upto = delta.upto.iter();

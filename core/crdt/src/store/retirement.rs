@@ -192,7 +192,7 @@ impl Store {
     }
 
     /// Marks this replica's ID as used elsewhere, for example because the saved state says so.
-    pub(crate) fn supersede(&mut self) {
+    pub(crate) fn mark_id_reused(&mut self) {
         self.id_status = IdStatus::Superseded;
     }
 
@@ -255,7 +255,7 @@ impl Store {
     /// Returns the version vector to put in a readmission request.
     pub(crate) fn readmission_vector(&self) -> VersionVector {
         let seen = self.table.expand(&self.context);
-        if self.keeps(Rule::ReadmittedKeepsDots) {
+        if self.enforces(Rule::ReadmittedKeepsDots) {
             return seen;
         }
         seen.iter()
@@ -298,8 +298,8 @@ impl Store {
         let mut floor = full.floor.clone();
         floor.join(&self.table.expand(&self.floor));
 
-        let mut report = MergeReport::expecting(joined.excess_over(&ours));
-        let removed = self.not_listed(full, table, &|_| false);
+        let mut report = MergeReport::with_new_events(joined.excess_over(&ours));
+        let removed = self.removed_by_state(full, table, &|_| false);
         self.insert_unseen(&full.live, &mut report);
         self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
@@ -317,7 +317,7 @@ impl Store {
         self.floor = table.elide(&self.floor);
         self.table = Arc::clone(table);
         self.retired = None;
-        if !self.keeps(Rule::ReadmittedKeepsDots) {
+        if !self.enforces(Rule::ReadmittedKeepsDots) {
             self.reissue(reissued);
         }
         Ok(report)

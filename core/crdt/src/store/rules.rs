@@ -17,7 +17,7 @@ impl Store {
     }
 
     /// Returns whether `rule` is in force.
-    pub(crate) fn keeps(&self, rule: Rule) -> bool {
-        self.rules.keep(rule)
+    pub(crate) fn enforces(&self, rule: Rule) -> bool {
+        self.rules.enforces(rule)
     }
 }

@@ -24,7 +24,7 @@ impl Store {
     /// Runs `replay` under a temporary, unused session ID, so that it can merge this replica's own lost events.
     pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
         // With this injected bug, replaying a readmission writes events.
-        if !self.keeps(Rule::ReadmittedKeepsDots) {
+        if !self.enforces(Rule::ReadmittedKeepsDots) {
             return replay(self);
         }
         let session = self.session.replace(ReplicaId::RESERVED);

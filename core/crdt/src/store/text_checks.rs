@@ -52,7 +52,7 @@ impl Store {
 
     /// Returns the hash that the texts must have at the sender of a delta, if no ID was reused. Returns `None` if this
     /// store may have deleted characters that are still live at the sender.
-    pub(crate) fn foreseen_text(&self, delta: &Delta) -> Option<u64> {
+    pub(crate) fn expected_text_hash(&self, delta: &Delta) -> Option<u64> {
         let mut own = self.records_beyond(&delta.upto).filter_map(Deletion::of);
         if own.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
             return None;

@@ -294,7 +294,7 @@ impl Link {
     /// contents. Returns whether all is well.
     pub(super) fn compare(&mut self, doc: &Doc, theirs: &Greeting) -> Result<bool, SyncError> {
         let is_well = (self.options.is_read_only || doc.context().covers(&theirs.context))
-            && (*doc.context() != theirs.context || doc.store().is_told_by(theirs));
+            && (*doc.context() != theirs.context || doc.store().has_same_state(theirs));
         if !is_well {
             self.request_missing(doc)?;
         }

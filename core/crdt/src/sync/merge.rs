@@ -211,7 +211,7 @@ impl SyncedDoc {
         if store.table().is_managed() || !store.context().covers(&full.floor) {
             return Ok(());
         }
-        let removed = store.not_listed(full, store.table(), &|_| false);
+        let removed = store.removed_by_state(full, store.table(), &|_| false);
         let mut is_explained = vec![false; removed.len()];
         for record in full
             .records
@@ -265,7 +265,7 @@ impl SyncedDoc {
         }
         let kills = match update.news() {
             News::Delta(delta) => delta.removed_dots(),
-            News::Full(full) => store.not_listed(full, store.table(), &|_| false),
+            News::Full(full) => store.removed_by_state(full, store.table(), &|_| false),
         };
         let removed = kills.iter().filter_map(|&dot| store.get(dot));
         let mut removed: usize = removed.map(event_weight).sum();

@@ -24,7 +24,7 @@ use super::message::{Update, encode_update};
 use super::storage::is_slow_to_load;
 use super::{Origin, StoreId, SyncError, SyncedDoc};
 use crate::Micros;
-use crate::doc::{DocRule, can_mean};
+use crate::doc::{DocRule, can_remove};
 use crate::text::Spans;
 use crate::{AnswerError, Delta, FullState, News, Record, ReplicaId, Replicated, VersionVector};
 
@@ -421,7 +421,7 @@ impl SharedLog {
             let kills = record.kills.iter();
             kills
                 .flat_map(|dot| live.binary_search_by_key(dot, |event| event.dot))
-                .any(|index| !live[index].is_text() && !can_mean(record, (&live[index]).into()))
+                .any(|index| !live[index].is_text() && !can_remove(record, (&live[index]).into()))
         })
     }
 

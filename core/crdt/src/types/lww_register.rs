@@ -208,7 +208,7 @@ pub(crate) fn write(
     let mut ticked = *clock;
     observe_siblings(&mut ticked, store, path);
     let mut stamp = ticked.tick(now).map_err(WriteError::Clock)?;
-    if !store.keeps(Rule::StampsAreHybrid) {
+    if !store.enforces(Rule::StampsAreHybrid) {
         stamp = Stamp {
             time: now,
             logical: 0,

@@ -102,6 +102,6 @@ pub(super) fn nodes(value: &JsValue, name: &str) -> Result<Vec<NodeId>, QuorateE
         let what = format!("{name} must be an array of node IDs, not {}", shown(value));
         return Err(QuorateError::bad_argument(what));
     };
-    let node = |value: JsValue| argument::whole(&value, &format!("a node in {name}")).map(NodeId);
+    let node = |value: JsValue| argument::whole(&value, format!("a node in {name}")).map(NodeId);
     list.iter().map(node).collect()
 }

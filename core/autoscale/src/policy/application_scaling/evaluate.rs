@@ -222,7 +222,7 @@ impl PolicyState {
 }
 
 fn measure(signal: &Signal, input: &Input<'_>) -> Option<i64> {
-    signal.read(input).map(|seen| signal.measured(&seen))
+    signal.read(input).map(|seen| signal.query_value(&seen))
 }
 
 /// Records whether an alarm is breached, and returns whether the breach has lasted for `minutes`. Each measurement

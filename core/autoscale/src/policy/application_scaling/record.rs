@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use crate::fixed::Milli;
-use crate::words::{Percent, join, side, steps_in_words, words};
+use crate::text::{Percent, explanation_steps, impl_display, join, side};
 use crate::{Signal, Step, StepName};
 
 /// The result and intermediate values of one [`ApplicationScaling`](super::ApplicationScaling) evaluation.
@@ -65,7 +65,7 @@ pub enum ApplicationScalingRule {
     MissingData,
 }
 
-words!(ApplicationScalingRule {
+impl_display!(ApplicationScalingRule {
     Alarm => "the alarm",
     ScaleOutCooldown => "the scale-out cooldown",
     ScaleInCooldown => "the scale-in cooldown",
@@ -97,7 +97,7 @@ impl ApplicationScalingRecord {
             format!("{} determines the size", self.rule),
             self.nodes.to_string(),
         );
-        steps_in_words(name, vec![(StepName::Proposals, proposals), (name, result)])
+        explanation_steps(name, vec![(StepName::Proposals, proposals), (name, result)])
     }
 
     /// Returns a description of the winning alarm, or of all alarms if none won.

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use super::limit::LimitReason;
 use super::pod::ConditionStatus;
 use super::proposal::MetricError;
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The three status conditions that an HPA reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -211,7 +211,7 @@ impl MetricSource {
     }
 }
 
-words!(MetricSource {
+impl_display!(MetricSource {
     Resource => "resource metric",
     ContainerResource => "container resource metric",
     Pods => "pods metric",

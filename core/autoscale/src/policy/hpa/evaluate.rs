@@ -58,12 +58,12 @@ impl Hpa {
                 supplied.unwrap_or_else(|| self.evaluate_metric(metric, input))
             };
             metrics = all.map(record).collect();
-            let keep_failures = input.rules.keep(Rule::HpaFailedMetricHolds);
+            let keep_failures = input.rules.enforces(Rule::HpaFailedMetricHolds);
             let proposals = metrics
                 .iter()
                 .map(MetricRecord::source_and_replicas)
                 .filter(|(_, proposal)| keep_failures || proposal.is_ok());
-            if !input.rules.keep(Rule::HpaStabilizes) {
+            if !input.rules.enforces(Rule::HpaStabilizes) {
                 state.recommendations = None;
             }
             decide_from_proposals(&self.spec, state, target, proposals, input.now)
@@ -134,7 +134,7 @@ impl Hpa {
     ) -> PodSums {
         for node in input.observation.nodes() {
             let mut value = value(node).fresh();
-            if !input.rules.keep(Rule::HpaMissingIsNotZero) {
+            if !input.rules.enforces(Rule::HpaMissingIsNotZero) {
                 value = value.or(Some(0));
             }
             let class = classify(node, resource, value, &self.start_up, input.now);

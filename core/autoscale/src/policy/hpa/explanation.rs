@@ -12,7 +12,7 @@ use super::reconcile::Course;
 use super::record::{HpaRecord, HpaRule, MetricRecord, Outcome};
 use super::settings::HpaMetric;
 use crate::fixed::Milli;
-use crate::words::{Nodes, join, side, steps_in_words};
+use crate::text::{Nodes, explanation_steps, join, side};
 use crate::{Step, StepName};
 
 impl HpaRecord {
@@ -33,7 +33,7 @@ impl HpaRecord {
             steps.push((StepName::Stabilized, stabilized_step(desired, stabilized)));
             steps.push((StepName::RateLimited, limited_step(limited)));
         }
-        steps_in_words(self.binding_step(), steps)
+        explanation_steps(self.binding_step(), steps)
     }
 
     /// Returns a description of the metric that determined the size, or of why no metric did.

@@ -10,7 +10,7 @@ use super::reconcile::Course;
 use super::settings::HpaMetric;
 use super::sums::PodSums;
 use crate::policy::double::to_i64;
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The result and intermediate values of one [`Hpa`](super::Hpa) evaluation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -210,7 +210,7 @@ pub enum HpaRule {
     Disabled,
 }
 
-words!(HpaRule {
+impl_display!(HpaRule {
     Target => "the metric's target",
     Tolerance => "the tolerance",
     IncompleteMetric => "nodes without a usable sample",

@@ -17,7 +17,7 @@ use super::tolerance::Tolerance;
 use crate::MetricName;
 use crate::Micros;
 use crate::checked::checked;
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The unvalidated settings of the Kubernetes HPA strategy.
 ///
@@ -361,7 +361,7 @@ pub enum Direction {
     Down,
 }
 
-words!(Direction {
+impl_display!(Direction {
     Up => "behavior.scale_up",
     Down => "behavior.scale_down",
 });

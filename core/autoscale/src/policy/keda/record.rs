@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::hpa::{HpaRecord, HpaRule};
-use crate::words::{Nodes, words};
+use crate::text::{Nodes, impl_display};
 use crate::{Step, StepName, StrategyRule};
 
 /// The result and intermediate values of one [`Keda`](super::Keda) evaluation.
@@ -49,7 +49,7 @@ pub enum KedaRule {
     Paused,
 }
 
-words!(KedaRule {
+impl_display!(KedaRule {
     Metrics => "the metrics",
     Cron => "a cron trigger",
     Fallback => "the fallback",

@@ -9,7 +9,7 @@ use libm::{ceil, floor};
 use super::DelayWindow;
 use crate::Micros;
 use crate::policy::double::{from_i64, to_i32, to_pods};
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The unvalidated parameters of a [`Decider`], as in Knative's `DeciderSpec`.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -306,7 +306,7 @@ pub enum SpecField {
     MaxScaleDownRate,
 }
 
-words!(SpecField {
+impl_display!(SpecField {
     Target => "target",
     TotalPerPod => "total_per_pod",
     TargetBurstCapacity => "target_burst_capacity",

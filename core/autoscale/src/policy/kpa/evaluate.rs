@@ -68,11 +68,12 @@ impl Kpa {
             stable: 0.0,
             panic: 0.0,
         };
-        let Some(load) = load.or((!input.rules.keep(Rule::KpaSilenceHolds)).then_some(zero_load))
+        let Some(load) =
+            load.or((!input.rules.enforces(Rule::KpaSilenceHolds)).then_some(zero_load))
         else {
             return record;
         };
-        let known_pods = if input.rules.keep(Rule::KpaStartsInPanic) {
+        let known_pods = if input.rules.enforces(Rule::KpaStartsInPanic) {
             load.ready_pods
         } else {
             0
@@ -152,7 +153,7 @@ impl Kpa {
         let settings = self.settings();
         let mut scale_to_zero = settings.scale_to_zero;
         // If the signal is measured only on nodes, an empty fleet would never see the load that should start it again.
-        scale_to_zero.enabled &= settings.signal.outlives_nodes(input.observation);
+        scale_to_zero.enabled &= settings.signal.can_scale_from_zero(input.observation);
         let current = activity.unwrap_or(before);
         let decision = scale_to_zero.decide(0, current, settings.stable_window, now);
         *nodes = match decision {

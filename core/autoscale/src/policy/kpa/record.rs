@@ -9,7 +9,7 @@ use super::{Mode, Tick, ZeroDecision};
 use crate::Micros;
 use crate::fixed::Milli;
 use crate::policy::signal::Seen;
-use crate::words::{Nodes, Span, steps_in_words, words};
+use crate::text::{Nodes, Span, explanation_steps, impl_display};
 use crate::{Step, StepName};
 
 /// The result and intermediate values of one [`Kpa`](super::Kpa) evaluation.
@@ -73,7 +73,7 @@ pub enum KpaRule {
     MissingData,
 }
 
-words!(KpaRule {
+impl_display!(KpaRule {
     StableWindow => "the stable window",
     PanicWindow => "the panic window",
     Panic => "panic mode",
@@ -114,7 +114,7 @@ impl KpaRecord {
             let text = (sleep.to_string(), self.nodes.to_string());
             steps.push((StepName::Winner, text));
         }
-        steps_in_words(binding_step(self.rule()), steps)
+        explanation_steps(binding_step(self.rule()), steps)
     }
 
     /// Returns a description of the two load averages and the node count that each needs.

@@ -8,7 +8,7 @@ use crate::Micros;
 use crate::checked::checked;
 use crate::policy::double::from_i64;
 use crate::policy::signal::Signal;
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The unvalidated settings of the Knative Pod Autoscaler strategy.
 ///
@@ -205,7 +205,7 @@ pub enum Percentage {
     PanicThreshold,
 }
 
-words!(Percentage {
+impl_display!(Percentage {
     Target => "target_percentage must be from 1 to 100",
     PanicWindow => "panic_window_percentage must be from 1 to 100",
     PanicThreshold => "panic_threshold_percentage must be from 110 to 1000",

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::fixed::Decimal;
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The placeholder count that marks an action as a dry run, which changes nothing.
 pub const DRY_RUN_COUNT: i64 = -1;
@@ -36,7 +36,7 @@ impl Direction {
     }
 }
 
-words!(Direction {
+impl_display!(Direction {
     Down => "down",
     None => "none",
     Up => "up",

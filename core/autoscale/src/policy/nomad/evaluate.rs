@@ -69,7 +69,7 @@ impl Nomad {
             checks: records,
             nodes: input.current,
         };
-        if record.failed.is_some() && input.rules.keep(Rule::NomadFailedCheckHolds) {
+        if record.failed.is_some() && input.rules.enforces(Rule::NomadFailedCheckHolds) {
             return record;
         }
         record.winner = winner(checks.len(), |index| Vote {
@@ -80,7 +80,7 @@ impl Nomad {
             let count = u32::try_from(action.count.max(0)).unwrap_or(u32::MAX);
             record.offer = state.handler.offer(action, input.now);
             let is_allowed = matches!(record.offer, Offer::RequestSlot | Offer::Waiting);
-            if is_allowed || !input.rules.keep(Rule::NomadCooldownHolds) {
+            if is_allowed || !input.rules.enforces(Rule::NomadCooldownHolds) {
                 record.nodes = count;
             }
         }
@@ -106,7 +106,7 @@ impl NomadCheck {
         input: &Input<'_>,
     ) -> CheckRecord {
         let seen = self.signal.read(input);
-        let value = seen.as_ref().map(|seen| self.signal.measured(seen));
+        let value = seen.as_ref().map(|seen| self.signal.query_value(seen));
         let resampled = match self.strategy {
             Check::Threshold(tier) => interval.map(|interval| (tier, interval)),
             _ => None,

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::{Action, Offer, Reason};
 use crate::fixed::Milli;
-use crate::words::{Span, join, steps_in_words, words};
+use crate::text::{Span, explanation_steps, impl_display, join};
 use crate::{Step, StepName};
 
 /// The result and intermediate values of one [`Nomad`](super::Nomad) evaluation.
@@ -64,7 +64,7 @@ pub enum NomadRule {
     MissingData,
 }
 
-words!(NomadRule {
+impl_display!(NomadRule {
     TargetValue => "the target value",
     Threshold => "the threshold check",
     PassThrough => "the pass-through check",
@@ -120,7 +120,7 @@ impl NomadRecord {
             (StepName::Winner, self.winner_step()),
             (StepName::Cooldown, self.cooldown_step()),
         ];
-        steps_in_words(binding, steps)
+        explanation_steps(binding, steps)
     }
 
     /// Returns a description of the check that failed or won, or of all checks if none did.

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::{QuorateRecord, QuorateRule, Season, Sight};
 use crate::fixed::{Decimal, Milli};
-use crate::words::{Nodes, Span, words};
+use crate::text::{Nodes, Span, impl_display};
 use crate::{Step, StepName};
 
 impl QuorateRecord {
@@ -222,7 +222,7 @@ impl QuorateRule {
     }
 }
 
-words!(QuorateRule {
+impl_display!(QuorateRule {
     NoData => "the lack of metrics",
     MissingData => "missing data",
     Demand => "the current demand",

@@ -171,7 +171,7 @@ impl Quorate {
     /// Step 6: raises the covered demand to the seasonal forecast plus base headroom, if that forecast is trusted. It
     /// never lowers the covered demand.
     fn cover_season(&self, rules: Rules, record: &mut QuorateRecord, season: Season) {
-        let season = if rules.keep(Rule::QuorateSeasonEarnsTrust) {
+        let season = if rules.enforces(Rule::QuorateSeasonEarnsTrust) {
             season
         } else {
             season.force_trusted()

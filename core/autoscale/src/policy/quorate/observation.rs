@@ -38,14 +38,14 @@ impl Quorate {
             served_milli: served.milli,
             queue_milli: self
                 .queued_work(input.observation, fleet, input.interval)
-                .filter(|_| input.rules.keep(Rule::QuorateQueueIsDemand)),
+                .filter(|_| input.rules.enforces(Rule::QuorateQueueIsDemand)),
             ready: fleet.ready,
             current: input.current,
             interval: input.interval,
         };
         let mut record = self.evaluate_with_rules(input.rules, state, &tick, input.now);
         // An injected bug for mutation tests: the proposal is recorded as if it had been executed.
-        if !input.rules.keep(Rule::QuorateRegretsWhatWasDone) {
+        if !input.rules.enforces(Rule::QuorateRegretsWhatWasDone) {
             let change = Executed {
                 from: input.current,
                 to: record.nodes,
@@ -53,7 +53,7 @@ impl Quorate {
             };
             self.executed(state, change);
         }
-        if !served.is_complete && input.rules.keep(Rule::QuorateSilenceRemovesNothing) {
+        if !served.is_complete && input.rules.enforces(Rule::QuorateSilenceRemovesNothing) {
             record.mark_partial();
         }
         record

@@ -63,7 +63,7 @@ impl StepScaling {
             cooldown,
             nodes: input.current,
         };
-        let may_scale = cooldown == Micros::ZERO || !input.rules.keep(Rule::StepCooldownHolds);
+        let may_scale = cooldown == Micros::ZERO || !input.rules.enforces(Rule::StepCooldownHolds);
         if let Some(step) = record.winning_step().filter(|_| may_scale) {
             record.nodes = step.desired;
         }
@@ -79,7 +79,7 @@ impl StepPolicy {
         input: &Input<'_>,
     ) -> PolicyRecord {
         let seen = self.signal.read(input);
-        let value = seen.as_ref().map(|seen| self.signal.measured(seen));
+        let value = seen.as_ref().map(|seen| self.signal.query_value(seen));
         let is_firing = self.alarm.observe(alarm, value);
         let group = Group {
             min_size: input.bounds.min_nodes(),
@@ -122,7 +122,7 @@ fn largest(policies: &[PolicyRecord]) -> Option<usize> {
 fn capacity(warm_up: &mut WarmUp, input: &Input<'_>) -> Capacity {
     let fleet = input.fleet;
     let started = fleet.ready.saturating_add(fleet.unready);
-    let warming = if input.rules.keep(Rule::StepWarmUpCounts) {
+    let warming = if input.rules.enforces(Rule::StepWarmUpCounts) {
         warm_up
             .warming(input.now)
             .max(input.current.saturating_sub(started))

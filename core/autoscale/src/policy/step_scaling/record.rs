@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::{GroupRule, GroupStep};
 use crate::Micros;
 use crate::fixed::Milli;
-use crate::words::{Nodes, Span, join, steps_in_words, words};
+use crate::text::{Nodes, Span, explanation_steps, impl_display, join};
 use crate::{Step, StepName};
 
 /// The result and intermediate values of one [`StepScaling`](super::StepScaling) evaluation.
@@ -68,7 +68,7 @@ pub enum StepScalingRule {
     MissingData,
 }
 
-words!(StepScalingRule {
+impl_display!(StepScalingRule {
     Band => "the alarm's step",
     InProgress => "the change in progress",
     WarmingUp => "the instance warm-up",
@@ -130,7 +130,7 @@ impl StepScalingRecord {
             let detail = format!("{} left", Span(self.cooldown));
             steps.push((StepName::Cooldown, (detail, self.nodes.to_string())));
         }
-        steps_in_words(binding, steps)
+        explanation_steps(binding, steps)
     }
 
     /// Returns a description of the winning alarm, or of all alarms if none won.

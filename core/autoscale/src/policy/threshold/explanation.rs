@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::{Proposal, ThresholdRecord, ThresholdRule, Verdict};
-use crate::words::{Span, join, side, steps_in_words};
+use crate::text::{Span, explanation_steps, join, side};
 use crate::{Resource, Step, StepName};
 
 impl ThresholdRecord {
@@ -17,7 +17,7 @@ impl ThresholdRecord {
             (StepName::Winner, self.winner_step()),
             (StepName::Cooldown, self.cooldown_step()),
         ];
-        steps_in_words(self.binding_step(), steps)
+        explanation_steps(self.binding_step(), steps)
     }
 
     /// Returns a description of the resource levels that support the winning rule.
@@ -33,7 +33,7 @@ impl ThresholdRecord {
     }
 
     /// Describes the levels to which the high resources would have to fall: `CPU below 80% and memory below 85%`.
-    pub(crate) fn fallen(&self) -> String {
+    pub(crate) fn describe_high_falling(&self) -> String {
         let high = self
             .proposals
             .iter()
@@ -51,7 +51,7 @@ impl ThresholdRecord {
     }
 
     /// Describes the levels that the resources that are not yet low would have to reach: `CPU at or below 30%`.
-    pub(crate) fn lowered(&self) -> String {
+    pub(crate) fn describe_all_low(&self) -> String {
         let not_low = self
             .proposals
             .iter()

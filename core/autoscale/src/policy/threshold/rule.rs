@@ -210,7 +210,7 @@ impl Threshold {
             since_last_action: reading.since_last_action,
         };
         let cooldown_applies =
-            winner.nodes > current || rules.keep(Rule::CooldownHoldsBothDirections);
+            winner.nodes > current || rules.enforces(Rule::CooldownHoldsBothDirections);
         let (nodes, rule) = if cooldown.is_active() && cooldown_applies {
             (current, ThresholdRule::Cooldown)
         } else {
@@ -256,7 +256,7 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
 
 /// Returns `current` plus 50%, rounded up. It adds at least one node.
 fn grown_by_half(current: u32, rules: Rules) -> u32 {
-    let half = if rules.keep(Rule::HalfIsRoundedUp) {
+    let half = if rules.enforces(Rule::HalfIsRoundedUp) {
         current.div_ceil(2)
     } else {
         current / 2
@@ -269,20 +269,20 @@ fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
     let has = |verdict| proposals.iter().any(|proposal| proposal.verdict == verdict);
     let is_high = |proposal: &&Proposal| proposal.verdict == Verdict::High;
     let may_scale_out =
-        rules.keep(Rule::AnyHighResourceAdds) || proposals.iter().all(|each| is_high(&each));
+        rules.enforces(Rule::AnyHighResourceAdds) || proposals.iter().all(|each| is_high(&each));
     if let Some(high) = proposals.iter().find(is_high).filter(|_| may_scale_out) {
         Winner {
             nodes: high.nodes,
             rule: ThresholdRule::UpThreshold(high.resource),
         }
-    } else if has(Verdict::Low) && !rules.keep(Rule::AllMustBeLowToRemove) {
+    } else if has(Verdict::Low) && !rules.enforces(Rule::AllMustBeLowToRemove) {
         remove_one(current)
     } else if has(Verdict::Between) {
         Winner {
             nodes: current,
             rule: ThresholdRule::WithinRange,
         }
-    } else if has(Verdict::Unproven) && rules.keep(Rule::MissingDataRemovesNothing) {
+    } else if has(Verdict::Unproven) && rules.enforces(Rule::MissingDataRemovesNothing) {
         Winner {
             nodes: current,
             rule: ThresholdRule::MissingData,

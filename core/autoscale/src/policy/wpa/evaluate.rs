@@ -41,7 +41,7 @@ impl Wpa {
             current: input.current,
         };
         let available = availability.check(self.settings().min_available_replica_percentage);
-        let ready = available.unwrap_or(if input.rules.keep(Rule::WpaWaitsForReadiness) {
+        let ready = available.unwrap_or(if input.rules.enforces(Rule::WpaWaitsForReadiness) {
             0
         } else {
             fleet.ready
@@ -60,7 +60,7 @@ impl Wpa {
             nodes: input.current,
         };
         if let Err(reason) = available
-            && input.rules.keep(Rule::WpaWaitsForReadiness)
+            && input.rules.enforces(Rule::WpaWaitsForReadiness)
         {
             record.outcome = Outcome::NotAvailable(reason);
             return record;
@@ -98,7 +98,7 @@ impl WpaMetric {
     fn evaluate(&self, ready: u32, input: &Input<'_>) -> MetricRecord {
         let seen = self.signal.read(input);
         let sum = seen.as_ref().map(|seen| match self.watermarks.algorithm {
-            super::Algorithm::Absolute => self.signal.measured(seen),
+            super::Algorithm::Absolute => self.signal.query_value(seen),
             super::Algorithm::Average => seen.total,
         });
         let proposal = sum.filter(|_| ready > 0).map(|sum| {
@@ -119,7 +119,7 @@ impl WpaRecord {
     fn combine_proposals(&self, rules: Rules) -> Option<(u32, Outside)> {
         let (mut replicas, mut outside) = (0, Outside::default());
         for metric in &self.metrics {
-            if metric.proposal.is_none() && !rules.keep(Rule::WpaMissingMetricHolds) {
+            if metric.proposal.is_none() && !rules.enforces(Rule::WpaMissingMetricHolds) {
                 continue;
             }
             let proposal = metric.proposal?;

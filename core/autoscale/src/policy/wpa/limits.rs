@@ -3,7 +3,7 @@
 use libm::floor;
 
 use crate::policy::double::{from_i64, to_pods};
-use crate::words::words;
+use crate::text::impl_display;
 
 /// The replica bounds and the limits on the size of one scaling step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ pub enum LimitReason {
     TooManyReplicas,
 }
 
-words!(LimitReason {
+impl_display!(LimitReason {
     DesiredWithinRange => "DesiredWithinRange",
     ScaleUpLimit => "ScaleUpLimit",
     ScaleDownLimit => "ScaleDownLimit",

@@ -10,7 +10,7 @@ use super::{
     Reconciled, Regime,
 };
 use crate::fixed::Milli;
-use crate::words::{Nodes, Span, join, steps_in_words, words};
+use crate::text::{Nodes, Span, explanation_steps, impl_display, join};
 use crate::{Step, StepName};
 
 /// The result and intermediate values of one [`Wpa`](super::Wpa) evaluation.
@@ -94,7 +94,7 @@ pub enum WpaRule {
     MissingData,
 }
 
-words!(WpaRule {
+impl_display!(WpaRule {
     HighWatermark => "the high watermark",
     LowWatermark => "the low watermark",
     Convergence => "convergence to a watermark",
@@ -175,7 +175,7 @@ impl WpaRecord {
             steps.push((StepName::RateLimited, limits_step(*proposed, step)));
             steps.push((StepName::Cooldown, self.waiting_step(step, countdown)));
         }
-        steps_in_words(binding_step(self.rule()), steps)
+        explanation_steps(binding_step(self.rule()), steps)
     }
 
     /// Returns a description of each metric relative to its watermarks, or of why too few nodes are available.

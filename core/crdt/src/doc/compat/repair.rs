@@ -286,7 +286,7 @@ pub(crate) fn is_repair_time(at: Micros) -> bool {
 }
 
 /// Whether the author of a tombstone can have meant this event. Under a reused ID, its dot may name another one.
-pub(crate) fn can_mean(record: &Record, event: Live<'_>) -> bool {
+pub(crate) fn can_remove(record: &Record, event: Live<'_>) -> bool {
     // Repairs share their rows with real sums, so the path alone would let a repair's tombstone remove one.
     event.path.is_under(record.path.as_ref()) && (!is_repair_time(record.at) || is_repair(event))
 }

@@ -84,7 +84,7 @@ fn skim(bytes: &[u8], packed: Option<&Packed<'_>>) -> Option<(Store, Vec<(Path, 
         }
         let skipped: usize = previewed.iter().map(|(_, contents)| contents.len()).sum();
         (skipped >= FEWEST_BYTES && skipped / BYTES_PER_EVENT >= live.len())
-            .then(|| Store::showing(&others))
+            .then(|| Store::read_only_view(&others))
     })?;
     for (path, _) in previewed
         .iter()

@@ -6,14 +6,14 @@ mod sweep;
 use alloc::vec::Vec;
 
 use crate::Micros;
-use crate::doc::compat::repair::{can_mean, is_labelled, is_repair};
+use crate::doc::compat::repair::{can_remove, is_labelled, is_repair};
 use crate::doc::containers::counter::label::{Label, is_row};
 use crate::doc::notes::{Note, text_listener};
 use crate::doc::paths::layout;
 use crate::doc::paths::register::check_times;
 use crate::doc::{Doc, DocRule};
 use crate::path::order::common_prefix;
-use crate::store::Amounts;
+use crate::store::CounterRules;
 use crate::text::{Listener, Spans, distinct};
 use crate::types::standalone::store_accessors;
 use crate::{
@@ -39,7 +39,7 @@ impl Replicated for Doc {
         Ok(self.join(&answer.news)?)
     }
 
-    /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
+    /// Recovers from a reused replica ID. CounterRules that this replica counted under the old ID move to the new one.
     fn reconcile(
         &mut self,
         now: Micros,
@@ -159,12 +159,12 @@ impl Doc {
     ) -> Result<(), ReconcileError> {
         Self::check_full(theirs).map_err(ApplyError::from)?;
         check_times(&theirs.live).map_err(ApplyError::from)?;
-        let amounts = Amounts {
-            are_at: is_row,
-            is_left_out: is_labelled,
-            can_mean,
+        let amounts = CounterRules {
+            is_amount: is_row,
+            is_skipped: is_labelled,
+            can_remove,
             under: layout::row_under,
-            of_others: self.store.news_of_others(&theirs.context),
+            others_delta: self.store.delta_of_other_authors(&theirs.context),
         };
         let mut after = self.store.reconciled(replica, theirs, Some(&amounts))?;
         let their_texts = after.reconcile_text(&self.store, theirs)?;
@@ -233,7 +233,8 @@ impl Doc {
 
     /// Fails if a sync response shows that two different events have one dot.
     pub(crate) fn check_answer(&self, answer: &Answer) -> Result<(), AnswerError> {
-        self.store.check_names(answer, Store::foreseen_text)?;
+        self.store
+            .check_dot_reuse(answer, Store::expected_text_hash)?;
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
         let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
         let own = self.store.replica();
@@ -263,7 +264,7 @@ impl Doc {
             }
             for &dot in record.kills.iter() {
                 let live = self.store.get(dot);
-                if live.is_some_and(|live| !can_mean(record, live)) {
+                if live.is_some_and(|live| !can_remove(record, live)) {
                     return Err(AnswerError::Clash { dot: Some(dot) });
                 }
             }
@@ -284,7 +285,9 @@ impl Doc {
     fn merge_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         Self::check_full(full)?;
         check_times(&full.live)?;
-        let kills = self.store.not_listed(full, self.store.table(), &|_| false);
+        let kills = self
+            .store
+            .removed_by_state(full, self.store.table(), &|_| false);
         let removed = self.copies(&kills);
         let deletes = self.keeps(DocRule::FullStateDeletesText);
         let report = self

@@ -20,7 +20,7 @@ use super::layout::Layout;
 use super::lww_register::observe_events;
 use super::standalone::{impl_standalone, store_accessors};
 use crate::Micros;
-use crate::store::Amounts;
+use crate::store::CounterRules;
 use crate::{
     ApplyError, FullState, LiveEvent, Path, PathRef, ReconcileError, ReplicaId, Replicated, Store,
 };
@@ -128,7 +128,7 @@ impl<K: Element> Replicated for OrMap<K> {
         observe_events(&mut self.clock, live, is_register);
     }
 
-    /// Recovers from a reused replica ID. Amounts that other replicas counted are not written again, so none counts
+    /// Recovers from a reused replica ID. CounterRules that other replicas counted are not written again, so none counts
     /// twice.
     fn reconcile(
         &mut self,
@@ -137,12 +137,12 @@ impl<K: Element> Replicated for OrMap<K> {
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
         Self::check_full(theirs).map_err(ApplyError::from)?;
-        let amounts = Amounts {
-            are_at: |path| Kind::of_path(path) == Some(Kind::Counter),
-            is_left_out: |_| false,
-            can_mean: |record, live| live.path.is_under(record.path.as_ref()),
+        let amounts = CounterRules {
+            is_amount: |path| Kind::of_path(path) == Some(Kind::Counter),
+            is_skipped: |_| false,
+            can_remove: |record, live| live.path.is_under(record.path.as_ref()),
             under: |path, _| path.to_path(),
-            of_others: self.store.news_of_others(&theirs.context),
+            others_delta: self.store.delta_of_other_authors(&theirs.context),
         };
         self.store.reconcile(replica, theirs, Some(&amounts))?;
         self.observe(&theirs.live);

@@ -222,7 +222,10 @@ impl Doc {
         let row = row_path(counter, self.store.replica());
         let (at, payload) = (label.to_time(), &amount.to_le_bytes());
         let kills = replaced.iter().map(|event| event.dot).collect();
-        if let Some(dot) = self.store.record_killing(at, &row, Some(payload), kills)? {
+        if let Some(dot) = self
+            .store
+            .record_superseding(at, &row, Some(payload), kills)?
+        {
             self.revision += 1;
             for event in replaced {
                 self.note(event.into(), false, true);

@@ -9,7 +9,7 @@ use super::fixed::Decimal;
 use crate::Micros;
 
 /// Implements `Display` for an enum from one string literal per variant.
-macro_rules! words {
+macro_rules! impl_display {
     ($name:ident { $($variant:ident => $text:literal,)+ }) => {
         impl core::fmt::Display for $name {
             fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
@@ -19,7 +19,7 @@ macro_rules! words {
     };
 }
 
-pub(crate) use words;
+pub(crate) use impl_display;
 
 /// One step in the human-readable explanation of a decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,7 +76,7 @@ pub enum StepName {
     Proposed,
 }
 
-words!(StepName {
+impl_display!(StepName {
     Samples => "Samples",
     Classified => "Classified",
     Ordered => "Ordered",
@@ -96,7 +96,7 @@ words!(StepName {
 });
 
 /// Builds explanation steps from `(name, (detail, value))` pairs, and marks the step named `binding` as binding.
-pub(super) fn steps_in_words(
+pub(super) fn explanation_steps(
     binding: StepName,
     steps: impl IntoIterator<Item = (StepName, (String, String))>,
 ) -> Vec<Step> {
