@@ -1,32 +1,22 @@
 import pg from "pg";
-import { serveDocuments } from "quorate/server";
 
-import { CREATE_TABLE, find, index, tag } from "./tags.js";
+import { CREATE_TABLE, PostgresTags } from "./tags.js";
 
-const BUCKETS = 1_000;
-const postgres = { connectionString: process.env.DATABASE_URL };
-const pool = new pg.Pool(postgres);
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 await pool.query(CREATE_TABLE);
-
-// In production, each server is a process on its own machine. These accept no WebSocket clients.
-const start = () => serveDocuments({ postgres, noServer: true, authorize: () => "none" });
-const [one, two] = [await start(), await start()];
-await one.follow("tags", index, { prefix: "tags-" });
-const follower = await two.follow("tags", index, { prefix: "tags-" });
+const tags = new PostgresTags(pool);
 
 await Promise.all([
-  tag(one, BUCKETS, "a.jpg", { "storage:tier": "cold" }),
-  tag(two, BUCKETS, "a.jpg", { "file:size": 900 }),
-  tag(two, BUCKETS, "b.jpg", { "storage:tier": "cold", "file:size": 40 }),
+  tags.update("a.jpg", { tags: { "storage:tier": "cold" } }),
+  tags.update("a.jpg", { tags: { "file:size": 900 } }),
+  tags.update("b.jpg", { tags: { "storage:tier": "cold", "file:size": 40 } }),
 ]);
-await follower.caughtUp();
-console.log("cold:", await find(pool, { "storage:tier": "cold" }));
-console.log("cold, 900 bytes:", await find(pool, { "storage:tier": "cold", "file:size": 900 }));
+const cold = { tag: "storage:tier", eq: "cold" };
+console.log("cold:", (await tags.query({ where: cold })).keys);
+console.log("cold, 900 bytes:", (await tags.query({ where: { all: [cold, { tag: "file:size", eq: 900 }] } })).keys);
 
-await one.close();
-await tag(two, BUCKETS, "a.jpg", { "storage:tier": null });
-await follower.caughtUp();
-console.log("still cold:", await find(pool, { "storage:tier": "cold" }));
+await tags.update("a.jpg", { tags: { "storage:tier": null } });
+console.log("still cold:", (await tags.query({ where: cold })).keys);
 
-await two.close();
+await Promise.all([tags.delete("a.jpg"), tags.delete("b.jpg")]);
 await pool.end();

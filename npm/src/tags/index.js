@@ -197,7 +197,7 @@ export class TagClient {
 
   /**
    * Yields all matching objects and then their changes, in pages, and moves between nodes until you abort. With the
-   * `cursor` of a page, it continues after that page. A page is empty if nothing has changed for ten seconds.
+   * `cursor` of a page, it continues after that page. The first page comes at once, and an empty one every ten seconds.
    * @param {FeedQuery} [query]
    * @param {{ signal?: Signal }} [options]
    * @returns {AsyncGenerator<FeedPage>}

@@ -159,27 +159,29 @@ export class Nodes {
   async *poll(query, options) {
     checkNames(query, ["where", "prefix", "cursor"]);
     checkNames(options, ["signal"]);
-    for (let { cursor } = query; ; ) {
-      const page = await this.#nextPage({ ...query, cursor }, options.signal);
-      if (!page) return;
-      cursor = page.cursor;
+    // The first request does not wait, so that a program that resumes learns at once whether it is up to date.
+    let page = await this.#nextPage(query, 0, options.signal);
+    while (page) {
+      const { cursor } = page;
       yield page;
+      page = await this.#nextPage({ ...query, cursor }, POLL_SECONDS, options.signal);
     }
   }
 
   /**
    * Asks one node after the other, without a time limit.
    * @param {FeedQuery} query
+   * @param {number} seconds How long a node may wait for a change.
    * @param {AbortSignal | undefined} signal
    * @returns {Promise<FeedPage | undefined>} `undefined` if the signal is aborted.
    */
-  async #nextPage(query, signal) {
+  async #nextPage(query, seconds, signal) {
     const forgetMs = this.#options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS;
     let [body, supportedAt, behindSince] = [encode(query), performance.now(), Infinity];
     for (let attempt = 1; !signal?.aborted; attempt++) {
       const [url, start] = [this.#url, performance.now()];
       const limit = either(AbortSignal.timeout(SILENCE_MS), signal);
-      const outcome = await this.#attempt(`${url}/changes?timeout=${POLL_SECONDS}`, body, limit);
+      const outcome = await this.#attempt(`${url}/changes?timeout=${seconds}`, body, limit);
       if (signal?.aborted) break;
       if (!(outcome instanceof TagError)) return /** @type {FeedPage} */ (outcome);
       if (!UNSUPPORTED.includes(outcome.code)) {

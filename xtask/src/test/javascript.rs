@@ -102,7 +102,7 @@ pub(super) fn run_consumers(context: &Context, consumers: &[PathBuf]) -> Ran {
             test_files(consumer, context.selection).map_err(|error| (total.clone(), error))?;
         let needed: &[Tool] = match name.to_str() {
             _ if context.selection == Selection::Quick => &[],
-            Some("tags") => &[Tool::Proxies],
+            Some("tags") => &[Tool::Proxies, Tool::Postgres],
             Some("documents") => &[Tool::Postgres],
             Some("editors" | "kanban") => &[Tool::Browser],
             _ => &[],

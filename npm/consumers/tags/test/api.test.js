@@ -197,6 +197,7 @@ test("erasure reaches the disk, and a stream of changes ends with the server", a
   exercised.add("changes");
   await ok(node, "PATCH /objects/someone", { tags: { "t:name": "someone" } });
   await ok(node, "DELETE /objects/someone");
+  assert.deepEqual((await ok(node, "POST /changes", {})).objects, []);
   assert.match(await ok(node, "GET /backup"), /someone/);
   await ok(node, "POST /erase");
   assert.doesNotMatch(readFileSync(join(node.options.DIR, "tags.log"), "latin1"), /someone/);
@@ -231,7 +232,8 @@ test("connections above the limit are refused, and stalled ones make room", asyn
     stalled.at(-1).write(start);
   }
   await refused(/503 busy/, node, "GET /ready");
-  await ok(node, "GET /metrics");
+  assert.deepEqual([await metric(node, "connections"), await metric(node, "connections_refused_total")], [2, 1]);
+  await until(() => node.log.includes("--max-connections"));
   if (!IS_FULL) stalled.forEach((socket) => socket.end());
   await until(() => stalled.every((socket) => socket.destroyed));
   await node.ready();

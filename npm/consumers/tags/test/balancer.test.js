@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { TagClient } from "quorate/tags";
 
+import { PostgresTags, collect, database, mirror } from "../database.js";
 import { distantCluster, haproxy, nginx } from "../network.js";
 import { TOKEN, protection, until } from "../processes.js";
 import { PROGRAM, ok, reload, restart, scratch, settle } from "../support.js";
@@ -150,4 +151,62 @@ test("while the program is replaced one node at a time, all nodes agree on token
     }
   }
   await check(t, nodes, writers, index);
+});
+
+/** Runs `pagesFrom(cursor)` up to the key `end`, and starts it again after every 50 pages, as after a crash. */
+async function followWithRestarts(pagesFrom) {
+  const state = { copy: new Map(), resets: 0, starts: 0 };
+  for (let [cursor, isOver] = [undefined, false]; !isOver; state.starts++) {
+    let count = 0;
+    for await (const page of pagesFrom(cursor)) {
+      if (page.reset) state.copy.clear();
+      state.resets += Number(page.reset);
+      for (const object of page.objects) state.copy.set(object.key, object);
+      for (const key of page.removed) state.copy.delete(key);
+      [cursor, isOver] = [page.cursor, state.copy.has("end") && !page.more];
+      if (isOver || ++count === 50) break;
+    }
+  }
+  return state;
+}
+
+test("behind HAProxy, a filtered reader and the mirror follow through restarts and a kill, and reset once", async (t) => {
+  const nodes = await distantCluster(t, 3, { ...protection(scratch()), DRAIN: 5, HISTORY: 100_000 });
+  const [proxy, pool] = [await haproxy(t, nodes), await database(t)];
+  const connect = (options) => new TagClient(proxy.url, { accessToken: TOKEN, timeoutMs: 30_000, ...options });
+  const writers = startWriters(t, () => {
+    const client = connect({ copies: 2, repeatWrites: true });
+    return (change) => client.batch([change], { id: crypto.randomUUID(), idLifetime: 600 });
+  });
+  const where = { not: { tag: "t:n", gte: 300, lt: 900 } };
+  const filtered = followWithRestarts((cursor) => connect().follow({ where, cursor }, { signal: t.signal }));
+  const mirrored = followWithRestarts(() => mirror(connect(), pool, { signal: t.signal }));
+  await writers.progress();
+  for (const node of nodes) await restart(node);
+  await nodes[1].stop();
+  await writers.progress();
+  await nodes[1].start();
+  await nodes[1].ready();
+
+  await check(t, nodes, writers, mirrored.then(({ copy }) => copy));
+  const all = [...(await mirrored).copy.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
+  assert.deepEqual(await collect(new PostgresTags(pool).find()), all);
+  const matching = all.filter(({ tags }) => !(tags["t:n"] >= 300 && tags["t:n"] < 900));
+  assert.deepEqual((await filtered).copy, new Map(matching.map((object) => [object.key, object])));
+  for (const { resets, starts } of [await filtered, await mirrored]) assert.deepEqual([resets, starts > 3], [1, true]);
+});
+
+test("a reader finds the one upgraded node among released ones, and its copy ends equal to an export", async (t) => {
+  const nodes = await distantCluster(t, 3, {}, RELEASED);
+  const connect = () => new TagClient(nodes.map((node) => node.url), { copies: 2, timeoutMs: 30_000 });
+  nodes[2].program = PROGRAM;
+  await restart(nodes[2], { HISTORY: 100_000 });
+  const writers = startWriters(t, () => {
+    const client = connect();
+    return (change) => client.batch([change]);
+  });
+  const reader = followWithRestarts((cursor) => connect().follow({ cursor }, { signal: t.signal }));
+  await writers.progress();
+  await restart(nodes[2]);
+  await check(t, nodes, writers, reader.then(({ copy }) => copy));
 });

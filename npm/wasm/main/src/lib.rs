@@ -2,6 +2,8 @@
 
 mod doc;
 
+use wasm_bindgen::prelude::wasm_bindgen;
+
 pub use doc::DocState;
 pub use quorate_wasm_standalone::{GCounter, OrSet};
 
