@@ -40,8 +40,8 @@ impl Store {
         Some(self.next_batch(since, limit, &self.removals_since(since)))
     }
 
-    /// Returns the next batch, and further batches that cover about `extra` more events. No tombstone after `since` may
-    /// have been pruned.
+    /// Returns the next batch, and further batches that cover about `extra` more events. The journal must still have
+    /// every tombstone after `since`.
     ///
     /// If there are many tombstones, returns enough batches to amortize the scan over them. A whole transfer would
     /// otherwise take quadratic time.

@@ -4,8 +4,8 @@
 //! needs no separate index. The rest of the store refers to an event by its *slot*, which combines its page number and
 //! its index in the page.
 //!
-//! A removed event keeps its slot until its whole page is removed or repacked. When removed events take more memory
-//! than live ones, all pages are [compacted](Dots::compact).
+//! A removed event keeps its slot until its page is repacked or freed. A large page is freed when its last live event
+//! is removed. When removed events take more memory than live ones, all pages are [compacted](Dots::compact).
 
 use alloc::vec::Vec;
 use core::{iter, mem};

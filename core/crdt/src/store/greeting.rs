@@ -112,7 +112,7 @@ impl Store {
         Ok(())
     }
 
-    /// Returns the time of an event, or `None` if the event is not live and has no tombstone in the journal.
+    /// Returns the time of an event, or `None` unless the event is live or the journal has a tombstone that it created.
     pub(crate) fn made_at(&self, dot: Dot) -> Option<Micros> {
         let live = self.get(dot).map(|live| live.at);
         live.or_else(|| self.journal.get(dot).map(|record| record.at))

@@ -80,8 +80,8 @@ impl LiveSet {
                 _ => set.paths += 1,
             }
         }
-        // Build the index from the list, which has the events in path order, unlike the pages. Then translate the
-        // list's indexes to slots.
+        // Build the index from the list, where events with neighboring paths are adjacent in memory. In the pages they
+        // are scattered. Then translate the list's indexes to slots.
         set.order = Order::of(live, slots.len());
         set.order.remap_slots(|index| slots[index as usize]);
         set

@@ -3,7 +3,7 @@
 //! A delta would copy every path and payload one more time, and would be validated in full, because a message can come
 //! from any program. Another store maintains the invariants itself, so its events need no validation.
 //!
-//! If the other store has seen every event that this one has, the merge can simply copy its live set, because the live
+//! If the other store has seen every event that this one has seen, the merge can copy its live set, because the live
 //! set is a function of the events seen (invariant F).
 
 use alloc::vec::Vec;
@@ -81,7 +81,7 @@ impl Store {
         Ok(report)
     }
 
-    /// Replaces the live set with that of `other`, which must have seen every event that this store has.
+    /// Replaces the live set with that of `other`, which must have seen every event that this store has seen.
     ///
     /// The copy takes a few blocks of memory, and the report takes one pass over both sets. That is cheaper than one
     /// search per new event, unless the new events are few compared with the live ones.

@@ -1,8 +1,9 @@
 //! Partial states, for a cluster member that lacks pruned tombstones.
 //!
 //! A full state conveys removals by listing every live event. The receiver already has most of those events, so a
-//! partial state lists only their dots, as ranges. The formats of messages and saved changes cannot gain variants, so a
-//! partial state is a [`FullState`] with the new events and a final marker event, whose payload has the ranges:
+//! partial state lists only their dots, as ranges. The public enums `SyncMessage` and `Change` are exhaustive and
+//! cannot gain variants. A partial state is therefore a [`FullState`] with the new events and a final marker event,
+//! whose payload has the ranges:
 //!
 //! ```text
 //! for each author: node, incarnation, events that the receiver must have, number of ranges, (gap, length − 1)…

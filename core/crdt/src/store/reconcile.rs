@@ -59,8 +59,8 @@ impl Store {
         let mut joined = Self::new(replica);
         joined.rules = self.rules;
         joined.apply_full_events(theirs)?;
-        // Applying `others_delta` can remove values that are live in `theirs`. Those must not be lost either, so the loop
-        // below then checks the live events of both sides.
+        // Applying `others_delta` can remove values that are live in `theirs`. Those must not be lost either, so the
+        // loop below then checks the live events of both sides.
         let mut their_live = &theirs.live[..0];
         if let Some(CounterRules {
             others_delta: Some(delta),
@@ -89,7 +89,8 @@ impl Store {
             let counter_rules = amounts.filter(|amounts| (amounts.is_amount)(live.path));
             let (path, is_present) = match counter_rules {
                 None => (live.path.to_path(), joined.has_equal_value(live)),
-                // Another author's amount keeps its dot and arrives through sync. Writing it would count it twice.
+                // Another author's amount keeps its dot, and arrives in `others_delta` or through sync. Writing it
+                // again would count it twice.
                 Some(amounts) => (
                     (amounts.under)(live.path, replica),
                     live.dot.replica != self.replica || joined.get(live.dot) == Some(live),

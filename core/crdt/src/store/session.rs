@@ -21,7 +21,8 @@ impl Store {
         self.id_status = IdStatus::Usable;
     }
 
-    /// Runs `replay` under a temporary, unused session ID, so that it can merge this replica's own lost events.
+    /// Runs `replay` with [`ReplicaId::RESERVED`] in place of a session ID. No event has that author, so `replay` can
+    /// merge this replica's own lost events.
     pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
         // With this injected bug, replaying a readmission writes events.
         if !self.enforces(Rule::ReadmittedKeepsDots) {
