@@ -98,10 +98,11 @@ impl Raft {
     pub(super) fn receive_snapshot(&mut self, from: NodeId, snapshot: Arc<Snapshot>) {
         let position = snapshot.position;
         // A snapshot that predates this node's addition does not list it. The node must accept it anyway, or it could
-        // never join.
+        // not catch up until the leader takes a newer one.
         let lists_this_node = snapshot.membership.standing(self.config.id) != Standing::Outsider;
         let is_acceptable = lists_this_node || self.enforces(Rule::SnapshotFromBeforeJoining);
-        // A snapshot at or below the commit index is stale, and would roll the state machine back.
+        // A snapshot at or below the commit index is stale, and could roll the state machine back. A node without a
+        // membership needs even the snapshot at index 0, which holds the initial membership.
         if (position.index > self.commit_index || self.lacks_membership) && is_acceptable {
             // If the log already has the snapshot's last entry, it is enough to commit that entry. Installing the
             // snapshot would discard later entries that this node may have acknowledged.

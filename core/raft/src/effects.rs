@@ -95,8 +95,8 @@ pub enum Input {
 }
 
 impl Input {
-    /// Returns whether this input wakes a quiesced node. Ticks and the host's reports about local storage and the state
-    /// machine do not.
+    /// Returns whether this input wakes a quiesced node. Ticks, `Quiesce`, and the host's reports about local storage
+    /// and the state machine do not.
     pub(super) fn wakes_node(&self) -> bool {
         !matches!(
             self,

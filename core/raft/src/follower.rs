@@ -17,7 +17,8 @@ use crate::NodeId;
 pub(super) enum LogMatch {
     /// The preceding entry was compacted, so it and all earlier entries are committed.
     Compacted,
-    /// The log lacks the preceding entry, or has it with a different term.
+    /// The log lacks the preceding entry, or has it with a different term. This is also the result on a node without a
+    /// membership, and for an append from a lower term.
     Missing,
     /// The log has the preceding entry, and the first `known` entries of the append. Any further entries of the append
     /// replace the rest of the log.

@@ -298,8 +298,9 @@ impl Raft {
         check_in_range(boundary.index)?;
         let log = Log::restore(boundary, entries)?;
         check_snapshot_in_log(&snapshot, &log)?;
-        // Entries become durable before the hard state of the same write. After a crash between the two, the log has a
-        // higher term than the hard state. The stored vote then belongs to an older term, and is discarded.
+        // Entries become durable before the hard state of the same write. After a crash between the two, the log can
+        // have a higher term than the hard state. The stored vote then belongs to an older term. Discarding it is safe:
+        // the node sent no vote in the higher term, because a vote is sent only once its hard state is durable.
         let term = hard_state.term.max(log.last_term());
         let vote = hard_state.vote.filter(|_| term == hard_state.term);
         check_in_range(term)?;

@@ -1,9 +1,10 @@
 //! Dispatch of incoming messages: first the term is compared, then the body is handled.
 //!
-//! A higher term makes any node a follower. A request from a lower term is answered with the current term.
+//! An append, heartbeat, snapshot, vote request or pre-vote request from a lower term is answered with the current
+//! term.
 //!
-//! Two exceptions keep a node that was partitioned from deposing a leader that all others still hear (dissertation,
-//! sections 4.2.3 and 9.6):
+//! A higher term makes any node a follower. Two exceptions keep a node that was partitioned from deposing a leader that
+//! all others still hear (dissertation, sections 4.2.3 and 9.6):
 //!
 //! - A pre-vote request never changes the receiver's term.
 //! - With check-quorum, a node ignores vote requests while it hears from a leader, except in a leadership transfer.

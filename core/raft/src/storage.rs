@@ -13,7 +13,7 @@
 //! - All other messages wait for the *ballot*, which is the sender's term and vote. No message therefore carries a term
 //!   that its sender could forget. A leader's ballot is always durable, so its appends never wait, even for its own
 //!   write of the same entries.
-//! - Held messages are dropped when the node enters a higher term, because their recipients are in an outdated term.
+//! - Held messages are dropped when the node enters a higher term, because they belong to the old term.
 //!
 //! A superseded write must not mark entries as durable. Suppose that entry 5 of an old leader is being written when a
 //! new leader replaces it. The completion of that write says nothing about the new entry 5, and acknowledging it could
@@ -299,7 +299,7 @@ impl Raft {
     pub(super) fn send_when_durable(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
         let dependency = self.dependency(&body);
-        // A ballot that changed in this step has no write yet, so it is also compared with the last written one.
+        // A ballot that changed in this step has no write yet, so it is also compared with `issued_ballot`.
         let can_send_now = match dependency {
             Dependency::Nothing => true,
             Dependency::Log => false,

@@ -150,8 +150,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Validates an append and compares it with the log. An append from a lower term is not compared, because it will
-    /// not be applied.
+    /// Validates an append and compares it with the log. An append from a lower term is not compared, because its
+    /// entries are discarded.
     #[inline(always)]
     pub(super) fn validate_append(
         &self,
@@ -331,10 +331,10 @@ impl Raft {
     }
 
     /// Validates a follower's reply about log index `index`, and returns the follower's member index. Returns `None` if
-    /// this node is not the leader of `term`, in which case the reply is ignored.
+    /// this node is not the leader of `term`, in which case the reply's body is ignored.
     ///
-    /// Rejects a reply from a node that is not a member, or about an index past the end of the leader's log. Such an
-    /// acknowledgement would count toward a quorum for entries that the follower never received.
+    /// Rejects a reply from a node that is not a member. Also rejects an index past the end of the leader's log,
+    /// because acknowledging it would count toward a quorum for entries that the follower never received.
     #[inline(always)]
     pub(super) fn validate_reply(
         &self,

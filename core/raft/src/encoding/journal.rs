@@ -54,7 +54,7 @@ impl Restored {
             }
             Record::HardState(hard_state) => self.hard_state = hard_state,
             Record::Compaction(boundary) => {
-                // A rewritten journal starts with a compaction record, whose position is not in the log yet.
+                // A rewritten journal may start with a compaction record, whose position is not in the log yet.
                 let is_first = self.entries.is_empty() && boundary.index > self.boundary.index;
                 if self.position(boundary.index) != Some(boundary) && !is_first {
                     return Err(self.out_of_place(boundary.index));

@@ -88,7 +88,7 @@ impl Raft {
     }
 
     /// Steps down if this leader is no longer a voter, that change is committed, and a full voter has the leader's
-    /// whole log. Waiting for such a voter ensures that no accepted proposal is lost.
+    /// whole log. If it stepped down sooner, the proposals that only this leader has would be lost.
     pub(super) fn step_down_if_removed(&mut self) {
         if !self.is_leaving() || self.memberships.newest().0 > self.commit_index {
             return;

@@ -277,8 +277,8 @@ impl Raft {
         }
     }
 
-    /// Sends one append that starts at the member's next index. The append is empty if there are no entries to send or
-    /// the pipeline is full. If the preceding entry was compacted, sends a snapshot instead.
+    /// Sends one append that starts at the member's next index. The append is empty if there are no entries to send,
+    /// the pipeline is full, or a snapshot is pending. If the preceding entry was compacted, sends a snapshot instead.
     pub(super) fn send_append(&mut self, member_index: usize) {
         let (send_limits, limit) = (self.send_limits(), self.config.inflight_limit());
         let Some(member) = self.member_mut(member_index) else {

@@ -107,8 +107,8 @@ impl Membership {
         self.after_logged(change)
     }
 
-    /// Like [`Self::changed`], for a change that is already in a log. Such a change may also enter a joint
-    /// configuration from an empty membership.
+    /// Like [`Self::changed`], for a change that is already in a log. It also accepts a joint change of an empty
+    /// membership. The result is not joint then, because there are no old voters.
     pub(crate) fn after_logged(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         match (change.is_leave(), self.is_joint()) {
             (true, true) => self.leave_joint().checked(),

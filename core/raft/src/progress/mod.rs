@@ -142,7 +142,7 @@ impl Progress {
         match self.state {
             ProgressState::Probe => self.replicate(),
             ProgressState::Replicate => self.inflight.free_to(match_index),
-            // The member may have caught up without the snapshot. It only has to reach the leader's log.
+            // The member may have caught up without the snapshot. It needs none if its next entry is in the log.
             ProgressState::Snapshot => {
                 if match_index + 1 >= first_index {
                     self.replicate();
