@@ -33,7 +33,7 @@ impl<'a> Interval<'a> {
     /// Borrows the delta after `since` from a store that has no text. Returns `None` if it needs pruned tombstones.
     pub(super) fn since(store: &'a Store, since: &'a VersionVector) -> Option<Self> {
         let context = store.context();
-        store.has_tombstones_since(since).then(|| Self {
+        store.can_send_delta_since(since).then(|| Self {
             sender: store.replica(),
             epoch: store.epoch(),
             since: if context.covers(since) {

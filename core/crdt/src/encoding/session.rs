@@ -167,7 +167,7 @@ impl Session {
     fn follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
         let (sender, epoch) = (store.replica(), store.epoch());
         let continues = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
-        if !continues || self.base.upto != *since || !store.has_tombstones_since(since) {
+        if !continues || self.base.upto != *since || !store.can_send_delta_since(since) {
             return None;
         }
         let dot = store.context().only_event_beyond(since)?;

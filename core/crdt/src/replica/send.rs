@@ -164,7 +164,7 @@ impl Replica {
 
     fn respond(&mut self, to: ReplicaId, since: &VersionVector) {
         let missing = self.store.context().excess_over(since);
-        let has_tombstones = self.store.has_tombstones_since(since);
+        let has_tombstones = self.store.can_send_delta_since(since);
         let size = if has_tombstones {
             missing
         } else {

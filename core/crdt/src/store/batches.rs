@@ -34,7 +34,7 @@ impl Store {
     /// without all of its causal dependencies. Takes time for the batch and for the tombstones after `since`,
     /// but not for the other live events.
     pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
-        if !self.has_tombstones_since(since) || self.is_one_batch(since, limit) {
+        if !self.can_send_delta_since(since) || self.is_one_batch(since, limit) {
             return self.delta_since(since);
         }
         Some(self.next_batch(since, limit, &self.removals_since(since)))

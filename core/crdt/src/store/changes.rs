@@ -25,7 +25,7 @@ impl Store {
                     .or_else(|| tombstones.next())
             })
         };
-        self.has_tombstones_since(since)
+        self.can_send_delta_since(since)
             .then(|| self.context.beyond(since).flat_map(of_replica))
     }
 

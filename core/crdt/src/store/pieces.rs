@@ -95,7 +95,7 @@ impl Cutter {
     pub(crate) fn since(snapshot: Store, since: &VersionVector) -> Self {
         let mut cutter = Self::for_empty_store(snapshot);
         cutter.since = since.meet(&cutter.snapshot.context);
-        if !cutter.snapshot.has_tombstones_since(since) {
+        if !cutter.snapshot.can_send_delta_since(since) {
             cutter.stages = &[
                 Stage::Begin,
                 Stage::Gaps,

@@ -189,9 +189,9 @@ impl Store {
         let ignore: Listener<'_> = &mut |_, _, _, _| {};
         self.texts = Texts::of(self.fragments_of(theirs)?);
         let mut texts = self.texts.clone();
-        let others_delta = Spans::between(&theirs.context, &self.context);
+        let others_spans = Spans::between(&theirs.context, &self.context);
         for (path, layers) in before.texts.under(&Path::root()) {
-            texts.add(path, layers.select(&others_delta), ignore);
+            texts.add(path, layers.select(&others_spans), ignore);
         }
         let deletions = self.records_beyond(&theirs.context);
         for deletion in Deletion::by_text(deletions.filter_map(Deletion::of).collect()) {
