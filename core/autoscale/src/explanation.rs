@@ -233,23 +233,23 @@ impl Change {
 /// Whether all, some or none of the ready nodes report a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Coverage {
-    AllNodes,
-    SomeNodes,
-    NoNodes,
+    All,
+    Partial,
+    Nothing,
 }
 
 impl Coverage {
     const LABELS: [(Self, &'static str); 3] = [
-        (Self::AllNodes, "all ready nodes report"),
-        (Self::SomeNodes, "only some report"),
-        (Self::NoNodes, "none reports"),
+        (Self::All, "all ready nodes report"),
+        (Self::Partial, "only some report"),
+        (Self::Nothing, "none reports"),
     ];
 
     const fn of(level: Level) -> Self {
         match level {
-            Level::Complete(_) => Self::AllNodes,
-            Level::Partial(_) => Self::SomeNodes,
-            Level::Unknown => Self::NoNodes,
+            Level::Complete(_) => Self::All,
+            Level::Partial(_) => Self::Partial,
+            Level::Unknown => Self::Nothing,
         }
     }
 }

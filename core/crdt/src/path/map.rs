@@ -45,10 +45,10 @@ impl<V: Default> ByPath<V> {
         &'a self,
         path: &Path,
     ) -> impl Iterator<Item = (&'a Path, &'a V)> + Clone + use<'a, V> {
-        let (Ok(mut spot) | Err(mut spot)) = self.paths.find(path.as_ref());
+        let (Ok(mut position) | Err(mut position)) = self.paths.find(path.as_ref());
         let path = path.clone();
         core::iter::from_fn(move || {
-            let (found, slot) = self.paths.next_under(&mut spot, &path)?;
+            let (found, slot) = self.paths.next_under(&mut position, &path)?;
             Some((found, self.values.get(slot)?))
         })
     }
@@ -80,7 +80,7 @@ impl<V: Default> ByPath<V> {
 }
 
 impl Paths {
-    /// Returns the slot of a path, or the spot at which to insert it.
+    /// Returns the slot of a path, or the position at which to insert it.
     fn slot(&self, path: PathRef<'_>) -> Result<usize, Spot> {
         if let Some(Some(found)) = self.sorted.slots().get(self.last.get())
             && found.as_ref() == path
@@ -98,21 +98,21 @@ impl Paths {
         {
             return Ok(slot);
         }
-        let mut spot = self.find(path)?;
-        self.sorted.advance(&mut spot).ok_or(spot)
+        let mut position = self.find(path)?;
+        self.sorted.advance(&mut position).ok_or(position)
     }
 
-    fn next_under(&self, spot: &mut Spot, under: &Path) -> Option<(&Path, usize)> {
-        let slot = self.sorted.advance(spot)?;
+    fn next_under(&self, position: &mut Spot, under: &Path) -> Option<(&Path, usize)> {
+        let slot = self.sorted.advance(position)?;
         let path = self.sorted.slots().get(slot)?.as_ref()?;
         path.is_under(under).then_some((path, slot))
     }
 
     fn slot_or_insert(&mut self, path: PathRef<'_>, owned: Option<&Path>) -> usize {
-        self.slot(path).unwrap_or_else(|spot| {
+        self.slot(path).unwrap_or_else(|position| {
             let slot = self.sorted.next_slot();
             self.sorted
-                .insert(spot, owned.map_or_else(|| path.to_path(), Path::clone));
+                .insert(position, owned.map_or_else(|| path.to_path(), Path::clone));
             self.add_hint(slot);
             self.last.set(slot);
             slot

@@ -39,7 +39,7 @@ impl Replicated for Doc {
         Ok(self.join(&answer.news)?)
     }
 
-    /// Recovers from a reused replica ID. CounterRules that this replica counted under the old ID move to the new one.
+    /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
     fn reconcile(
         &mut self,
         now: Micros,

@@ -115,7 +115,9 @@ impl Query {
             Self::All(parts) | Self::Any(parts) => {
                 out.push(if matches!(self, Self::All(_)) { 2 } else { 3 });
                 put_varint(out, parts.len() as u64);
-                parts.iter().for_each(|part| part.put(out));
+                for part in parts {
+                    part.put(out);
+                }
             }
             Self::Not(part) => {
                 out.push(4);

@@ -128,7 +128,7 @@ impl<K: Element> Replicated for OrMap<K> {
         observe_events(&mut self.clock, live, is_register);
     }
 
-    /// Recovers from a reused replica ID. CounterRules that other replicas counted are not written again, so none counts
+    /// Recovers from a reused replica ID. Amounts that other replicas counted are not written again, so none counts
     /// twice.
     fn reconcile(
         &mut self,

@@ -112,7 +112,7 @@ struct History {
     habits: [bool; 4],
     board: Board,
     /// The share of calls before which a user merges all others, in thousandths.
-    syncs: u64,
+    syncs: u32,
     users: Vec<User>,
     ledger: Vec<Call>,
     additions: Vec<usize>,

@@ -99,7 +99,7 @@ fn distinct_numbers_merge_as_ids_if_at_most_one_is_new() {
     exchange(&mut one, &mut other);
     for (user, id) in [(&mut one, 40), (&mut other, 41)] {
         update(user, 2, |it: &mut Field<Vec<u64>>| {
-            it.value = vec![5, 23, id]
+            it.value = vec![5, 23, id];
         });
     }
     exchange(&mut one, &mut other);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate::crdt::keyspace::{Keyspace, Operation, Query, Tag, TagName, TagValue, Value};
-use quorate::crdt::{Feed, FeedError, FeedReset, TagStore, VersionVector};
+use quorate::crdt::{Feed, FeedCursor, FeedError, FeedReset, TagStore, VersionVector};
 use quorate::{Micros, Random};
 use quorate_testing::sweep;
 
@@ -93,7 +93,7 @@ impl Follower {
         let has_cursor = !self.cursor.is_empty() && self.shown.1 == cluster;
         assert_eq!(cursor.is_some(), has_cursor);
         // Only the pass may need the index.
-        let needs_index = cursor.as_ref().is_none_or(|cursor| cursor.has_more());
+        let needs_index = cursor.as_ref().is_none_or(FeedCursor::has_more);
         let read = |key: &[u8]| Some(((key.to_vec(), object(store.keyspace(), key)), 1));
         let page = match feed.page(&store.search(0), cursor.as_ref(), budget, read) {
             Err(FeedError::OutOfSteps) => feed
