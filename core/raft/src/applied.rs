@@ -55,7 +55,7 @@ impl Raft {
         let has_change = self.memberships.has_unapplied_change(index);
         self.applied_index = index;
         if has_change {
-            self.apply_changes();
+            self.apply_membership_changes();
         }
         if self.membership().is_joint() {
             self.auto_leave_joint();
@@ -80,7 +80,7 @@ impl Raft {
     }
 
     /// Rebuilds the membership history from the restored log, and applies the changes up to `applied_index`.
-    pub(super) fn restore_changes(&mut self, applied_index: u64) -> Result<(), ConfigError> {
+    pub(super) fn restore_memberships(&mut self, applied_index: u64) -> Result<(), ConfigError> {
         let after_snapshot = self.snapshot.position.index + 1..self.log.last_index() + 1;
         for (index, entry) in self.log.range(after_snapshot) {
             if entry.kind() == EntryKind::Membership {
@@ -105,7 +105,7 @@ impl Raft {
     }
 
     /// Reverts the membership changes from `index` on, after the log was truncated there.
-    pub(super) fn truncate_changes(&mut self, index: u64) {
+    pub(super) fn truncate_memberships(&mut self, index: u64) {
         if self.memberships.newest().0 >= index {
             self.memberships.truncate(index);
             self.update_standing();
@@ -121,7 +121,7 @@ impl Raft {
     }
 
     #[inline(never)]
-    fn apply_changes(&mut self) {
+    fn apply_membership_changes(&mut self) {
         self.memberships.apply(self.applied_index);
         self.update_standing();
         self.membership_changed();

@@ -61,13 +61,13 @@ pub struct Divergence {
 pub struct Audit {
     own: NodeId,
     window: usize,
-    trails: Vec<Trail>,
+    histories: Vec<History>,
     is_outvoted: bool,
 }
 
 /// The recent digests of one node, by ascending index.
 #[derive(Clone, Debug)]
-struct Trail {
+struct History {
     node: NodeId,
     digests: VecDeque<Digest>,
     is_reported: bool,
@@ -79,7 +79,7 @@ impl Audit {
         Self {
             own,
             window,
-            trails: Vec::new(),
+            histories: Vec::new(),
             is_outvoted: false,
         }
     }
@@ -95,16 +95,19 @@ impl Audit {
             return found;
         };
         // Check the sender first, so that it is the reported peer if its digest completes a quorum.
-        let sender = self.trails.iter().position(|trail| trail.node == node);
-        for position in sender.into_iter().chain(0..self.trails.len()) {
-            let peer = self.trails[position].node;
+        let sender = self
+            .histories
+            .iter()
+            .position(|history| history.node == node);
+        for position in sender.into_iter().chain(0..self.histories.len()) {
+            let peer = self.histories[position].node;
             let Some(other) = self.hash(peer, index).filter(|hash| *hash != own) else {
                 continue;
             };
             let agrees = |voter| self.hash(voter, index).map(|hash| hash == other);
             let is_outvoted = group.is_voter(peer) && group.tally(agrees) == Tally::Won;
-            if !self.trails[position].is_reported || (is_outvoted && !self.is_outvoted) {
-                self.trails[position].is_reported = true;
+            if !self.histories[position].is_reported || (is_outvoted && !self.is_outvoted) {
+                self.histories[position].is_reported = true;
                 self.is_outvoted |= is_outvoted;
                 found.push(Divergence {
                     index,
@@ -125,20 +128,23 @@ impl Audit {
     }
 
     fn insert(&mut self, group: &Membership, node: NodeId, digest: Digest) {
-        let known = self.trails.iter().position(|trail| trail.node == node);
+        let known = self
+            .histories
+            .iter()
+            .position(|history| history.node == node);
         let position = known.unwrap_or_else(|| {
             // Drop the digests of former members, so that the list does not keep growing.
             let (own, members) = (self.own, group.members());
-            self.trails
-                .retain(|trail| trail.node == own || members.contains(&trail.node));
-            self.trails.push(Trail {
+            self.histories
+                .retain(|history| history.node == own || members.contains(&history.node));
+            self.histories.push(History {
                 node,
                 digests: VecDeque::new(),
                 is_reported: false,
             });
-            self.trails.len() - 1
+            self.histories.len() - 1
         });
-        let digests = &mut self.trails[position].digests;
+        let digests = &mut self.histories[position].digests;
         while digests
             .back()
             .is_some_and(|last| last.index >= digest.index)
@@ -152,8 +158,8 @@ impl Audit {
     }
 
     fn digests(&self, node: NodeId) -> Option<&VecDeque<Digest>> {
-        let trail = self.trails.iter().find(|trail| trail.node == node)?;
-        Some(&trail.digests)
+        let history = self.histories.iter().find(|history| history.node == node)?;
+        Some(&history.digests)
     }
 
     fn hash(&self, node: NodeId, index: u64) -> Option<u64> {

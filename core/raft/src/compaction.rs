@@ -34,8 +34,8 @@ impl Raft {
                 ProgressState::Probe => None,
             }
         });
-        let within_budget = needed.filter(|index| *index >= oldest);
-        within_budget.fold(self.index_before_snapshot(trailing_bytes), u64::min)
+        let within_max_bytes = needed.filter(|index| *index >= oldest);
+        within_max_bytes.fold(self.index_before_snapshot(trailing_bytes), u64::min)
     }
 
     /// Returns the lowest index such that the entries after it, up to the last snapshot, have at most `bytes` of
@@ -56,7 +56,7 @@ impl Raft {
         let Some(position) = self.log.position(index) else {
             return;
         };
-        let membership = self.memberships.forget_before(index);
+        let membership = self.memberships.compact(index);
         self.snapshot = Arc::new(Snapshot {
             position,
             membership,
@@ -124,7 +124,7 @@ impl Raft {
         self.storage.install(Arc::clone(&snapshot));
         self.commit_index = position.index;
         self.handed_index = position.index;
-        self.memberships = History::since(position.index, &snapshot.membership);
+        self.memberships = History::starting_at(position.index, &snapshot.membership);
         self.update_standing();
         self.snapshot = snapshot;
     }

@@ -38,7 +38,11 @@ pub(super) struct ElectionTimer {
 
 impl ElectionTimer {
     /// Starts a timer with a random timeout in `election_timeout..2 * election_timeout`.
-    pub(super) fn drawn(now: Micros, election_timeout: Micros, random: &mut Random) -> Self {
+    pub(super) fn with_random_timeout(
+        now: Micros,
+        election_timeout: Micros,
+        random: &mut Random,
+    ) -> Self {
         let timeout = election_timeout + Micros(random.below(election_timeout.0));
         Self {
             started: now,
@@ -56,7 +60,7 @@ impl Raft {
     /// Returns whether this node may campaign. The module documentation gives the rules.
     pub(super) fn is_electable(&self) -> bool {
         let may_campaign = if self.enforces(Rule::CampaignAfterChange) {
-            self.newest_standing == Standing::Voter || self.is_needed_for_change()
+            self.newest_standing == Standing::Voter || self.may_be_needed_to_commit_change()
         } else {
             let is_behind = self.memberships.has_unapplied_change(self.commit_index);
             self.standing == Standing::Voter && !is_behind
@@ -66,10 +70,10 @@ impl Raft {
 
     /// Returns whether this node is a full voter in the committed membership, and its log has a later change. The group
     /// may need this node as its leader to commit that change, even if the change removes or demotes it.
-    fn is_needed_for_change(&self) -> bool {
-        let (since, _) = self.memberships.newest();
+    fn may_be_needed_to_commit_change(&self) -> bool {
+        let (newest_index, _) = self.memberships.newest();
         let committed = || self.memberships.as_of(self.commit_index);
-        since > self.commit_index && committed().standing(self.config.id) == Standing::Voter
+        newest_index > self.commit_index && committed().standing(self.config.id) == Standing::Voter
     }
 
     /// Checks that this node may start an election at the host's request.
@@ -88,7 +92,7 @@ impl Raft {
     /// lease.
     pub(super) fn validate_lease_expired(&self, now: Micros) -> Result<(), StepError> {
         if let ReadPolicy::Lease { .. } = self.config.reads
-            && let Some(until) = self.hears_leader_until(now)
+            && let Some(until) = self.leader_presumed_alive_until(now)
         {
             return Err(StepError::LeaseHeld { until });
         }
@@ -106,9 +110,9 @@ impl Raft {
         }
         let mut votes = Votes::default();
         votes.record(self.config.id, Verdict::Granted);
-        self.unfollow();
+        self.clear_leader();
         self.change_role(RoleState::PreCandidate(votes), reason);
-        self.election_timer = self.draw_election_timer();
+        self.election_timer = self.new_election_timer();
         let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
         self.ask_voters(&Body::PreVote {
             last_index,
@@ -141,7 +145,7 @@ impl Raft {
         self.vote = Some(self.config.id);
         self.storage.ballot_changed();
         self.change_role(RoleState::Candidate(Votes::default()), reason);
-        self.election_timer = self.draw_election_timer();
+        self.election_timer = self.new_election_timer();
         let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
         self.ask_voters(&Body::Vote {
             last_index,
@@ -224,14 +228,14 @@ impl Raft {
     /// Returns the time until which this node assumes that its leader is alive: one election timeout after the last
     /// contact. Returns `None` if that time has passed or no leader is known. A leader is always in contact with
     /// itself.
-    pub(super) fn hears_leader_until(&self, now: Micros) -> Option<Micros> {
+    pub(super) fn leader_presumed_alive_until(&self, now: Micros) -> Option<Micros> {
         let leader = self.leader?;
-        let since = if leader == self.config.id {
+        let last_contact = if leader == self.config.id {
             now
         } else {
             self.election_timer.started
         };
-        let until = since + self.config.election_timeout;
+        let until = last_contact + self.config.election_timeout;
         (now < until).then_some(until)
     }
 
@@ -241,7 +245,7 @@ impl Raft {
         self.term = term;
         self.vote = None;
         self.storage.ballot_changed();
-        self.unfollow();
+        self.clear_leader();
         self.term_leader = None;
         // The messages that still wait for a write belong to the old term.
         self.storage.drop_held();
@@ -256,10 +260,10 @@ impl Raft {
             self.storage.ballot_changed();
             self.term_leader = None;
         }
-        self.unfollow();
+        self.clear_leader();
         if self.role() != Role::Follower {
             self.change_role(RoleState::Follower, reason);
-            self.election_timer = self.draw_election_timer();
+            self.election_timer = self.new_election_timer();
         }
     }
 
@@ -287,20 +291,20 @@ impl Raft {
     /// Stops following a leader that the host reports as gone.
     pub(super) fn forget_leader(&mut self) {
         if self.role() == Role::Follower {
-            self.unfollow();
+            self.clear_leader();
         }
     }
 
     /// Clears the current leader, and abandons the reads that it has not confirmed.
-    fn unfollow(&mut self) {
+    fn clear_leader(&mut self) {
         self.abandon_waiting_reads();
         if self.leader.take().is_some() {
-            self.abandon_reads();
+            self.abandon_forwarded_reads();
         }
     }
 
-    pub(super) fn draw_election_timer(&mut self) -> ElectionTimer {
-        ElectionTimer::drawn(self.now, self.config.election_timeout, &mut self.random)
+    pub(super) fn new_election_timer(&mut self) -> ElectionTimer {
+        ElectionTimer::with_random_timeout(self.now, self.config.election_timeout, &mut self.random)
     }
 
     /// Sends a vote or pre-vote request to every other voter.

@@ -49,7 +49,7 @@ const KIND_BITS: u32 = 2;
 #[derive(Clone, PartialEq, Eq)]
 pub struct Entry {
     /// The term and the kind, packed as `term << KIND_BITS | tag`.
-    stamp: u64,
+    term_and_kind: u64,
     payload: Arc<[u8]>,
     /// The prefix hash as two words. A `u128` would need 16-byte alignment, and so add padding.
     prefix_hash: [u64; 2],
@@ -59,10 +59,10 @@ impl Entry {
     /// Creates a Raft log entry whose hash is chained to `previous_hash`, the hash of all earlier entries. Pass zero
     /// for the first entry.
     pub fn new(previous_hash: u128, term: u64, kind: EntryKind, payload: Arc<[u8]>) -> Self {
-        let stamp = stamp(term, kind);
-        let prefix_hash = chain(to_words(previous_hash), stamp, &payload);
+        let term_and_kind = pack_term_and_kind(term, kind);
+        let prefix_hash = chain(to_words(previous_hash), term_and_kind, &payload);
         Self {
-            stamp,
+            term_and_kind,
             payload,
             prefix_hash,
         }
@@ -70,12 +70,12 @@ impl Entry {
 
     /// Returns the term of the leader that appended this entry.
     pub fn term(&self) -> u64 {
-        self.stamp >> KIND_BITS
+        self.term_and_kind >> KIND_BITS
     }
 
     /// Returns whether this entry is a no-op, a command or a membership change.
     pub fn kind(&self) -> EntryKind {
-        match self.stamp & ((1 << KIND_BITS) - 1) {
+        match self.term_and_kind & ((1 << KIND_BITS) - 1) {
             0 => EntryKind::NoOp,
             1 => EntryKind::Command,
             _ => EntryKind::Membership,
@@ -101,13 +101,13 @@ impl Entry {
     /// Returns whether this entry's hash chains from `previous_hash`, that is, whether it directly follows the log with
     /// that hash.
     pub fn follows(&self, previous_hash: u128) -> bool {
-        self.prefix_hash == chain(to_words(previous_hash), self.stamp, &self.payload)
+        self.prefix_hash == chain(to_words(previous_hash), self.term_and_kind, &self.payload)
     }
 }
 
 #[expect(
     clippy::missing_fields_in_debug,
-    reason = "the stamp is shown as its term and kind"
+    reason = "`term_and_kind` is shown as two fields"
 )]
 impl fmt::Debug for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -274,7 +274,7 @@ impl fmt::Debug for Entries {
     }
 }
 
-fn stamp(term: u64, kind: EntryKind) -> u64 {
+fn pack_term_and_kind(term: u64, kind: EntryKind) -> u64 {
     term << KIND_BITS | u64::from(kind.tag())
 }
 
@@ -288,11 +288,14 @@ const SALT: [u64; 2] = [0x6a09_e667_f3bc_c909, 0xbb67_ae85_84ca_a73b];
 /// This runs for every entry, so it makes one pass over the payload and needs no buffer. The chain has 128 bits because
 /// it identifies whole logs. The entry's own hash needs only 64, because it is only compared with other entries at the
 /// same index.
-fn chain(previous: [u64; 2], stamp: u64, payload: &[u8]) -> [u64; 2] {
-    let own = xxh3_64_with_seed(payload, stamp);
+fn chain(previous: [u64; 2], term_and_kind: u64, payload: &[u8]) -> [u64; 2] {
+    let entry_hash = xxh3_64_with_seed(payload, term_and_kind);
     [
-        fold(previous[0] ^ own, previous[1] ^ SALT[0]),
-        fold(previous[1] ^ own.rotate_left(32), previous[0] ^ SALT[1]),
+        fold(previous[0] ^ entry_hash, previous[1] ^ SALT[0]),
+        fold(
+            previous[1] ^ entry_hash.rotate_left(32),
+            previous[0] ^ SALT[1],
+        ),
     ]
 }
 

@@ -20,11 +20,11 @@ pub(super) enum LogMatch {
     /// The log lacks the preceding entry, or has it with a different term. This is also the result on a node without a
     /// membership, and for an append from a lower term.
     Missing,
-    /// The log has the preceding entry, and the first `known` entries of the append. Any further entries of the append
+    /// The log has the preceding entry, and the first `existing` entries of the append. Any further entries of the append
     /// replace the rest of the log.
     Found {
         /// The number of leading entries of the append that the log already has.
-        known: usize,
+        existing: usize,
     },
 }
 
@@ -45,7 +45,7 @@ impl Raft {
             && entries.previous_hash() == log.last_prefix_hash()
             && !self.lacks_membership
         {
-            return Ok(LogMatch::Found { known: 0 });
+            return Ok(LogMatch::Found { existing: 0 });
         }
         self.match_append_slow(previous_index, previous_term, entries)
     }
@@ -71,25 +71,27 @@ impl Raft {
                 .reject_conflict_if_committed(previous_index)
                 .map(|()| LogMatch::Missing);
         }
-        let known = self.count_known_entries(previous_index, entries);
-        if known < entries.len() {
-            self.reject_conflict_if_committed(previous_index + 1 + known as u64)?;
+        let existing = self.count_existing_entries(previous_index, entries);
+        if existing < entries.len() {
+            self.reject_conflict_if_committed(previous_index + 1 + existing as u64)?;
         }
         // Logs that agree on an index and its term are identical up to there (Log Matching), so their hashes must be
         // equal too. The rest of the hash chain was verified when the batch was created.
-        let last_known = previous_index + known as u64;
-        let agreed_hash = match known.checked_sub(1) {
+        let last_existing = previous_index + existing as u64;
+        let agreed_hash = match existing.checked_sub(1) {
             Some(last) => entries[last].prefix_hash(),
             None => entries.previous_hash(),
         };
-        if self.log.prefix_hash_at(last_known) != Some(agreed_hash) {
-            return Err(StepError::PrefixHashMismatch { index: last_known });
+        if self.log.prefix_hash_at(last_existing) != Some(agreed_hash) {
+            return Err(StepError::PrefixHashMismatch {
+                index: last_existing,
+            });
         }
-        Ok(LogMatch::Found { known })
+        Ok(LogMatch::Found { existing })
     }
 
     /// Returns how many leading `entries` the log already has after `previous_index`.
-    fn count_known_entries(&self, previous_index: u64, entries: &Entries) -> usize {
+    fn count_existing_entries(&self, previous_index: u64, entries: &Entries) -> usize {
         if previous_index == self.log.last_index() {
             return 0;
         }
@@ -121,13 +123,13 @@ impl Raft {
         entries: &mut Entries,
         commit_index: u64,
     ) {
-        let LogMatch::Found { known } = log_match else {
+        let LogMatch::Found { existing } = log_match else {
             self.reply_to_unmatched_append(from, log_match, previous);
             return;
         };
         let (previous_index, _) = previous;
         let match_index = previous_index + entries.len() as u64;
-        self.extend(previous_index, entries, known);
+        self.extend(previous_index, entries, existing);
         // Entries after `match_index` may be left over from an earlier leader. Committing them could apply an entry
         // that the current leader is about to overwrite.
         if self.enforces(Rule::CommitWithinMatch) {
@@ -167,13 +169,13 @@ impl Raft {
         self.send_when_durable(from, body);
     }
 
-    /// Appends the entries after the first `known`, replacing any conflicting entries.
+    /// Appends the entries after the first `existing`, replacing any conflicting entries.
     #[inline(always)]
-    fn extend(&mut self, previous_index: u64, entries: &mut Entries, known: usize) {
-        if known == 0 && previous_index == self.log.last_index() {
+    fn extend(&mut self, previous_index: u64, entries: &mut Entries, existing: usize) {
+        if existing == 0 && previous_index == self.log.last_index() {
             self.append_as_follower(previous_index + 1, entries);
         } else {
-            self.replace(previous_index, entries, known);
+            self.replace(previous_index, entries, existing);
         }
     }
 
@@ -202,19 +204,19 @@ impl Raft {
         }
     }
 
-    /// Truncates the log at the first conflict, and appends the entries after the first `known`.
+    /// Truncates the log at the first conflict, and appends the entries after the first `existing`.
     #[inline(never)]
-    fn replace(&mut self, previous_index: u64, entries: &Entries, known: usize) {
+    fn replace(&mut self, previous_index: u64, entries: &Entries, existing: usize) {
         let always_truncates = !self.enforces(Rule::CutOnlyConflicts);
         // A delayed or duplicated append has no new entries, and must not remove the later ones.
-        if known == entries.len() && !always_truncates {
+        if existing == entries.len() && !always_truncates {
             return;
         }
-        let first_new = previous_index + 1 + known as u64;
+        let first_new = previous_index + 1 + existing as u64;
         if first_new <= self.log.last_index() {
             self.truncate(first_new);
         }
-        self.append_as_follower(first_new, &mut entries.slice(known, entries.len()));
+        self.append_as_follower(first_new, &mut entries.slice(existing, entries.len()));
     }
 
     /// Removes the entries from `index` on, and updates the storage state and the membership history to match.
@@ -222,7 +224,7 @@ impl Raft {
         self.recent_batch = None;
         self.log.truncate(index);
         self.storage.truncate(index);
-        self.truncate_changes(index);
+        self.truncate_memberships(index);
     }
 
     /// Raises the commit index to `index`. A delayed message never lowers it.

@@ -319,7 +319,11 @@ impl Raft {
             _ => now,
         };
         let mut raft = Self {
-            election_timer: ElectionTimer::drawn(now, config.election_timeout, &mut random),
+            election_timer: ElectionTimer::with_random_timeout(
+                now,
+                config.election_timeout,
+                &mut random,
+            ),
             config,
             random,
             now,
@@ -338,7 +342,7 @@ impl Raft {
             standing: Standing::Outsider,
             newest_standing: Standing::Outsider,
             lacks_membership: true,
-            memberships: History::since(snapshot.position.index, &snapshot.membership),
+            memberships: History::starting_at(snapshot.position.index, &snapshot.membership),
             snapshot: Arc::new(snapshot),
             reads: LocalReads::default(),
             deferred_proposals: Vec::new(),
@@ -350,7 +354,7 @@ impl Raft {
         {
             raft.storage.trusts_stale_writes = !raft.enforces(rules::Rule::StaleWriteProvesNothing);
         }
-        raft.restore_changes(applied_index)?;
+        raft.restore_memberships(applied_index)?;
         Ok(raft)
     }
 
@@ -417,7 +421,7 @@ impl Raft {
     fn step_propose(&mut self, now: Micros, payload: Arc<[u8]>) -> Result<(), StepError> {
         self.validate_commands(payload.len() as u64)?;
         self.begin_step(now);
-        self.wake();
+        self.wake_if_quiesced();
         self.propose(EntryKind::Command, payload);
         self.finish_step();
         Ok(())
@@ -430,7 +434,7 @@ impl Raft {
         self.validate_input(now, &input)?;
         self.begin_step(now);
         if input.wakes_node() {
-            self.wake();
+            self.wake_if_quiesced();
         }
         match input {
             Input::Tick => self.tick(),
@@ -495,7 +499,7 @@ impl Raft {
     pub fn votes_granted(&self) -> Option<usize> {
         match &self.role_state {
             RoleState::PreCandidate(votes) | RoleState::Candidate(votes) => {
-                Some(votes.granted(self.counted_membership()))
+                Some(votes.granted_count(self.counted_membership()))
             }
             RoleState::Follower | RoleState::Leader(_) => None,
         }

@@ -17,7 +17,7 @@ use super::entry::{Entries, Entry, EntryKind};
 use super::error::ConfigError;
 
 /// The number of entries in a full segment.
-const SEGMENT: u64 = 256;
+const SEGMENT_LENGTH: u64 = 256;
 
 /// A log position, given by index, term and prefix hash, such as that of the last compacted entry.
 ///
@@ -43,7 +43,7 @@ pub struct Log {
     /// The last segment, which serves nearly all lookups.
     tail: Vec<Entry>,
     /// The number of compacted entries that still occupy slots at the front of the first segment.
-    skipped: u64,
+    compacted_slots: u64,
     /// The position of the last entry, or the boundary if the log is empty.
     last: Boundary,
 }
@@ -152,7 +152,7 @@ impl Log {
         if index <= self.boundary.index || index > self.last.index {
             return &[];
         }
-        let offset = index - self.first_index() + self.skipped;
+        let offset = index - self.first_index() + self.compacted_slots;
         &self.segments[segment_of(offset)][slot_of(offset)..]
     }
 
@@ -174,7 +174,7 @@ impl Log {
             boundary,
             segments: VecDeque::new(),
             tail: Vec::new(),
-            skipped: 0,
+            compacted_slots: 0,
             last: boundary,
         }
     }
@@ -208,7 +208,7 @@ impl Log {
             term: entry.term(),
             prefix_hash: entry.prefix_hash(),
         };
-        self.open_segment().push(entry);
+        self.tail_with_room().push(entry);
     }
 
     /// Appends clones of `entries`, which share their payloads.
@@ -230,8 +230,8 @@ impl Log {
             prefix_hash: last.prefix_hash(),
         };
         while !entries.is_empty() {
-            let segment = self.open_segment();
-            let room = slot_of(SEGMENT - 1) + 1 - segment.len();
+            let segment = self.tail_with_room();
+            let room = slot_of(SEGMENT_LENGTH - 1) + 1 - segment.len();
             let (fitting, rest) = entries.split_at(room.min(entries.len()));
             segment.extend_from_slice(fitting);
             entries = rest;
@@ -240,15 +240,15 @@ impl Log {
 
     /// Returns the last segment, after starting a new one if it is full.
     #[inline(always)]
-    fn open_segment(&mut self) -> &mut Vec<Entry> {
-        if self.tail.len() as u64 == SEGMENT {
-            self.close_segment();
+    fn tail_with_room(&mut self) -> &mut Vec<Entry> {
+        if self.tail.len() as u64 == SEGMENT_LENGTH {
+            self.start_new_tail();
         }
         &mut self.tail
     }
 
     #[cold]
-    fn close_segment(&mut self) {
+    fn start_new_tail(&mut self) {
         let next = Vec::with_capacity(self.tail.len());
         self.segments.push_back(mem::replace(&mut self.tail, next));
     }
@@ -261,7 +261,7 @@ impl Log {
         );
         let last = self.position(index - 1);
         self.last = last.expect("the truncation index is within the log");
-        let kept = index - self.first_index() + self.skipped;
+        let kept = index - self.first_index() + self.compacted_slots;
         self.segments.push_back(mem::take(&mut self.tail));
         self.tail = self
             .segments
@@ -283,9 +283,9 @@ impl Log {
             *self = Self::after(boundary);
             return;
         }
-        let dropped = index - self.boundary.index + self.skipped;
+        let dropped = index - self.boundary.index + self.compacted_slots;
         self.segments.drain(..segment_of(dropped));
-        self.skipped = dropped % SEGMENT;
+        self.compacted_slots = dropped % SEGMENT_LENGTH;
         self.boundary = boundary;
         // The first segment keeps its slots, but must not keep their payloads, which can be large.
         let first = self.segments.front_mut().unwrap_or(&mut self.tail);
@@ -321,17 +321,17 @@ impl Log {
 
 /// Returns the segment number of an entry. `offset` counts from the front of the first segment.
 fn segment_of(offset: u64) -> usize {
-    usize::try_from(offset / SEGMENT).expect("the number of segments fits in usize")
+    usize::try_from(offset / SEGMENT_LENGTH).expect("the number of segments fits in usize")
 }
 
 /// Returns the slot of an entry within its segment.
 fn slot_of(offset: u64) -> usize {
-    usize::try_from(offset % SEGMENT).expect("a segment is small")
+    usize::try_from(offset % SEGMENT_LENGTH).expect("a segment is small")
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Boundary, Log, SEGMENT};
+    use super::{Boundary, Log, SEGMENT_LENGTH};
     use crate::entry::{Entry, EntryKind};
     use alloc::sync::Arc;
     use alloc::vec::Vec;
@@ -365,14 +365,14 @@ mod tests {
     /// a plain vector.
     #[test]
     fn a_segmented_log_behaves_like_a_vector() {
-        let length = 2 * SEGMENT + 3;
+        let length = 2 * SEGMENT_LENGTH + 3;
         let cuts = [
             1,
             2,
-            SEGMENT - 1,
-            SEGMENT,
-            SEGMENT + 1,
-            2 * SEGMENT,
+            SEGMENT_LENGTH - 1,
+            SEGMENT_LENGTH,
+            SEGMENT_LENGTH + 1,
+            2 * SEGMENT_LENGTH,
             length - 1,
             length,
         ];
@@ -386,7 +386,7 @@ mod tests {
                 log.truncate(cut);
                 model.truncate(usize::try_from(cut - compacted - 1).unwrap());
                 check(&log, &model, compacted + 1);
-                grow(&mut log, &mut model, 2, SEGMENT + 1);
+                grow(&mut log, &mut model, 2, SEGMENT_LENGTH + 1);
                 check(&log, &model, compacted + 1);
             }
         }

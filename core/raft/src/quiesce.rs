@@ -48,7 +48,7 @@ impl Raft {
 
     /// Restarts the timers of a quiesced node, as if it had just heard from every member.
     #[inline(always)]
-    pub(super) fn wake(&mut self) {
+    pub(super) fn wake_if_quiesced(&mut self) {
         if self.is_quiesced {
             self.wake_up();
         }

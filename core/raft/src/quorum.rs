@@ -142,11 +142,11 @@ mod tests {
         let list = &mut list[..length];
         loop {
             check(list);
-            let Some(at) = list.iter().rposition(|value| *value + 1 < bound) else {
+            let Some(position) = list.iter().rposition(|value| *value + 1 < bound) else {
                 return;
             };
-            list[at] += 1;
-            list[at + 1..].fill(0);
+            list[position] += 1;
+            list[position + 1..].fill(0);
         }
     }
 
@@ -199,7 +199,7 @@ mod tests {
             .enumerate()
             .filter(move |(_, role)| (**role + 1) & half != 0);
         members
-            .map(|(at, _)| at)
+            .map(|(position, _)| position)
             .collect::<alloc::vec::Vec<_>>()
             .into_iter()
     }
@@ -210,7 +210,7 @@ mod tests {
         for voters in 1..=7 {
             every_list(voters, 3, &mut |roles| {
                 for reached in 0..1_u64 << voters {
-                    let has = |at: &usize| reached >> at & 1 == 1;
+                    let has = |position: &usize| reached >> position & 1 == 1;
                     let half_agrees = |half: u64| {
                         let size = half_of(roles, half).count();
                         size == 0 || 2 * half_of(roles, half).filter(has).count() > size
@@ -219,8 +219,8 @@ mod tests {
                     let list = |half: u64| {
                         let mut list = [0; 7];
                         let mut length = 0;
-                        for at in half_of(roles, half) {
-                            list[length] = reached >> at & 1;
+                        for position in half_of(roles, half) {
+                            list[length] = reached >> position & 1;
                             length += 1;
                         }
                         (list, length)

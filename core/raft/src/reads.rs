@@ -69,7 +69,7 @@ impl Raft {
     }
 
     /// Abandons the reads that were forwarded to the previous leader. Reads that are already confirmed stay valid.
-    pub(super) fn abandon_reads(&mut self) {
+    pub(super) fn abandon_forwarded_reads(&mut self) {
         self.effects
             .abandoned_reads
             .append(&mut self.reads.forwarded);

@@ -30,6 +30,7 @@ impl Raft {
     #[inline(never)]
     pub(super) fn receive(&mut self, now: Micros, message: Message) -> Result<(), StepError> {
         let (from, to, term) = (message.from, message.to, message.term);
+        let min_term = 1;
         match message.body {
             Body::Append {
                 previous_index,
@@ -38,7 +39,7 @@ impl Raft {
                 commit_index,
             } => {
                 let previous = (previous_index, previous_term);
-                self.validate_envelope(from, to, term, 1)?;
+                self.validate_envelope(from, to, term, min_term)?;
                 let log_match = self.validate_append(from, term, previous, &entries)?;
                 self.begin_message(now);
                 if self.follow_unless_stale(from, term) {
@@ -49,7 +50,7 @@ impl Raft {
             }
             Body::AppendAccepted { match_index } if term == self.term => {
                 mem::forget(message);
-                self.validate_envelope(from, to, term, 1)?;
+                self.validate_envelope(from, to, term, min_term)?;
                 let member_index = self.validate_reply(from, term, match_index)?;
                 self.begin_message(now);
                 if let Some(member_index) = member_index {
@@ -58,7 +59,7 @@ impl Raft {
             }
             Body::Commit { commit_index } => {
                 mem::forget(message);
-                self.validate_envelope(from, to, term, 1)?;
+                self.validate_envelope(from, to, term, min_term)?;
                 self.validate_leader(from, term)?;
                 self.validate_commit(term, commit_index)?;
                 self.begin_message(now);
@@ -72,7 +73,7 @@ impl Raft {
                 sent_at,
             } => {
                 mem::forget(message);
-                self.validate_envelope(from, to, term, 1)?;
+                self.validate_envelope(from, to, term, min_term)?;
                 self.validate_leader(from, term)?;
                 self.validate_commit(term, commit_index)?;
                 self.begin_message(now);
@@ -85,7 +86,7 @@ impl Raft {
             }
             Body::HeartbeatReply { round, sent_at } if term == self.term => {
                 mem::forget(message);
-                self.validate_envelope(from, to, term, 1)?;
+                self.validate_envelope(from, to, term, min_term)?;
                 let member_index = self.validate_heartbeat_reply(from, term, round, sent_at)?;
                 self.begin_message(now);
                 if let Some(member_index) = member_index {
@@ -122,7 +123,7 @@ impl Raft {
     #[inline(always)]
     fn begin_message(&mut self, now: Micros) {
         self.begin_step(now);
-        self.wake();
+        self.wake_if_quiesced();
     }
 
     /// Validates and handles a message that has no fast path.

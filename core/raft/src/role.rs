@@ -37,13 +37,13 @@ impl Votes {
         }
     }
 
-    fn answer(&self, voter: NodeId) -> Option<bool> {
+    fn has_granted(&self, voter: NodeId) -> Option<bool> {
         let given = self.answers.iter().find(|(known, _)| *known == voter);
         given.map(|(_, verdict)| *verdict == Verdict::Granted)
     }
 
     /// Returns how many voters of `membership` granted the request.
-    pub(super) fn granted(&self, membership: &Membership) -> usize {
+    pub(super) fn granted_count(&self, membership: &Membership) -> usize {
         let answers = self.answers.iter();
         answers
             .filter(|(node, verdict)| *verdict == Verdict::Granted && membership.is_voter(*node))
@@ -52,6 +52,6 @@ impl Votes {
 
     /// Returns whether the election is won, lost or still open.
     pub(super) fn tally(&self, membership: &Membership) -> Tally {
-        membership.tally(|voter| self.answer(voter))
+        membership.tally(|voter| self.has_granted(voter))
     }
 }

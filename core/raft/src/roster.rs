@@ -180,7 +180,7 @@ impl Roster {
         if matches!(self.disk(peer), Some(Disk::Known(known)) if known != disk) {
             return Err(Exclusion::OtherDisk(peer));
         }
-        self.check_running(raft, peer)?;
+        self.check_may_run(raft, peer)?;
         self.learn(peer, Disk::Known(disk));
         Ok(())
     }
@@ -208,7 +208,7 @@ impl Roster {
     ///
     /// If this node has lost data, or was removed and no longer leads. Save the roster and stop the node.
     pub fn check_self(&self, raft: &Raft) -> Result<(), Exclusion> {
-        self.check_running(raft, raft.id())
+        self.check_may_run(raft, raft.id())
     }
 
     /// Passes a peer's message to `raft`, after checking by the sender's disk ID that it may still take part in the
@@ -243,7 +243,7 @@ impl Roster {
         }
     }
 
-    fn check_running(&self, raft: &Raft, node: NodeId) -> Result<(), Exclusion> {
+    fn check_may_run(&self, raft: &Raft, node: NodeId) -> Result<(), Exclusion> {
         match self.check_id(node) {
             // A leader that removes itself keeps leading until a voter has its whole log.
             Err(Exclusion::Removed(_)) if raft.leader() == Some(node) => Ok(()),

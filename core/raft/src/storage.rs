@@ -35,7 +35,7 @@ use crate::NodeId;
 #[derive(Clone, Debug)]
 pub(super) struct Storage {
     /// The number of the last requested write.
-    issued_io: u64,
+    requested_io: u64,
     /// The number of the last durable write. All earlier writes are durable too.
     persisted_io: u64,
     /// The number of the last write that changed the term or the vote.
@@ -43,9 +43,9 @@ pub(super) struct Storage {
     /// The number of the last write that installs a snapshot.
     snapshot_io: u64,
     /// The term and vote in the last requested write.
-    issued_ballot: (u64, Option<NodeId>),
+    requested_ballot: (u64, Option<NodeId>),
     /// The last log index that has been included in a write and not truncated since.
-    issued_index: u64,
+    requested_index: u64,
     /// The highest index up to which the disk matches the log, whether or not the writes in flight complete.
     stable_index: u64,
     /// A truncation that the next write must include: the first index to delete.
@@ -86,8 +86,8 @@ struct HeldGroup {
 #[derive(Clone, Copy, Debug, Default)]
 struct HeldInStep {
     messages: usize,
-    /// Whether any of them has [`Dependency::Log`].
-    depends_on_log: bool,
+    /// Whether any of them has [`Dependency::AllWrites`].
+    depends_on_all_writes: bool,
 }
 
 /// The state that must be durable before a message is sent.
@@ -96,7 +96,7 @@ enum Dependency {
     /// The sender's term and vote.
     Ballot,
     /// Everything written so far.
-    Log,
+    AllWrites,
     /// Nothing. Only injected bugs use this.
     Nothing,
 }
@@ -105,12 +105,12 @@ impl Storage {
     /// Creates the storage state of a node that restored `hard_state` and a log up to `last_index`.
     pub(super) fn restored(hard_state: &HardState, last_index: u64) -> Self {
         Self {
-            issued_io: 0,
+            requested_io: 0,
             persisted_io: 0,
             ballot_io: 0,
             snapshot_io: 0,
-            issued_ballot: (hard_state.term, hard_state.vote),
-            issued_index: last_index,
+            requested_ballot: (hard_state.term, hard_state.vote),
+            requested_index: last_index,
             stable_index: last_index,
             truncate_from: None,
             snapshot: None,
@@ -125,8 +125,8 @@ impl Storage {
     }
 
     /// Returns the number of the last requested write.
-    pub(super) fn issued_io(&self) -> u64 {
-        self.issued_io
+    pub(super) fn requested_io(&self) -> u64 {
+        self.requested_io
     }
 
     /// Returns the highest index up to which the log is durable.
@@ -147,8 +147,8 @@ impl Storage {
     /// Records that the log was truncated from `index` on, so the stored entries from there no longer match it.
     pub(super) fn truncate(&mut self, index: u64) {
         let kept = index - 1;
-        if index <= self.issued_index {
-            self.issued_index = kept;
+        if index <= self.requested_index {
+            self.requested_index = kept;
             self.truncate_from = Some(self.truncate_from.map_or(index, |from| from.min(index)));
             self.may_need_write = true;
         }
@@ -157,7 +157,7 @@ impl Storage {
 
     /// Records that `snapshot` replaces the whole log.
     pub(super) fn install(&mut self, snapshot: Arc<Snapshot>) {
-        self.issued_index = snapshot.position.index;
+        self.requested_index = snapshot.position.index;
         self.truncate_from = None;
         self.snapshot = Some(snapshot);
         self.may_need_write = true;
@@ -192,7 +192,7 @@ impl Storage {
     #[inline(always)]
     fn persisted(&mut self, io: u64, send: &mut Vec<Message>) {
         self.persisted_io = self.persisted_io.max(io);
-        if io == self.issued_io {
+        if io == self.requested_io {
             return self.all_persisted(send);
         }
         self.some_persisted(io, send);
@@ -248,8 +248,8 @@ impl Storage {
     fn assign_write_to_held(&mut self, send: &mut Vec<Message>) {
         let held_in_step = core::mem::take(&mut self.held_in_step);
         let previous = self.held_groups.back().map_or(0, |group| group.io);
-        let needed = if held_in_step.depends_on_log {
-            self.issued_io
+        let needed = if held_in_step.depends_on_all_writes {
+            self.requested_io
         } else {
             self.ballot_io
         };
@@ -274,7 +274,7 @@ impl Raft {
             self.snapshot_installed();
         }
         self.count_own_vote();
-        self.count_own_log();
+        self.update_own_match_index();
     }
 
     /// Returns the index up to which the leader counts its own log toward a quorum.
@@ -299,20 +299,20 @@ impl Raft {
     pub(super) fn send_when_durable(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
         let dependency = self.dependency(&body);
-        // A ballot that changed in this step has no write yet, so it is also compared with `issued_ballot`.
+        // A ballot that changed in this step has no write yet, so it is also compared with `requested_ballot`.
         let can_send_now = match dependency {
             Dependency::Nothing => true,
-            Dependency::Log => false,
+            Dependency::AllWrites => false,
             Dependency::Ballot => {
                 self.storage.is_ballot_durable()
-                    && self.storage.issued_ballot == (self.term, self.vote)
+                    && self.storage.requested_ballot == (self.term, self.vote)
             }
         };
         let list = if can_send_now {
             &mut self.effects.send
         } else {
             self.storage.held_in_step.messages += 1;
-            self.storage.held_in_step.depends_on_log |= dependency == Dependency::Log;
+            self.storage.held_in_step.depends_on_all_writes |= dependency == Dependency::AllWrites;
             &mut self.storage.held
         };
         list.push(Message {
@@ -339,9 +339,9 @@ impl Raft {
     #[inline(always)]
     fn dependency(&self, body: &Body) -> Dependency {
         let (dependency, rule) = match body {
-            Body::VoteReply { .. } => (Dependency::Log, Some(Rule::VoteIsDurable)),
-            Body::AppendAccepted { .. } => (Dependency::Log, Some(Rule::AckIsDurable)),
-            Body::AppendRejected { .. } => (Dependency::Log, None),
+            Body::VoteReply { .. } => (Dependency::AllWrites, Some(Rule::VoteIsDurable)),
+            Body::AppendAccepted { .. } => (Dependency::AllWrites, Some(Rule::AckIsDurable)),
+            Body::AppendRejected { .. } => (Dependency::AllWrites, None),
             Body::Vote { .. } => (Dependency::Ballot, Some(Rule::VoteIsDurable)),
             _ => (Dependency::Ballot, None),
         };
@@ -359,7 +359,7 @@ impl Raft {
             self.storage.may_need_write || !self.has_unwritten_changes(),
             "every change of the ballot, truncation or snapshot sets `may_need_write`"
         );
-        if self.log.last_index() > self.storage.issued_index || self.storage.may_need_write {
+        if self.log.last_index() > self.storage.requested_index || self.storage.may_need_write {
             self.write_if_needed();
         }
         if self.storage.held_in_step.messages > 0 {
@@ -370,8 +370,8 @@ impl Raft {
     /// Requests a write if there are new entries or other unwritten changes.
     #[inline(never)]
     fn write_if_needed(&mut self) {
-        if self.log.last_index() > self.storage.issued_index || self.has_unwritten_changes() {
-            self.issue_write();
+        if self.log.last_index() > self.storage.requested_index || self.has_unwritten_changes() {
+            self.request_write();
         }
         self.storage.may_need_write = false;
     }
@@ -379,36 +379,36 @@ impl Raft {
     /// Returns whether the ballot, a truncation or a snapshot still has to be included in a write.
     fn has_unwritten_changes(&self) -> bool {
         let storage = &self.storage;
-        (self.term, self.vote) != storage.issued_ballot
+        (self.term, self.vote) != storage.requested_ballot
             || storage.truncate_from.is_some()
             || storage.snapshot.is_some()
     }
 
     /// Requests one write with all changes since the previous write.
-    fn issue_write(&mut self) {
+    fn request_write(&mut self) {
         let hard_state = HardState {
             term: self.term,
             vote: self.vote,
             commit_index: self.commit_index,
         };
-        let first_index = self.storage.issued_index + 1;
+        let first_index = self.storage.requested_index + 1;
         let last_index = self.log.last_index();
         let entries = self.batch_to_store(first_index, last_index);
         #[cfg(feature = "mutants")]
         let hard_state_first = !self.enforces(Rule::EntriesBeforeHardState);
         let storage = &mut self.storage;
-        storage.issued_io += 1;
-        let io = storage.issued_io;
+        storage.requested_io += 1;
+        let io = storage.requested_io;
         let ballot = (hard_state.term, hard_state.vote);
-        if ballot != storage.issued_ballot {
-            storage.issued_ballot = ballot;
+        if ballot != storage.requested_ballot {
+            storage.requested_ballot = ballot;
             storage.ballot_io = io;
         }
         let snapshot = storage.snapshot.take();
         if snapshot.is_some() {
             storage.snapshot_io = io;
         }
-        storage.issued_index = last_index;
+        storage.requested_index = last_index;
         storage.in_flight.push_back(Write {
             io,
             covered_index: last_index,

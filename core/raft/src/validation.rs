@@ -113,7 +113,7 @@ impl Raft {
 
     fn validate_transfer(&self, to: NodeId) -> Result<(), StepError> {
         self.leader.ok_or(StepError::NoLeader)?;
-        if self.role() == Role::Leader && !self.is_transferable(to) {
+        if self.role() == Role::Leader && !self.is_valid_transfer_target(to) {
             return Err(StepError::NotTransferable { to });
         }
         Ok(())
@@ -121,7 +121,7 @@ impl Raft {
 
     /// Rejects a report of a write that was never requested. It would mark later writes as durable before they are.
     pub(super) fn validate_persisted(&self, io: u64) -> Result<(), StepError> {
-        let last_io = self.storage.issued_io();
+        let last_io = self.storage.requested_io();
         if io > last_io {
             return Err(StepError::UnknownIo { io, last_io });
         }
@@ -348,7 +348,7 @@ impl Raft {
         if term != self.term {
             return Ok(None);
         }
-        let Some(member_index) = leadership.position(from) else {
+        let Some(member_index) = leadership.member_index(from) else {
             return Err(StepError::UnknownSender { from });
         };
         let last_index = self.log.last_index();
@@ -455,9 +455,9 @@ fn validate_entries(
     }
     // The terms do not decrease, so only the last one must be compared with `max_term`.
     if last_term > max_term {
-        let known = entries.partition_point(|entry| entry.term() <= max_term);
-        let index = first_index + known as u64;
-        let term = entries.get(known).map_or(last_term, Entry::term);
+        let first_invalid = entries.partition_point(|entry| entry.term() <= max_term);
+        let index = first_index + first_invalid as u64;
+        let term = entries.get(first_invalid).map_or(last_term, Entry::term);
         return Err(StepError::EntryTerm { index, term });
     }
     Ok(())

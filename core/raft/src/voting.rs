@@ -130,7 +130,7 @@ impl Raft {
     /// Ignoring the request keeps the candidate from deposing a working leader, or from winning while a lease is valid.
     fn reason_to_ignore(&self, now: Micros) -> Option<VoteDecision> {
         // A quiesced node counts as hearing its leader, because this request wakes it and resets its election timer.
-        let is_heard = self.is_quiesced || self.hears_leader_until(now).is_some();
+        let is_heard = self.is_quiesced || self.leader_presumed_alive_until(now).is_some();
         match self.leader {
             Some(leader) if is_heard => Some(VoteDecision::HearsLeader { leader }),
             _ => (now < self.no_votes_until).then_some(VoteDecision::RecentlyRestarted),

@@ -11,7 +11,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::super::entry::{Entries, Entry, EntryKind};
-use super::fields::{put_all, read_hash, read_term_or_index};
+use super::fields::{put_varints, read_hash, read_term_or_index};
 use crate::codec::{DecodeError, Reader, Sink, put_bytes, put_varint};
 
 /// A run of consecutive entries with the same term and kind.
@@ -31,13 +31,13 @@ pub(super) fn write_entries(entries: &Entries, out: &mut impl Sink) {
         |one: &Entry, next: &Entry| (one.term(), one.kind()) == (next.term(), next.kind());
     for run in entries.chunk_by(are_alike) {
         let kind = u64::from(run[0].kind().tag());
-        put_all(out, &[run[0].term(), kind, run.len() as u64]);
+        put_varints(out, &[run[0].term(), kind, run.len() as u64]);
     }
     for entry in entries.iter() {
         put_bytes(out, entry.payload());
     }
     if let Some(last) = entries.last() {
-        out.put(&hash_check(last));
+        out.put(&half_hash(last));
     }
 }
 
@@ -64,7 +64,7 @@ pub(super) fn read_entries(
     }
     let offset = reader.offset();
     if let Some(last) = entries.last()
-        && reader.take(HASH_CHECK_BYTES)? != hash_check(last)
+        && reader.take(HALF_HASH_BYTES)? != half_hash(last)
     {
         return Err(Reader::bad_value(offset, "the last entry's hash"));
     }
@@ -80,17 +80,17 @@ pub(super) fn skip_entries(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         reader.bytes()?;
     }
     if count > 0 {
-        reader.take(HASH_CHECK_BYTES)?;
+        reader.take(HALF_HASH_BYTES)?;
     }
     Ok(())
 }
 
-const HASH_CHECK_BYTES: usize = 8;
+const HALF_HASH_BYTES: usize = 8;
 
 /// Returns the lower half of the prefix hash of `last`.
-fn hash_check(last: &Entry) -> [u8; HASH_CHECK_BYTES] {
-    let [hash_check @ .., _, _, _, _, _, _, _, _] = last.prefix_hash().to_le_bytes();
-    hash_check
+fn half_hash(last: &Entry) -> [u8; HALF_HASH_BYTES] {
+    let [half_hash @ .., _, _, _, _, _, _, _, _] = last.prefix_hash().to_le_bytes();
+    half_hash
 }
 
 /// Reads runs that cover exactly `count` entries. Adjacent runs must differ in term or kind.

@@ -20,7 +20,7 @@ pub(super) fn read_snapshot(reader: &mut Reader<'_>) -> Result<Snapshot, DecodeE
 }
 
 pub(super) fn write_boundary(boundary: &Boundary, out: &mut impl Sink) {
-    put_all(out, &[boundary.index, boundary.term]);
+    put_varints(out, &[boundary.index, boundary.term]);
     out.put(&boundary.prefix_hash.to_le_bytes());
 }
 
@@ -35,11 +35,11 @@ pub(super) fn read_boundary(reader: &mut Reader<'_>) -> Result<Boundary, DecodeE
 /// Reads a term or an index, and rejects one that is large enough to overflow later.
 pub(super) fn read_term_or_index(reader: &mut Reader<'_>) -> Result<u64, DecodeError> {
     let offset = reader.offset();
-    let count = reader.varint()?;
-    if count >= TERM_AND_INDEX_LIMIT {
+    let value = reader.varint()?;
+    if value >= TERM_AND_INDEX_LIMIT {
         return Err(Reader::bad_value(offset, "a term or an index below 2^61"));
     }
-    Ok(count)
+    Ok(value)
 }
 
 pub(super) fn read_hash(reader: &mut Reader<'_>) -> Result<u128, DecodeError> {
@@ -50,7 +50,7 @@ pub(super) fn read_hash(reader: &mut Reader<'_>) -> Result<u128, DecodeError> {
     Ok(u128::from_le_bytes(bytes))
 }
 
-pub(super) fn put_all(out: &mut impl Sink, integers: &[u64]) {
+pub(super) fn put_varints(out: &mut impl Sink, integers: &[u64]) {
     for integer in integers {
         put_varint(out, *integer);
     }

@@ -55,8 +55,9 @@ impl Restored {
             Record::HardState(hard_state) => self.hard_state = hard_state,
             Record::Compaction(boundary) => {
                 // A rewritten journal may start with a compaction record, whose position is not in the log yet.
-                let is_first = self.entries.is_empty() && boundary.index > self.boundary.index;
-                if self.position(boundary.index) != Some(boundary) && !is_first {
+                let starts_rewritten_journal =
+                    self.entries.is_empty() && boundary.index > self.boundary.index;
+                if self.position(boundary.index) != Some(boundary) && !starts_rewritten_journal {
                     return Err(self.out_of_place(boundary.index));
                 }
                 let dropped = self.entries_through(boundary.index).unwrap_or_default();

@@ -22,7 +22,7 @@ pub use record::Record;
 pub use replay::{JournalError, JournalProblem};
 
 use self::entries::{read_entries, read_kind, write_entries};
-use self::fields::{put_all, read_boundary, read_term_or_index, write_snapshot};
+use self::fields::{put_varints, read_boundary, read_term_or_index, write_snapshot};
 use super::limits::MAX_BATCH;
 use super::membership::Membership;
 use super::message::{Body, Cause, Message, Verdict};
@@ -61,7 +61,7 @@ impl Message {
     }
 
     fn write(&self, out: &mut Vec<u8>) {
-        put_all(out, &[self.from.0, self.to.0, self.term]);
+        put_varints(out, &[self.from.0, self.to.0, self.term]);
         write_body(&self.body, out);
     }
 }

@@ -12,7 +12,7 @@ use super::super::log::Boundary;
 use super::super::snapshot::Snapshot;
 use super::entries::{read_entries, skip_entries, write_entries};
 use super::fields::{
-    put_all, read_boundary, read_snapshot, read_term_or_index, write_boundary, write_snapshot,
+    put_varints, read_boundary, read_snapshot, read_term_or_index, write_boundary, write_snapshot,
 };
 use crate::NodeId;
 use crate::codec::{
@@ -117,12 +117,12 @@ impl Record {
                 out.put(&[SNAPSHOT]);
                 write_snapshot(snapshot, out);
             }
-            Self::Truncation { from } => put_all(out, &[u64::from(TRUNCATION), *from]),
+            Self::Truncation { from } => put_varints(out, &[u64::from(TRUNCATION), *from]),
             Self::Entries {
                 first_index,
                 entries,
             } => {
-                put_all(out, &[u64::from(ENTRIES), *first_index]);
+                put_varints(out, &[u64::from(ENTRIES), *first_index]);
                 write_entries(entries, out);
             }
             Self::HardState(HardState {
@@ -130,10 +130,10 @@ impl Record {
                 vote,
                 commit_index,
             }) => {
-                put_all(out, &[u64::from(HARD_STATE), *term, *commit_index]);
+                put_varints(out, &[u64::from(HARD_STATE), *term, *commit_index]);
                 match vote {
                     None => put_varint(out, 0),
-                    Some(node) => put_all(out, &[1, node.0]),
+                    Some(node) => put_varints(out, &[1, node.0]),
                 }
             }
             Self::Compaction(boundary) => {

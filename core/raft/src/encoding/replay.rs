@@ -54,11 +54,11 @@ pub enum JournalProblem {
 
 /// The end of an unreadable record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Extent {
+enum RecordEnd {
     /// The record extends past the end of the journal.
-    PastEnd,
+    PastJournal,
     /// The record ends at this byte offset.
-    EndsAt(usize),
+    At(usize),
     /// The end cannot be determined.
     Unknown,
 }
@@ -66,9 +66,9 @@ enum Extent {
 /// The size of the frame header, which precedes a record's length.
 const HEADER_BYTES: usize = 4;
 /// The maximum body size of a hard state: a tag, a term and an index below 2^61, and a vote.
-const LONGEST_HARD_STATE: usize = 30;
+const MAX_HARD_STATE_BYTES: usize = 30;
 /// The maximum body size of a truncation with an index below 2^14. Every hard state is longer.
-const SHORT_TRUNCATION: usize = 3;
+const SHORT_TRUNCATION_BYTES: usize = 3;
 
 impl Restored {
     /// Reads a journal of [`Record`]s and returns the stored state and the number of valid bytes.
@@ -134,10 +134,10 @@ fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeErro
         // These errors occur only after the checksum has matched, so the record was written completely.
         return false;
     }
-    let from = match extent(journal, offset, restored) {
-        Extent::PastEnd => return true,
-        Extent::EndsAt(end) => end,
-        Extent::Unknown => offset + 1,
+    let from = match find_end(journal, offset, restored) {
+        RecordEnd::PastJournal => return true,
+        RecordEnd::At(end) => end,
+        RecordEnd::Unknown => offset + 1,
     };
     let mut later = record_offsets(journal, from).peekable();
     later.peek().is_none()
@@ -151,23 +151,26 @@ fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeErro
 ///
 /// The end matters because a payload may contain bytes that look like a record. Those must not be mistaken for a later
 /// write.
-fn extent(journal: &[u8], offset: usize, restored: &Restored) -> Extent {
+fn find_end(journal: &[u8], offset: usize, restored: &Restored) -> RecordEnd {
     let bytes = &journal[offset..];
     let (declared, parsed) = (declared_end(bytes), parsed_end(bytes));
     // An end is plausible if the journal ends there or a record starts there. It is rejected if another valid record
     // ends at the same offset. That record cannot be part of the payload, which ends before the checksum, so it is a
     // real later record.
-    let is_end = |end: &usize| {
+    let is_plausible = |end: &usize| {
         let is_followed = *end == bytes.len() || bytes.get(*end..).is_some_and(is_record);
         is_followed && !record_offsets(bytes, 1).any(|inner| ends_at(bytes, inner, *end))
     };
-    if let Some(end) = parsed.filter(is_end).or(declared.filter(is_end)) {
-        return Extent::EndsAt(offset + end);
+    if let Some(end) = parsed
+        .filter(is_plausible)
+        .or(declared.filter(is_plausible))
+    {
+        return RecordEnd::At(offset + end);
     }
     match declared {
-        Some(end) if end > bytes.len() && continues_log(bytes, restored) => Extent::PastEnd,
-        Some(end) if end <= bytes.len() && declared == parsed => Extent::EndsAt(offset + end),
-        _ => Extent::Unknown,
+        Some(end) if end > bytes.len() && continues_log(bytes, restored) => RecordEnd::PastJournal,
+        Some(end) if end <= bytes.len() && declared == parsed => RecordEnd::At(offset + end),
+        _ => RecordEnd::Unknown,
     }
 }
 
@@ -248,9 +251,9 @@ fn is_entries_or_truncation(record: &[u8]) -> bool {
         rest.and_then(|()| reader.finish()).is_ok()
     };
     let has_tag = |tag| body.first() == Some(&tag);
-    if body.len() <= LONGEST_HARD_STATE {
+    if body.len() <= MAX_HARD_STATE_BYTES {
         let is_truncation = has_tag(TRUNCATION) && parses_as(TRUNCATION);
-        return body.len() <= SHORT_TRUNCATION || is_truncation;
+        return body.len() <= SHORT_TRUNCATION_BYTES || is_truncation;
     }
     parses_as(ENTRIES) || (has_tag(ENTRIES) && !parses_as(SNAPSHOT) && !parses_as(COMPACTION))
 }

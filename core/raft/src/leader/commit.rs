@@ -16,12 +16,12 @@ use crate::rules::Rule;
 impl Raft {
     /// Updates the leader's own match index after a write became durable, and advances the commit index.
     #[inline(always)]
-    pub(crate) fn count_own_log(&mut self) {
+    pub(crate) fn update_own_match_index(&mut self) {
         let (own, own_match_index) = (self.config.id, self.own_match_index());
         let RoleState::Leader(leadership) = &mut self.role_state else {
             return;
         };
-        if let Some(member_index) = leadership.position(own) {
+        if let Some(member_index) = leadership.member_index(own) {
             let progress = &mut leadership.members[member_index].progress;
             if progress.match_index < own_match_index {
                 progress.match_index = own_match_index;
@@ -64,10 +64,12 @@ impl Raft {
         let Some(leadership) = self.leadership() else {
             return 0;
         };
-        let next = self.commit_index + 1;
-        if leadership.is_on_quorum(new_match_index) {
+        let first_uncommitted = self.commit_index + 1;
+        if leadership.is_stored_on_quorum(new_match_index) {
             new_match_index
-        } else if new_match_index > next && leadership.is_on_quorum(next) {
+        } else if new_match_index > first_uncommitted
+            && leadership.is_stored_on_quorum(first_uncommitted)
+        {
             self.quorum_value(|member| member.progress.match_index)
         } else {
             0

@@ -15,11 +15,11 @@ pub(crate) struct Leadership {
     /// this list.
     pub(super) members: Vec<Member>,
     /// Whether the leader is a full voter (not a witness) in the membership that it uses for quorums.
-    pub(super) is_voter: bool,
+    pub(super) is_full_voter: bool,
     /// The number of voters, or of new voters in a joint configuration.
-    pub(super) incoming_voters: usize,
+    pub(super) incoming_voter_count: usize,
     /// The number of old voters in a joint configuration, and otherwise zero.
-    pub(super) outgoing_voters: usize,
+    pub(super) outgoing_voter_count: usize,
     /// Whether any of the members is a witness.
     pub(super) has_witnesses: bool,
     /// The leader uses the membership as of this log index for quorums. It starts as the last index at the election,
@@ -83,20 +83,25 @@ impl Leadership {
     }
 
     /// Returns the index of `id` in `members`.
-    pub(crate) fn position(&self, id: NodeId) -> Option<usize> {
+    pub(crate) fn member_index(&self, id: NodeId) -> Option<usize> {
         self.members.iter().position(|member| member.id == id)
     }
 
     /// Returns whether a quorum has the log up to `index`. This only counts, so it is cheaper than
     /// `Raft::quorum_value`, which sorts.
     #[inline(always)]
-    pub(super) fn is_on_quorum(&self, index: u64) -> bool {
-        let is_majority = |voters: usize, votes: fn(&Member) -> bool| {
-            let has_it = |member: &&Member| member.progress.match_index >= index && votes(member);
-            self.members.iter().filter(has_it).nth(voters / 2).is_some()
+    pub(super) fn is_stored_on_quorum(&self, index: u64) -> bool {
+        let is_majority = |voter_count: usize, is_in_set: fn(&Member) -> bool| {
+            let is_voter_with_entry =
+                |member: &&Member| member.progress.match_index >= index && is_in_set(member);
+            self.members
+                .iter()
+                .filter(is_voter_with_entry)
+                .nth(voter_count / 2)
+                .is_some()
         };
-        is_majority(self.incoming_voters, |member| member.is_incoming_voter)
-            && (self.outgoing_voters == 0
-                || is_majority(self.outgoing_voters, |member| member.is_outgoing_voter))
+        is_majority(self.incoming_voter_count, |member| member.is_incoming_voter)
+            && (self.outgoing_voter_count == 0
+                || is_majority(self.outgoing_voter_count, |member| member.is_outgoing_voter))
     }
 }

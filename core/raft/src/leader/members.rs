@@ -77,7 +77,7 @@ impl Raft {
         leadership.membership_index = leadership.membership_index.max(applied_index);
         self.rebuild_members(Self::carry_over_member);
         let target = self.transferring_to();
-        if target.is_some_and(|target| !self.is_transferable(target)) {
+        if target.is_some_and(|target| !self.is_valid_transfer_target(target)) {
             self.abort_transfer();
         }
         // The new quorum may be smaller, and may already have more entries. New members need their first append.
@@ -111,28 +111,28 @@ impl Raft {
         self.config.removal == RemovalPolicy::StepDown
             && self
                 .leadership()
-                .is_some_and(|leadership| !leadership.is_voter)
+                .is_some_and(|leadership| !leadership.is_full_voter)
     }
 
     /// Rebuilds the member list, calling `member` to create each record.
     ///
     /// The list covers both the membership used for quorums and the applied membership. A removed member thus keeps
     /// receiving entries until the leader has applied the removal, and can learn that it was removed.
-    pub(super) fn rebuild_members(&mut self, member: impl Fn(&Self, NodeId) -> Member) {
+    pub(super) fn rebuild_members(&mut self, create_member: impl Fn(&Self, NodeId) -> Member) {
         let group = self.counted_membership();
-        let is_voter = group.standing(self.config.id) == Standing::Voter;
+        let is_full_voter = group.standing(self.config.id) == Standing::Voter;
         let mut ids = group.members();
         ids.extend(self.membership().members());
         ids.sort_unstable();
         ids.dedup();
-        let members: Vec<Member> = ids.into_iter().map(|id| member(self, id)).collect();
+        let members: Vec<Member> = ids.into_iter().map(|id| create_member(self, id)).collect();
         if let Some(leadership) = self.leadership_mut() {
-            leadership.is_voter = is_voter;
-            leadership.incoming_voters = members
+            leadership.is_full_voter = is_full_voter;
+            leadership.incoming_voter_count = members
                 .iter()
                 .filter(|member| member.is_incoming_voter)
                 .count();
-            leadership.outgoing_voters = members
+            leadership.outgoing_voter_count = members
                 .iter()
                 .filter(|member| member.is_outgoing_voter)
                 .count();

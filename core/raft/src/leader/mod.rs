@@ -39,9 +39,9 @@ impl Raft {
         };
         let leadership = Leadership {
             members: Vec::new(),
-            is_voter: true,
-            incoming_voters: 0,
-            outgoing_voters: 0,
+            is_full_voter: true,
+            incoming_voter_count: 0,
+            outgoing_voter_count: 0,
             has_witnesses: false,
             membership_index,
             heartbeat_deadline: self.now + self.config.heartbeat_interval,
@@ -157,7 +157,7 @@ impl Raft {
             return true;
         }
         let own = self.config.id;
-        let heard = if self.enforces(Rule::LeaderChecksQuorum) {
+        let quorum_last_heard = if self.enforces(Rule::LeaderChecksQuorum) {
             self.quorum_value(|member| {
                 if member.id == own {
                     now.0
@@ -168,7 +168,7 @@ impl Raft {
         } else {
             now.0
         };
-        let deadline = Micros(heard) + election_timeout;
+        let deadline = Micros(quorum_last_heard) + election_timeout;
         if let Some(leadership) = self.leadership_mut() {
             leadership.quorum_deadline = deadline;
         }
@@ -182,7 +182,7 @@ impl Raft {
             return;
         };
         let round = leadership.reads.next_round();
-        if let Some(member_index) = leadership.position(own) {
+        if let Some(member_index) = leadership.member_index(own) {
             let progress = &mut leadership.members[member_index].progress;
             (progress.acked_round, progress.acked_sent_at) = (round, sent_at);
         }
@@ -212,7 +212,7 @@ impl Raft {
     /// Returns the progress of `peer`, if this node leads and `peer` is a member.
     pub(super) fn peer_progress(&self, peer: NodeId) -> Option<&Progress> {
         let leadership = self.leadership()?;
-        let member_index = leadership.position(peer)?;
+        let member_index = leadership.member_index(peer)?;
         Some(&leadership.members[member_index].progress)
     }
 
@@ -286,14 +286,14 @@ impl Raft {
 
     fn progress_mut(&mut self, id: NodeId) -> Option<&mut Progress> {
         let leadership = self.leadership_mut()?;
-        let member_index = leadership.position(id)?;
+        let member_index = leadership.member_index(id)?;
         Some(&mut leadership.members[member_index].progress)
     }
 
     /// Records that `from` has just replied, and returns its member index and progress. Returns `None` if this node
     /// does not lead or `from` is not a member.
     fn find_and_mark_heard(&mut self, from: NodeId) -> Option<(usize, &mut Progress)> {
-        let member_index = self.leadership()?.position(from)?;
+        let member_index = self.leadership()?.member_index(from)?;
         Some((member_index, self.mark_heard(member_index)?))
     }
 

@@ -47,7 +47,7 @@ impl Raft {
     #[inline(always)]
     pub(super) fn replicate(&mut self) {
         let send_limits = self.send_limits();
-        for member_index in self.send_recent(send_limits)..self.member_count() {
+        for member_index in self.send_recent_batch(send_limits)..self.member_count() {
             self.fill_pipeline_within(member_index, send_limits);
         }
     }
@@ -62,12 +62,12 @@ impl Raft {
         if !progress.accept(match_index, first_index) {
             return;
         }
-        let lacks_more = progress.next_index <= last_index;
+        let has_unsent_entries = progress.next_index <= last_index;
         // Advance the commit index first, so that the following appends carry the new value.
         if match_index > self.commit_index {
             self.advance_commit(match_index);
         }
-        if lacks_more {
+        if has_unsent_entries {
             self.fill_pipeline(member_index);
         }
         self.announce_commit(member_index..member_index + 1);
@@ -168,7 +168,7 @@ impl Raft {
     ///
     /// Stops at the first member that needs anything else and returns its index, or the member count if there is none.
     #[inline(always)]
-    fn send_recent(&mut self, send_limits: SendLimits) -> usize {
+    fn send_recent_batch(&mut self, send_limits: SendLimits) -> usize {
         let (config, term, commit_index) = (&self.config, self.term, self.commit_index);
         let (RoleState::Leader(leadership), Some((first, recent))) =
             (&mut self.role_state, &self.recent_batch)
@@ -194,7 +194,7 @@ impl Raft {
             {
                 return member_index;
             }
-            progress.sent(send_limits.last_index, bytes, commit_index);
+            progress.append_sent(send_limits.last_index, bytes, commit_index);
             self.effects.send.push(Message {
                 from: config.id,
                 to: member.id,
@@ -313,7 +313,7 @@ impl Raft {
         let commit_index = self.commit_index;
         let last_index = previous_index + entries.len() as u64;
         if let Some(Member { progress, .. }) = self.member_mut(member_index) {
-            progress.sent(last_index, bytes, commit_index);
+            progress.append_sent(last_index, bytes, commit_index);
         }
         let body = Body::Append {
             previous_index,

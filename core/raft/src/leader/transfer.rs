@@ -31,7 +31,7 @@ impl Raft {
     }
 
     /// Returns whether `to` is a full voter, and so can become the leader.
-    pub(crate) fn is_transferable(&self, to: NodeId) -> bool {
+    pub(crate) fn is_valid_transfer_target(&self, to: NodeId) -> bool {
         self.counted_membership().standing(to) == Standing::Voter
     }
 
@@ -60,7 +60,7 @@ impl Raft {
         let last_index = self.log.last_index();
         let Some(member_index) = self
             .leadership()
-            .and_then(|leadership| leadership.position(to))
+            .and_then(|leadership| leadership.member_index(to))
         else {
             return;
         };

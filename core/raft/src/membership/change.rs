@@ -104,18 +104,21 @@ impl Membership {
         if self.incoming.is_empty() && change.is_joint() {
             return Err(MembershipError::NoFullVoter);
         }
-        self.after_logged(change)
+        self.after_logged_change(change)
     }
 
     /// Like [`Self::changed`], for a change that is already in a log. It also accepts a joint change of an empty
     /// membership. The result is not joint then, because there are no old voters.
-    pub(crate) fn after_logged(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
+    pub(crate) fn after_logged_change(
+        &self,
+        change: &MembershipChange,
+    ) -> Result<Self, MembershipError> {
         match (change.is_leave(), self.is_joint()) {
             (true, true) => self.leave_joint().checked(),
             (true, false) => Err(MembershipError::NotJoint),
             (false, true) => Err(MembershipError::AlreadyJoint),
             (false, false) if change.is_joint() => self.enter_joint(change)?.checked(),
-            (false, false) => self.apply_simple(change)?.checked(),
+            (false, false) => self.after_single_change(change)?.checked(),
         }
     }
 
@@ -144,7 +147,7 @@ impl Membership {
     }
 
     /// Returns the membership after a change of one member, which needs no joint configuration.
-    fn apply_simple(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
+    fn after_single_change(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
         let mut next = self.clone();
         next.auto_leave = false;
         for change in &change.changes {

@@ -14,17 +14,17 @@ pub(crate) struct History {
     /// Each membership with the log index at which it starts, in log order. This is never empty.
     memberships: VecDeque<(u64, Membership)>,
     /// The number of memberships at the end of the list that are not applied yet.
-    unapplied: usize,
+    unapplied_count: usize,
     /// A copy of the last applied membership, because hosts read it very often.
     applied: Membership,
 }
 
 impl History {
     /// Creates a history that starts with the membership of a snapshot at `index`.
-    pub(crate) fn since(index: u64, membership: &Membership) -> Self {
+    pub(crate) fn starting_at(index: u64, membership: &Membership) -> Self {
         Self {
             memberships: VecDeque::from([(index, membership.clone())]),
-            unapplied: 0,
+            unapplied_count: 0,
             applied: membership.clone(),
         }
     }
@@ -36,65 +36,65 @@ impl History {
 
     /// Returns the newest membership in the log, with the index at which it starts.
     pub(crate) fn newest(&self) -> (u64, &Membership) {
-        let (since, membership) = self
+        let (start_index, membership) = self
             .memberships
             .back()
             .expect("a snapshot has a membership");
-        (*since, membership)
+        (*start_index, membership)
     }
 
     /// Returns the membership after the last change at or before `index`.
     pub(crate) fn as_of(&self, index: u64) -> &Membership {
         let later = self
             .memberships
-            .partition_point(|(since, _)| *since <= index);
+            .partition_point(|(start_index, _)| *start_index <= index);
         &self.memberships[later.saturating_sub(1)].1
     }
 
     /// Records the change that was appended at `index`. An invalid change has no effect on any node. Only a leader with
     /// validation turned off appends one.
     pub(crate) fn append(&mut self, index: u64, change: &MembershipChange) {
-        if let Ok(next) = self.newest().1.after_logged(change) {
+        if let Ok(next) = self.newest().1.after_logged_change(change) {
             self.memberships.push_back((index, next));
-            self.unapplied += 1;
+            self.unapplied_count += 1;
         }
     }
 
     /// Removes the changes from `index` on, after the log was truncated there. Applied changes are never removed.
     pub(crate) fn truncate(&mut self, index: u64) {
-        while self.unapplied > 0 && self.newest().0 >= index {
+        while self.unapplied_count > 0 && self.newest().0 >= index {
             self.memberships.pop_back();
-            self.unapplied -= 1;
+            self.unapplied_count -= 1;
         }
     }
 
     /// Returns whether there is an unapplied change at or before `index`.
     #[inline(always)]
     pub(crate) fn has_unapplied_change(&self, index: u64) -> bool {
-        self.unapplied > 0 && self.next_change() <= index
+        self.unapplied_count > 0 && self.first_unapplied_index() <= index
     }
 
     /// Returns the index of the first unapplied change. There must be one.
-    fn next_change(&self) -> u64 {
-        self.memberships[self.memberships.len() - self.unapplied].0
+    fn first_unapplied_index(&self) -> u64 {
+        self.memberships[self.memberships.len() - self.unapplied_count].0
     }
 
     /// Marks the changes up to `index` as applied.
     pub(crate) fn apply(&mut self, index: u64) {
         while self.has_unapplied_change(index) {
-            self.unapplied -= 1;
+            self.unapplied_count -= 1;
         }
-        let (_, applied) = &self.memberships[self.memberships.len() - 1 - self.unapplied];
+        let (_, applied) = &self.memberships[self.memberships.len() - 1 - self.unapplied_count];
         self.applied.clone_from(applied);
     }
 
     /// Drops the memberships that were replaced at or before `index`, and returns the membership as of `index`. That
     /// index must be applied.
-    pub(crate) fn forget_before(&mut self, index: u64) -> Membership {
+    pub(crate) fn compact(&mut self, index: u64) -> Membership {
         while self
             .memberships
             .get(1)
-            .is_some_and(|(since, _)| *since <= index)
+            .is_some_and(|(start_index, _)| *start_index <= index)
         {
             self.memberships.pop_front();
         }

@@ -38,7 +38,7 @@ impl Inflight {
 
     /// Removes the appends that an acknowledgement of `index` covers.
     #[inline(always)]
-    pub(super) fn free_to(&mut self, index: u64) {
+    pub(super) fn remove_acknowledged(&mut self, index: u64) {
         while let Some((last_index, bytes)) = self.appends.front()
             && *last_index <= index
         {

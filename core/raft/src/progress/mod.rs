@@ -112,7 +112,7 @@ impl Progress {
 
     /// Records a sent append that ends at `last_index`. For an empty append, that is the preceding index.
     #[inline(always)]
-    pub(super) fn sent(&mut self, last_index: u64, bytes: u64, commit_index: u64) {
+    pub(super) fn append_sent(&mut self, last_index: u64, bytes: u64, commit_index: u64) {
         self.commit_sent = self.commit_sent.max(commit_index.min(last_index));
         match self.state {
             ProgressState::Probe => self.probe_sent = true,
@@ -140,12 +140,12 @@ impl Progress {
         self.match_index = match_index;
         self.next_index = self.next_index.max(match_index + 1);
         match self.state {
-            ProgressState::Probe => self.replicate(),
-            ProgressState::Replicate => self.inflight.free_to(match_index),
+            ProgressState::Probe => self.start_replicating(),
+            ProgressState::Replicate => self.inflight.remove_acknowledged(match_index),
             // The member may have caught up without the snapshot. It needs none if its next entry is in the log.
             ProgressState::Snapshot => {
                 if match_index + 1 >= first_index {
-                    self.replicate();
+                    self.start_replicating();
                 } else if match_index >= self.pending_snapshot {
                     // The snapshot arrived, but the log was compacted past it, so the member needs a newer one.
                     self.probe_from(match_index + 1);
@@ -170,8 +170,8 @@ impl Progress {
             // Only one probe is in flight, so a rejection of any other index is stale.
             ProgressState::Probe if rejected_index + 1 != self.next_index => false,
             ProgressState::Probe => {
-                let lower = rejected_index.min(max_match_index + 1);
-                self.probe_from(lower.max(self.match_index + 1));
+                let next_probe = rejected_index.min(max_match_index + 1);
+                self.probe_from(next_probe.max(self.match_index + 1));
                 true
             }
             ProgressState::Snapshot => false,
@@ -228,7 +228,7 @@ impl Progress {
     }
 
     /// Enters the `Replicate` state, starting after the match index.
-    fn replicate(&mut self) {
+    fn start_replicating(&mut self) {
         self.probe_from(self.match_index + 1);
         self.state = ProgressState::Replicate;
     }

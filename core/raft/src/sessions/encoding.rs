@@ -9,7 +9,7 @@ use crate::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unfr
 
 /// The minimum size of an encoded session: one byte each for its ID, its last use, its acknowledged sequence number and
 /// its reply count.
-const SESSION_BYTES: usize = 4;
+const MIN_SESSION_BYTES: usize = 4;
 
 impl Sessions {
     /// Encodes the session table for a snapshot. Equal tables produce equal bytes.
@@ -51,7 +51,7 @@ impl Sessions {
             ..Self::new(limits)
         };
         let offset = reader.offset();
-        let count = reader.count(SESSION_BYTES)?;
+        let count = reader.count(MIN_SESSION_BYTES)?;
         if count as u64 > limits.max_sessions {
             return Err(Reader::bad_value(offset, "a valid session count"));
         }

@@ -80,7 +80,7 @@ pub struct Sessions {
     reply_bytes: u64,
     /// An injected bug that breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
     #[cfg(feature = "mutants")]
-    applies_repeats: bool,
+    executes_duplicates: bool,
 }
 
 /// The state of one client's session.
@@ -188,7 +188,7 @@ impl Sessions {
             by_last_use: BTreeMap::new(),
             reply_bytes: 0,
             #[cfg(feature = "mutants")]
-            applies_repeats: false,
+            executes_duplicates: false,
         }
     }
 
@@ -197,7 +197,7 @@ impl Sessions {
     #[cfg(feature = "mutants")]
     pub fn breaking(limits: Limits, rule: crate::Rule) -> Self {
         Self {
-            applies_repeats: rule == crate::Rule::SessionsApplyOnce,
+            executes_duplicates: rule == crate::Rule::SessionsApplyOnce,
             ..Self::new(limits)
         }
     }
@@ -306,7 +306,7 @@ impl Sessions {
         }
         if sequence < expected {
             #[cfg(feature = "mutants")]
-            if self.applies_repeats {
+            if self.executes_duplicates {
                 return Ok(Outcome::Executed {
                     reply: execute(call.payload),
                 });
