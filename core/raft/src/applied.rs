@@ -1,15 +1,21 @@
 //! Applying entries, and the point at which a membership change takes effect.
 //!
-//! If a change took effect only when applied, a group could get stuck. The leader commits the change and fails, and the
-//! voter that has the change asks for votes under the old membership, which has lost its majority. If a change took
-//! effect as soon as it is appended, a leader could lose its working majority by proposing a change that it cannot
-//! commit. So the rule depends on the role:
+//! Neither of the two simple rules works well:
+//!
+//! - If a change took effect only when applied, a group could get stuck. Suppose that the leader commits a change and
+//!   fails. A voter that has not applied the change must then win under the old membership, which may have lost its
+//!   majority.
+//! - If a change took effect as soon as it is appended, a leader could lose its working majority by proposing a change
+//!   that it cannot commit.
+//!
+//! So the rule depends on the role:
 //!
 //! - **A candidate** counts votes by the newest membership in its log, committed or not. A change that is truncated
 //!   from the log no longer counts.
-//! - **A leader** counts replicas by the newest membership in its log at the time of its election. A change that it
-//!   proposes takes effect when it is applied.
-//! - **The host** sees the membership as of the applied index ([`Raft::membership`]).
+//! - **A leader** uses the membership that elected it for its quorums. A change that the leader proposes takes effect
+//!   when the leader applies that change.
+//! - **The host** (the application that drives this node) sees the membership as of the applied index
+//!   ([`Raft::membership`]).
 //!
 //! # Why this is safe
 //!
@@ -17,9 +23,10 @@
 //! all earlier changes and an entry of its own term. So if two memberships are in use at the same time, there are two
 //! cases:
 //!
-//! - One directly follows the other, and their majorities overlap.
-//! - Two leaders each derived one from the same membership. The later leader first committed an entry of its term on a
-//!   majority, and that majority refuses to vote for a log with the earlier leader's change.
+//! - One membership directly follows the other, so their majorities overlap.
+//! - Two leaders made different changes to the same membership. Before its change, the later leader committed an entry
+//!   of its own term on a majority. The earlier leader's log lacks that entry, so this majority never elects a
+//!   candidate with the earlier leader's change.
 //!
 //! Ongaro's dissertation (section 4.1, with its correction of 2015) makes the same argument for changes that always
 //! take effect when they are appended.
@@ -36,12 +43,13 @@ use super::membership::{Membership, MembershipChange, Standing};
 use super::rules::Rule;
 
 impl Raft {
-    /// Returns the membership that this node uses for quorums: to commit entries as a leader, and otherwise to count
-    /// votes. It can be newer than [`Raft::membership`].
+    /// Returns the membership that this node uses for quorums. A leader uses it to commit entries, and a candidate to
+    /// count votes. It can be newer than [`Raft::membership`].
     pub fn counted_membership(&self) -> &Membership {
         if let Some(index) = self.leader_membership_index() {
             return self.memberships.as_of(index);
         }
+        // `enforces` is always true, except in a mutation test that injects a bug by turning the rule off.
         if self.enforces(Rule::CampaignAfterChange) {
             self.memberships.newest().1
         } else {
@@ -63,8 +71,8 @@ impl Raft {
         self.release_reads();
     }
 
-    /// Hands the entries up to `index` to the host to apply. A witness has no state machine, so it marks them as
-    /// applied itself.
+    /// Hands the entries up to `index` to the host to apply. On a witness (a voter without a state machine), marks the
+    /// entries as applied instead.
     #[inline(always)]
     pub(super) fn hand_to_host(&mut self, index: u64) {
         self.handed_index = index;
@@ -75,6 +83,7 @@ impl Raft {
 
     #[inline(never)]
     fn apply_as_witness(&mut self, index: u64) {
+        // Empty the range, so that the host gets nothing to apply.
         self.effects.committed.start = self.effects.committed.end;
         self.applied(index);
     }
@@ -112,7 +121,8 @@ impl Raft {
         }
     }
 
-    /// Recomputes this node's standing in the applied membership and in the newest one.
+    /// Recomputes this node's standing (voter, witness, learner or outsider) in the applied membership and in the
+    /// newest one.
     pub(super) fn update_standing(&mut self) {
         let (own, (_, newest)) = (self.config.id, self.memberships.newest());
         self.newest_standing = newest.standing(own);

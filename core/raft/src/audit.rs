@@ -1,9 +1,9 @@
 //! Detects state machines that diverge although their logs are equal.
 //!
-//! Raft cannot see that one node applies a command differently, for example because it runs another
-//! version. To detect that, each node hashes something that must be equal everywhere, such as the
-//! result of an entry or the snapshot at an index, and sends the hashes to its peers. An [`Audit`]
-//! compares them. Use one for each kind of hash.
+//! Raft cannot see that one node applies a command differently, for example because it runs another version. To detect
+//! that, each node hashes something that must be equal everywhere, such as the result of an entry or the snapshot at an
+//! index, and sends the hashes to its peers. An [`Audit`] compares the hashes. Use a separate `Audit` for each kind of
+//! hash.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -37,7 +37,7 @@ pub struct Divergence {
     pub index: u64,
     /// The peer whose hash differs from this node's.
     pub peer: NodeId,
-    /// Whether a quorum of the voters agrees with the peer.
+    /// Whether this node is outvoted: a quorum of the voters has the same hash as the peer.
     pub is_outvoted: bool,
 }
 
@@ -59,9 +59,12 @@ pub struct Divergence {
 /// ```
 #[derive(Clone, Debug)]
 pub struct Audit {
+    /// The ID of this node.
     own: NodeId,
+    /// The maximum number of digests to keep for each node.
     window: usize,
     histories: Vec<History>,
+    /// Whether `record` has already reported that this node is outvoted.
     is_outvoted: bool,
 }
 
@@ -70,6 +73,7 @@ pub struct Audit {
 struct History {
     node: NodeId,
     digests: VecDeque<Digest>,
+    /// Whether `record` has already reported `node` as diverging.
     is_reported: bool,
 }
 
@@ -84,17 +88,22 @@ impl Audit {
         }
     }
 
-    /// Records a state machine hash of this node or a peer, and returns the mismatches between nodes that it reveals.
+    /// Records a digest of `node`, which may be this node or a peer. Returns the peers whose hash at that index differs
+    /// from this node's.
     ///
-    /// Each peer is reported once, and so is the fact that this node is outvoted. A node's digest
-    /// replaces those from its index on, because a node applies entries again after a restart.
+    /// Each diverging peer is reported only once. The exception is the first time that this node is outvoted, which is
+    /// always reported.
+    ///
+    /// The digest replaces any digests of `node` at the same or a higher index, because a node applies entries again
+    /// after a restart.
     pub fn record(&mut self, group: &Membership, node: NodeId, digest: Digest) -> Vec<Divergence> {
         self.insert(group, node, digest);
         let (index, mut found) = (digest.index, Vec::new());
         let Some(own) = self.hash(self.own, index) else {
             return found;
         };
-        // Check the sender first, so that it is the reported peer if its digest completes a quorum.
+        // Check `node` first. If its digest completes a quorum against this node, the report then names `node` as the
+        // peer.
         let sender = self
             .histories
             .iter()

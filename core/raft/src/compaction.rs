@@ -1,8 +1,10 @@
 //! Log compaction: local snapshots, and snapshots received from the leader.
 //!
-//! Taking a snapshot and dropping entries are separate inputs, so that the host can keep some entries that the snapshot
-//! covers. A follower that is slightly behind can then catch up from the log, which is much cheaper than receiving the
-//! snapshot.
+//! Taking a snapshot and dropping entries are separate inputs, so that the application can keep some entries that the
+//! snapshot covers. A follower that is slightly behind can then catch up from the log, which is much cheaper than
+//! receiving the snapshot.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::sync::Arc;
 
@@ -20,9 +22,11 @@ use crate::NodeId;
 impl Raft {
     /// Suggests the index up to which to discard log entries with [`Input::Compact`](super::Input::Compact).
     ///
-    /// It keeps `trailing_bytes` of payload before the last snapshot, for members that fall behind
-    /// briefly. A leader keeps up to `max_bytes` for members that are catching up. Otherwise a member
-    /// on a slow link would need the next snapshot before it has received the current one.
+    /// Both arguments measure entry payloads, counted back from the last snapshot:
+    ///
+    /// - Every node keeps up to `trailing_bytes`, for members that fall behind briefly.
+    /// - A leader also keeps the entries that a lagging member still needs, if they fit into `max_bytes`. Otherwise a
+    ///   member on a slow link would need the next snapshot before it has received the current one.
     pub fn compaction_index(&self, trailing_bytes: u64, max_bytes: u64) -> u64 {
         let oldest = self.index_before_snapshot(max_bytes);
         let members = self.membership().members().into_iter();
@@ -38,8 +42,8 @@ impl Raft {
         within_max_bytes.fold(self.index_before_snapshot(trailing_bytes), u64::min)
     }
 
-    /// Returns the lowest index such that the entries after it, up to the last snapshot, have at most `bytes` of
-    /// payload.
+    /// Walks back from the last snapshot over as many entries as fit into `bytes` of payload, and returns the index
+    /// just before those entries.
     fn index_before_snapshot(&self, mut bytes: u64) -> u64 {
         let mut index = self.snapshot.position.index;
         while let Some(size) = self.log.entry(index).map(Entry::payload_bytes)
@@ -51,7 +55,7 @@ impl Raft {
         index
     }
 
-    /// Records that the host has a durable snapshot of the state machine at `index`.
+    /// Records that the application has a durable snapshot of the state machine at `index`.
     pub(super) fn snapshot_taken(&mut self, index: u64) {
         let Some(position) = self.log.position(index) else {
             return;
@@ -63,7 +67,8 @@ impl Raft {
         });
     }
 
-    /// Checks that a new snapshot's `index` is applied, and is not before the previous snapshot or the log's boundary.
+    /// Checks that a new snapshot's `index` is applied, and is not before the previous snapshot or the last compacted
+    /// entry.
     pub(super) fn validate_snapshot_taken(&self, index: u64) -> Result<(), StepError> {
         let oldest = self.snapshot.position.index.max(self.log.boundary().index);
         if (oldest..=self.applied_index).contains(&index) {
@@ -97,12 +102,13 @@ impl Raft {
     /// Handles a snapshot from the leader, which has compacted entries that this node needs.
     pub(super) fn receive_snapshot(&mut self, from: NodeId, snapshot: Arc<Snapshot>) {
         let position = snapshot.position;
-        // A snapshot that predates this node's addition does not list it. The node must accept it anyway, or it could
-        // not catch up until the leader takes a newer one.
+        // A snapshot from before this node joined does not list this node as a member. The node must accept such a
+        // snapshot anyway, because otherwise it could not catch up until the leader takes a newer one.
         let lists_this_node = snapshot.membership.standing(self.config.id) != Standing::Outsider;
         let is_acceptable = lists_this_node || self.enforces(Rule::SnapshotFromBeforeJoining);
-        // A snapshot at or below the commit index is stale, and could roll the state machine back. A node without a
-        // membership needs even the snapshot at index 0, which holds the initial membership.
+        // A snapshot at or below the commit index is stale, and could roll the state machine back. The exception is a
+        // joining node that does not know the membership yet. It needs even the snapshot at index 0, which holds the
+        // initial membership.
         if (position.index > self.commit_index || self.lacks_membership) && is_acceptable {
             // If the log already has the snapshot's last entry, it is enough to commit that entry. Installing the
             // snapshot would discard later entries that this node may have acknowledged.

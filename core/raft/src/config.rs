@@ -32,27 +32,31 @@ pub struct Config {
     pub id: NodeId,
     /// The minimum time that a follower waits for the leader before it starts an election.
     ///
-    /// Each wait is drawn from `election_timeout..2 * election_timeout`, so that split votes do not
-    /// repeat. This value also limits leases, leadership transfers, and how long a leader continues
-    /// without hearing from a quorum.
+    /// Each wait is drawn from `election_timeout..2 * election_timeout`, so that split votes do not repeat.
+    ///
+    /// The election timeout is also the longest that a read lease or a leadership transfer can last, and the longest
+    /// that a leader continues without hearing from a quorum.
     pub election_timeout: Micros,
     /// The time between the leader's heartbeats. It must be below the election timeout.
     pub heartbeat_interval: Micros,
     /// The maximum number of entries in one append message, from 1 to [`MAX_BATCH`].
     pub max_append_entries: usize,
-    /// The maximum payload bytes in one append message. A single entry may exceed it.
+    /// The maximum payload bytes in one append message. An entry above this limit is sent in a message of its own.
     pub max_append_bytes: u64,
     /// The maximum number of unacknowledged appends per follower, at least 1.
     pub max_inflight_appends: usize,
-    /// The maximum unacknowledged payload bytes per follower. One append may exceed it.
+    /// The maximum unacknowledged payload bytes per follower. The last append that is sent may take the total above
+    /// this limit.
     pub max_inflight_bytes: u64,
-    /// The maximum uncommitted payload bytes on a leader, including proposals that it holds during
-    /// a leadership transfer. One proposal may exceed it.
+    /// The maximum uncommitted payload bytes on a leader, including proposals that the leader defers during a
+    /// leadership transfer. If nothing is uncommitted, a proposal of any size is accepted.
     pub max_uncommitted_bytes: u64,
     /// Whether a node checks that it could win before it starts an election (dissertation, 9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down after an election timeout without contact with a quorum, and
-    /// nodes refuse to vote while they hear from a leader (dissertation, 6.2).
+    /// Whether check-quorum is on (dissertation, 6.2). It has two effects:
+    ///
+    /// - A leader steps down after an election timeout without contact with a quorum.
+    /// - A node ignores vote requests while it hears from a leader.
     pub check_quorum: bool,
     /// The method by which a leader confirms linearizable reads.
     pub reads: ReadPolicy,
@@ -62,8 +66,8 @@ pub struct Config {
     pub removal: RemovalPolicy,
     /// Whether membership changes are validated when they are proposed.
     pub validation: Validation,
-    /// The seed of the election timeouts. The same seed and inputs give the same run; the nodes
-    /// of a group should have different ones.
+    /// The seed for the random election timeouts. The same seed and inputs give the same run. Give each node of a group
+    /// a different seed.
     pub seed: u64,
     /// The rule that this node deliberately violates, for mutation tests.
     #[cfg(feature = "mutants")]
@@ -117,7 +121,7 @@ pub enum Validation {
     /// The leader accepts one change at a time, and only if it is valid for the current membership.
     #[default]
     Enforced,
-    /// The leader appends any change without validation, for tests. An invalid change has no effect when it is applied.
+    /// The leader appends any change without validation, for tests. Every node ignores an invalid change.
     Off,
 }
 
@@ -184,8 +188,9 @@ impl Config {
     /// Returns the duration of a lease by the leader's clock, counted from when the heartbeat was sent. Returns `None`
     /// if reads do not use leases.
     ///
-    /// The lease must expire on a leader with the slowest clock before the election timeout expires on a follower with
-    /// the fastest. Otherwise the old leader could serve stale reads after a new one is elected.
+    /// The lease is shorter than the election timeout, to allow for clock drift. In the worst case, the leader's clock
+    /// runs slow and a follower's clock runs fast. The lease must still expire before that follower's election timeout
+    /// does. Otherwise the old leader could serve stale reads after a new leader is elected.
     pub(super) fn lease(&self) -> Option<Micros> {
         let ReadPolicy::Lease { max_drift_ppm } = self.reads else {
             return None;

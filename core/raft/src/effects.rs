@@ -1,7 +1,8 @@
 //! The inputs and outputs of a step.
 //!
 //! Code that calls a disk, a socket or a clock needs mocks for testing, and runs differently every time. A node instead
-//! takes an [`Input`] and returns [`Effects`]. The host carries them out, and reports the results as new inputs.
+//! takes an [`Input`] and returns [`Effects`]. The *host*, which is your code around the node, carries out the effects,
+//! and reports the results as new inputs.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -23,9 +24,10 @@ pub enum Input {
     /// The timer fired. Send it at [`Raft::next_deadline`](super::Raft::next_deadline). An earlier
     /// tick is harmless.
     Tick,
-    /// A message arrived. If it announces a snapshot, wait until you have the snapshot's data too.
+    /// A message arrived. Pass in a snapshot message only once you also have the snapshot's data.
     Receive(Message),
-    /// Proposes a command. A leader appends it, and a follower forwards it. It may still be lost.
+    /// Proposes a command. A leader appends the command, and a follower forwards it to the leader. Even an accepted
+    /// command can be lost before it is committed.
     Propose {
         /// The command, as bytes for your state machine.
         payload: Arc<[u8]>,
@@ -48,15 +50,17 @@ pub enum Input {
     },
     /// Transfers leadership to another node. A follower forwards the request.
     ///
-    /// The leader brings the target up to date, asks it to campaign, and holds proposals meanwhile.
-    /// If the transfer takes longer than an election timeout, the leader resumes.
+    /// The leader brings the target up to date, and then asks the target to campaign. Meanwhile the leader defers
+    /// proposals. If the transfer takes longer than an election timeout, the leader aborts it and appends the deferred
+    /// proposals.
     TransferLeadership {
-        /// The node that should become the leader. It must be a voter and not a witness.
+        /// The node that should become the leader. It must be a voter, and not a witness (a voter without a state
+        /// machine).
         to: NodeId,
     },
     /// Starts an election now, beginning with the pre-vote if that is enabled. A leader ignores it.
     Campaign,
-    /// Tells a follower that the leader is gone, so that it may vote at once. Other roles ignore it.
+    /// Tells a follower that the leader is gone, so that the follower may vote at once. Other roles ignore this input.
     ForgetLeader,
     /// Tells an idle leader to suspend the timers of the whole group until there is new work.
     Quiesce,
@@ -70,7 +74,8 @@ pub enum Input {
         /// The last applied index.
         index: u64,
     },
-    /// Reports a durable snapshot of the state machine at `index`, which you can send to followers.
+    /// Reports that you have stored a snapshot of the state machine at `index` durably, and can send that snapshot to
+    /// followers.
     SnapshotTaken {
         /// The last log index that the snapshot covers. It must already be applied.
         index: u64,
@@ -95,8 +100,8 @@ pub enum Input {
 }
 
 impl Input {
-    /// Returns whether this input wakes a quiesced node. Ticks, `Quiesce`, and the host's reports about local storage
-    /// and the state machine do not.
+    /// Returns whether this input restarts the timers that [`Input::Quiesce`] suspended. Ticks, `Quiesce`, and the
+    /// host's reports about local storage and the state machine do not.
     pub(super) fn wakes_node(&self) -> bool {
         !matches!(
             self,
@@ -154,7 +159,7 @@ impl Effects {
         }
     }
 
-    /// Drops the messages and the write that the host read in place instead of taking them.
+    /// Drops any messages and any write that the host did not move out of these effects.
     #[inline(never)]
     fn drop_untaken(&mut self) {
         if !self.send.is_empty() {
@@ -177,7 +182,7 @@ pub struct Persist {
     pub hard_state: HardState,
     /// A snapshot that replaces the whole stored log, if any.
     ///
-    /// Install its data in the state machine. Make its position and its data durable atomically.
+    /// Install the snapshot's data in the state machine. Make the snapshot's position and data durable atomically.
     pub snapshot: Option<Arc<Snapshot>>,
     /// The index from which to delete all stored entries, if any.
     pub truncate_from: Option<u64>,

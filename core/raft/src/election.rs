@@ -2,19 +2,23 @@
 //!
 //! **Pre-vote.** A partitioned node that keeps starting elections would return with a high term and depose a healthy
 //! leader. So a node first asks whether it *would* win ([`Body::PreVote`]), which changes no term and no vote. Granting
-//! a pre-vote does not reset the election timer. If it did, a node that can never win could keep the others from
-//! campaigning.
+//! a pre-vote does not reset the election timer. Otherwise a node that can never win could keep resetting the others'
+//! timers, and they would never campaign.
 //!
-//! **Check-quorum.** A node ignores vote requests while it hears from a leader. This cannot block a connected majority
-//! for long, because a leader that loses contact with its quorum steps down.
+//! **Check-quorum.** A node ignores vote requests while it hears from a leader. This rule cannot block elections for
+//! long, because a leader that loses contact with its quorum steps down.
 //!
-//! **Candidates.** A node may campaign if it is a full voter (not a witness) in the newest membership in its log, and
-//! is not installing a snapshot. A voter that the newest change removes may also campaign until it knows that the
-//! change is committed, because it may be the only node that has the change (dissertation, section 4.2.2). Its own vote
-//! does not count then.
+//! **Candidates.** A node may campaign if it is a *full voter* in the newest membership in its log. A full voter is any
+//! voter except a witness, which has no state machine. A node never campaigns while it installs a snapshot.
 //!
-//! **Voters.** A node answers vote requests whatever its own standing, because entries that it has not received yet may
-//! have made it a voter. The candidate decides whose votes count.
+//! A full voter that the newest change removes may still campaign until it knows that the change is committed. It may
+//! be the only node that has the change, so the group may need it as the leader (dissertation, section 4.2.2). Such a
+//! candidate does not count its own vote.
+//!
+//! **Voters.** A node answers vote requests even if its own log does not list it as a voter, because an entry that it
+//! has not received yet may have made it one. The candidate decides whose votes count.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
 use super::config::ReadPolicy;
@@ -60,6 +64,7 @@ impl Raft {
     /// Returns whether this node may campaign. The module documentation gives the rules.
     pub(super) fn is_electable(&self) -> bool {
         let may_campaign = if self.enforces(Rule::CampaignAfterChange) {
+            // `newest_standing` is this node's status in the newest membership in its log.
             self.newest_standing == Standing::Voter || self.may_be_needed_to_commit_change()
         } else {
             let is_behind = self.memberships.has_unapplied_change(self.commit_index);
@@ -68,15 +73,16 @@ impl Raft {
         may_campaign && !self.storage.is_installing()
     }
 
-    /// Returns whether this node is a full voter in the committed membership, and its log has a later change. The group
-    /// may need this node as its leader to commit that change, even if the change removes or demotes it.
+    /// Returns whether this node is a full voter in the committed membership, and its log has an uncommitted change.
+    /// The group may need this node as its leader to commit that change, even if the change removes or demotes this
+    /// node.
     fn may_be_needed_to_commit_change(&self) -> bool {
         let (newest_index, _) = self.memberships.newest();
         let committed = || self.memberships.as_of(self.commit_index);
         newest_index > self.commit_index && committed().standing(self.config.id) == Standing::Voter
     }
 
-    /// Checks that this node may start an election at the host's request.
+    /// Checks that this node may start an election at the application's request.
     pub(super) fn validate_campaign(&self, now: Micros) -> Result<(), StepError> {
         if self.role() == Role::Leader {
             return Ok(());
@@ -87,8 +93,8 @@ impl Raft {
         self.validate_lease_expired(now)
     }
 
-    /// With lease reads, checks that this node has not heard from its leader within the election timeout. If it
-    /// campaigned or voted sooner, a new leader could commit writes while the old one still serves reads from its
+    /// With lease reads, checks that this node has not heard from its leader within the election timeout. If this node
+    /// campaigned or voted sooner, a new leader could commit writes while the old leader still serves reads under its
     /// lease.
     pub(super) fn validate_lease_expired(&self, now: Micros) -> Result<(), StepError> {
         if let ReadPolicy::Lease { .. } = self.config.reads
@@ -123,7 +129,7 @@ impl Raft {
 
     /// Starts an election because the leader is transferring leadership to this node.
     ///
-    /// It skips the pre-vote, which would fail because the other nodes still hear from the leader.
+    /// The node skips the pre-vote, which would fail because the other nodes still hear from the leader.
     pub(super) fn receive_timeout_now(&mut self) {
         if !self.is_electable() || self.role() != Role::Follower {
             return;
@@ -138,8 +144,8 @@ impl Raft {
     /// Starts an election in the next term.
     ///
     /// The candidate sends its requests and counts its own vote only once the new term and vote are durable. Otherwise
-    /// it could forget the term in a crash, campaign in the same term again with a shorter log, and count the votes
-    /// that were granted to the longer log.
+    /// a crash could erase the new term and the end of the log. The node could then campaign in the same term again,
+    /// and win with delayed votes that were granted to its longer log.
     fn become_candidate(&mut self, cause: Cause, reason: RoleChangeReason) {
         self.enter_term(self.term + 1);
         self.vote = Some(self.config.id);
@@ -202,7 +208,8 @@ impl Raft {
         self.send_when_durable(request.from, reply);
     }
 
-    /// Counts a pre-vote reply if it is for the term that this node now proposes. A refusal may come from a lower term.
+    /// Counts a pre-vote reply if it is for the term that this node now proposes. The sender's own term does not
+    /// matter, so a refusal from a node in a lower term counts too.
     pub(super) fn receive_pre_vote_reply(
         &mut self,
         from: NodeId,
@@ -247,7 +254,7 @@ impl Raft {
         self.storage.ballot_changed();
         self.clear_leader();
         self.term_leader = None;
-        // The messages that still wait for a write belong to the old term.
+        // Drop the messages that still wait for a disk write, because they belong to the old term.
         self.storage.drop_held();
     }
 
@@ -288,14 +295,14 @@ impl Raft {
         }
     }
 
-    /// Stops following a leader that the host reports as gone.
+    /// Stops following a leader that the application reports as gone.
     pub(super) fn forget_leader(&mut self) {
         if self.role() == Role::Follower {
             self.clear_leader();
         }
     }
 
-    /// Clears the current leader, and abandons the reads that it has not confirmed.
+    /// Clears the current leader, and abandons the reads that still wait for that leader's confirmation.
     fn clear_leader(&mut self) {
         self.abandon_waiting_reads();
         if self.leader.take().is_some() {

@@ -4,8 +4,8 @@
 //! that entry by entry would take time linear in the log's length. So every entry carries a *prefix hash* of the log up
 //! to and including itself, and one comparison verifies a whole prefix.
 //!
-//! An entry does not store its index, which follows from its position in the log. That keeps an entry at five words
-//! plus its payload, which matters in a log of millions.
+//! An entry does not store its index, which follows from its position in the log. An entry thus takes five 64-bit words
+//! plus its payload, which matters in a log of millions of entries.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -42,7 +42,7 @@ impl EntryKind {
     }
 }
 
-/// The number of low bits of a stamp that hold the entry's kind.
+/// The number of low bits of `Entry::term_and_kind` that hold the entry's kind.
 const KIND_BITS: u32 = 2;
 
 /// One entry of the log. Cloning it shares the payload.
@@ -98,8 +98,7 @@ impl Entry {
         from_words(self.prefix_hash)
     }
 
-    /// Returns whether this entry's hash chains from `previous_hash`, that is, whether it directly follows the log with
-    /// that hash.
+    /// Returns whether this entry directly follows a log whose hash is `previous_hash`.
     pub fn follows(&self, previous_hash: u128) -> bool {
         self.prefix_hash == chain(to_words(previous_hash), self.term_and_kind, &self.payload)
     }
@@ -122,8 +121,9 @@ impl fmt::Debug for Entry {
 
 /// A batch of consecutive log entries with a verified hash chain.
 ///
-/// Every batch has a valid chain, so its entries are never hashed again. Clones share the entries, so the same batch
-/// can go to every follower and to the disk. A batch of one entry needs no list allocation.
+/// The chain is valid from the moment a batch is created, so code that receives a batch does not need to hash the
+/// entries again. Clones share the entries, so the same batch can go to every follower and to the disk. A batch of one
+/// entry needs no list allocation.
 #[derive(Clone, Default)]
 pub struct Entries {
     /// The hash of the log before the first entry.
@@ -131,6 +131,7 @@ pub struct Entries {
     batch: Batch,
 }
 
+/// The storage of [`Entries`]. `Many` holds the entries `shared[start..end]`, so that slicing copies nothing.
 #[derive(Clone, Default)]
 enum Batch {
     #[default]
@@ -144,8 +145,8 @@ enum Batch {
 }
 
 impl Entries {
-    /// Creates a batch of consecutive Raft log entries, verifying that their hashes chain from `previous_hash`, the
-    /// hash of the log before them.
+    /// Creates a batch of consecutive log entries, and verifies their hash chain. `previous_hash` is the hash of the
+    /// log before the first entry.
     ///
     /// # Errors
     ///
@@ -161,7 +162,7 @@ impl Entries {
         Ok(Self::trusted(previous_hash, entries))
     }
 
-    /// Creates an empty batch of log entries that follows a log whose entries hash to `previous_hash`.
+    /// Creates an empty batch. `previous_hash` is the hash of the log that the batch follows.
     pub fn none(previous_hash: u128) -> Self {
         Self {
             previous_hash: to_words(previous_hash),
@@ -282,12 +283,14 @@ fn pack_term_and_kind(term: u64, kind: EntryKind) -> u64 {
 /// cancelling out.
 const SALT: [u64; 2] = [0x6a09_e667_f3bc_c909, 0xbb67_ae85_84ca_a73b];
 
-/// Computes an entry's prefix hash: the XXH3-64 of the payload, seeded with the stamp, is mixed into the previous hash
-/// by two wide multiplications.
+/// Computes an entry's prefix hash in two steps:
 ///
-/// This runs for every entry, so it makes one pass over the payload and needs no buffer. The chain has 128 bits because
-/// it identifies whole logs. The entry's own hash needs only 64, because it is only compared with other entries at the
-/// same index.
+/// 1. Hash the payload with XXH3-64, seeded with `term_and_kind`.
+/// 2. Mix that entry hash into the previous prefix hash, with two wide multiplications.
+///
+/// This function runs for every entry, so it makes one pass over the payload and needs no buffer. The prefix hash has
+/// 128 bits because it identifies whole logs. The entry hash needs only 64 bits, because it only has to tell apart
+/// entries at the same index.
 fn chain(previous: [u64; 2], term_and_kind: u64, payload: &[u8]) -> [u64; 2] {
     let entry_hash = xxh3_64_with_seed(payload, term_and_kind);
     [
@@ -299,7 +302,7 @@ fn chain(previous: [u64; 2], term_and_kind: u64, payload: &[u8]) -> [u64; 2] {
     ]
 }
 
-/// Mixes two words: returns the XOR of both halves of their 128-bit product and of the inputs, one of them rotated.
+/// Mixes two words into one, using both halves of their 128-bit product.
 fn fold(one: u64, other: u64) -> u64 {
     let [low, high] = to_words(u128::from(one | 1) * u128::from(other | 1));
     low ^ high ^ one.rotate_left(23) ^ other

@@ -1,8 +1,8 @@
 //! The errors for invalid settings, stored state and inputs.
 //!
-//! A node that panics on an invalid message can be crashed from the network, and a node that silently ignores it hides
-//! a broken peer. So invalid input returns an error that names the sender and the conflicting values, and leaves the
-//! node unchanged.
+//! If an invalid message caused a panic, a peer could crash the node. If the message were silently ignored, a broken
+//! peer would go unnoticed. So invalid input returns an error that names the sender and the conflicting values, and
+//! leaves the node unchanged.
 
 use super::limits::MAX_BATCH;
 use super::membership::MembershipError;
@@ -56,7 +56,8 @@ pub enum ConfigError {
         /// The index of the last log entry.
         last_index: u64,
     },
-    /// The restored log is corrupt: it has a gap, a zero or decreasing term, or a wrong prefix hash.
+    /// The restored log is corrupt: it has a gap, a zero or decreasing term, or an entry whose hash does not follow
+    /// from the previous entry's.
     #[error("the restored log is corrupt at index {index}")]
     BrokenLog {
         /// The first log index that is invalid.
@@ -70,7 +71,8 @@ pub enum ConfigError {
         /// The index of the last log entry.
         last_index: u64,
     },
-    /// The restored term or boundary index is so large that incrementing it could overflow.
+    /// The restored term, or the index just before the first log entry, is so large that incrementing it could
+    /// overflow.
     #[error("restored term or index {value} is out of range")]
     OutOfRange {
         /// The term or index that is too large.
@@ -139,7 +141,7 @@ pub enum StepError {
         /// The term of the invalid entry.
         term: u64,
     },
-    /// An entry's prefix hash does not match this node's log.
+    /// An entry's prefix hash (the hash of the log up to that entry) does not match this node's log.
     ///
     /// The entry was modified in transit, or the two logs differ although their indexes and terms agree.
     #[error("the prefix hash of entry {index} does not match the log")]
@@ -206,7 +208,7 @@ pub enum StepError {
         "{uncommitted_bytes} bytes are uncommitted (limit {max_uncommitted_bytes}); retry later"
     )]
     TooMuchUncommitted {
-        /// The payload bytes that are uncommitted, or held during a leadership transfer.
+        /// The payload bytes that are uncommitted, or deferred during a leadership transfer.
         uncommitted_bytes: u64,
         /// The configured limit on uncommitted payload bytes.
         max_uncommitted_bytes: u64,
@@ -239,7 +241,7 @@ pub enum StepError {
         /// The node that sent the message.
         from: NodeId,
     },
-    /// The target of a leadership transfer is not a voter, or is a witness.
+    /// The target of a leadership transfer is not a voter, or is a witness (a voter without a state machine).
     #[error("cannot transfer leadership to {to}: not a full voter")]
     NotTransferable {
         /// The requested target of the transfer.
@@ -261,7 +263,7 @@ pub enum StepError {
         /// The time at which the lease expires, by this node's clock.
         until: Micros,
     },
-    /// The leader cannot quiesce, because a member lags or work is pending.
+    /// The leader cannot quiesce (suspend the timers of an idle group), because a member lags or work is pending.
     #[error("cannot quiesce: a member lags or work is pending")]
     NotIdle,
     /// The leader told this follower to quiesce at an index past the end of the follower's log.
@@ -277,7 +279,8 @@ pub enum StepError {
     SnapshotOutOfRange {
         /// The reported snapshot index.
         index: u64,
-        /// The lowest allowed index: that of the previous snapshot or of the log's boundary, whichever is higher.
+        /// The lowest allowed index. It is the index of the previous snapshot or of the last compacted entry, whichever
+        /// is higher.
         oldest: u64,
         /// This node's applied index, which is the highest allowed index.
         applied_index: u64,

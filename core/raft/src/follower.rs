@@ -1,8 +1,13 @@
 //! The follower's side of replication: it appends the leader's entries, or reports where the logs differ.
 //!
-//! A delayed or duplicated append must not truncate the log at its own last entry, because the entries after that may
-//! be committed. So a follower truncates only at an entry that *conflicts* with the append: one with the same index and
-//! a different term. An append that conflicts with a committed entry is an error, because no correct leader sends one.
+//! A delayed or duplicated append must not remove the entries that follow it in the log, because they may be committed.
+//! So a follower truncates only at an entry that *conflicts* with the append: one with the same index and a different
+//! term. An append that conflicts with a committed entry is an error, because no correct leader sends one.
+//!
+//! An append's *preceding entry* is the one at its `previous_index`. An entry's *prefix hash* is the hash of the log up
+//! to and including that entry.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
 use super::entry::{Entries, Entry, EntryKind};
@@ -11,17 +16,19 @@ use super::message::Body;
 use super::rules::Rule;
 use crate::NodeId;
 
-/// The result of looking up an append's preceding entry in the follower's log. Validation computes it, and
+/// The result of looking up an append's preceding entry in the follower's log. `match_append` computes the result, and
 /// `receive_append` acts on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LogMatch {
     /// The preceding entry was compacted, so it and all earlier entries are committed.
     Compacted,
-    /// The log lacks the preceding entry, or has it with a different term. This is also the result on a node without a
-    /// membership, and for an append from a lower term.
+    /// The log lacks the preceding entry, or has it with a different term.
+    ///
+    /// This is also the result for an append from a lower term, and on a joining node that does not know the group's
+    /// membership yet.
     Missing,
-    /// The log has the preceding entry, and the first `existing` entries of the append. Any further entries of the append
-    /// replace the rest of the log.
+    /// The log has the preceding entry, and the first `existing` entries of the append. Any further entries of the
+    /// append replace the rest of the log.
     Found {
         /// The number of leading entries of the append that the log already has.
         existing: usize,
@@ -29,7 +36,7 @@ pub(super) enum LogMatch {
 }
 
 impl Raft {
-    /// Compares an append with the log, and rejects it if no correct leader can have sent it.
+    /// Compares an append with the log, and rejects the append if no correct leader can have sent it.
     ///
     /// The fast path handles the usual case, in which the append starts at the end of the log.
     #[inline(always)]
@@ -60,9 +67,9 @@ impl Raft {
         if previous_index < self.log.boundary().index {
             return Ok(LogMatch::Compacted);
         }
-        // A joining node must start from a snapshot, because the entries do not contain the initial membership. If it
-        // built its membership from the logged changes alone, it would become a voter of a smaller group, and could
-        // elect itself leader of that group.
+        // A joining node must start from a snapshot, because the entries do not contain the initial membership. If the
+        // node built its membership from the logged changes alone, it would become a voter of a smaller group, and
+        // could elect itself leader of that group.
         if self.lacks_membership {
             return Ok(LogMatch::Missing);
         }
@@ -76,7 +83,8 @@ impl Raft {
             self.reject_conflict_if_committed(previous_index + 1 + existing as u64)?;
         }
         // Logs that agree on an index and its term are identical up to there (Log Matching), so their hashes must be
-        // equal too. The rest of the hash chain was verified when the batch was created.
+        // equal too. One comparison is enough, because the hashes within `entries` were verified when that batch was
+        // created.
         let last_existing = previous_index + existing as u64;
         let agreed_hash = match existing.checked_sub(1) {
             Some(last) => entries[last].prefix_hash(),
@@ -130,8 +138,8 @@ impl Raft {
         let (previous_index, _) = previous;
         let match_index = previous_index + entries.len() as u64;
         self.extend(previous_index, entries, existing);
-        // Entries after `match_index` may be left over from an earlier leader. Committing them could apply an entry
-        // that the current leader is about to overwrite.
+        // Commit only up to `match_index`. Later entries may be left over from an earlier leader, and committing them
+        // could apply an entry that the current leader is about to overwrite.
         if self.enforces(Rule::CommitWithinMatch) {
             self.commit_to(commit_index.min(match_index));
         } else {
@@ -142,8 +150,9 @@ impl Raft {
 
     /// Replies to an append whose preceding entry is missing or compacted.
     ///
-    /// If it is missing, the rejection carries a hint for the leader's next probe. If it is compacted, the follower
-    /// acknowledges its commit index, because committed entries always match the leader's log.
+    /// - If the entry is missing, the follower rejects the append, with a hint for the leader's next probe.
+    /// - If the entry is compacted, the follower acknowledges its own commit index, because committed entries always
+    ///   match the leader's log.
     #[inline(never)]
     fn reply_to_unmatched_append(
         &mut self,
@@ -169,7 +178,7 @@ impl Raft {
         self.send_when_durable(from, body);
     }
 
-    /// Appends the entries after the first `existing`, replacing any conflicting entries.
+    /// Skips the first `existing` of `entries`, and appends the rest, replacing any conflicting entries in the log.
     #[inline(always)]
     fn extend(&mut self, previous_index: u64, entries: &mut Entries, existing: usize) {
         if existing == 0 && previous_index == self.log.last_index() {
@@ -204,11 +213,11 @@ impl Raft {
         }
     }
 
-    /// Truncates the log at the first conflict, and appends the entries after the first `existing`.
+    /// The slow path of `extend`: truncates the log at the first conflict, and appends the new entries.
     #[inline(never)]
     fn replace(&mut self, previous_index: u64, entries: &Entries, existing: usize) {
         let always_truncates = !self.enforces(Rule::CutOnlyConflicts);
-        // A delayed or duplicated append has no new entries, and must not remove the later ones.
+        // A delayed or duplicated append has no new entries, and must not remove the entries that follow it.
         if existing == entries.len() && !always_truncates {
             return;
         }

@@ -11,8 +11,8 @@
 //!
 //! # The host loop
 //!
-//! Pass each event to [`Raft::step`] as an [`Input`], with the current time. Then carry out the
-//! [`Effects`] that it returns. This example runs a group of one node, with its journal in memory:
+//! Pass each event to [`Raft::step`] as an [`Input`], with the current time. Then carry out the [`Effects`] that it
+//! returns. This example runs a group of one node, and keeps its *journal* (write-ahead log) in memory:
 //!
 //! ```
 //! use std::collections::VecDeque;
@@ -76,27 +76,33 @@
 //!
 //! # Storage
 //!
-//! Append the [records](Persist::records) of each [`Persist`] to a journal, sync it, and report
-//! [`Input::Persisted`]. On startup, read the journal with [`Restored::replay`], truncate it to the
-//! length returned, and pass the result to [`Raft::new`]. If `replay` fails, the node may have lost a
-//! vote or an entry that it acknowledged. Leave the file unchanged and do not start the node.
-//! Append [`Raft::seal`] after each sync, so that `replay` also reports damage in the last write.
+//! Append the [records](Persist::records) of each [`Persist`] to a journal, sync it, and report [`Input::Persisted`].
+//! After each sync, also append the record from [`Raft::seal`], which marks the write as complete. Without that record,
+//! damage in the last write looks like a write that a crash interrupted.
+//!
+//! On startup:
+//!
+//! 1. Read the journal with [`Restored::replay`], which returns the stored state and the number of valid bytes.
+//! 2. Truncate the journal to that number of bytes.
+//! 3. Pass the stored state to [`Raft::new`].
+//!
+//! If `replay` fails, the node may have lost a vote or an entry that it acknowledged. Leave the journal unchanged and
+//! do not start the node.
 //!
 //! # Membership changes
 //!
-//! The leader accepts one change at a time and otherwise returns [`StepError::MembershipPending`]. A
-//! change is complete when [`Raft::membership`] shows it on the leader. Until then, keep a majority of
-//! both the old and the new voters running. Add a node as a learner before you make it a voter, and do
-//! not remove a working voter while another is down. You can stop a removed node once it is not the
-//! leader and its [standing](Raft::standing) is [`Standing::Outsider`]. [`Raft::keeps_quorum`] tells
-//! you whether enough members respond for a change.
+//! The leader accepts one change at a time and otherwise returns [`StepError::MembershipPending`]. A change is complete
+//! when [`Raft::membership`] shows it on the leader. Until then, keep a majority of both the old and the new voters
+//! running. Add a node as a learner before you make it a voter, and do not remove a working voter while another is
+//! down. You can stop a removed node once it is not the leader and [`Raft::standing`] returns [`Standing::Outsider`].
+//! [`Raft::keeps_quorum`] tells you whether enough members respond for a change.
 //!
 //! # Replacing a node or a lost disk
 //!
-//! Never restart a voter with an empty disk. It has forgotten its votes and could vote twice in a
-//! term. The leader also assumes that it still has its log, so the node receives no entries and
-//! rejects heartbeats with [`StepError::CommitBeyondLog`]. A [`roster`] keeps such a node out.
-//! Replace it as follows:
+//! Never restart a voter with an empty disk. Such a node has forgotten its votes and could vote twice in a term. The
+//! leader also assumes that the node still has its old log. So the node receives no entries, and rejects heartbeats
+//! with [`StepError::CommitBeyondLog`]. The [`roster`] module keeps such a node out of the group. Replace the node as
+//! follows:
 //!
 //! 1. Keep the node stopped. The other voters must still form a majority.
 //! 2. Propose [`MemberChange::Remove`] with [`Input::ProposeMembership`], and wait until the node is
@@ -104,18 +110,18 @@
 //! 3. Start the node with [`Restored::default`] and a new [`NodeId`]. Reuse the old ID only if none of
 //!    its old messages can still arrive, because an old acknowledgement would count for the new disk.
 //! 4. Propose [`MemberChange::AddLearner`]. The leader sends the node a snapshot and the log.
-//! 5. When its [`Progress::match_index`] is close to the leader's [`Raft::commit_index`], propose
+//! 5. When the node's [`Progress::match_index`] is close to the leader's [`Raft::commit_index`], propose
 //!    [`MemberChange::AddVoter`].
 //!
 //! # Guarantees
 //!
 //! - A rejected input changes nothing.
-//! - The node holds back a vote or acknowledgement until you report the write that it depends on.
+//! - The node sends a vote or an acknowledgement only after you report that the vote or the entries are durable.
 //! - A node counts its own vote and its own entries only once they are durable.
 //! - A leader commits by counting replicas only for entries of its own term.
 //! - A node forgets its vote only when it moves to a higher term.
-//! - A candidate counts votes by the newest membership in its log. A leader counts replicas by the
-//!   membership that elected it, or by a later one that it has applied.
+//! - A candidate's quorum comes from the newest membership in its log.
+//! - A leader's quorum comes from the membership that elected it, until the leader applies a later change.
 #![no_std]
 #![forbid(unsafe_code)]
 #![deny(clippy::float_arithmetic)]
@@ -226,7 +232,7 @@ use self::storage::Storage;
 pub struct Raft {
     config: Config,
     random: Random,
-    /// The latest time that was passed to a step.
+    /// The latest time that was passed to `step`.
     now: Micros,
     /// The latest term seen.
     term: u64,
@@ -241,8 +247,8 @@ pub struct Raft {
     term_leader: Option<NodeId>,
     /// The election timer. A leader does not use it.
     election_timer: ElectionTimer,
-    /// With lease reads, a restarted node ignores vote requests until this time. It may have acknowledged a heartbeat
-    /// just before the restart, and the leader's lease still relies on that.
+    /// With lease reads, a restarted node ignores vote requests until this time. The node may have acknowledged a
+    /// heartbeat just before the restart, and the leader's lease relies on the node not voting yet.
     no_votes_until: Micros,
     /// Whether all timers are suspended because the group is idle.
     is_quiesced: bool,
@@ -252,8 +258,9 @@ pub struct Raft {
     recent_batch: Option<(u64, Entries)>,
     /// The highest index that is known to be committed.
     ///
-    /// `boundary <= applied_index <= handed_index <= commit_index <= last_index`, except that `applied_index` is below
-    /// the boundary while a snapshot is being installed.
+    /// The indexes are ordered as
+    /// `log.boundary().index <= applied_index <= handed_index <= commit_index <= last_index`. The one exception is that
+    /// `applied_index` is below the boundary (the last compacted entry) while a snapshot is being installed.
     commit_index: u64,
     /// The last index that was handed to the host to apply. It is committed, and durable on this node.
     handed_index: u64,
@@ -262,7 +269,7 @@ pub struct Raft {
     snapshot: Arc<Snapshot>,
     /// The memberships since the last snapshot, up to the end of the log.
     memberships: History,
-    /// This node's standing in the applied membership.
+    /// This node's standing (voter, witness, learner or outsider) in the applied membership.
     standing: Standing,
     /// This node's standing in the newest membership in the log, committed or not.
     newest_standing: Standing,
@@ -298,9 +305,9 @@ impl Raft {
         check_in_range(boundary.index)?;
         let log = Log::restore(boundary, entries)?;
         check_snapshot_in_log(&snapshot, &log)?;
-        // Entries become durable before the hard state of the same write. After a crash between the two, the log can
-        // have a higher term than the hard state. The stored vote then belongs to an older term. Discarding it is safe:
-        // the node sent no vote in the higher term, because a vote is sent only once its hard state is durable.
+        // The log can have a higher term than the hard state, if the node crashed after it wrote entries and before it
+        // wrote their hard state. The stored vote then belongs to an older term, and is discarded. The node cannot have
+        // sent a vote in the higher term, because a vote is sent only once it is durable.
         let term = hard_state.term.max(log.last_term());
         let vote = hard_state.vote.filter(|_| term == hard_state.term);
         check_in_range(term)?;
@@ -380,8 +387,8 @@ impl Raft {
         Ok(&mut self.effects)
     }
 
-    /// Returns the work that the last step left for you, such as messages to send and entries to persist, except what
-    /// you have taken.
+    /// Returns the work that the last step left for you, such as messages to send and entries to persist. Anything that
+    /// you have already moved out of the effects is no longer included.
     pub fn effects(&self) -> &Effects {
         &self.effects
     }
@@ -545,25 +552,24 @@ impl Raft {
         (self.role() != Role::Leader).then(|| self.election_timer.deadline())
     }
 
-    /// Overrides the current election timeout, so that a test or lesson can choose which node campaigns first. The next
+    /// Overrides the current election timeout, so that a test or a demo can choose which node campaigns first. The next
     /// election draws a random timeout again.
     #[doc(hidden)]
     pub fn set_randomized_election_timeout(&mut self, timeout: Micros) {
         self.election_timer.timeout = timeout;
     }
 
-    /// Returns the membership as of the applied index. It is committed, so you can store it in a snapshot.
+    /// Returns the membership as of the applied index. This membership is committed, so you can store it in a snapshot.
     ///
-    /// A change affects elections as soon as it is in the log, so the node may send messages to nodes
-    /// that are not listed here. Always deliver a message to [`Message::to`].
+    /// A change affects elections as soon as it is in the log, so this node may send messages to nodes outside the
+    /// returned membership. Always deliver a message to [`Message::to`].
     pub fn membership(&self) -> &Membership {
         self.memberships.applied()
     }
 
     /// Returns whether this node is a voter, witness, learner or outsider, as of the applied index.
     ///
-    /// A leader that removes itself keeps leading until a voter has its whole log. Do not stop it
-    /// before then.
+    /// A leader that removes itself keeps leading until a voter has its whole log. Do not stop the leader before then.
     pub fn standing(&self) -> Standing {
         self.standing
     }

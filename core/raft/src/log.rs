@@ -1,7 +1,7 @@
 //! The in-memory log: all entries after the last compacted position, whether durable or not.
 //!
-//! The node holds the log itself. Behind a storage trait, the log would have to be read in the middle of a step, and
-//! every read could fail. The `storage` module tracks which entries are durable.
+//! The node keeps these entries in memory, because reading them through a storage trait could fail in the middle of
+//! `Raft::step`. The `storage` module tracks which entries are durable.
 //!
 //! A single vector would copy millions of entries whenever it grows or its front is compacted. So the entries are
 //! stored in fixed-size segments. Appending touches only the last segment, compaction drops whole segments, and a
@@ -19,7 +19,10 @@ use super::error::ConfigError;
 /// The number of entries in a full segment.
 const SEGMENT_LENGTH: u64 = 256;
 
-/// A log position, given by index, term and prefix hash, such as that of the last compacted entry.
+/// A position in the log: an index, its term, and the hash of the log up to that index.
+///
+/// The type is named after its main use, a log's *boundary*, which is the position of the last compacted entry. It also
+/// describes other positions, such as the end of a snapshot.
 ///
 /// The position before the first entry of a new log is all zeros.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -49,7 +52,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Returns the position just before the first entry that the log still holds, which is where it was last compacted.
+    /// Returns the boundary: the position just before the first entry that the log still holds.
     pub fn boundary(&self) -> Boundary {
         self.boundary
     }
@@ -59,12 +62,12 @@ impl Log {
         self.boundary.index + 1
     }
 
-    /// Returns the index of the last entry, or of the last compacted position if there are no entries.
+    /// Returns the index of the last entry, or of the boundary if there are no entries.
     pub fn last_index(&self) -> u64 {
         self.last.index
     }
 
-    /// Returns the term of the last entry, or of the last compacted position if there are no entries.
+    /// Returns the term of the last entry, or of the boundary if there are no entries.
     pub fn last_term(&self) -> u64 {
         self.last.term
     }
@@ -80,8 +83,7 @@ impl Log {
         self.segment_from(index).first()
     }
 
-    /// Returns the term at `index`, or `None` if `index` is before the last compacted position or past the end. Takes
-    /// O(1) time.
+    /// Returns the term at `index`, or `None` if `index` is before the boundary or past the end. Takes O(1) time.
     #[inline]
     pub fn term_at(&self, index: u64) -> Option<u64> {
         match index {
@@ -91,8 +93,8 @@ impl Log {
         }
     }
 
-    /// Returns the hash of the log up to and including `index`, or `None` if `index` is before the last compacted
-    /// position or past the end. Takes O(1) time.
+    /// Returns the hash of the log up to and including `index`, or `None` if `index` is before the boundary or past the
+    /// end. Takes O(1) time.
     pub fn prefix_hash_at(&self, index: u64) -> Option<u128> {
         match index {
             _ if index == self.last.index => Some(self.last.prefix_hash),
@@ -101,8 +103,7 @@ impl Log {
         }
     }
 
-    /// Returns the index, term and cumulative log hash at `index`, or `None` if `index` is before the last compacted
-    /// position or past the end.
+    /// Returns the position at `index`, or `None` if `index` is before the boundary or past the end.
     pub fn position(&self, index: u64) -> Option<Boundary> {
         Some(Boundary {
             index,
@@ -147,6 +148,7 @@ impl Log {
         }
     }
 
+    /// The slow path of `segment_from`, for an index that is not in `tail`.
     #[inline(never)]
     fn earlier_segment_from(&self, index: u64) -> &[Entry] {
         if index <= self.boundary.index || index > self.last.index {
@@ -287,7 +289,8 @@ impl Log {
         self.segments.drain(..segment_of(dropped));
         self.compacted_slots = dropped % SEGMENT_LENGTH;
         self.boundary = boundary;
-        // The first segment keeps its slots, but must not keep their payloads, which can be large.
+        // Compacted entries still occupy slots in the first segment. Overwrite them to free their payloads, which can
+        // be large.
         let first = self.segments.front_mut().unwrap_or(&mut self.tail);
         let unused = Entry::new(0, 0, EntryKind::NoOp, Arc::default());
         for entry in first.iter_mut().take(slot_of(dropped)) {
@@ -297,8 +300,8 @@ impl Log {
 
     /// Returns the last index at or before `index` whose term is at most `term`, or the boundary if there is none.
     ///
-    /// After a rejected append, it lets a node skip whole terms (paper, end of section 5.3). As in etcd, both the
-    /// follower and the leader do so. This is a binary search, because terms never decrease.
+    /// After a rejected append, both the follower and the leader use this function to skip whole terms (paper, end of
+    /// section 5.3), as in etcd. A binary search works because terms never decrease.
     pub(super) fn last_index_with_term_at_most(&self, index: u64, term: u64) -> u64 {
         let (mut low, mut high) = (self.boundary.index, index.min(self.last.index));
         while low < high {
@@ -361,8 +364,8 @@ mod tests {
         }
     }
 
-    /// Compacts and truncates at every position around the segment boundaries, appends again, and compares the log with
-    /// a plain vector.
+    /// Compacts and truncates at positions around the ends of segments, appends again, and compares the log with a
+    /// plain vector.
     #[test]
     fn a_segmented_log_behaves_like_a_vector() {
         let length = 2 * SEGMENT_LENGTH + 3;

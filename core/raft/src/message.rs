@@ -1,8 +1,9 @@
 //! The messages that nodes exchange.
 //!
-//! [`Message::term`] is always the sender's current term, even in a pre-vote. If a pre-vote carried the term that it
-//! proposes, it would be the only message with a term that its sender has not reached, and every term check would need
-//! an exception. So the proposed term is implicit in the request, and explicit in the reply.
+//! [`Message::term`] is always the sender's current term, even in a pre-vote. A pre-vote request could carry the
+//! proposed term instead, but its sender has not reached that term, so every term check would need an exception. The
+//! receiver of a pre-vote request therefore adds one to get the proposed term. The reply states the proposed term in a
+//! field of its own.
 
 use alloc::sync::Arc;
 
@@ -17,7 +18,7 @@ pub struct Message {
     pub from: NodeId,
     /// The ID of the receiving node.
     pub to: NodeId,
-    /// The sender's current term, durable on its disk when the message leaves.
+    /// The sender's current term. The term is durable on the sender's disk before the message is sent.
     pub term: u64,
     /// The type and contents of the message.
     pub body: Body,
@@ -34,7 +35,7 @@ pub enum Body {
         /// The term of the sender's last log entry.
         last_term: u64,
     },
-    /// The reply to a pre-vote request. It does not bind the sender's real vote.
+    /// The reply to a pre-vote request. A node that grants a pre-vote is still free to vote for another candidate.
     PreVoteReply {
         /// Whether the pre-vote is granted.
         verdict: Verdict,
@@ -78,14 +79,14 @@ pub enum Body {
         rejected_index: u64,
         /// The highest index at which the two logs may still match.
         ///
-        /// It is the follower's last index, at or before `rejected_index`, whose term is at most the append's
-        /// `previous_term`.
+        /// The follower finds this index by going back from `rejected_index`, to its last entry whose term is at most
+        /// the append's `previous_term`.
         hint_index: u64,
         /// The term of the follower's entry at `hint_index`.
         hint_term: u64,
     },
-    /// Announces a new commit index without waiting for the next append. It needs no reply, because the next heartbeat
-    /// repeats it.
+    /// Announces a new commit index without waiting for the next append. This message needs no reply, because the next
+    /// heartbeat repeats the commit index.
     Commit {
         /// The leader's commit index, capped at the follower's match index.
         commit_index: u64,
@@ -96,7 +97,8 @@ pub enum Body {
         commit_index: u64,
         /// The number of this heartbeat round, starting at 1 in each term.
         round: u64,
-        /// The time at which the heartbeat was sent, by the leader's clock. Only the leader uses it.
+        /// The time at which the heartbeat was sent, by the leader's clock. The follower only copies this time into its
+        /// reply.
         sent_at: Micros,
     },
     /// Acknowledges a heartbeat.

@@ -1,11 +1,12 @@
 //! Quiescence: an idle group suspends its heartbeats and timers.
 //!
-//! A machine that hosts thousands of groups would spend most of its time on the heartbeats of idle ones. So a leader
-//! whose members all have its whole log can tell them to stop their election timers. The next proposal, message or
-//! request to campaign wakes a node.
+//! A machine that runs thousands of groups would spend most of its time on the heartbeats of idle ones. So once every
+//! member has the whole log, the leader can tell the members to stop their election timers. The next proposal, message
+//! or request to campaign wakes a node.
 //!
-//! The cost is that a failed leader is detected only one election timeout after the next input. Hosts that quiesce
-//! should detect failures by other means, and report them with [`Input::ForgetLeader`](super::Input).
+//! The cost is that a failed leader is detected late: one election timeout after the next input wakes a follower. An
+//! application that uses quiescence should detect failures by other means, and report them with
+//! [`Input::ForgetLeader`](super::Input).
 
 use super::Raft;
 use super::error::StepError;
@@ -14,8 +15,11 @@ use super::role::RoleState;
 use crate::NodeId;
 
 impl Raft {
-    /// Checks that this node is an idle leader: its whole log is applied and on every member, and no read, transfer or
-    /// joint configuration is pending.
+    /// Checks that this node is an idle leader:
+    ///
+    /// - It has applied its whole log, and every member has that log.
+    /// - No read or leadership transfer is pending.
+    /// - The group is not in a joint configuration.
     pub(super) fn validate_quiesce(&self) -> Result<(), StepError> {
         let RoleState::Leader(leadership) = &self.role_state else {
             return self.not_leader();
@@ -38,8 +42,8 @@ impl Raft {
         self.is_quiesced = true;
     }
 
-    /// Handles the leader's request to quiesce. If the log has grown since, a later append overtook the request, and
-    /// the node stays awake.
+    /// Handles the leader's request to quiesce. `commit_index` was the end of the leader's log when the leader sent the
+    /// request. If this node's log is longer, a later append has overtaken the request, so the node stays awake.
     pub(super) fn receive_quiesce(&mut self, from: NodeId, commit_index: u64) {
         self.follow(from);
         self.commit_to(commit_index);

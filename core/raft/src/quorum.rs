@@ -1,8 +1,10 @@
 //! Quorum arithmetic for elections and commits.
 //!
 //! Raft's safety rests on the fact that any two majorities of the same voters overlap. Counting is easy to get subtly
-//! wrong, for example by one in a group of even size, or by assuming that a list is sorted. So the arithmetic is in
-//! pure functions, which the tests check exhaustively against a naive count.
+//! wrong, for example with an off-by-one error in a group of even size, or by assuming that a list is sorted. So the
+//! arithmetic is in pure functions, which the tests check exhaustively against a naive count.
+//!
+//! A joint configuration has two voter sets, or *halves*: the new (`incoming`) one and the old (`outgoing`) one.
 
 use super::limits::MAX_VOTERS;
 
@@ -84,8 +86,8 @@ pub const fn tally(voters: usize, granted: usize, refused: usize) -> Tally {
 
 /// Combines the election results of the two voter sets of a joint configuration. A candidate must win in both.
 ///
-/// Both sets must have voters, because the [`tally`] of an empty set is [`Tally::Lost`]. If the configuration may not
-/// be joint, use [`tally_halves`].
+/// Both sets must have voters, because the [`tally`] of an empty set is [`Tally::Lost`]. If one set might be empty, use
+/// [`tally_halves`].
 pub const fn tally_both(incoming: Tally, outgoing: Tally) -> Tally {
     match (incoming, outgoing) {
         (Tally::Won, Tally::Won) => Tally::Won,
@@ -191,8 +193,11 @@ mod tests {
         }
     }
 
-    /// Returns the voters in the incoming set (`half` is 1) or the outgoing set (`half` is 2). A voter's role is 0
-    /// (incoming), 1 (outgoing) or 2 (both), so `role + 1` is a bit mask of its sets.
+    /// Returns the positions of the voters in one set: the incoming set if `half` is 1, and the outgoing set if `half`
+    /// is 2.
+    ///
+    /// `roles` has one number per voter: 0 (incoming), 1 (outgoing) or 2 (both). So `role + 1` is a bit mask of that
+    /// voter's sets.
     fn half_of(roles: &[u64], half: u64) -> impl Iterator<Item = usize> {
         let members = roles
             .iter()
@@ -204,7 +209,9 @@ mod tests {
             .into_iter()
     }
 
-    /// Covers every joint configuration of up to seven voters, and every subset of voters that has reached the value.
+    /// Covers every joint configuration of up to seven voters, and every subset of those voters. The bit mask `reached`
+    /// selects the subset: its voters have the value 1 and grant their vote, and the others have the value 0 and
+    /// refuse.
     #[test]
     fn a_joint_configuration_needs_both_majorities() {
         for voters in 1..=7 {

@@ -1,9 +1,10 @@
 //! Linearizable reads, on the node that the client asked.
 //!
 //! A leader may have been deposed without knowing it, so its state may be stale. Each read is therefore *confirmed*
-//! first: the leader records its commit index and verifies that it still leads (see `leader::reads`). The node that the
-//! client asked serves the read once it has applied that index (dissertation, section 6.4). A follower has its leader
-//! confirm the read, and then serves it from its own state machine.
+//! first: the leader records its commit index and verifies that it still leads (see `leader::reads`). The recorded
+//! index is the *read index*. The node that the client asked serves the read once it has applied the read index
+//! (dissertation, section 6.4). A follower asks its leader to confirm the read, and then serves the read from the
+//! follower's own state machine.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -24,7 +25,7 @@ pub(super) struct LocalReads {
 }
 
 impl Raft {
-    /// Starts a read for a local client. A leader confirms it, and a follower forwards it.
+    /// Starts a read for a local client. A leader confirms the read itself, and a follower forwards it to the leader.
     pub(super) fn read(&mut self, id: u64) {
         match (&self.role_state, self.leader) {
             (RoleState::Leader(_), _) => self.confirm_read(self.config.id, id),
@@ -36,7 +37,8 @@ impl Raft {
         }
     }
 
-    /// Handles the leader's confirmation of a forwarded read. A duplicate or abandoned read is ignored.
+    /// Handles the leader's confirmation of a forwarded read. Ignores a duplicate confirmation, and one for a read that
+    /// was abandoned.
     pub(super) fn receive_read_reply(&mut self, id: u64, index: u64) {
         if let Some(position) = self
             .reads
@@ -57,7 +59,7 @@ impl Raft {
         self.release_reads();
     }
 
-    /// Hands the host every confirmed read whose index is applied.
+    /// Tells the application to serve every confirmed read whose index is applied.
     #[inline(always)]
     pub(super) fn release_reads(&mut self) {
         while let Some(read) = self.reads.confirmed.front()
@@ -75,8 +77,8 @@ impl Raft {
             .append(&mut self.reads.forwarded);
     }
 
-    /// Abandons a read that this node did not confirm while it was the leader. Only local reads are reported to the
-    /// host.
+    /// Abandons a read from node `from` that is still unconfirmed when this node stops leading. The application is told
+    /// only if the read came from one of this node's own clients.
     pub(super) fn abandon_read(&mut self, from: NodeId, id: u64) {
         if from == self.config.id {
             self.effects.abandoned_reads.push(id);

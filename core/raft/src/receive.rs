@@ -3,8 +3,8 @@
 //! An append, heartbeat, snapshot, vote request or pre-vote request from a lower term is answered with the current
 //! term.
 //!
-//! A higher term makes any node a follower. Two exceptions keep a node that was partitioned from deposing a leader that
-//! all others still hear (dissertation, sections 4.2.3 and 9.6):
+//! A message with a higher term makes any node a follower. There are two exceptions, so that a node that returns from a
+//! partition cannot depose a working leader (dissertation, sections 4.2.3 and 9.6):
 //!
 //! - A pre-vote request never changes the receiver's term.
 //! - With check-quorum, a node ignores vote requests while it hears from a leader, except in a leadership transfer.
@@ -30,6 +30,7 @@ impl Raft {
     #[inline(never)]
     pub(super) fn receive(&mut self, now: Micros, message: Message) -> Result<(), StepError> {
         let (from, to, term) = (message.from, message.to, message.term);
+        // Term 0 precedes the first election, so no message with a fast path can have it.
         let min_term = 1;
         match message.body {
             Body::Append {
@@ -119,7 +120,7 @@ impl Raft {
         is_new
     }
 
-    /// Begins the step for a validated message. Any message wakes a quiesced node.
+    /// Begins the step for a validated message. Any message restarts the timers of a quiesced (idle) node.
     #[inline(always)]
     fn begin_message(&mut self, now: Micros) {
         self.begin_step(now);
@@ -158,7 +159,8 @@ impl Raft {
             .vote_decision(self.now, message)
             .map(VoteDecision::verdict)
         {
-            // An ignored vote request must not raise the term either, because that would depose the leader.
+            // `Some(None)` is a vote or pre-vote request that this node ignores. Such a request must not raise the term
+            // either, because a higher term would depose the leader.
             Some(None) => return,
             verdict => verdict.flatten(),
         };
@@ -199,8 +201,8 @@ impl Raft {
 
     /// Handles the messages that are also valid from an earlier term: pre-vote replies and forwarded requests.
     ///
-    /// A node that is not the leader drops a forwarded request, and the client retries. If it forwarded the request
-    /// again, two nodes that each believe the other to be the leader would pass it back and forth forever.
+    /// A node that is not the leader drops a forwarded request, and the client retries. If the node forwarded the
+    /// request again, two nodes that each believe the other to be the leader would pass it back and forth forever.
     fn receive_in_any_term(&mut self, from: NodeId, body: &Body) {
         match *body {
             Body::PreVoteReply {
@@ -229,11 +231,12 @@ impl Raft {
         }
     }
 
-    /// Sends the current term to the leader of a lower term, which makes it step down.
+    /// Sends the current term to the leader of a lower term, so that the old leader steps down.
     ///
-    /// The reply has round 0, which acknowledges nothing because rounds start at 1. It must not echo the round of the
-    /// stale heartbeat. The receiver may have won the current term since, and restarted its round numbers. It would
-    /// mistake the old round for a new one, and confirm a read with a reply that was sent before the read began.
+    /// The reply is a heartbeat reply with round 0, which acknowledges nothing because rounds start at 1. Echoing the
+    /// round of the stale heartbeat would be unsafe. The old leader may have won the current term since, and restarted
+    /// its round numbers. It would then mistake the echoed round for a new one, and confirm a read with a reply that
+    /// was sent before the read began.
     #[inline(never)]
     fn reply_with_term(&mut self, from: NodeId) {
         let (round, sent_at) = (0, Micros::ZERO);

@@ -22,7 +22,8 @@ pub(super) enum RoleState {
 
 /// The replies to a vote or pre-vote request.
 ///
-/// A grant is final. A refusal may be a delayed reply to an earlier request, so a later grant replaces it.
+/// Once a voter has granted the request, its later replies are ignored. A refusal can be replaced by a later grant,
+/// because the refusal may have been a delayed reply to an earlier request.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Votes {
     answers: Vec<(NodeId, Verdict)>,
@@ -37,6 +38,7 @@ impl Votes {
         }
     }
 
+    /// Returns whether `voter` granted the request, or `None` if it has not replied.
     fn has_granted(&self, voter: NodeId) -> Option<bool> {
         let given = self.answers.iter().find(|(known, _)| *known == voter);
         given.map(|(_, verdict)| *verdict == Verdict::Granted)

@@ -1,27 +1,28 @@
 //! Keeps nodes that have lost their storage out of a group.
 //!
-//! Raft assumes that a node remembers its votes and the entries that it acknowledged. A node that
-//! restarts with an empty disk remembers neither, so it can help to elect a leader that lacks a
-//! committed entry. A [`Roster`] binds each node ID to one disk, and rejects messages from any other.
+//! Raft assumes that a node remembers its votes and the entries that it acknowledged. A node that restarts with an
+//! empty disk remembers neither, so it can help to elect a leader that lacks a committed entry. A [`Roster`] binds each
+//! node ID to one disk, and rejects messages that are sent under that ID from any other disk.
 //!
-//! # Host responsibilities
+//! # What your application must do
 //!
-//! 1. Draw a random [`DiskId`] when you create a node's storage, and present it on every connection.
+//! 1. Draw a random [`DiskId`] when you create a node's storage, and send that ID at the start of every connection.
 //! 2. Call [`Roster::admit`] when a peer connects. If that fails, accept nothing from the connection.
-//! 3. Send [`Roster::disks`] to every admitted peer before any message, and again when it changes.
-//!    Pass what you receive to [`Roster::learn`]. The connection must preserve order.
+//! 3. Send [`Roster::disks`] to every admitted peer before any message, and again when that list changes. Pass what you
+//!    receive to [`Roster::learn`]. The connection must preserve order.
 //! 4. Whenever [`Roster::is_saved`] is false, store the roster durably and call [`Roster::saved`].
 //! 5. Pass messages to [`Roster::receive`], and call [`Roster::observe`] after you report applied
 //!    entries. Stop the node when [`Roster::check_self`] fails.
 //!
 //! # Limits of detection
 //!
-//! A node rejects a replaced disk if it has heard of the original, directly or through any peer. If
-//! it has not, it cannot tell the empty disk from a first start. A new group is therefore protected
-//! once all its initial voters have been connected.
+//! A node detects that a peer's disk was replaced only if it knows the ID of the original disk, from that peer or from
+//! any other. Otherwise the empty disk looks like the peer's first start. A new group is therefore protected once all
+//! its initial voters have been connected.
 //!
-//! An old copy of a disk has the same ID. It is detected only if a leader commits an entry that the
-//! node acknowledged to that leader and no longer has.
+//! A disk that is restored from a backup keeps its ID, so the roster usually cannot detect it. The exception is a node
+//! that acknowledged an entry to the current leader and then lost that entry. The loss shows when the leader announces
+//! that the entry is committed.
 
 use alloc::vec::Vec;
 
@@ -41,7 +42,7 @@ pub struct DiskId(pub u64);
 pub enum Disk {
     /// The only disk that the node is known to have used.
     Known(DiskId),
-    /// The node has lost data, or has been admitted with two disks. This is permanent.
+    /// The node has lost data, or two rosters have recorded different disks for it. This state is permanent.
     Lost,
 }
 
@@ -96,7 +97,7 @@ pub enum ReceiveError {
 pub struct Roster {
     disks: Vec<(NodeId, Disk)>,
     removed: Vec<NodeId>,
-    /// The applied membership at the last call of `observe`.
+    /// The group's membership at the last call of `observe`. The next call compares with it to find removed nodes.
     membership: Membership,
     is_saved: bool,
 }
@@ -120,8 +121,8 @@ impl Roster {
         &self.disks
     }
 
-    /// Returns the nodes that were removed from the group. Store them, but do not send them: each node learns them from
-    /// its log.
+    /// Returns the nodes that were removed from the group. Store this list, but do not send it to peers: each node
+    /// learns of removals from its own log.
     pub fn removed(&self) -> &[NodeId] {
         &self.removed
     }
@@ -136,10 +137,11 @@ impl Roster {
         self.is_saved = true;
     }
 
-    /// Records which disk a node uses, or that it lost its disk, as read from a stored roster or from the roster of an
-    /// admitted peer.
+    /// Records which disk a node uses, or that the node lost its disk. Call this for each item of a stored roster, and
+    /// for each item that an admitted peer sends.
     ///
-    /// If two rosters disagree, both disks may have voted, and neither is trusted again.
+    /// If this roster already has a different disk for the node, the node is marked as [`Disk::Lost`], because it may
+    /// have voted with both disks.
     pub fn learn(&mut self, node: NodeId, disk: Disk) {
         match self.disks.iter_mut().find(|(known, _)| *known == node) {
             None => self.disks.push((node, disk)),
@@ -175,7 +177,7 @@ impl Roster {
     ///
     /// # Errors
     ///
-    /// If the peer is excluded. Nothing changes, so it can still return with its original disk.
+    /// If the peer is excluded. The roster is then unchanged, so the peer can still return with its original disk.
     pub fn admit(&mut self, raft: &Raft, peer: NodeId, disk: DiskId) -> Result<(), Exclusion> {
         if matches!(self.disk(peer), Some(Disk::Known(known)) if known != disk) {
             return Err(Exclusion::OtherDisk(peer));
@@ -201,8 +203,7 @@ impl Roster {
         }
     }
 
-    /// Checks that this node may keep running in its Raft group, which it may not after it has lost its data or been
-    /// removed.
+    /// Checks that this node may keep running. A node must stop once it has lost data or was removed from the group.
     ///
     /// # Errors
     ///
@@ -211,8 +212,8 @@ impl Roster {
         self.check_may_run(raft, raft.id())
     }
 
-    /// Passes a peer's message to `raft`, after checking by the sender's disk ID that it may still take part in the
-    /// group. `disk` is the ID that the sender presented.
+    /// Checks that the sender of `message` may take part in the group, and then passes the message to `raft`. `disk` is
+    /// the disk ID that the sender presented.
     ///
     /// # Errors
     ///
@@ -227,14 +228,15 @@ impl Roster {
     ) -> Result<&'a mut Effects, ReceiveError> {
         self.check_self(raft)?;
         self.admit(raft, message.from, disk)?;
-        // Otherwise a crash could preserve the effects of this message, but lose the record of which disk sent it.
+        // The roster must be durable first. Otherwise a crash could preserve the effects of this message, but lose the
+        // record of which disk sent the message.
         if !self.is_saved {
             return Err(ReceiveError::Unsaved);
         }
         let own = raft.id();
         match raft.step(now, Input::Receive(message)) {
-            // A leader announces a commit only up to what this node has acknowledged. The node does not
-            // fetch the entries again, because it may have lost a vote with them.
+            // A leader announces a commit only up to the index that this node has acknowledged, so this node has lost
+            // entries. It is excluded instead of fetching them again, because it may also have lost a vote.
             Err(StepError::CommitBeyondLog { .. } | StepError::QuiescedBeyondLog { .. }) => {
                 self.learn(own, Disk::Lost);
                 Err(Exclusion::LostData(own).into())

@@ -1,13 +1,13 @@
 //! Raft's correctness rules, which mutation tests can disable one at a time.
 //!
-//! A checker that has never reported a violation may be checking nothing. So each rule that a real system once got
-//! wrong has a name here, and with the feature `mutants` a node can be configured to break one. Without the feature,
-//! every rule is enforced and the calls to `enforces` compile away.
+//! A mutation test injects a bug into a node, to prove that the invariant checkers of the test suite detect that bug.
+//! Each rule that a real Raft system once got wrong has a name here. With the feature `mutants`, a node can be
+//! configured to break one rule. Without the feature, every rule is enforced and the calls to `enforces` compile away.
 
 use super::Raft;
 
-/// A correctness rule of the Raft algorithm, such as that a vote is durable before it is sent. With the feature
-/// `mutants`, a node can violate one, to test the checkers.
+/// A correctness rule of the Raft algorithm, such as "a vote is durable before it is sent". With the feature `mutants`,
+/// a mutation test can make a node break one rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -22,23 +22,25 @@ pub enum Rule {
     AckIsDurable,
     /// A commit needs a quorum, and in a joint configuration a quorum of both voter sets.
     CommitNeedsQuorum,
-    /// A leader changes the membership only once an entry of its term is committed, and one
-    /// change at a time (the single-server bug of 2015).
+    /// A leader makes one membership change at a time, and only after it has committed an entry of its term. Breaking
+    /// this rule causes the single-server membership bug that Ongaro reported in 2015.
     ChangeAfterOwnCommit,
-    /// A candidate counts votes by the newest membership in its log. The mutant uses the applied membership, and does
-    /// not campaign while a committed change is unapplied.
+    /// A candidate counts votes by the newest membership in its log. A node that breaks this rule uses the applied
+    /// membership instead, and does not campaign while a committed change is unapplied.
     CampaignAfterChange,
-    /// A superseded write does not mark entries as durable (the ABA race of asynchronous storage).
+    /// If entries are replaced while their disk write is in flight, that write does not mark the new entries as durable
+    /// (the ABA race of asynchronous storage).
     StaleWriteProvesNothing,
     /// An append truncates the log only at a conflicting entry.
     CutOnlyConflicts,
     /// A follower commits only entries that are known to match the leader's log.
     CommitWithinMatch,
-    /// Entries become durable before the hard state that commits them.
+    /// Entries become durable before the stored commit index covers them.
     EntriesBeforeHardState,
-    /// A pre-vote is granted only to a log that is up to date.
+    /// A pre-vote is granted only to a candidate whose log is up to date.
     PreVoteChecksLog,
-    /// A leader that loses its quorum steps down, because nodes refuse to vote while they hear from it.
+    /// A leader that loses its quorum steps down. Otherwise its heartbeats could block every election, because nodes
+    /// ignore vote requests while they hear from a leader.
     LeaderChecksQuorum,
     /// A node accepts a snapshot that was taken before it joined.
     SnapshotFromBeforeJoining,
@@ -74,7 +76,8 @@ impl Rule {
 }
 
 impl Raft {
-    /// Returns whether this node enforces `rule`. Only the rule of an injected bug is not enforced.
+    /// Returns whether this node enforces `rule`. That is true for every rule except
+    /// [`Config::broken_rule`](crate::Config::broken_rule).
     #[cfg(feature = "mutants")]
     pub(super) fn enforces(&self, rule: Rule) -> bool {
         self.config.broken_rule != Some(rule)

@@ -2,22 +2,25 @@
 //!
 //! A vote or an acknowledgement must be durable before it is sent. Otherwise a node could crash, forget it, and then
 //! vote twice or lose an entry that the leader counted toward a commit. Many Raft libraries leave this ordering to the
-//! host ("persist these, then send those, then call advance"), and hosts get it wrong. Here the node holds such
-//! messages itself. Every write has a number, every held message waits for one of those numbers, and
-//! [`Input::Persisted`](super::Input) releases it.
+//! *host*, the application that does the I/O, and hosts get it wrong. In this crate, the node holds such messages back
+//! itself. Every write has a number, called `io`, and every held message waits for one write. The message is released
+//! when the host reports that write with [`Input::Persisted`](super::Input).
 //!
 //! The rules are:
 //!
-//! - Vote replies and append replies wait for every write requested so far. A rejection promises nothing, but it
-//!   describes a log that a crash could undo. etcd's raft holds rejections too.
-//! - All other messages wait for the *ballot*, which is the sender's term and vote. No message therefore carries a term
-//!   that its sender could forget. A leader's ballot is always durable, so its appends never wait, even for its own
-//!   write of the same entries.
+//! - Vote replies and append replies wait for every write requested so far. Even a rejection waits, as in etcd's raft:
+//!   it promises nothing, but it describes entries that a crash could erase.
+//! - All other messages wait until the *ballot*, which is the sender's term and vote, is durable. So no message carries
+//!   a term that its sender could forget. A leader's ballot is always durable, so a leader sends appends at once, even
+//!   while it is still writing the same entries to its own disk.
 //! - Held messages are dropped when the node enters a higher term, because they belong to the old term.
 //!
-//! A superseded write must not mark entries as durable. Suppose that entry 5 of an old leader is being written when a
-//! new leader replaces it. The completion of that write says nothing about the new entry 5, and acknowledging it could
-//! commit an entry that is not on disk. So a truncation lowers the index that each write in flight covers.
+//! A *stale* write, whose entries were replaced while it was in flight, must not mark entries as durable. Suppose that
+//! entry 5 of an old leader is being written when a new leader replaces that entry. When the write completes, the new
+//! entry 5 is not on disk yet. Acknowledging the new entry could commit it too early. So a truncation lowers the
+//! `covered_index` of each write in flight.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -44,9 +47,10 @@ pub(super) struct Storage {
     snapshot_io: u64,
     /// The term and vote in the last requested write.
     requested_ballot: (u64, Option<NodeId>),
-    /// The last log index that has been included in a write and not truncated since.
+    /// The last log index that the requested writes contain. A truncation lowers it.
     requested_index: u64,
-    /// The highest index up to which the disk matches the log, whether or not the writes in flight complete.
+    /// The highest index up to which the log is durable. The disk matches the log up to this index, whether or not the
+    /// writes in flight complete.
     stable_index: u64,
     /// A truncation that the next write must include: the first index to delete.
     truncate_from: Option<u64>,
@@ -59,11 +63,13 @@ pub(super) struct Storage {
     in_flight: VecDeque<Write>,
     /// The messages that wait for a write, oldest first. They are released in this order.
     held: Vec<Message>,
-    /// Divides `held` into groups, one for each step that held messages.
+    /// Divides `held` into consecutive groups, one for each call of `Raft::step` that held messages.
     held_groups: VecDeque<HeldGroup>,
-    /// The messages that the current step has held. They join `held_groups` when the step's write has a number.
+    /// A summary of the messages at the end of `held` that the current step added. They become a group in `held_groups`
+    /// at the end of the step, when the number of their write is known.
     held_in_step: HeldInStep,
-    /// An injected bug that breaks [`Rule::StaleWriteProvesNothing`].
+    /// Whether a stale write marks entries as durable. Only a mutation test that turns off
+    /// [`Rule::StaleWriteProvesNothing`] sets this.
     pub(super) trusts_stale_writes: bool,
 }
 
@@ -95,9 +101,9 @@ struct HeldInStep {
 enum Dependency {
     /// The sender's term and vote.
     Ballot,
-    /// Everything written so far.
+    /// Every write requested so far.
     AllWrites,
-    /// Nothing. Only injected bugs use this.
+    /// Nothing. Only mutation tests use this.
     Nothing,
 }
 
@@ -114,7 +120,7 @@ impl Storage {
             stable_index: last_index,
             truncate_from: None,
             snapshot: None,
-            // The restored log may have a higher term than the hard state, which must then be written again.
+            // If the restored log has a higher term than `hard_state`, the node adopts that term and must write it.
             may_need_write: true,
             in_flight: VecDeque::new(),
             held: Vec::new(),
@@ -144,7 +150,7 @@ impl Storage {
         self.snapshot.is_some() || self.snapshot_io > self.persisted_io
     }
 
-    /// Records that the log was truncated from `index` on, so the stored entries from there no longer match it.
+    /// Records that the log was truncated from `index` on, so the entries on disk from that index on are obsolete.
     pub(super) fn truncate(&mut self, index: u64) {
         let kept = index - 1;
         if index <= self.requested_index {
@@ -164,8 +170,8 @@ impl Storage {
         self.cap_stable_index(0);
     }
 
-    /// Caps the stable index at `index`, and also the index that each write in flight covers. Otherwise a superseded
-    /// write would mark the replacement entries as durable when it completes.
+    /// Caps the stable index at `index`, and also the index that each write in flight covers. Otherwise a stale write
+    /// would mark the replacement entries as durable when it completes.
     fn cap_stable_index(&mut self, index: u64) {
         self.stable_index = self.stable_index.min(index);
         if self.trusts_stale_writes {
@@ -242,8 +248,12 @@ impl Storage {
         }
     }
 
-    /// Decides which write the messages of this step wait for: the latest write if any of them depends on the log, and
-    /// otherwise the write of the ballot. They are never released before messages that were held earlier.
+    /// Decides which write the messages that this step held must wait for:
+    ///
+    /// - If any of them has [`Dependency::AllWrites`], all wait for the latest write.
+    /// - Otherwise they wait for the write of the ballot.
+    ///
+    /// In both cases, they are never released before messages that were held earlier.
     #[inline(never)]
     fn assign_write_to_held(&mut self, send: &mut Vec<Message>) {
         let held_in_step = core::mem::take(&mut self.held_in_step);
@@ -299,7 +309,8 @@ impl Raft {
     pub(super) fn send_when_durable(&mut self, to: NodeId, body: Body) {
         let (from, term) = (self.config.id, self.term);
         let dependency = self.dependency(&body);
-        // A ballot that changed in this step has no write yet, so it is also compared with `requested_ballot`.
+        // `is_ballot_durable` knows only about requested writes. A ballot that changed in this step has no write yet,
+        // so the comparison with `requested_ballot` is needed too.
         let can_send_now = match dependency {
             Dependency::Nothing => true,
             Dependency::AllWrites => false,
@@ -352,7 +363,7 @@ impl Raft {
         }
     }
 
-    /// Requests the write that this step needs, and assigns the messages that it held to a write.
+    /// Requests the write that this step needs, and decides which write the step's held messages wait for.
     #[inline(always)]
     pub(super) fn finish_storage(&mut self) {
         debug_assert!(
@@ -426,8 +437,9 @@ impl Raft {
         });
     }
 
-    /// Returns the entries `first..=last` for a write. If they are the most recent batch, that batch is moved instead
-    /// of cloned, because every follower that is up to date has already been sent it in this step.
+    /// Returns the entries `first..=last` for a write. If they are exactly `recent_batch`, takes that batch instead of
+    /// cloning it. The batch is no longer needed, because this step has already sent it to every follower that is up to
+    /// date.
     fn batch_to_store(&mut self, first: u64, last: u64) -> Entries {
         let are_same = |(start, recent): &mut (u64, Entries)| {
             *start == first && *start + recent.len() as u64 == last + 1

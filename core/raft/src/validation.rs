@@ -1,9 +1,9 @@
 //! Input validation, which runs before a step changes any state.
 //!
 //! Raft assumes that nodes may crash but never send false messages. In practice, messages are misrouted, old binaries
-//! keep running, disks lose acknowledged writes, and code has bugs. A node that acts on a message that no correct node
-//! could send lets one broken peer corrupt the whole group. So every input is validated first, by functions that take
-//! `&self`. A rejected input therefore changes nothing.
+//! keep running, disks lose acknowledged writes, and code has bugs. If nodes acted on impossible messages, one broken
+//! peer could corrupt the whole group. So every input is validated first, by functions that take `&self`. A rejected
+//! input therefore changes nothing.
 //!
 //! A request is never rejected because its sender is unknown: the sender may have joined the group in entries that this
 //! node has not received yet. A leader does reject replication replies from unknown nodes, because it sends requests
@@ -23,7 +23,7 @@ use super::snapshot::Snapshot;
 use crate::{Micros, NodeId};
 
 impl Raft {
-    /// Validates an infrequent input.
+    /// Validates an input that has no fast path in `Raft::step`.
     pub(super) fn validate_input(&self, now: Micros, input: &Input) -> Result<(), StepError> {
         match input {
             Input::Campaign => self.validate_campaign(now),
@@ -90,14 +90,17 @@ impl Raft {
                 Forwarding::Off => Err(StepError::NotLeader { leader }),
             };
         }
+        // A leader accepts no proposals while it waits to step down, or once it is no longer a member.
         if self.is_leaving() || self.peer_progress(leader).is_none() {
             return Err(StepError::Removed);
         }
         Ok(())
     }
 
-    /// Checks that `bytes` more stay within the limit on uncommitted bytes, which bounds the log of a leader that
-    /// cannot commit. If nothing is uncommitted, any size is accepted, or a large proposal could never succeed.
+    /// Checks that `bytes` more would not exceed the limit on uncommitted bytes. The limit bounds the log of a leader
+    /// that cannot commit.
+    ///
+    /// If nothing is uncommitted, any size is accepted. Otherwise a proposal larger than the limit could never succeed.
     fn validate_uncommitted_bytes(&self, bytes: u64) -> Result<(), StepError> {
         let uncommitted_bytes = self.uncommitted_bytes();
         let max_uncommitted_bytes = self.config.max_uncommitted_bytes;
@@ -119,7 +122,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Rejects a report of a write that was never requested. It would mark later writes as durable before they are.
+    /// Rejects the report that write number `io` is durable, if no such write was requested. Accepting the report would
+    /// mark future writes as durable too early.
     pub(super) fn validate_persisted(&self, io: u64) -> Result<(), StepError> {
         let last_io = self.storage.requested_io();
         if io > last_io {
@@ -128,7 +132,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Rejects an applied index that moves backwards, or past the entries that were handed to the host.
+    /// Rejects an applied index that moves backwards, or past the entries that the application was given to apply.
     pub(super) fn validate_applied(&self, index: u64) -> Result<(), StepError> {
         if (self.applied_index..=self.handed_index).contains(&index) {
             return Ok(());
@@ -140,8 +144,8 @@ impl Raft {
         })
     }
 
-    /// Rejects the host's report about a node that is not a follower of this leader. If this node no longer leads, the
-    /// report is merely late, and is accepted.
+    /// Rejects the application's report about `peer` (unreachable, or snapshot sent) if `peer` is not a follower of
+    /// this leader. A node that does not lead accepts any such report, because the report may just be late.
     fn validate_peer_report(&self, peer: NodeId) -> Result<(), StepError> {
         let is_known = self.peer_progress(peer).is_some() && peer != self.config.id;
         if self.role() == Role::Leader && !is_known {
@@ -302,7 +306,7 @@ impl Raft {
         change.map_or(Ok(()), |change| self.validate_change(&change))
     }
 
-    /// Rejects a second leader of the current term. Each term has at most one, and following two could mix their
+    /// Rejects a second leader of the current term. A term has at most one leader, and following two could mix their
     /// entries in the log.
     #[inline(always)]
     pub(super) fn validate_leader(&self, from: NodeId, term: u64) -> Result<(), StepError> {
@@ -333,8 +337,8 @@ impl Raft {
     /// Validates a follower's reply about log index `index`, and returns the follower's member index. Returns `None` if
     /// this node is not the leader of `term`, in which case the reply's body is ignored.
     ///
-    /// Rejects a reply from a node that is not a member. Also rejects an index past the end of the leader's log,
-    /// because acknowledging it would count toward a quorum for entries that the follower never received.
+    /// Rejects a reply from a node that is not a member. Also rejects an index past the end of the leader's log.
+    /// Otherwise the follower would count toward a quorum for entries that it never received.
     #[inline(always)]
     pub(super) fn validate_reply(
         &self,
@@ -363,7 +367,7 @@ impl Raft {
     }
 
     /// Validates a heartbeat reply like [`Self::validate_reply`]. Also rejects a round or send time that this leader
-    /// has not reached, because it could confirm a later read or extend the lease.
+    /// has not reached. Such a reply could wrongly confirm a later read, or extend the lease.
     #[inline(always)]
     pub(super) fn validate_heartbeat_reply(
         &self,
@@ -420,8 +424,11 @@ impl Raft {
     }
 }
 
-/// Rejects a log position that cannot exist. Index and term are either both zero (the start of the log) or both
-/// positive, the term is at most `max_term`, and the index cannot overflow.
+/// Rejects a log position that cannot exist. A valid position meets these conditions:
+///
+/// - The index and the term are both zero (the start of the log), or both positive.
+/// - The term is at most `max_term`.
+/// - The index is too small to overflow.
 #[inline(always)]
 fn validate_position(from: NodeId, index: u64, term: u64, max_term: u64) -> Result<(), StepError> {
     if (index == 0) != (term == 0) || term > max_term || index >= TERM_AND_INDEX_LIMIT {

@@ -1,11 +1,13 @@
 //! The rules by which a node grants or refuses a vote or pre-vote.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
 use super::message::{Body, Cause, Message, Verdict};
 use super::rules::Rule;
 use crate::{Micros, NodeId};
 
-/// A node's answer to a vote or pre-vote request, with the reason. [`Raft::vote_decision`] returns it.
+/// The result of [`Raft::vote_decision`]: a node's answer to a vote or pre-vote request, with the reason.
 ///
 /// If several reasons apply, the decision is the first of them in this list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,18 +18,19 @@ pub enum VoteDecision {
         /// The node's current term.
         term: u64,
     },
-    /// The node ignores the request, because it has heard from a leader within the election timeout. This requires
-    /// [`Config::check_quorum`](crate::Config::check_quorum).
+    /// The node ignores the request, because it has heard from a leader within the election timeout. This happens only
+    /// with [`Config::check_quorum`](crate::Config::check_quorum).
     HearsLeader {
         /// The leader, which may be the node itself.
         leader: NodeId,
     },
-    /// The node ignores the request, because it restarted less than an election timeout ago and a leader's lease may
-    /// still depend on it. This requires [`ReadPolicy::Lease`](crate::ReadPolicy::Lease).
+    /// The node ignores the request, because it restarted less than an election timeout ago and may have acknowledged a
+    /// heartbeat just before. A leader's lease relies on that acknowledgement. This happens only with
+    /// [`ReadPolicy::Lease`](crate::ReadPolicy::Lease).
     RecentlyRestarted,
     /// The node refuses, because it has voted for another candidate in this term.
     AlreadyVoted {
-        /// The candidate that has its vote, which may be the node itself.
+        /// The candidate that the node voted for, which may be the node itself.
         candidate: NodeId,
     },
     /// The node refuses, because it knows that this term already has a leader.
@@ -56,8 +59,8 @@ impl Raft {
     /// Returns how this node would answer `request` at time `now`, and why. Returns `None` if the message is neither a
     /// vote request nor a pre-vote request.
     ///
-    /// This changes nothing. [`Raft::step`] decides with this function, so you can call it just before that step to
-    /// log the reason. Unlike `step`, it does not validate the message.
+    /// This function does not change the node. [`Raft::step`] uses it to decide, so you can log the reason by calling
+    /// it just before you pass `request` to `step`. Unlike `step`, this function does not validate the message.
     ///
     /// ```
     /// use quorate::raft::{Body, Cause, Config, Input, Membership, Message, Raft, Restored, VoteDecision};
@@ -75,7 +78,7 @@ impl Raft {
     /// assert_eq!(raft.vote_decision(now, &request(3)), Some(refusal));
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
-    // Inlined into the step, which needs only the verdict.
+    // `step` needs only the verdict, so inlining lets the compiler drop the reason.
     #[inline]
     pub fn vote_decision(&self, now: Micros, request: &Message) -> Option<VoteDecision> {
         let (last_index, last_term, cause) = match request.body {
@@ -93,18 +96,18 @@ impl Raft {
         if request.term < self.term {
             return Some(VoteDecision::HigherTerm { term: self.term });
         }
-        // A pre-vote asks about the term after the sender's.
+        // A pre-vote is for the term after the sender's, so it cannot conflict with a vote in the current term.
         let is_pre_vote = cause.is_none();
         let refusal = if !is_pre_vote && request.term == self.term {
             self.conflict_in_current_term(request.from)
-        // A leadership transfer is exempt from this check, because the leader itself asked for the election.
+        // A vote request in a leadership transfer is never ignored, because the leader itself asked for the election.
         } else if self.config.check_quorum && cause != Some(Cause::Transfer) {
             self.reason_to_ignore(self.now.max(now))
         } else {
             None
         };
-        // The election restriction (paper, section 5.4.1). Every committed entry is on a majority, so this check keeps
-        // a candidate that lacks one from being elected and overwriting it.
+        // The election restriction (paper, section 5.4.1). Every committed entry is on a majority, so a candidate that
+        // lacks one cannot get a majority of votes. If such a candidate won, it would overwrite the entry.
         let is_up_to_date = self.log.is_candidate_up_to_date(last_index, last_term)
             || is_pre_vote && !self.enforces(Rule::PreVoteChecksLog);
         refusal.or(Some(if is_up_to_date {
@@ -129,7 +132,8 @@ impl Raft {
     ///
     /// Ignoring the request keeps the candidate from deposing a working leader, or from winning while a lease is valid.
     fn reason_to_ignore(&self, now: Micros) -> Option<VoteDecision> {
-        // A quiesced node counts as hearing its leader, because this request wakes it and resets its election timer.
+        // A quiesced node (one that suspended its timers in an idle group) counts as hearing its leader, because this
+        // request restarts the node's election timer.
         let is_heard = self.is_quiesced || self.leader_presumed_alive_until(now).is_some();
         match self.leader {
             Some(leader) if is_heard => Some(VoteDecision::HearsLeader { leader }),

@@ -1,11 +1,13 @@
 //! The encoding of a batch of consecutive entries.
 //!
-//! Each entry has a 16-byte prefix hash, which is often larger than its command. The hashes form a chain, so only the
-//! hash *before* the first entry is encoded, and the decoder computes the rest. Validation compares that one hash with
-//! the receiver's log, which detects a difference in any earlier entry.
+//! Each entry has a 16-byte *prefix hash*: the hash of the log up to and including that entry. The hash is often larger
+//! than the entry's command. Each hash is computed from the previous one, so only the hash *before* the first entry is
+//! encoded, and the decoder computes the rest. The receiver compares the encoded hash with its own log, which detects a
+//! difference in any earlier entry.
 //!
-//! Recomputed hashes always form a valid chain, even if the entries were corrupted in transit. So the batch ends with
-//! half of its last hash. That verifies the entries more strongly than the frame's 32-bit checksum does.
+//! The decoder would compute hashes for corrupted entries just as readily. So the batch ends with the lower 64 bits of
+//! the sender's last hash, which the decoder compares with its own result. This check is stronger than the 32-bit
+//! checksum of the enclosing message or journal record.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -22,8 +24,13 @@ struct Run {
     length: usize,
 }
 
-/// Writes the previous hash, the number of entries, their terms and kinds as runs, and their payloads. A batch that is
-/// not empty ends with half of its last hash.
+/// Writes a batch in this order:
+///
+/// 1. The hash before the first entry.
+/// 2. The number of entries.
+/// 3. The term, kind and length of each [`Run`].
+/// 4. The payload of each entry.
+/// 5. The lower half of the last entry's hash, unless the batch is empty.
 pub(super) fn write_entries(entries: &Entries, out: &mut impl Sink) {
     out.put(&entries.previous_hash().to_le_bytes());
     put_varint(out, entries.len() as u64);
@@ -71,7 +78,7 @@ pub(super) fn read_entries(
     Ok(Entries::trusted(previous_hash, entries))
 }
 
-/// Skips an encoded batch. This checks its structure, but not its hashes.
+/// Skips an encoded batch. Checks the batch's structure, but not its hashes.
 pub(super) fn skip_entries(reader: &mut Reader<'_>) -> Result<(), DecodeError> {
     read_hash(reader)?;
     let count = reader.count(1)?;

@@ -24,6 +24,7 @@ pub(super) fn write_boundary(boundary: &Boundary, out: &mut impl Sink) {
     out.put(&boundary.prefix_hash.to_le_bytes());
 }
 
+/// Reads a log position: an index, its term, and the hash of the log up to that index.
 pub(super) fn read_boundary(reader: &mut Reader<'_>) -> Result<Boundary, DecodeError> {
     Ok(Boundary {
         index: read_term_or_index(reader)?,

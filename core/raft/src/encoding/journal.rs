@@ -1,4 +1,7 @@
 //! Rebuilds a node's stored state from its journal, one record at a time.
+//!
+//! A log position ([`Boundary`]) is an index with its term and the hash of the log up to that index. The field
+//! `Restored::boundary` is the position just before the first entry that has not been compacted.
 
 use super::super::effects::Restored;
 use super::super::log::Boundary;
@@ -28,6 +31,7 @@ impl Restored {
     pub fn apply(&mut self, record: Record) -> Result<(), OutOfPlace> {
         match record {
             Record::Snapshot(snapshot) => {
+                // A snapshot whose position is not in the log replaces the whole log.
                 if self.position(snapshot.position.index) != Some(snapshot.position) {
                     self.entries.clear();
                     self.boundary = snapshot.position;
@@ -54,7 +58,8 @@ impl Restored {
             }
             Record::HardState(hard_state) => self.hard_state = hard_state,
             Record::Compaction(boundary) => {
-                // A rewritten journal may start with a compaction record, whose position is not in the log yet.
+                // A journal that was rewritten to drop old entries starts with a compaction record. The log is still
+                // empty then, so it cannot contain the record's position.
                 let starts_rewritten_journal =
                     self.entries.is_empty() && boundary.index > self.boundary.index;
                 if self.position(boundary.index) != Some(boundary) && !starts_rewritten_journal {

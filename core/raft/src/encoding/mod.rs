@@ -1,10 +1,9 @@
 //! The binary encoding of messages and of journal records ([`Record`]).
 //!
-//! An append does not encode every field of every entry. Each prefix hash follows from the previous one, and terms
-//! rarely change. So an append of any length carries its terms as runs, one full hash and one half hash (see
-//! `entries`).
+//! An append does not encode the hash and the term of every entry. The decoder recomputes the hashes, and terms are
+//! run-length encoded. The `entries` module has the details.
 //!
-//! Decoding rejects values that are invalid on any node: terms and indexes that could overflow, and impossible
+//! Decoding rejects only values that no node could accept: terms and indexes that could overflow, and impossible
 //! memberships. The `validation` module checks a message against the state of the receiving node.
 
 mod entries;
@@ -68,8 +67,8 @@ impl Message {
 
 /// Generates `write_body` and `read_body` from one table, so that they cannot disagree.
 ///
-/// Each row has a tag byte, a variant of `Body`, and its fields in wire order. Each field has one expression that
-/// writes it and one that reads it.
+/// Each row has a tag byte, a variant of `Body`, and its fields in wire order. A field is given as
+/// `name: write_expression, read_expression;`.
 macro_rules! bodies {
     ($out:ident, $reader:ident;
         $($tag:literal $body:ident { $($field:ident: $write:expr, $read:expr;)* })*

@@ -1,8 +1,9 @@
 //! The records of a node's journal (write-ahead log).
 //!
-//! The parts of a [`Persist`] must become durable in order, and a crash can leave the last one half written. A host
-//! with its own format could overlook that and lose data. So each part is a [`Record`] with a length and a checksum. A
-//! journal is a sequence of records, and a crash leaves complete records followed by a torn write at most.
+//! A [`Persist`] is one disk write that a node requests. Its parts must become durable in order, and a crash can leave
+//! the last part half written. An application that invents its own format could overlook these rules and lose data. So
+//! this module encodes each part as a [`Record`] with a length and a checksum. A journal is a sequence of records.
+//! After a crash, it holds complete records, followed by at most one torn write.
 
 use alloc::vec::Vec;
 
@@ -25,7 +26,8 @@ use crate::codec::{
 pub enum Record {
     /// The metadata of a snapshot that the node took or installed, without the state machine's data.
     ///
-    /// A log that contains the snapshot's position is kept. Any other log is replaced by the snapshot.
+    /// On replay, the log is kept if it contains the snapshot's last entry. Otherwise the snapshot replaces the whole
+    /// log.
     Snapshot(Snapshot),
     /// Deletes all log entries from an index onward.
     Truncation {
@@ -41,7 +43,8 @@ pub enum Record {
     },
     /// The node's term, vote and commit index.
     HardState(HardState),
-    /// Drops the log entries up to and including this position. A rewritten journal starts with this record.
+    /// Drops the log entries up to and including this position. A journal that was rewritten to drop old entries starts
+    /// with this record.
     Compaction(Boundary),
 }
 
@@ -62,6 +65,7 @@ impl Record {
 
     /// Appends this record to `journal`. Does not allocate if the buffer has enough capacity.
     pub fn encode_into(&self, journal: &mut Vec<u8>) {
+        // The body is preceded by its length. `Count` measures the body without storing it.
         let mut length = Count::default();
         self.write(&mut length);
         frame_into(journal, Kind::RaftRecord, |out| {
@@ -85,8 +89,8 @@ impl Record {
 
     /// Decodes the first record of `journal` and returns it with its length in bytes.
     ///
-    /// Use this to inspect records. Do not call it in a loop to restore a node, because it cannot
-    /// tell an interrupted write from damage. Use [`Restored::replay`] for that.
+    /// Use this to inspect records. To restore a node, use [`Restored::replay`] instead, because only `replay` can tell
+    /// an interrupted write from damage.
     ///
     /// # Errors
     ///
@@ -94,6 +98,8 @@ impl Record {
     ///
     /// [`Restored::replay`]: super::super::Restored::replay
     pub fn decode_first(journal: &[u8]) -> Result<(Self, usize), DecodeError> {
+        // Read the length field before the checksum is verified, because the length tells where the checksum is.
+        // `TRAILER` is the size of the checksum.
         let mut head = Frame::open(Kind::RaftRecord, journal)?.unverified();
         let offset = head.offset();
         let length = usize::try_from(head.varint()?);
@@ -105,6 +111,7 @@ impl Record {
             offset: journal.len(),
         })?;
         let mut reader = unframe(Kind::RaftRecord, bytes)?;
+        // Skip the length field, which was read above.
         reader.varint()?;
         let record = Self::read(&mut reader)?;
         reader.finish()?;
@@ -160,7 +167,7 @@ impl Record {
         })
     }
 
-    /// Skips the body of a record of type `tag`. This checks its structure, but not its hashes.
+    /// Skips the body of a record of type `tag`. Checks the body's structure, but not its hashes.
     pub(super) fn skip(tag: u8, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         match tag {
             SNAPSHOT => read_snapshot(reader).map(|_| ()),

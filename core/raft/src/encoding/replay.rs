@@ -2,12 +2,19 @@
 //!
 //! It is not safe to stop at the first unreadable record. That record could be from a newer version, or be damaged in
 //! the middle of the journal. Discarding everything after it could make the node forget a vote. So replay first scans
-//! the rest of the journal. An unreadable record counts as torn only if no later write follows it, and is an error
-//! otherwise.
+//! the rest of the journal. An unreadable record counts as torn (interrupted by a crash) only if no later write follows
+//! it. Otherwise replay fails.
 //!
-//! A disk may persist the parts of one write in any order, so a valid record can follow a torn one. Every write ends
-//! with a hard state. If damaged entries or a damaged truncation are followed only by entries and one hard state, they
-//! all count as one torn write.
+//! A valid record after the unreadable one does not always belong to a later write. One write consists of several
+//! records, and a disk may persist them in any order. Every write ends with a hard state record (term, vote and commit
+//! index). So the end of the journal also counts as one torn write if it has this form:
+//!
+//! 1. One unreadable record that holds entries or a truncation.
+//! 2. Any number of valid entries records.
+//! 3. At most one valid hard state record.
+//!
+//! On disk, a record consists of a header, a length field, a body and a checksum of `TRAILER` bytes. The first byte of
+//! the body is a tag that gives the record's type.
 
 use super::super::effects::Restored;
 use super::fields::{read_hash, read_term_or_index};
@@ -67,7 +74,7 @@ enum RecordEnd {
 const HEADER_BYTES: usize = 4;
 /// The maximum body size of a hard state: a tag, a term and an index below 2^61, and a vote.
 const MAX_HARD_STATE_BYTES: usize = 30;
-/// The maximum body size of a truncation with an index below 2^14. Every hard state is longer.
+/// The maximum body size of a truncation with an index below 2^14. A body this short cannot be a hard state.
 const SHORT_TRUNCATION_BYTES: usize = 3;
 
 impl Restored {
@@ -116,8 +123,8 @@ impl Restored {
     }
 }
 
-/// Returns whether the record at `offset`, which failed to decode with `error`, belongs to a torn last write together
-/// with everything after it.
+/// Returns whether the journal from `offset` to its end is one torn write. The record at `offset` failed to decode with
+/// `error`.
 fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeError) -> bool {
     let is_foreign = matches!(
         error,
@@ -139,6 +146,7 @@ fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeErro
         RecordEnd::At(end) => end,
         RecordEnd::Unknown => offset + 1,
     };
+    // The write is torn if no record follows, or if the records that follow belong to the same write.
     let mut later = record_offsets(journal, from).peekable();
     later.peek().is_none()
         || later.any(|next| {
@@ -146,17 +154,19 @@ fn is_torn(journal: &[u8], offset: usize, restored: &Restored, error: DecodeErro
         })
 }
 
-/// Finds the end of the unreadable record at `offset`, from its length field or by parsing its body. If one of the two
-/// is damaged, the other still gives the end.
+/// Finds the end of the unreadable record at `offset`, from its length field or by parsing its body. If the length
+/// field is damaged, the body still gives the end, and vice versa.
 ///
-/// The end matters because a payload may contain bytes that look like a record. Those must not be mistaken for a later
-/// write.
+/// The end matters because a payload may contain bytes that look like a record. Those bytes must not be mistaken for a
+/// later write.
 fn find_end(journal: &[u8], offset: usize, restored: &Restored) -> RecordEnd {
     let bytes = &journal[offset..];
     let (declared, parsed) = (declared_end(bytes), parsed_end(bytes));
-    // An end is plausible if the journal ends there or a record starts there. It is rejected if another valid record
-    // ends at the same offset. That record cannot be part of the payload, which ends before the checksum, so it is a
-    // real later record.
+    // A candidate end is plausible if both of these hold:
+    //
+    // - The journal ends there, or another record starts there.
+    // - No valid record ends there. A record inside a payload would end before the outer record's checksum. So a valid
+    //   record that ends exactly there is a real later record, and the candidate end is too far.
     let is_plausible = |end: &usize| {
         let is_followed = *end == bytes.len() || bytes.get(*end..).is_some_and(is_record);
         is_followed && !record_offsets(bytes, 1).any(|inner| ends_at(bytes, inner, *end))
@@ -168,6 +178,7 @@ fn find_end(journal: &[u8], offset: usize, restored: &Restored) -> RecordEnd {
         return RecordEnd::At(offset + end);
     }
     match declared {
+        // Trust a length that points past the journal only if the record's first fields fit the log.
         Some(end) if end > bytes.len() && continues_log(bytes, restored) => RecordEnd::PastJournal,
         Some(end) if end <= bytes.len() && declared == parsed => RecordEnd::At(offset + end),
         _ => RecordEnd::Unknown,
@@ -231,11 +242,13 @@ fn record_offsets(journal: &[u8], from: usize) -> impl Iterator<Item = usize> {
     (from..journal.len()).filter(|offset| is_record(&journal[*offset..]))
 }
 
-/// Returns whether `record` is one damaged entries or truncation record. Such a record does not end a write, so the
-/// hard state after it belongs to the same write.
+/// Returns whether `record` is one damaged entries or truncation record. Only a hard state ends a write, so the hard
+/// state after such a record belongs to the same write.
 ///
-/// If its length field is damaged, its body must decode. If the length is intact, the record's type is inferred from
-/// the size, structure and tag of its body.
+/// The damage may be in any part of the record, including its tag:
+///
+/// - If the length field is damaged, the body must decode as entries or a truncation.
+/// - If the length field is intact, the type is inferred from the size, structure and tag of the body.
 fn is_entries_or_truncation(record: &[u8]) -> bool {
     let Some(body) = body(record) else {
         return false;
@@ -251,16 +264,21 @@ fn is_entries_or_truncation(record: &[u8]) -> bool {
         rest.and_then(|()| reader.finish()).is_ok()
     };
     let has_tag = |tag| body.first() == Some(&tag);
+    // A short body could be a damaged hard state. Accept it only if it is too short for that, or is a valid truncation.
     if body.len() <= MAX_HARD_STATE_BYTES {
         let is_truncation = has_tag(TRUNCATION) && parses_as(TRUNCATION);
         return body.len() <= SHORT_TRUNCATION_BYTES || is_truncation;
     }
+    // Accept a body with the structure of entries, whatever its tag. Trust the tag alone only if the body does not have
+    // the structure of another long record.
     parses_as(ENTRIES) || (has_tag(ENTRIES) && !parses_as(SNAPSHOT) && !parses_as(COMPACTION))
 }
 
 /// Returns the bytes between the length field and the checksum, assuming that `record` is exactly one record.
 fn body(record: &[u8]) -> Option<&[u8]> {
     let rest = record.len().checked_sub(HEADER_BYTES + TRAILER)?;
+    // The length field is a varint, and may be damaged. Find the width that it needs to encode the length of the
+    // remaining bytes.
     let width = (1..=rest).find(|width| {
         let mut length = Count::default();
         put_varint(&mut length, (rest - width) as u64);

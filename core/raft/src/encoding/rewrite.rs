@@ -1,4 +1,7 @@
-//! Journal records that describe a running node: a whole journal, and the seal of a write.
+//! Builds journal records from the state of a running node. The journal is the node's write-ahead log.
+//!
+//! - [`Raft::journal_after`] encodes a complete new journal, which replaces the stored one.
+//! - [`Raft::seal`] returns a record that marks the preceding write as complete.
 
 use alloc::vec::Vec;
 
@@ -7,10 +10,13 @@ use super::super::effects::HardState;
 use super::record::Record;
 
 impl Raft {
-    /// Encodes a compacted journal that omits the entries up to `index`, or up to the last snapshot if that is earlier.
+    /// Encodes a new journal that omits the entries up to `index`. Entries after the last snapshot are always kept.
     ///
-    /// It includes every write requested so far. Replace the stored journal with it atomically.
+    /// The new journal includes every write that this node has requested so far. Replace the stored journal with the
+    /// new one atomically.
     pub fn journal_after(&self, index: u64) -> Vec<u8> {
+        // `boundary` is the position of the last omitted entry. If the log is already compacted beyond `index`, the new
+        // journal starts where the log starts.
         let start = self.log.position(index.min(self.snapshot.position.index));
         let boundary = start.unwrap_or(self.log.boundary());
         let mut journal = Vec::new();
@@ -26,19 +32,22 @@ impl Raft {
             }
             .encode_into(&mut journal);
         }
-        // The snapshot follows the entries, because it would replace a log that lacks its position.
+        // The snapshot record must come after the entries. On replay, a snapshot record resets the log unless the log
+        // already contains the snapshot's last entry.
         Record::Snapshot(self.snapshot.as_ref().clone()).encode_into(&mut journal);
         self.seal().encode_into(&mut journal);
         journal
     }
 
-    /// Returns a record to append to the on-disk journal that marks all writes requested so far as complete, so that
-    /// recovery can tell corruption from a torn write. It repeats the hard state.
+    /// Returns a *seal*: a journal record that marks all writes requested so far as complete. The seal is a copy of the
+    /// current hard state (term, vote and commit index).
     ///
-    /// [`Restored::replay`](crate::Restored::replay) cannot tell damage in the last write from
-    /// an interrupted write, and discards it. To have such damage reported, take the seal together
-    /// with the records of a write, and append it once they are durable. The seal needs no sync of
-    /// its own, because no data is lost with it.
+    /// Without a seal, [`Restored::replay`](crate::Restored::replay) mistakes a damaged last write for one that a crash
+    /// interrupted, and discards that write. With a seal, `replay` reports the damage. To seal a write:
+    ///
+    /// 1. When a step requests the write, call this function before the next step.
+    /// 2. Append the records of the write to the journal, and sync the journal.
+    /// 3. Append the seal. No further sync is needed, because losing the seal loses no data.
     pub fn seal(&self) -> Record {
         Record::HardState(HardState {
             term: self.term,

@@ -6,6 +6,8 @@
 //!
 //! That is why a new leader appends a no-op. Without it, the entries of earlier terms would stay uncommitted until a
 //! client proposes a command.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use super::Raft;
 use super::leadership::Member;
@@ -14,7 +16,8 @@ use crate::role::RoleState;
 use crate::rules::Rule;
 
 impl Raft {
-    /// Updates the leader's own match index after a write became durable, and advances the commit index.
+    /// Updates the leader's own match index after a write became durable, and advances the commit index. Does nothing
+    /// if this node is not the leader.
     #[inline(always)]
     pub(crate) fn update_own_match_index(&mut self) {
         let (own, own_match_index) = (self.config.id, self.own_match_index());
@@ -28,6 +31,7 @@ impl Raft {
                 progress.next_index = progress.next_index.max(own_match_index + 1);
                 let has_witnesses = leadership.has_witnesses;
                 self.advance_commit(own_match_index);
+                // A witness (a voter that never leads) is sent an entry only once the entry is durable on the leader.
                 if has_witnesses {
                     self.replicate_to_witnesses();
                 }
@@ -37,9 +41,9 @@ impl Raft {
 
     /// Commits the highest index that a quorum has, if that entry is from the current term.
     ///
-    /// `new_match_index` is the match index that a member has just reached, and so the highest index that can have
-    /// gained a quorum. After a membership change, pass the last index, because any entry may have a quorum under the
-    /// new membership.
+    /// `new_match_index` is the match index that a member has just reached. No higher index can have gained a quorum.
+    /// After a membership change, pass the last index of the log, because any entry may have a quorum under the new
+    /// membership.
     pub(super) fn advance_commit(&mut self, new_match_index: u64) {
         let reached = self.quorum_index(new_match_index);
         if reached <= self.commit_index {
@@ -52,11 +56,13 @@ impl Raft {
         }
     }
 
-    /// Returns the highest index that a quorum has, if that is above the commit index. Otherwise returns some index at
-    /// or below the commit index.
+    /// Returns the highest index that a quorum has. If that index is already committed, the result may be zero instead.
     ///
-    /// Counting decides the common cases. The match indexes are sorted only if the result lies between the commit index
-    /// and `new_match_index`.
+    /// Sorting the match indexes is the slowest way to find it, so the two common cases are decided by counting
+    /// members:
+    ///
+    /// - If a quorum has `new_match_index`, that is the result.
+    /// - If no quorum has the first uncommitted entry, nothing new can be committed.
     fn quorum_index(&self, new_match_index: u64) -> u64 {
         if !self.enforces(Rule::CommitNeedsQuorum) {
             return self.highest_match_index();
@@ -76,7 +82,8 @@ impl Raft {
         }
     }
 
-    /// Raises the commit index to `index`, announces it, and starts to confirm the reads that waited for a commit.
+    /// Raises the commit index to `index` and announces it to the followers. Then starts to confirm the reads that
+    /// waited for this leader's first commit.
     #[inline(never)]
     fn commit_as_leader(&mut self, index: u64) {
         let bytes = if index == self.commit_index + 1 {
@@ -88,7 +95,8 @@ impl Raft {
         let Some(leadership) = self.leadership_mut() else {
             return;
         };
-        // The subtraction saturates because `bytes` may include entries of earlier terms, which were never added.
+        // `uncommitted_bytes` counts only entries of this term, but `bytes` may include entries of earlier terms. So
+        // the subtraction must saturate.
         leadership.uncommitted_bytes = leadership.uncommitted_bytes.saturating_sub(bytes);
         let all = 0..leadership.members.len();
         self.announce_commit(all);
@@ -101,8 +109,8 @@ impl Raft {
         self.log.term_at(self.commit_index) == Some(self.term)
     }
 
-    /// Returns the highest match index of any single member. Only the injected bug that breaks
-    /// [`Rule::CommitNeedsQuorum`] uses it, in place of the quorum's index.
+    /// Returns the highest match index of any single member. Only a mutation test that turns off
+    /// [`Rule::CommitNeedsQuorum`] uses this function.
     fn highest_match_index(&self) -> u64 {
         let Some(leadership) = self.leadership() else {
             return 0;

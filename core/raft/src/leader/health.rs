@@ -1,4 +1,4 @@
-//! Which members respond to the leader, and whether they are enough for a membership change.
+//! Health checks on the leader: whether a member responds, and whether enough members respond for a membership change.
 
 use super::Raft;
 use crate::error::StepError;
@@ -7,10 +7,11 @@ use crate::quorum::Tally;
 use crate::{Micros, NodeId};
 
 impl Raft {
-    /// Returns whether this node is the leader and has heard from `member` within one election timeout, as of its last
-    /// step.
+    /// Returns whether this node is the leader and has heard from `member` within one election timeout, as of the last
+    /// call of [`Raft::step`].
     ///
-    /// A member counts as heard when it is added, and while the group is quiesced.
+    /// A newly added member counts as responsive for its first election timeout. While the group is quiesced (idle,
+    /// with heartbeats suspended), a responsive member stays responsive.
     pub fn is_responsive(&self, member: NodeId) -> bool {
         self.peer_progress(member).is_some_and(|progress| {
             let is_recent = self.now < progress.last_heard + self.config.election_timeout;
@@ -21,9 +22,11 @@ impl Raft {
     /// Returns whether the group would have a quorum after `change`, counting only this leader and the members that
     /// have answered a heartbeat sent after `since`.
     ///
-    /// A change that leaves no quorum cannot be undone, because undoing it needs one. Pass the time
-    /// at which the change was requested, and propose it once this returns `true`. A member that
-    /// failed just before the request then does not count.
+    /// Check this before you propose a change. If a change leaves the group without a working quorum, the group cannot
+    /// commit another change to undo it.
+    ///
+    /// Set `since` to the time at which the change was requested, so that a member that failed just before the request
+    /// does not count. Propose the change once this function returns `true`.
     ///
     /// # Errors
     ///

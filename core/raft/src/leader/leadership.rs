@@ -1,4 +1,7 @@
 //! The state that only a leader keeps: its members' progress, its deadlines, and its pending work.
+//!
+//! A *witness* is a voter that has no state machine and never leads. A *full voter* is any other voter. Quorums count
+//! both kinds.
 
 use alloc::vec::Vec;
 
@@ -11,33 +14,40 @@ use crate::{Micros, NodeId};
 /// The state of a leader. It is discarded when the leader steps down.
 #[derive(Clone, Debug)]
 pub(crate) struct Leadership {
-    /// All members, sorted by ID. This includes the leader, unless it was removed. A `member_index` is an index into
-    /// this list.
+    /// All members, sorted by ID. The list includes the leader, unless the leader was removed from the group. A
+    /// `member_index` is an index into this list.
     pub(super) members: Vec<Member>,
-    /// Whether the leader is a full voter (not a witness) in the membership that it uses for quorums.
+    /// Whether the leader is a full voter in the membership that it uses for quorums. This becomes false when a change
+    /// removes or demotes the leader.
     pub(super) is_full_voter: bool,
-    /// The number of voters, or of new voters in a joint configuration.
+    /// The number of voters. In a joint configuration, this counts only the new voter set.
     pub(super) incoming_voter_count: usize,
     /// The number of old voters in a joint configuration, and otherwise zero.
     pub(super) outgoing_voter_count: usize,
     /// Whether any of the members is a witness.
     pub(super) has_witnesses: bool,
-    /// The leader uses the membership as of this log index for quorums. It starts as the last index at the election,
-    /// and advances when the leader applies a later membership change.
+    /// The log index that selects the membership for quorums: the leader uses the membership in effect at this index.
+    ///
+    /// A new leader sets this field to the last index of its log. When the leader applies a later membership change, it
+    /// raises this field to the applied index.
     pub(super) membership_index: u64,
     /// The time at which the next heartbeat is due.
     pub(super) heartbeat_deadline: Micros,
-    /// The time of the next check-quorum test. It is at most one election timeout after the last contact with a quorum.
+    /// The time at which the leader next checks that it still hears from a quorum. This time is at most one election
+    /// timeout after the last contact with a quorum.
     pub(super) quorum_deadline: Micros,
-    /// The index that must be applied before the next membership change. It is that of the last change that this leader
-    /// appended, or else of its initial no-op, which follows any change that earlier leaders left in the log.
+    /// The leader accepts no membership change until it has applied the entry at this index.
+    ///
+    /// That entry is the last change that this leader appended. Before the first such change, the entry is the no-op
+    /// that started the term: applying the no-op also applies any change that earlier leaders left in the log.
     pub(super) pending_membership_index: u64,
     /// The payload bytes that were appended in this term and are not committed yet.
     pub(super) uncommitted_bytes: u64,
     pub(super) reads: LeaderReads,
     pub(super) transfer: Option<Transfer>,
-    /// Whether this leader has told another node to campaign. Voters do not wait for the lease in such an election, so
-    /// the leader must not serve lease reads for the rest of its term.
+    /// Whether this leader has sent `TimeoutNow`, which tells the target of a leadership transfer to campaign. The
+    /// target can win while the leader's lease is still running, so the leader must not serve lease reads for the rest
+    /// of its term.
     pub(super) sent_timeout_now: bool,
 }
 
@@ -45,9 +55,10 @@ pub(crate) struct Leadership {
 #[derive(Clone, Debug)]
 pub(super) struct Member {
     pub(super) id: NodeId,
-    /// Whether the member is a witness. `SendLimits` in `replication` explains why a witness receives entries later.
+    /// Whether the member is a witness. The leader sends a witness only entries that are already durable (see
+    /// `SendLimits` in `replication`).
     pub(super) is_witness: bool,
-    /// Whether the member is a voter, or one of the new voters in a joint configuration.
+    /// Whether the member is a voter. In a joint configuration, this is true only for the new voter set.
     pub(super) is_incoming_voter: bool,
     /// Whether the member is one of the old voters in a joint configuration.
     pub(super) is_outgoing_voter: bool,
@@ -73,8 +84,8 @@ impl Leadership {
         self.members.iter().all(has_all) && self.transfer.is_none() && self.reads.is_empty()
     }
 
-    /// Restarts the timers after quiescence. Every member counts as just heard, or check-quorum would depose the
-    /// leader.
+    /// Restarts the timers, which were suspended while the group was idle. Every member counts as just heard, because
+    /// otherwise the leader would take the idle time for a loss of its quorum and step down.
     pub(crate) fn restart_timers(&mut self, now: Micros) {
         self.heartbeat_deadline = now;
         for member in &mut self.members {
@@ -87,10 +98,11 @@ impl Leadership {
         self.members.iter().position(|member| member.id == id)
     }
 
-    /// Returns whether a quorum has the log up to `index`. This only counts, so it is cheaper than
-    /// `Raft::quorum_value`, which sorts.
+    /// Returns whether a quorum has the log up to `index`. Counting the members is cheaper than sorting their match
+    /// indexes, as `Raft::quorum_value` does.
     #[inline(always)]
     pub(super) fn is_stored_on_quorum(&self, index: u64) -> bool {
+        // `nth(voter_count / 2)` stops counting as soon as it has found a majority.
         let is_majority = |voter_count: usize, is_in_set: fn(&Member) -> bool| {
             let is_voter_with_entry =
                 |member: &&Member| member.progress.match_index >= index && is_in_set(member);

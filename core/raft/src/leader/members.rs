@@ -1,5 +1,12 @@
 //! The leader's side of membership changes: validating them, rebuilding its member list, and stepping down after its
 //! own removal.
+//!
+//! The leader works with two memberships. It uses `counted_membership()` for quorums, and `membership()` is the one
+//! that it has applied. The two differ only while the log holds an unapplied change from before the leader's election.
+//!
+//! A *witness* is a voter that has no state machine and never leads. A *full voter* is any other voter.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::vec::Vec;
 
@@ -49,10 +56,10 @@ impl Raft {
     ///
     /// Only one change may be pending, because memberships that are two changes apart can have disjoint majorities.
     ///
-    /// A new leader must also apply an entry of its own term first. An earlier leader may have left an uncommitted
-    /// change on other nodes. Two different changes to the same membership can have disjoint majorities too, and
-    /// committed entries could then be overwritten. This is the single-server membership bug that Ongaro reported in
-    /// 2015.
+    /// A new leader must also apply an entry of its own term first. Otherwise its change could compete with an
+    /// uncommitted change that an earlier leader left on other nodes. The two resulting memberships can have disjoint
+    /// majorities, so committed entries could be overwritten. This is the single-server membership bug that Ongaro
+    /// reported in 2015.
     pub(crate) fn validate_change(&self, change: &MembershipChange) -> Result<(), StepError> {
         if self.config.validation == Validation::Off {
             return Ok(());
@@ -80,15 +87,18 @@ impl Raft {
         if target.is_some_and(|target| !self.is_valid_transfer_target(target)) {
             self.abort_transfer();
         }
-        // The new quorum may be smaller, and may already have more entries. New members need their first append.
+        // The new quorum may be smaller, so more entries may be committed now. New members need their first append.
         self.advance_commit(self.log.last_index());
         self.replicate();
         self.answer_confirmed_reads();
         self.step_down_if_removed();
     }
 
-    /// Steps down if this leader is no longer a voter, that change is committed, and a full voter has the leader's
-    /// whole log. If it stepped down sooner, the proposals that only this leader has would be lost.
+    /// Steps down if all of these hold:
+    ///
+    /// - A membership change has removed or demoted this leader.
+    /// - The newest change in the log is committed.
+    /// - A full voter has the leader's whole log. Otherwise the proposals that only this leader has would be lost.
     pub(super) fn step_down_if_removed(&mut self) {
         if !self.is_leaving() || self.memberships.newest().0 > self.commit_index {
             return;
@@ -116,8 +126,8 @@ impl Raft {
 
     /// Rebuilds the member list, calling `member` to create each record.
     ///
-    /// The list covers both the membership used for quorums and the applied membership. A removed member thus keeps
-    /// receiving entries until the leader has applied the removal, and can learn that it was removed.
+    /// The list holds the members of both `counted_membership()` and `membership()`. A removed member therefore keeps
+    /// receiving entries until the leader has applied the removal, which lets that member learn of its removal.
     pub(super) fn rebuild_members(&mut self, create_member: impl Fn(&Self, NodeId) -> Member) {
         let group = self.counted_membership();
         let is_full_voter = group.standing(self.config.id) == Standing::Voter;
@@ -144,7 +154,8 @@ impl Raft {
     /// Creates the record of a member after a membership change, keeping its progress if it has any.
     ///
     /// A new member counts as just heard. Otherwise check-quorum could depose the leader before that member has had
-    /// time to reply. It also counts as active, so it can be sent a snapshot immediately.
+    /// time to reply. The new member is also marked as active, because the leader sends snapshots only to active
+    /// members.
     fn carry_over_member(&self, id: NodeId) -> Member {
         let mut member = self.new_member(id);
         if let Some(progress) = self.peer_progress(id) {

@@ -2,6 +2,8 @@
 //!
 //! The leader sends entries to its followers while its own disk write is still in flight. That is safe because it
 //! counts itself toward a quorum only for entries that are durable on its own disk.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 mod commit;
 mod health;
@@ -32,6 +34,7 @@ impl Raft {
     /// Becomes the leader of the current term.
     pub(super) fn become_leader(&mut self) {
         let last_index = self.log.last_index();
+        // The leader keeps using the membership that elected it, which is the newest one in its log.
         let membership_index = if self.enforces(Rule::CampaignAfterChange) {
             last_index
         } else {
@@ -46,6 +49,7 @@ impl Raft {
             membership_index,
             heartbeat_deadline: self.now + self.config.heartbeat_interval,
             quorum_deadline: self.now + self.config.election_timeout,
+            // This is the index of the no-op that is appended below.
             pending_membership_index: last_index + 1,
             uncommitted_bytes: 0,
             reads: LeaderReads::default(),
@@ -56,12 +60,13 @@ impl Raft {
         self.rebuild_members(Self::new_member);
         self.leader = Some(self.config.id);
         self.term_leader = Some(self.config.id);
-        // Entries of earlier terms can be committed only together with an entry of this term. See `commit`.
+        // Entries of earlier terms can be committed only together with an entry of this term. See the `commit` module.
         self.append_as_leader(EntryKind::NoOp, Arc::default());
         self.append_deferred_proposals();
     }
 
-    /// Appends a proposal on a leader, defers it during a leadership transfer, or forwards it from a follower.
+    /// Handles a proposal. A leader appends it, or defers it while a leadership transfer is in progress. A follower
+    /// forwards it to the leader.
     #[inline(always)]
     pub(super) fn propose(&mut self, kind: EntryKind, payload: Arc<[u8]>) {
         match (&self.role_state, self.leader) {
@@ -86,6 +91,7 @@ impl Raft {
         let first_index = self.log.last_index() + 1;
         let previous_hash = self.log.last_prefix_hash();
         let mut entries = Vec::with_capacity(payloads.len());
+        // Each entry carries a hash of the log up to that entry, which is computed from the previous entry's hash.
         let mut hash = previous_hash;
         for payload in payloads {
             let entry = Entry::new(hash, self.term, EntryKind::Command, payload);
@@ -107,6 +113,7 @@ impl Raft {
         self.replicate();
     }
 
+    /// Appends an entry of the current term, without replicating it.
     fn push_as_leader(&mut self, kind: EntryKind, payload: Arc<[u8]>) {
         let bytes = payload.len() as u64;
         let previous_hash = self.log.last_prefix_hash();
@@ -126,12 +133,15 @@ impl Raft {
         }
     }
 
-    /// Runs the leader's timers: aborts an overdue transfer, steps down after an election timeout without contact with
-    /// a quorum, and sends heartbeats when they are due.
+    /// Runs the leader's three timers, which:
+    ///
+    /// - abort a leadership transfer that takes too long,
+    /// - make the leader step down after an election timeout without contact with a quorum, and
+    /// - send heartbeats.
     pub(super) fn tick_as_leader(&mut self) {
         self.abort_overdue_transfer();
-        // Followers that hear a leader ignore vote requests. A leader that can send but not receive would block every
-        // election if it did not step down.
+        // A leader that can send but not receive must step down. Otherwise its heartbeats would block every election,
+        // because followers ignore vote requests while they hear from a leader.
         if self.config.check_quorum && !self.has_quorum_contact() {
             self.step_down(RoleChangeReason::QuorumLost);
             return;
@@ -175,7 +185,8 @@ impl Raft {
         now < deadline
     }
 
-    /// Starts a new heartbeat round, and sends it to all other members.
+    /// Sends a heartbeat with a new round number to all other members. The leader acknowledges the round itself at
+    /// once.
     fn send_heartbeats(&mut self) {
         let (own, sent_at, commit_index) = (self.config.id, self.now, self.commit_index);
         let Some(leadership) = self.leadership_mut() else {
@@ -187,15 +198,15 @@ impl Raft {
             (progress.acked_round, progress.acked_sent_at) = (round, sent_at);
         }
         self.broadcast(|progress| Body::Heartbeat {
-            // Beyond its match index, the follower's log may be missing or differ from the leader's, so the follower
-            // must not commit that part.
+            // The follower must not commit beyond its match index, because there its entries may be missing or differ
+            // from the leader's.
             commit_index: commit_index.min(progress.match_index),
             round,
             sent_at,
         });
     }
 
-    /// Sends every other member the message that `body` builds from its progress.
+    /// Sends a message to every other member. `body` builds each message from the recipient's progress.
     pub(super) fn broadcast(&mut self, body: impl Fn(&mut Progress) -> Body) {
         for member_index in 0..self.member_count() {
             let own = self.config.id;
@@ -216,7 +227,8 @@ impl Raft {
         Some(&leadership.members[member_index].progress)
     }
 
-    /// Returns the log index whose membership the leader uses for quorums, or `None` if this node does not lead.
+    /// Returns a log index, or `None` if this node does not lead. The leader uses the membership in effect at that
+    /// index for quorums.
     pub(super) fn leader_membership_index(&self) -> Option<u64> {
         self.leadership()
             .map(|leadership| leadership.membership_index)
@@ -228,8 +240,8 @@ impl Raft {
             .map(|leadership| leadership.pending_membership_index)
     }
 
-    /// Returns the largest `value` that a quorum has reached. In a joint configuration, a majority of both voter sets
-    /// must have reached it.
+    /// Returns the largest number that a quorum has reached, where `value` gives each member's number, such as its
+    /// match index. In a joint configuration, a majority of each voter set must have reached the number.
     #[inline(never)]
     fn quorum_value(&self, value: impl Fn(&Member) -> u64) -> u64 {
         let Some(leadership) = self.leadership() else {

@@ -1,11 +1,13 @@
 //! The leader's confirmation of linearizable reads, by a heartbeat round or by a lease.
 //!
 //! Each heartbeat round has a number, which the replies echo. A read waits until a quorum has acknowledged a round that
-//! started after the read arrived. That proves that no other leader had been elected when the read arrived, so the
-//! leader's commit index covered every completed write.
+//! started after the read arrived. Those acknowledgements prove that no other leader had been elected when the read
+//! arrived. The leader's commit index therefore covered every completed write.
 //!
 //! With a lease, the read does not wait. A quorum that has acknowledged a heartbeat elects no other leader for one
 //! election timeout after that heartbeat was *sent*.
+//!
+//! `enforces(Rule::X)` is always true, except in a mutation test that injects a bug by turning rule `X` off.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -21,12 +23,13 @@ use crate::{Micros, NodeId};
 pub(super) struct LeaderReads {
     /// The number of the last heartbeat round.
     round: u64,
-    /// The reads that wait for a heartbeat round, sorted by round and therefore also by index.
+    /// The reads that wait for a heartbeat round, oldest first. Their rounds and read indexes never decrease.
     waiting: VecDeque<WaitingRead>,
     /// The requester and ID of each read that arrived before this leader committed an entry of its term.
     postponed: Vec<(NodeId, u64)>,
 }
 
+/// A read with the ID `id`, requested by node `from`, that waits for a heartbeat round.
 #[derive(Clone, Copy, Debug)]
 struct WaitingRead {
     from: NodeId,
@@ -58,8 +61,8 @@ impl LeaderReads {
 impl Raft {
     /// Starts to confirm a read for node `from`, which may be the leader itself.
     pub(crate) fn confirm_read(&mut self, from: NodeId, id: u64) {
-        // A new leader's commit index may lag behind its predecessor's until it commits an entry of its own term. A
-        // read at that index could miss a completed write.
+        // Until a new leader commits an entry of its own term, its commit index may be lower than the previous
+        // leader's. A read at the lower index could miss a completed write, so the read is postponed.
         if !self.has_committed_in_term() {
             if let Some(leadership) = self.leadership_mut() {
                 leadership.reads.postponed.push((from, id));
@@ -73,7 +76,8 @@ impl Raft {
         }
         if let Some(leadership) = self.leadership_mut() {
             let reads = &mut leadership.reads;
-            // Replies to an earlier round may have been sent before this read arrived, so they prove nothing about it.
+            // The read waits for the next round, which starts below. Replies to an earlier round may have been sent
+            // before the read arrived, so they do not prove that this node still led at that time.
             let round = reads.round + 1;
             reads.waiting.push_back(WaitingRead {
                 from,
@@ -87,7 +91,7 @@ impl Raft {
         self.answer_confirmed_reads();
     }
 
-    /// Handles a heartbeat reply: records its round, resumes replication, and answers the reads that it confirms.
+    /// Handles a heartbeat reply: records its round, resumes replication, and answers the reads that are now confirmed.
     pub(crate) fn receive_heartbeat_reply(
         &mut self,
         member_index: usize,
@@ -160,7 +164,8 @@ impl Raft {
         let (Some(mut lease), Some(leadership)) = (self.config.lease(), self.leadership()) else {
             return false;
         };
-        // Voters ignore the lease in a leadership transfer, so the target may already have been elected.
+        // This leader has told the target of a leadership transfer to campaign. Voters ignore the lease in such an
+        // election, so the target may already have won.
         if leadership.sent_timeout_now {
             return false;
         }
@@ -169,8 +174,8 @@ impl Raft {
         if !allows_for_drift {
             lease = self.config.election_timeout;
         }
-        // The lease starts when the heartbeat was sent. Starting it when the reply arrived would extend it by the
-        // network delay, beyond the follower's promise.
+        // The lease runs from the time at which the heartbeat was sent. Counting from the arrival of the reply would
+        // add the network delay, and the lease could outlast the follower's promise.
         let promised_at = self.quorum_value(|member| match member.id == own {
             true => self.now.0,
             false if allows_for_drift => member.progress.acked_sent_at.0,

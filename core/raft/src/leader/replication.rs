@@ -3,6 +3,8 @@
 //! The leader sends an append as soon as it has entries and the member's in-flight limits allow, without waiting for
 //! earlier replies (pipelining). Each append carries as many entries as fit (batching). A member that needs compacted
 //! entries receives a snapshot. A member that stops replying receives only heartbeats once its pipeline is full.
+//!
+//! A *witness* is a voter that has no state machine and never leads. A *full voter* is any other voter.
 
 use alloc::sync::Arc;
 use core::ops::Range;
@@ -24,11 +26,11 @@ struct SendLimits {
     last_index: u64,
     /// The limit for witnesses: the last index that is durable on a node that can become the leader.
     ///
-    /// A witness votes but never leads. If it alone had an entry, it would refuse every candidate for having a shorter
-    /// log, and a group that needs its vote could never elect a leader.
+    /// If only a witness had an entry, that witness would refuse every candidate for having a shorter log. A group that
+    /// needs the witness's vote could then never elect a leader.
     ///
-    /// Normally this is the leader's own stable index. If the newest membership change removes or demotes the leader,
-    /// one of the remaining full voters must have the entry too.
+    /// Normally the limit is the last index on the leader's own disk. If the newest membership change removes or
+    /// demotes the leader, the entry must also be durable on one of the remaining full voters.
     witness_index: u64,
 }
 
@@ -47,6 +49,7 @@ impl Raft {
     #[inline(always)]
     pub(super) fn replicate(&mut self) {
         let send_limits = self.send_limits();
+        // The fast path serves the members in order, as far as it can. This loop serves the rest.
         for member_index in self.send_recent_batch(send_limits)..self.member_count() {
             self.fill_pipeline_within(member_index, send_limits);
         }
@@ -72,8 +75,8 @@ impl Raft {
         }
         self.announce_commit(member_index..member_index + 1);
         self.send_timeout_now_if_ready(member_index);
-        // A leader that is being removed or demoted waits for the other voters, both to send entries to witnesses and
-        // to step down.
+        // If the newest membership removes or demotes this leader, the leader waits for another voter to catch up. This
+        // acknowledgement may now allow it to send more entries to witnesses, or to step down.
         if self.newest_standing != Standing::Voter {
             self.replicate_to_witnesses();
             self.step_down_if_removed();
@@ -82,15 +85,19 @@ impl Raft {
 
     /// Handles a rejected append, and probes at an earlier index.
     ///
-    /// Both sides skip entries that cannot match, instead of going back one entry per round trip. The follower's hint
-    /// skips its entries with too high a term, and the leader skips its own entries with a term above `hint_term`.
+    /// Going back one entry per round trip would be slow, so both sides skip entries that cannot match:
+    ///
+    /// 1. The follower skips its entries whose term is above the append's `previous_term`. It reports the last
+    ///    remaining entry as `hint_index` and `hint_term`.
+    /// 2. The leader goes back from `hint_index`, and skips its own entries whose term is above `hint_term`.
     pub(crate) fn receive_rejected(
         &mut self,
         from: NodeId,
         rejected_index: u64,
         (hint_index, hint_term): (u64, u64),
     ) {
-        // The terms of compacted entries are unknown, so a hint below the log's boundary is used unchanged.
+        // If the leader has compacted the entry at `hint_index`, it has no terms to compare, and uses `hint_index`
+        // unchanged.
         let max_match_index = self
             .log
             .last_index_with_term_at_most(hint_index, hint_term)
@@ -100,7 +107,8 @@ impl Raft {
         };
         let lacks_membership = rejected_index == 0 && progress.state == ProgressState::Probe;
         if progress.reject(rejected_index, max_match_index) {
-            // Only a joining node without a membership rejects an append at index 0. It needs a snapshot.
+            // Only a joining node rejects an append at index 0. Such a node does not know the group's membership yet,
+            // and must learn it from a snapshot.
             if lacks_membership {
                 self.send_snapshot(member_index);
             } else {
@@ -111,17 +119,17 @@ impl Raft {
 
     /// Resumes replication to a member that has replied to a heartbeat.
     ///
-    /// If all appends in flight to the member were lost, no reply would ever free its pipeline, and it would stall. So
-    /// a member that is behind gets another append, even an empty one. It either acknowledges that append, or rejects
-    /// it and is probed again.
+    /// A member that is behind gets another append, even an empty one. Otherwise replication would stall if all appends
+    /// in flight were lost, because no reply would ever free the pipeline. The member either acknowledges the new
+    /// append, or rejects it and is probed again.
     pub(super) fn resume_replication(&mut self, member_index: usize) {
         let (boundary, last_index) = (self.log.boundary().index, self.log.last_index());
         let Some(Member { progress, .. }) = self.member_mut(member_index) else {
             return;
         };
         progress.probe_sent = false;
-        // The append below also asks whether a pending snapshot has arrived, in case the acknowledgement was lost. If
-        // the log was compacted past that snapshot, the member needs a newer one.
+        // If a snapshot is pending, its acknowledgement may have been lost. The reply to the append below then shows
+        // whether the snapshot arrived. But if the log was compacted past that snapshot, the member needs a newer one.
         if progress.state == ProgressState::Snapshot && progress.pending_snapshot < boundary {
             progress.snapshot_outdated();
         }
@@ -130,7 +138,7 @@ impl Raft {
         }
     }
 
-    /// Handles the host's report that a snapshot transfer has ended.
+    /// Handles the application's report that a snapshot transfer has ended.
     pub(crate) fn snapshot_sent(&mut self, to: NodeId, outcome: SnapshotOutcome) {
         if let Some(progress) = self.progress_mut(to)
             && progress.state == ProgressState::Snapshot
@@ -139,7 +147,7 @@ impl Raft {
         }
     }
 
-    /// Handles the host's report that messages to `peer` cannot be delivered.
+    /// Handles the application's report that messages to `peer` cannot be delivered.
     pub(crate) fn unreachable(&mut self, peer: NodeId) {
         if let Some(progress) = self.progress_mut(peer) {
             progress.unreachable();
@@ -166,7 +174,8 @@ impl Raft {
 
     /// The fast path of replication: sends the most recent batch to each member that needs exactly that batch.
     ///
-    /// Stops at the first member that needs anything else and returns its index, or the member count if there is none.
+    /// Stops at the first member that needs anything else, and returns that member's index. Returns the number of
+    /// members if all were served.
     #[inline(always)]
     fn send_recent_batch(&mut self, send_limits: SendLimits) -> usize {
         let (config, term, commit_index) = (&self.config, self.term, self.commit_index);
@@ -277,8 +286,10 @@ impl Raft {
         }
     }
 
-    /// Sends one append that starts at the member's next index. The append is empty if there are no entries to send,
-    /// the pipeline is full, or a snapshot is pending. If the preceding entry was compacted, sends a snapshot instead.
+    /// Sends one append that starts at the member's next index. If the preceding entry was compacted, sends a snapshot
+    /// instead.
+    ///
+    /// The append is empty if there are no entries to send, the pipeline is full, or a snapshot is pending.
     pub(super) fn send_append(&mut self, member_index: usize) {
         let (send_limits, limit) = (self.send_limits(), self.config.inflight_limit());
         let Some(member) = self.member_mut(member_index) else {
@@ -286,6 +297,7 @@ impl Raft {
         };
         let progress = &member.progress;
         let has_room = progress.has_room(limit) && progress.state != ProgressState::Snapshot;
+        // An `end` of zero makes the append empty.
         let end = if has_room {
             send_limits.for_member(member)
         } else {

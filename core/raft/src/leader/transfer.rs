@@ -2,9 +2,9 @@
 //!
 //! The leader brings the target up to date, and then tells it to start an election immediately.
 //!
-//! Meanwhile the leader defers proposals. Appending them could keep the target from ever catching up, and rejecting
-//! them would make every transfer visible to clients. The deferred proposals are appended if the transfer fails, and
-//! forwarded to the new leader if it succeeds.
+//! During a transfer, the leader defers proposals. If it appended them, the target might never catch up. If it rejected
+//! them, clients would notice every transfer. The deferred proposals are appended if the transfer fails, and forwarded
+//! to the new leader if the transfer succeeds.
 
 use super::Raft;
 use crate::config::Forwarding;
@@ -30,12 +30,14 @@ impl Raft {
         Some(transfer.to)
     }
 
-    /// Returns whether `to` is a full voter, and so can become the leader.
+    /// Returns whether `to` can become the leader: it must be a voter, and not a witness (a voter without a state
+    /// machine).
     pub(crate) fn is_valid_transfer_target(&self, to: NodeId) -> bool {
         self.counted_membership().standing(to) == Standing::Voter
     }
 
-    /// Starts a transfer to `to`, replacing a transfer to any other node. A follower forwards the request.
+    /// Starts a transfer to node `to`, replacing a transfer to any other node. A transfer to the leader itself only
+    /// aborts the transfer in progress. A follower forwards the request to its leader.
     pub(crate) fn transfer_leadership(&mut self, to: NodeId) {
         let deadline = self.now + self.config.election_timeout;
         let Some(leadership) = self.leadership_mut() else {
@@ -74,8 +76,8 @@ impl Raft {
         }
     }
 
-    /// Tells a member to campaign if it is the target of the transfer and has the leader's whole log. With a shorter
-    /// log, it could lose the election.
+    /// Tells a member to campaign if it is the target of the transfer and has the leader's whole log. A target with a
+    /// shorter log could lose the election.
     #[inline]
     pub(super) fn send_timeout_now_if_ready(&mut self, member_index: usize) {
         let last_index = self.log.last_index();

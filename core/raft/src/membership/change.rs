@@ -1,12 +1,13 @@
 //! Changes of membership.
 //!
-//! The rules are those of etcd's configuration changes. A change of more than one voter goes through a joint
-//! configuration. A voter that is demoted in such a change stays in the old voter set until the group leaves the joint
-//! configuration. Leaving it is a separate change.
+//! The rules are those of etcd's configuration changes. A change of more than one member goes through a joint
+//! configuration, which has an old (`outgoing`) and a new (`incoming`) voter set. A voter that such a change demotes
+//! stays in the old set until the group leaves the joint configuration. Leaving the joint configuration is a separate
+//! change.
 //!
-//! A witness has no state machine, so it can be added and removed, but never converted to or from another kind of
-//! member. A former witness must rejoin with an empty disk, because its log marks entries as applied that no state
-//! machine has applied.
+//! A *witness* is a voter that stores the log but has no state machine. It can be added and removed, but never
+//! converted to or from another kind of member. A former witness must erase its disk before it rejoins. Otherwise its
+//! stored state would mark entries as applied that no state machine has applied.
 
 use alloc::vec::Vec;
 
@@ -22,8 +23,8 @@ pub enum MemberChange {
     AddVoter(NodeId),
     /// Adds a learner, or demotes a voter.
     AddLearner(NodeId),
-    /// Adds a witness. If you remove it later, erase its disk before you add it in another role,
-    /// because it has a log but no state machine.
+    /// Adds a witness. A witness has no state machine, so erase its disk before you add the same node again as a voter
+    /// or learner.
     AddWitness(NodeId),
     /// Removes the node from the group.
     Remove(NodeId),
@@ -46,7 +47,7 @@ impl MemberChange {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Transition {
-    /// Applies a single change directly, and several changes through a joint configuration that the leader leaves
+    /// Applies a single change directly. Several changes go through a joint configuration, which the leader leaves
     /// automatically.
     #[default]
     Auto,
@@ -62,7 +63,7 @@ pub enum Transition {
 pub struct MembershipChange {
     /// Whether the change uses a joint configuration.
     pub transition: Transition,
-    /// The changes, in order. An empty list with [`Transition::Auto`] leaves a joint configuration.
+    /// The changes, in order. An empty list with [`Transition::Auto`] means "leave the joint configuration".
     pub changes: Vec<MemberChange>,
 }
 
@@ -96,8 +97,13 @@ impl Membership {
     ///
     /// # Errors
     ///
-    /// If the change enters a joint configuration from a joint or empty one, leaves one that does not exist, converts a
-    /// node to or from a witness, or results in no voter that can lead or more than [`MAX_VOTERS`] voters.
+    /// If the change does any of the following:
+    ///
+    /// - It enters a joint configuration while the membership is empty.
+    /// - It does anything but leave, while the membership is joint.
+    /// - It leaves a joint configuration while the membership is not joint.
+    /// - It converts a node to or from a witness.
+    /// - It results in no voter that can lead, or in more than [`MAX_VOTERS`] voters.
     ///
     /// [`MAX_VOTERS`]: crate::MAX_VOTERS
     pub fn changed(&self, change: &MembershipChange) -> Result<Self, MembershipError> {
@@ -107,8 +113,9 @@ impl Membership {
         self.after_logged_change(change)
     }
 
-    /// Like [`Self::changed`], for a change that is already in a log. It also accepts a joint change of an empty
-    /// membership. The result is not joint then, because there are no old voters.
+    /// Like [`Self::changed`], for a change that is already in a log. Unlike `changed`, this function lets an empty
+    /// membership enter a joint configuration. There are no old voters in that case, so the result is an ordinary
+    /// membership.
     pub(crate) fn after_logged_change(
         &self,
         change: &MembershipChange,
@@ -181,6 +188,7 @@ impl Membership {
             MemberChange::AddLearner(_) => {
                 self.remove_member(node);
                 if contains(&self.outgoing, node) {
+                    // An old voter keeps voting, and becomes a learner only when the joint configuration ends.
                     insert(&mut self.learners_next, node);
                 } else {
                     insert(&mut self.learners, node);
@@ -190,8 +198,10 @@ impl Membership {
         Ok(())
     }
 
-    /// Removes `node` from every list except the outgoing voters. Unless it is an outgoing voter, it also stops being a
-    /// witness, so the same change may add it again in another role.
+    /// Removes `node` from every list except the outgoing voters.
+    ///
+    /// A witness that is an outgoing voter stays a witness. Any other witness loses that status, so the same change may
+    /// add the node again as a voter or learner.
     fn remove_member(&mut self, node: NodeId) {
         remove(&mut self.incoming, node);
         remove(&mut self.learners, node);

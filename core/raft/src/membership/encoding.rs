@@ -40,6 +40,7 @@ impl MembershipChange {
             2 => Transition::Explicit,
             _ => return Err(Reader::bad_value(offset, "a transition type")),
         };
+        // Each change takes at least two bytes: a tag and a node ID.
         let count = reader.count(2)?;
         let mut changes = Vec::with_capacity(count);
         for _ in 0..count {
@@ -63,7 +64,7 @@ impl MembershipChange {
 }
 
 impl Membership {
-    /// Writes the five lists, each preceded by its length, and then the `auto_leave` flag.
+    /// Writes the five lists of nodes, each preceded by its length, and then the `auto_leave` flag.
     pub(crate) fn write(&self, sink: &mut impl Sink) {
         let lists = [
             &self.incoming,
@@ -88,10 +89,11 @@ impl Membership {
         Self::read_lists(reader)?.validated(start)
     }
 
-    /// Like [`Membership::read`], for a membership in the journal.
+    /// Like [`Membership::read`], for a membership in the journal (the node's write-ahead log).
     ///
-    /// Earlier builds could store `auto_leave` without a joint configuration, if a joint change of an empty membership
-    /// had founded the group. That flag is cleared here, so that those journals stay readable.
+    /// `auto_leave` is valid only in a joint configuration. But earlier builds also stored it when a joint change added
+    /// the first voters to an empty membership. This function clears the flag in that case, so that those journals stay
+    /// readable.
     pub(crate) fn read_stored(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let start = reader.offset();
         let mut membership = Self::read_lists(reader)?;

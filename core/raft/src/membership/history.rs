@@ -1,8 +1,9 @@
 //! The sequence of memberships in the log.
 //!
-//! A candidate uses a change as soon as it is in its log. The leader that proposed the change, and the host, use it
-//! only once it is applied. A node therefore needs several memberships at once, and keeps all of them from the last
-//! snapshot to the end of the log. Truncating the log also truncates this history.
+//! A node needs several memberships at once. As a candidate, it uses a change as soon as the change is in its log. As
+//! the leader that proposed a change, it uses the change only after applying it. The application, too, sees only
+//! applied changes. So the node keeps every membership from the last snapshot to the end of the log. Truncating the log
+//! also truncates this history.
 
 use alloc::collections::VecDeque;
 
@@ -15,7 +16,7 @@ pub(crate) struct History {
     memberships: VecDeque<(u64, Membership)>,
     /// The number of memberships at the end of the list that are not applied yet.
     unapplied_count: usize,
-    /// A copy of the last applied membership, because hosts read it very often.
+    /// A copy of the last applied membership, because applications read it very often.
     applied: Membership,
 }
 
@@ -51,8 +52,8 @@ impl History {
         &self.memberships[later.saturating_sub(1)].1
     }
 
-    /// Records the change that was appended at `index`. An invalid change has no effect on any node. Only a leader with
-    /// validation turned off appends one.
+    /// Records the change that was appended at `index`. Every node ignores an invalid change, which only a leader with
+    /// validation turned off can append.
     pub(crate) fn append(&mut self, index: u64, change: &MembershipChange) {
         if let Ok(next) = self.newest().1.after_logged_change(change) {
             self.memberships.push_back((index, next));
@@ -88,8 +89,8 @@ impl History {
         self.applied.clone_from(applied);
     }
 
-    /// Drops the memberships that were replaced at or before `index`, and returns the membership as of `index`. That
-    /// index must be applied.
+    /// Drops the memberships that were replaced at or before `index`, and returns the membership as of `index`. The
+    /// entry at `index` must already be applied.
     pub(crate) fn compact(&mut self, index: u64) -> Membership {
         while self
             .memberships

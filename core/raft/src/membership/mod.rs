@@ -1,12 +1,18 @@
 //! The members of a group, and the rules for changing them.
 //!
 //! Nodes switch to a new voter set at different times, so an arbitrary change could create two disjoint majorities, and
-//! with them two leaders. There are two safe kinds of change. If the sets differ by one voter, their majorities always
-//! overlap (dissertation, section 4.1). Otherwise the group passes through a *joint* configuration, in which every
-//! decision needs a majority of both sets (paper, section 6).
+//! with them two leaders. There are two safe kinds of change:
 //!
-//! A [`Membership`] is a plain value, and a change is a pure function from one to the next. `history` keeps the
-//! memberships of a log. The crate's `applied` module decides which of them a node uses for quorums.
+//! - The old and new voter sets differ by one voter. Their majorities then always overlap (dissertation, section 4.1).
+//! - The group passes through a *joint* configuration, in which every decision needs a majority of both sets (paper,
+//!   section 6).
+//!
+//! A [`Membership`] is a plain value, and a change is a pure function from one membership to the next. The `history`
+//! module keeps all memberships that occur in a log. The crate's `applied` module decides which membership a node uses
+//! for quorums.
+//!
+//! A *witness* is a voter that has no state machine and never leads. A *full voter* is any other voter. The voter sets
+//! hold both kinds, but [`Standing::Voter`] means only a full voter.
 
 mod change;
 mod encoding;
@@ -40,7 +46,8 @@ use crate::NodeId;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
-    /// The voters, or the new voter set of a joint configuration. There are at most [`MAX_VOTERS`].
+    /// The voters, including witnesses. In a joint configuration, this is the new voter set. It has at most
+    /// [`MAX_VOTERS`] nodes.
     incoming: Vec<NodeId>,
     /// The old voter set of a joint configuration, and otherwise empty.
     outgoing: Vec<NodeId>,
@@ -59,7 +66,7 @@ pub struct Membership {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Standing {
-    /// A member that votes and can become the leader.
+    /// A full voter: a member that votes and can become the leader.
     Voter,
     /// A member that votes and stores the log, but has no state machine and never campaigns.
     Witness,
@@ -135,8 +142,7 @@ impl Membership {
         membership.checked()
     }
 
-    /// Returns the current voters, including witnesses, or only the new (incoming) voter set during a joint
-    /// configuration.
+    /// Returns the voters, including witnesses. In a joint configuration, returns only the new voter set.
     pub fn incoming(&self) -> &[NodeId] {
         &self.incoming
     }
@@ -187,7 +193,7 @@ impl Membership {
         }
     }
 
-    /// Returns whether `node` is a voter or witness, in either the old or the new voter set.
+    /// Returns whether `node` votes, as a full voter or as a witness, in either the old or the new voter set.
     pub fn is_voter(&self, node: NodeId) -> bool {
         matches!(self.standing(node), Standing::Voter | Standing::Witness)
     }

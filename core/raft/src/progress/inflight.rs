@@ -1,15 +1,16 @@
 //! Flow control: the unacknowledged appends to one follower.
 //!
-//! Both the number of appends and their bytes are limited. With only the first limit, large appends could overwhelm a
-//! follower. With only the second, small ones could pile up in its queue.
+//! The leader limits both the number of these appends and their total size. Without the size limit, large appends could
+//! overwhelm a follower. Without the limit on their number, small appends could pile up in the follower's queue.
 
 use alloc::collections::VecDeque;
 
 /// The append messages that were sent to a follower and are not acknowledged yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Inflight {
-    /// The last index and the payload bytes of every append.
+    /// For each append, oldest first: the index of its last entry, and its payload size in bytes.
     appends: VecDeque<(u64, u64)>,
+    /// The sum of the payload sizes in `appends`.
     bytes: u64,
 }
 

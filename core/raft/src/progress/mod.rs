@@ -1,11 +1,12 @@
 //! The leader's record of replication to one member, with its flow control.
 //!
-//! Waiting for the reply to each append leaves the network idle, but pipelining to a follower whose log differs wastes
-//! bandwidth. So each follower is in one of three states, which have the same names as in etcd's raft:
+//! Waiting for the reply to each append leaves the network idle. But pipelining appends wastes bandwidth if the
+//! follower's log differs from the leader's. So each follower is in one of three states, which have the same names as
+//! in etcd's raft:
 //!
 //! - *Probe*: the leader sends one append at a time, until the follower accepts one.
-//! - *Replicate*: the leader advances the next index with every append, within the in-flight limits. A rejection
-//!   returns the follower to *Probe*.
+//! - *Replicate*: the leader sends appends without waiting for replies, up to the in-flight limits. A rejection returns
+//!   the follower to *Probe*.
 //! - *Snapshot*: the follower needs compacted entries, and waits for a snapshot.
 
 mod inflight;
@@ -15,7 +16,7 @@ pub use inflight::Inflight;
 use super::snapshot::SnapshotOutcome;
 use crate::Micros;
 
-/// The mode in which a leader replicates entries to a follower.
+/// The state of replication to a follower, which decides how the leader sends it entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -41,7 +42,7 @@ pub(super) struct InflightLimit {
 /// `match_index` is always less than `next_index`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// The replication mode for this member.
+    /// The state of replication to this member.
     pub state: ProgressState,
     /// The highest index up to which the member's durable log is known to match the leader's.
     pub match_index: u64,
@@ -51,18 +52,19 @@ pub struct Progress {
     pub inflight: Inflight,
     /// The index of the snapshot being sent to the member, or zero if there is none.
     pub pending_snapshot: u64,
-    /// The time of the member's last reply in this term. Initially, it is the time at which the leader was elected or
-    /// the member was added.
+    /// The time of the member's last reply in this term. Before the first reply, this is the time at which the leader
+    /// was elected or the member was added.
     pub last_heard: Micros,
-    /// Whether the member has replied or was added since the leader was elected.
+    /// Whether the member has replied to this leader. A member that is added during the term is active from the start.
     ///
-    /// This stays true if the member fails. To detect that, use [`Raft::is_responsive`](super::Raft::is_responsive).
+    /// This stays true if the member fails. To detect a failure, use
+    /// [`Raft::is_responsive`](super::Raft::is_responsive).
     pub is_active: bool,
-    /// The highest commit index sent to the member in the current replication mode.
+    /// The highest commit index that was sent to the member. A return to probing caps it at `match_index`.
     pub commit_sent: u64,
     /// Whether a probing append has been sent and is waiting for a reply.
     pub probe_sent: bool,
-    /// The last heartbeat round that the member acknowledged.
+    /// The round number of the last heartbeat that the member acknowledged.
     pub acked_round: u64,
     /// The time at which the last acknowledged heartbeat was sent, by the leader's clock.
     pub acked_sent_at: Micros,
@@ -86,7 +88,7 @@ impl Progress {
         }
     }
 
-    /// Creates the leader's own progress. Its log is durable up to `match_index`.
+    /// Creates the leader's own progress. The leader's log is durable up to `match_index`.
     pub(super) fn own(now: Micros, match_index: u64, next_index: u64) -> Self {
         Self {
             state: ProgressState::Replicate,
@@ -110,7 +112,8 @@ impl Progress {
         }
     }
 
-    /// Records a sent append that ends at `last_index`. For an empty append, that is the preceding index.
+    /// Records a sent append that ends at `last_index`. For an empty append, `last_index` is the append's
+    /// `previous_index`.
     #[inline(always)]
     pub(super) fn append_sent(&mut self, last_index: u64, bytes: u64, commit_index: u64) {
         self.commit_sent = self.commit_sent.max(commit_index.min(last_index));
@@ -131,7 +134,7 @@ impl Progress {
     /// Returns `false` and changes nothing if the acknowledgement is stale or a duplicate.
     #[inline(always)]
     pub(super) fn accept(&mut self, match_index: u64, first_index: u64) -> bool {
-        // Outside of `Replicate`, even an unchanged match index is useful: it confirms where the logs match.
+        // In `Probe` and `Snapshot`, even an unchanged match index is useful: it confirms where the logs match.
         let confirms_probe =
             self.state != ProgressState::Replicate && match_index == self.match_index;
         if match_index <= self.match_index && !confirms_probe {
@@ -142,12 +145,13 @@ impl Progress {
         match self.state {
             ProgressState::Probe => self.start_replicating(),
             ProgressState::Replicate => self.inflight.remove_acknowledged(match_index),
-            // The member may have caught up without the snapshot. It needs none if its next entry is in the log.
+            // The member no longer needs a snapshot if the leader's log still has the member's next entry.
             ProgressState::Snapshot => {
                 if match_index + 1 >= first_index {
                     self.start_replicating();
                 } else if match_index >= self.pending_snapshot {
-                    // The snapshot arrived, but the log was compacted past it, so the member needs a newer one.
+                    // The snapshot arrived, but the leader has since compacted the entries that follow it. The member
+                    // needs a newer snapshot.
                     self.probe_from(match_index + 1);
                 }
             }
@@ -155,8 +159,8 @@ impl Progress {
         true
     }
 
-    /// Records that the member rejected the append after `rejected_index`, and that the two logs cannot match beyond
-    /// `max_match_index`.
+    /// Records that the member rejected the append whose `previous_index` was `rejected_index`, and that the two logs
+    /// cannot match beyond `max_match_index`.
     ///
     /// Returns `false` and changes nothing if the rejection is stale.
     pub(super) fn reject(&mut self, rejected_index: u64, max_match_index: u64) -> bool {
@@ -187,14 +191,15 @@ impl Progress {
         self.probe_sent = false;
     }
 
-    /// Returns to probing after a snapshot transfer: from the snapshot's index if it arrived, and otherwise from the
-    /// match index. In both cases, the next probe waits until the member replies again.
+    /// Returns to probing after a snapshot transfer. Probing starts after the snapshot if the snapshot arrived, and
+    /// after the match index if the transfer failed.
     pub(super) fn snapshot_ended(&mut self, outcome: SnapshotOutcome) {
         let assumed_index = match outcome {
             SnapshotOutcome::Arrived => self.pending_snapshot,
             SnapshotOutcome::Failed => 0,
         };
         self.probe_from(assumed_index.max(self.match_index) + 1);
+        // Pause until the member replies again, as if a probe were in flight.
         self.probe_sent = true;
     }
 
@@ -223,7 +228,7 @@ impl Progress {
         self.pending_snapshot = 0;
         self.inflight.clear();
         self.probe_sent = false;
-        // A commit index that was sent with the appends in flight may have been lost with them.
+        // The appends in flight may be lost, so the commit index that they carried must be sent again.
         self.commit_sent = self.commit_sent.min(self.match_index);
     }
 

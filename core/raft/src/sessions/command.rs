@@ -8,11 +8,13 @@ use crate::codec::{DecodeError, Reader, put_bytes, put_varint};
 /// A client's request to open, use or close a session, stored as the payload of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
-    /// Opens a session, whose ID is the index of the log entry. If this command is sent twice, it opens two sessions,
-    /// and the client uses one of them.
+    /// Opens a session, whose ID is the index of the log entry. A retry of this command opens a second session, and the
+    /// client uses only one of the two.
     ///
-    /// It has the same bytes for every client. Put a unique request ID before each payload, and remove it before
-    /// [`Command::decode`]. Otherwise two clients can take the same session, and the commands of one never run.
+    /// `Open` encodes to the same bytes for every client, so a client cannot tell which log entry holds its own
+    /// request. Put a unique request ID before each encoded command, and strip the ID before you call
+    /// [`Command::decode`]. Otherwise two clients can end up in the same session, where the commands of one client are
+    /// mistaken for retries and never run.
     Open,
     /// A command for the state machine.
     Call(Call<'a>),
@@ -30,7 +32,7 @@ pub struct Call<'a> {
     /// The ID of the client's session.
     pub session: u64,
     /// The sequence number of the command within its session, starting at 1. A client may send several commands without
-    /// waiting for replies. They are executed in order.
+    /// waiting for replies. The commands are executed in the order of their sequence numbers.
     pub sequence: u64,
     /// The sequence number up to which the client has received all replies, or zero if it has received none.
     pub acknowledged: u64,

@@ -1,4 +1,7 @@
-//! The binary encoding of the session table, for snapshots.
+//! The binary encoding of the table of client sessions, for snapshots.
+//!
+//! A session's ID is the index of the log entry that opened it, and `last_used` is the index of the last entry that
+//! used it. Each session stores the replies that its client has not acknowledged yet.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
@@ -7,7 +10,7 @@ use alloc::vec::Vec;
 use super::{Limits, Session, Sessions};
 use crate::codec::{DecodeError, Kind, Reader, frame, put_bytes, put_varint, unframe};
 
-/// The minimum size of an encoded session: one byte each for its ID, its last use, its acknowledged sequence number and
+/// The minimum size of an encoded session: one byte each for its ID, `last_used`, its acknowledged sequence number and
 /// its reply count.
 const MIN_SESSION_BYTES: usize = 4;
 
@@ -110,7 +113,8 @@ fn read_session(reader: &mut Reader<'_>, limits: Limits) -> Result<(u64, Session
     let last_sequence = acknowledged
         .checked_add(count as u64)
         .ok_or_else(impossible)?;
-    // Each executed command has its own log entry, after the entry that opened the session and up to its last use.
+    // Each executed command has its own log entry, with an index in `id + 1..=last_used`. So the session cannot have
+    // executed more than `last_used - id` commands.
     if last_sequence > last_used - id {
         return Err(impossible());
     }

@@ -1,12 +1,11 @@
 //! Client sessions, which make a retried command take effect only once.
 //!
-//! A client that gets no reply cannot tell whether its command was lost, so it retries, and the
-//! command may enter the log twice. The state machine must detect this (dissertation, section 6.3).
-//! The client opens a *session* and numbers its commands. [`Sessions`] stores the replies, and
-//! answers a duplicate with the stored reply.
+//! A client that gets no reply cannot tell whether its command was lost, so it retries, and the command may enter the
+//! log twice. The state machine must detect the duplicate (dissertation, section 6.3). The client opens a *session* and
+//! numbers its commands. [`Sessions`] stores the replies, and answers a duplicate with the stored reply.
 //!
-//! Sessions depend only on the log, so they are identical on every node. They never expire by the
-//! clock. When there are too many, the least recently used one, by log index, is dropped.
+//! Sessions depend only on the log, so they are identical on every node. They never expire by the clock. When there are
+//! too many sessions, the one whose last use has the lowest log index expires.
 //!
 //! ```
 //! use quorate::raft::sessions::{Call, Command, Limits, Outcome, Sessions};
@@ -36,10 +35,10 @@ use alloc::sync::Arc;
 
 pub use command::{Call, Command};
 
-/// Limits on the number of client sessions, and on the replies that each stores to answer retried commands.
+/// Limits on the number of client sessions, and on the replies that each session stores to answer retried commands.
 ///
-/// They are part of the replicated state and are saved in snapshots. Use the same limits on every
-/// node, or the nodes will expire different sessions and diverge.
+/// The limits are part of the replicated state and are saved in snapshots. Use the same limits on every node, or the
+/// nodes will expire different sessions and diverge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// The maximum number of open sessions, at least 1.
@@ -47,7 +46,8 @@ pub struct Limits {
     /// The maximum number of unacknowledged replies per session, at least 1. This is also how many
     /// commands a client can have in flight.
     pub max_replies: u64,
-    /// The maximum bytes of stored replies per session, at least 1. One reply may exceed it.
+    /// The maximum bytes of stored replies per session, at least 1. The last stored reply may take a session above this
+    /// limit.
     pub max_reply_bytes: u64,
 }
 
@@ -62,8 +62,8 @@ impl Default for Limits {
     }
 }
 
-/// The table of client sessions with which a replicated state machine executes each command at most once, even if the
-/// client retries it.
+/// A table of client sessions. It lets a replicated state machine execute each command at most once, even if the client
+/// retries the command.
 ///
 /// Pass every committed command through [`Sessions::apply`], and include [`Sessions::encode`] in
 /// your snapshots. The [module documentation](self) has an example.
@@ -78,7 +78,8 @@ pub struct Sessions {
     by_last_use: BTreeMap<u64, u64>,
     /// The total size of the stored replies of all sessions.
     reply_bytes: u64,
-    /// An injected bug that breaks [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
+    /// Whether duplicates are executed again. Mutation tests set this to break
+    /// [`Rule::SessionsApplyOnce`](crate::Rule::SessionsApplyOnce).
     #[cfg(feature = "mutants")]
     executes_duplicates: bool,
 }
@@ -86,6 +87,7 @@ pub struct Sessions {
 /// The state of one client's session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Session {
+    /// The index of the last log entry that used this session.
     last_used: u64,
     /// The sequence number of the last executed command, or zero if there is none.
     last_sequence: u64,
@@ -134,8 +136,8 @@ impl Outcome {
 /// numbers. Every node rejects the same commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
-    /// The session is unknown or has expired. Commands without a reply may or may not have run, so
-    /// the client must open a new session and check the state.
+    /// The session is unknown or has expired. Commands that got no reply may or may not have run. The client must open
+    /// a new session, and read the state machine to find out.
     #[error("session {session} is expired or unknown")]
     Expired {
         /// The session ID in the command.
@@ -192,8 +194,8 @@ impl Sessions {
         }
     }
 
-    /// Creates a table of client sessions with an injected bug for mutation tests: it executes retried commands again
-    /// if `rule` is `SessionsApplyOnce`.
+    /// Creates a session table for mutation tests. If `rule` is `SessionsApplyOnce`, the table has an injected bug: it
+    /// executes retried commands again.
     #[cfg(feature = "mutants")]
     pub fn breaking(limits: Limits, rule: crate::Rule) -> Self {
         Self {
@@ -202,16 +204,15 @@ impl Sessions {
         }
     }
 
-    /// Applies the client command in the log entry at `index`: opens or closes a session, or executes a call unless it
-    /// is a retry.
+    /// Applies the client command in the log entry at `index`, which opens a session, closes one, or holds a [`Call`].
     ///
-    /// Calls `execute` with the payload of a [`Call`] unless it is a duplicate. `execute` must be
-    /// deterministic. The cost is O(log sessions), plus dropping the acknowledged replies.
+    /// For a call that is not a duplicate, runs `execute` on the call's payload. `execute` must be deterministic. The
+    /// cost is O(log sessions), plus dropping the acknowledged replies.
     ///
     /// # Errors
     ///
-    /// If the command is rejected. The session may still be marked as used, and its acknowledged
-    /// replies dropped.
+    /// If the command is rejected. Even a rejected call can mark its session as recently used, and drop the replies
+    /// that the call acknowledges.
     pub fn apply(
         &mut self,
         index: u64,
