@@ -121,7 +121,7 @@ impl Acks {
     pub fn entered<'a>(&'a self, table: &'a Table) -> impl Iterator<Item = ReplicaId> + 'a {
         table
             .active()
-            .filter(|&replica| self.row_under(table, replica).is_some())
+            .filter(|&replica| self.row_in_epoch_of(table, replica).is_some())
     }
 
     /// Returns the version vector of the events that every active replica has acknowledged.
@@ -129,7 +129,11 @@ impl Acks {
     /// A replica without an acknowledgement counts as empty, so the frontier falls when the table changes or a replica
     /// joins. Pruning horizons do not fall with it. O(active replicas²), independent of the number of elements.
     pub fn frontier(&self, table: &Table) -> VersionVector {
-        meet(table.active().map(|replica| self.row_under(table, replica)))
+        meet(
+            table
+                .active()
+                .map(|replica| self.row_in_epoch_of(table, replica)),
+        )
     }
 
     /// Returns the active replica that lacks the most events of `context`, and how many it lacks.
@@ -140,7 +144,7 @@ impl Acks {
         table
             .active()
             .map(|replica| {
-                let row = self.row_under(table, replica).unwrap_or(&nothing);
+                let row = self.row_in_epoch_of(table, replica).unwrap_or(&nothing);
                 (replica, context.excess_over(row))
             })
             .filter(|&(_, missing)| missing > 0)
@@ -164,19 +168,19 @@ impl Acks {
         if !matches!(member, Some(Member::Fenced { .. })) {
             return Err(NotClosable::NotFenced { replica, member });
         }
-        let mut held = Vec::new();
+        let mut counts = Vec::new();
         let mut missing = Vec::new();
         for reporter in table.active() {
-            match self.row_under(table, reporter) {
-                Some(row) => held.push((reporter, row.get(replica))),
+            match self.row_in_epoch_of(table, reporter) {
+                Some(row) => counts.push((reporter, row.get(replica))),
                 None => missing.push(reporter),
             }
         }
         if !missing.is_empty() {
             return Err(NotClosable::Silent { replica, missing });
         }
-        let highest = held.iter().map(|&(_, count)| count).max().unwrap_or(0);
-        let behind: Vec<(ReplicaId, u64)> = held
+        let highest = counts.iter().map(|&(_, count)| count).max().unwrap_or(0);
+        let behind: Vec<(ReplicaId, u64)> = counts
             .into_iter()
             .filter(|&(_, count)| count < highest)
             .map(|(reporter, count)| (reporter, highest - count))
@@ -192,7 +196,11 @@ impl Acks {
     }
 
     /// Returns the acknowledgement of `replica`, or `None` if it sent none or `table` is from another epoch.
-    pub(super) fn row_under(&self, table: &Table, replica: ReplicaId) -> Option<&VersionVector> {
+    pub(super) fn row_in_epoch_of(
+        &self,
+        table: &Table,
+        replica: ReplicaId,
+    ) -> Option<&VersionVector> {
         (table.epoch() == self.epoch)
             .then(|| self.row(replica))
             .flatten()

@@ -117,12 +117,16 @@ impl PruneCertificate {
     /// tombstone up to `n` will be sent to any replica.
     pub fn of(acks: &Acks, table: &Table, before: &VersionVector, after: &VersionVector) -> Self {
         let frontier = acks.frontier(table);
-        let row = |replica| acks.row_under(table, replica).cloned().unwrap_or_default();
+        let row = |replica| {
+            acks.row_in_epoch_of(table, replica)
+                .cloned()
+                .unwrap_or_default()
+        };
         let (mut pruned, mut uncovered) = (Vec::new(), Vec::new());
         for (replica, upto) in after.iter() {
-            let (from, covered) = (before.get(replica), frontier.get(replica));
-            push_range(&mut pruned, replica, from, upto.min(covered));
-            push_range(&mut uncovered, replica, from.max(covered), upto);
+            let (from, acknowledged) = (before.get(replica), frontier.get(replica));
+            push_range(&mut pruned, replica, from, upto.min(acknowledged));
+            push_range(&mut uncovered, replica, from.max(acknowledged), upto);
         }
         Self {
             epoch: table.epoch(),
@@ -162,7 +166,7 @@ impl PruneCertificate {
                 table: table.epoch(),
             });
         }
-        self.verify_owners(table)?;
+        self.verify_row_owners(table)?;
         self.verify_rows(durable)?;
         let meet = meet(self.rows.iter().map(|(_, row)| Some(row)));
         if meet != self.frontier {
@@ -174,7 +178,7 @@ impl PruneCertificate {
         self.verify_ranges()
     }
 
-    fn verify_owners(&self, table: &Table) -> Result<(), CertificateError> {
+    fn verify_row_owners(&self, table: &Table) -> Result<(), CertificateError> {
         verify_order(self.rows.iter().map(|&(owner, _)| owner))?;
         if let Some(&(replica, _)) = self.rows.iter().find(|(owner, _)| !table.is_active(*owner)) {
             return Err(CertificateError::ForeignRow { replica });
@@ -195,16 +199,16 @@ impl PruneCertificate {
         durable: impl Fn(ReplicaId) -> Option<VersionVector>,
     ) -> Result<(), CertificateError> {
         for &(owner, ref row) in &self.rows {
-            let held = durable(owner).unwrap_or_default();
+            let stored = durable(owner).unwrap_or_default();
             let excess = row
                 .iter()
-                .find(|&(replica, claimed)| claimed > held.get(replica));
+                .find(|&(replica, claimed)| claimed > stored.get(replica));
             if let Some((replica, claimed)) = excess {
                 return Err(CertificateError::RowBeyondDurable {
                     owner,
                     replica,
                     claimed,
-                    durable: held.get(replica),
+                    durable: stored.get(replica),
                 });
             }
         }

@@ -16,7 +16,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Store, sharing_paths};
+use super::{Store, copy_sharing_paths};
 use crate::text::{Span, order_of};
 use crate::{Delta, Dot, Record, Rule, VersionVector};
 
@@ -55,8 +55,8 @@ impl Store {
             return Vec::from([self.events_since(since)]);
         }
         let removals = self.removals_since(since);
-        let for_scan = (removals.len() as u64).saturating_sub(CHEAP_SCAN) / 2;
-        let wanted = extra.saturating_add(limit as u64).max(for_scan);
+        let to_amortize_scan = (removals.len() as u64).saturating_sub(CHEAP_SCAN) / 2;
+        let wanted = extra.saturating_add(limit as u64).max(to_amortize_scan);
         let mut batches = Vec::from([self.next_batch(since, limit, &removals)]);
         while let Some(Delta { upto, .. }) = batches.last()
             && *upto != self.context
@@ -94,7 +94,7 @@ impl Store {
         let upto = self.sound_cut(&since, limit as u64, removals);
         let (mut live, mut records) = (Vec::new(), Vec::new());
         for (replica, from) in upto.beyond(&since) {
-            let (last, known) = (upto.get(replica), records.len());
+            let (last, first_copied) = (upto.get(replica), records.len());
             let journal = self.journal.above(replica, from);
             records.extend(
                 journal
@@ -105,7 +105,7 @@ impl Store {
                 .live
                 .above(replica, from)
                 .take_while(|event| event.dot.counter <= last);
-            live.extend(sharing_paths(events, &records[known..]));
+            live.extend(copy_sharing_paths(events, &records[first_copied..]));
         }
         Delta {
             sender: self.replica,
@@ -135,14 +135,14 @@ impl Store {
             )
         };
         let mut cut: VersionVector = self.context.iter().map(share).collect();
-        let mut included = since.clone();
+        let mut checked = since.clone();
         // Each event is checked once, when the cut first includes it.
         loop {
-            let Some((replica, from)) = cut.beyond(&included).next() else {
+            let Some((replica, from)) = cut.beyond(&checked).next() else {
                 return cut;
             };
             let last = Dot::new(replica, cut.get(replica));
-            included.raise(replica, last.counter);
+            checked.raise(replica, last.counter);
             for record in self
                 .journal
                 .above(replica, from)
@@ -156,9 +156,9 @@ impl Store {
                     cut.raise(dot.replica, dot.counter);
                 }
             }
-            let after = |dot| removals.partition_point(|&(removed, _)| removed <= dot);
-            let new = &removals[after(Dot::new(replica, from))..after(last)];
-            for removers in new.chunk_by(|a, b| a.0 == b.0) {
+            let index_after = |dot| removals.partition_point(|&(removed, _)| removed <= dot);
+            let newly_included = &removals[index_after(Dot::new(replica, from))..index_after(last)];
+            for removers in newly_included.chunk_by(|a, b| a.0 == b.0) {
                 if !removers.iter().any(|&(_, remover)| cut.contains(remover)) {
                     let (_, first) = removers[0];
                     cut.raise(first.replica, first.counter);

@@ -17,7 +17,7 @@ pub(super) struct Blocks {
     /// No block is empty.
     blocks: Vec<Arc<Vec<Record>>>,
     /// The number of pruned tombstones at the start of the first block. It is less than that block's length.
-    pruned: usize,
+    pruned_len: usize,
 }
 
 /// The maximum number of tombstones in a block.
@@ -32,13 +32,13 @@ impl Blocks {
 
     /// Returns all tombstones.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
-        self.from(0, self.pruned)
+        self.iter_from(0, self.pruned_len)
     }
 
     /// Returns the tombstones whose counters are greater than `since`.
     pub(super) fn above(&self, since: u64) -> impl Iterator<Item = &Record> + Clone + '_ {
         let (block, index) = self.position(since);
-        self.from(block, index)
+        self.iter_from(block, index)
     }
 
     /// Returns the first tombstone whose counter is greater than `since`.
@@ -71,7 +71,7 @@ impl Blocks {
     pub(super) fn pop(&mut self) -> Option<Record> {
         let record = Arc::make_mut(self.blocks.last_mut()?).pop();
         self.blocks.pop_if(|last| last.is_empty());
-        if matches!(&self.blocks[..], [only] if only.len() == self.pruned) {
+        if matches!(&self.blocks[..], [only] if only.len() == self.pruned_len) {
             *self = Self::default();
         }
         record
@@ -104,39 +104,40 @@ impl Blocks {
     pub(super) fn prune(&mut self, upto: u64, mut visit: impl FnMut(&Record)) {
         let (block, index) = self.position(upto);
         for dropped in self.blocks.drain(..block) {
-            dropped[self.pruned..].iter().for_each(&mut visit);
-            self.pruned = 0;
+            dropped[self.pruned_len..].iter().for_each(&mut visit);
+            self.pruned_len = 0;
         }
         let Some(first) = self.blocks.first_mut() else {
             return;
         };
-        first[self.pruned..index].iter().for_each(visit);
-        self.pruned = index;
+        first[self.pruned_len..index].iter().for_each(visit);
+        self.pruned_len = index;
         if index * 2 > first.len() {
             // More than half of the block is pruned, so copying the rest costs amortized O(1) per pruned tombstone.
             *first = Arc::new(first[index..].to_vec());
-            self.pruned = 0;
+            self.pruned_len = 0;
         }
     }
 
     /// Returns the block and index of the first tombstone whose counter is greater than `since`.
     fn position(&self, since: u64) -> (usize, usize) {
-        let is_upto = |block: &Arc<Vec<Record>>| block[block.len() - 1].dot.counter <= since;
+        let ends_at_or_before =
+            |block: &Arc<Vec<Record>>| block[block.len() - 1].dot.counter <= since;
         // Most lookups are for the newest tombstones.
         let block = match self.blocks.last() {
-            Some(last) if is_upto(last) => self.blocks.len(),
-            _ => self.blocks.partition_point(is_upto),
+            Some(last) if ends_at_or_before(last) => self.blocks.len(),
+            _ => self.blocks.partition_point(ends_at_or_before),
         };
-        let pruned = if block == 0 { self.pruned } else { 0 };
+        let pruned_len = if block == 0 { self.pruned_len } else { 0 };
         let index = self.blocks.get(block).map_or(0, |block| {
-            let records = &block[pruned..];
-            pruned + first_above(records.len(), |index| records[index].dot.counter, since)
+            let records = &block[pruned_len..];
+            pruned_len + first_above(records.len(), |index| records[index].dot.counter, since)
         });
         (block, index)
     }
 
     /// Returns the tombstones from this position to the end.
-    fn from(&self, block: usize, index: usize) -> impl Iterator<Item = &Record> + Clone + '_ {
+    fn iter_from(&self, block: usize, index: usize) -> impl Iterator<Item = &Record> + Clone + '_ {
         let (first, rest) = match &self.blocks[block..] {
             [first, rest @ ..] => (&first[index..], rest),
             [] => (&[][..], &[][..]),

@@ -28,9 +28,9 @@ pub(super) struct Dots {
     last_written: Option<(ReplicaId, usize)>,
     len: usize,
     /// The bytes that live events take.
-    used: usize,
+    used_bytes: usize,
     /// The bytes that removed events still take.
-    wasted: usize,
+    wasted_bytes: usize,
 }
 
 /// The page numbers of one author, in counter order. A row that was only [reserved](Dots::reserve_rows) is empty.
@@ -171,7 +171,7 @@ impl Dots {
     /// Adds an event and returns its slot. Its counter must be greater than those of its author's live events.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
         self.len += 1;
-        self.used += stored_size(live);
+        self.used_bytes += stored_size(live);
         if let Some((replica, number)) = self.last_written
             && replica == live.dot.replica
             && let Some(index) = self.pages[number].push(&live)
@@ -200,13 +200,13 @@ impl Dots {
         let stored_size = stored_size(page.get(index));
         let freed = page.remove(index).unwrap_or(0);
         self.len -= 1;
-        self.used -= stored_size;
-        self.wasted = self.wasted + stored_size - freed;
+        self.used_bytes -= stored_size;
+        self.wasted_bytes = self.wasted_bytes + stored_size - freed;
     }
 
     /// Returns whether there is enough waste that [`compact`](Self::compact) costs amortized O(1) per removal.
     pub(super) fn is_wasteful(&self) -> bool {
-        self.wasted > self.used + WASTE_ALLOWANCE
+        self.wasted_bytes > self.used_bytes + WASTE_ALLOWANCE
     }
 
     /// Copies the live events into new pages. Returns a function that maps each old slot to the new one.
@@ -249,26 +249,26 @@ impl Dots {
     ) -> Option<usize> {
         let numbers = self.rows.get(row)?.pages.get(position..)?;
         let (target, page) = (*numbers.first()?, &self.pages[numbers[0]]);
-        let used: usize = page
+        let used_bytes: usize = page
             .live_indexes()
             .map(|index| stored_size(page.get(index)))
             .sum();
-        if 3 * used >= 2 * page.stored_size() {
+        if 3 * used_bytes >= 2 * page.stored_size() {
             return Some(page.stored_size());
         }
-        let joined = numbers
+        let merged = numbers
             .get(1)
             .and_then(|&next| Page::packed(&[page, &self.pages[next]]));
-        let numbers = numbers[..=usize::from(joined.is_some())].to_vec();
-        let packed = joined.or_else(|| Page::packed(&[page]))?;
+        let numbers = numbers[..=usize::from(merged.is_some())].to_vec();
+        let packed = merged.or_else(|| Page::packed(&[page]))?;
         for (index, old) in self.slots_of(&numbers).enumerate() {
             will_move(self, old, slot(target, index));
         }
-        let before: usize = numbers
+        let old_size: usize = numbers
             .iter()
             .map(|&number| self.pages[number].stored_size())
             .sum();
-        self.wasted -= before - packed.stored_size();
+        self.wasted_bytes -= old_size - packed.stored_size();
         // Reuse the first page's number, because `compact` relies on the order of the pages.
         self.pages[target] = packed;
         if let [_, next] = numbers[..] {
@@ -277,12 +277,12 @@ impl Dots {
             self.last_written = None;
         }
         // Only `compact` frees an empty page, so that counts as waste.
-        self.wasted += size_of::<Page>()
+        self.wasted_bytes += size_of::<Page>()
             * numbers
                 .iter()
                 .filter(|&&number| self.pages[number].len() == 0)
                 .count();
-        Some(before)
+        Some(old_size)
     }
 
     /// Returns the slots of all live events, sorted by dot.
@@ -298,16 +298,16 @@ impl Dots {
         })
     }
 
-    pub(super) fn rows(&self) -> usize {
+    pub(super) fn row_count(&self) -> usize {
         self.rows.len()
     }
 
-    pub(super) fn used(&self) -> usize {
-        self.used
+    pub(super) fn used_bytes(&self) -> usize {
+        self.used_bytes
     }
 
-    pub(super) fn wasted(&self) -> usize {
-        self.wasted
+    pub(super) fn wasted_bytes(&self) -> usize {
+        self.wasted_bytes
     }
 
     /// Finds where the events of `replica` after `since` begin. Returns its pages from that point on, and the index
@@ -378,7 +378,7 @@ impl Dots {
             let last = &mut self.pages[last];
             last.truncate_removed(dot.counter);
             if last.len() > 0 {
-                page = last.close(dot);
+                page = last.seal_and_start_next(dot);
                 break;
             }
             row.pop();
@@ -411,7 +411,7 @@ impl Clone for Dots {
         self.pages.clone_from(&other.pages);
         self.rows.clone_from(&other.rows);
         (self.last_written, self.len) = (other.last_written, other.len);
-        (self.used, self.wasted) = (other.used, other.wasted);
+        (self.used_bytes, self.wasted_bytes) = (other.used_bytes, other.wasted_bytes);
     }
 }
 
@@ -483,8 +483,8 @@ mod tests {
             if live_dots.is_empty() || random.chance(if round % 10_000 < 5_000 { 800 } else { 200 })
             {
                 let last = model.range(above(0)).next_back();
-                let leap = if random.chance(1) { u32::MAX - 1 } else { 1 };
-                let counter = last.map_or(0, |(dot, _)| dot.counter) + u64::from(leap);
+                let counter_gap = if random.chance(1) { u32::MAX - 1 } else { 1 };
+                let counter = last.map_or(0, |(dot, _)| dot.counter) + u64::from(counter_gap);
                 let event = LiveEvent {
                     dot: Dot::new(replica, counter + random.below(2)),
                     at: Micros(random.below(u64::MAX)),

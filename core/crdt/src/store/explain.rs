@@ -50,10 +50,10 @@ impl Store {
         if !dots.is_empty() {
             return Explanation::Present { dots };
         }
-        let concerns = |other: &Path| other.is_under(path) || path.is_under(other);
+        let overlaps = |other: &Path| other.is_under(path) || path.is_under(other);
         let mut by: Vec<Removal> = self
             .journal()
-            .filter(|record| concerns(&record.path))
+            .filter(|record| overlaps(&record.path))
             .map(|record| Removal {
                 dot: record.dot,
                 at: record.at,

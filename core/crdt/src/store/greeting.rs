@@ -30,9 +30,9 @@ impl Store {
         }
         let since = self.delta_base(greeting);
         let delta = since.and_then(|since| self.delta_since(since));
-        let follows = delta.iter().flat_map(Delta::base_dots);
+        let base_dots = delta.iter().flat_map(Delta::base_dots);
         Some(Answer {
-            follows: follows.map(|dot| self.made_at(dot)).collect(),
+            follows: base_dots.map(|dot| self.made_at(dot)).collect(),
             news: delta.map_or_else(|| News::Full(self.full_state()), News::Delta),
             content: self.content_hash(),
         })
@@ -82,10 +82,10 @@ impl Store {
             return Ok(());
         }
         let (News::Delta(Delta { live, .. }) | News::Full(crate::FullState { live, .. })) = news;
-        let mut held = self.held();
+        let mut seen = self.seen_events();
         for event in live {
             // An unseen dot cannot clash with a local event, so skip the lookup.
-            if held.contains(event.dot)
+            if seen.contains(event.dot)
                 && self.get(event.dot).is_some_and(|ours| ours != event.into())
             {
                 return Err(clash(event.dot));
@@ -123,10 +123,10 @@ impl Store {
     /// Returns `None` if the hash cannot be computed, because this store may have removed an event that is still live
     /// at the sender.
     fn expected_hash(&self, delta: &Delta) -> Result<Option<u64>, AnswerError> {
-        let mut content = self.live.timed_hash();
-        let (mut held, mut removed) = (self.held(), Vec::new());
+        let mut hash = self.live.timed_hash();
+        let (mut seen, mut removed) = (self.seen_events(), Vec::new());
         for record in &delta.records {
-            for &dot in record.kills.iter().filter(|&&dot| held.contains(dot)) {
+            for &dot in record.kills.iter().filter(|&&dot| seen.contains(dot)) {
                 let Some(live) = self.get(dot) else {
                     continue;
                 };
@@ -143,18 +143,18 @@ impl Store {
         }
         // Several tombstones may list the same dot. Sort the dots to subtract each hash only once.
         let removed: Kills = removed.into_iter().collect();
-        for same in removed.chunk_by(Dot::eq) {
-            content = content.wrapping_sub(self.get(same[0]).map_or(0, |live| hashes(live).1));
+        for duplicates in removed.chunk_by(Dot::eq) {
+            hash = hash.wrapping_sub(self.get(duplicates[0]).map_or(0, |live| hashes(live).1));
         }
         for live in self.live_beyond(&delta.upto) {
-            content = content.wrapping_sub(hashes(live).1);
+            hash = hash.wrapping_sub(hashes(live).1);
         }
         for event in &delta.live {
             if !self.context.contains(event.dot) && !event.is_text() {
-                content = content.wrapping_add(hashes(event.into()).1);
+                hash = hash.wrapping_add(hashes(event.into()).1);
             }
         }
-        Ok(Some(content))
+        Ok(Some(hash))
     }
 
     /// Returns whether an event outside `theirs` may have removed an event within it.

@@ -41,12 +41,12 @@ impl Store {
     pub(super) fn apply_events(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.check_not_retired()?;
         self.check_sender(delta.sender, delta.epoch)?;
-        if let Some(event) = self.next_add(delta) {
-            let is_new = self.live.insert(Live::from(event));
+        if let Some(event) = self.as_single_add(delta) {
+            let is_new_path = self.live.insert(Live::from(event));
             self.context.raise(event.dot.replica, event.dot.counter);
             return Ok(MergeReport {
                 inserted: vec![event.dot],
-                added: if is_new {
+                added: if is_new_path {
                     vec![event.path.clone()]
                 } else {
                     Vec::new()
@@ -54,7 +54,7 @@ impl Store {
                 ..MergeReport::with_new_events(1)
             });
         }
-        if let Some((event, record)) = self.next_overwrite(delta) {
+        if let Some((event, record)) = self.as_single_overwrite(delta) {
             let mut report = MergeReport::with_new_events(1);
             report.inserted.push(event.dot);
             if self
@@ -89,24 +89,27 @@ impl Store {
     /// Returns the delta's event if the delta consists of one add that is the next event of another replica.
     ///
     /// This is the fast path for nearly every message of a sync session. Such a delta would pass every check.
-    fn next_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
-        delta.records.is_empty().then(|| self.next_event(delta))?
+    fn as_single_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
+        delta
+            .records
+            .is_empty()
+            .then(|| self.as_single_event(delta))?
     }
 
-    /// Like [`next_add`](Self::next_add), for an event that supersedes exactly one earlier event.
-    fn next_overwrite<'a>(&self, delta: &'a Delta) -> Option<(&'a LiveEvent, &'a Record)> {
+    /// Like [`as_single_add`](Self::as_single_add), for an event that supersedes exactly one earlier event.
+    fn as_single_overwrite<'a>(&self, delta: &'a Delta) -> Option<(&'a LiveEvent, &'a Record)> {
         let [record] = &delta.records[..] else {
             return None;
         };
         let is_valid = matches!(record.kills[..], [killed] if killed.counter > 0 && delta.since.contains(killed));
         let event = self
-            .next_event(delta)
+            .as_single_event(delta)
             .filter(|event| is_valid && event.dot == record.dot)?;
         Some((event, record))
     }
 
     /// Returns the delta's only live event, if it is the next event of another replica and is not text.
-    fn next_event<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
+    fn as_single_event<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
         let [event] = &delta.live[..] else {
             return None;
         };
@@ -196,10 +199,10 @@ impl Store {
         store.table = table;
         store.retired = retired;
         store.context.clone_from(&rest.context);
-        store.check_entries()?;
+        store.check_vector_replicas()?;
         {
-            let mut held = store.held();
-            rest.validate_seen(live.dots(), |dot| held.contains(dot))?;
+            let mut seen = store.seen_events();
+            rest.validate_seen(live.dots(), |dot| seen.contains(dot))?;
         }
         store.floor.clone_from(&rest.floor);
         store.journal.extend(rest.records.iter());
@@ -225,7 +228,7 @@ impl Store {
 
     /// Checks that the version vector lists only open replicas. A replica that waits for admission may also list IDs
     /// that it wrote under and that are not in the membership table yet.
-    fn check_entries(&self) -> Result<(), ApplyError> {
+    fn check_vector_replicas(&self) -> Result<(), ApplyError> {
         let is_allowed = |replica| match self.table.member(replica) {
             None => self.table.is_open(replica) || self.retired.is_some(),
             Some(member) => member.is_open(),
@@ -241,22 +244,22 @@ impl Store {
     ///
     /// Unlike a peer's version vector, the store's own is trusted even for IDs that are not in the membership table
     /// yet.
-    pub(super) fn held(&self) -> Bounds<impl Fn(ReplicaId) -> u64 + '_> {
+    pub(super) fn seen_events(&self) -> Bounds<impl Fn(ReplicaId) -> u64 + '_> {
         let (table, context) = (&self.table, &self.context);
         Bounds::new(|replica| table.seen_upto(replica, context).max(context.get(replica)))
     }
 
     /// Returns whether this store has seen an event.
-    pub(super) fn holds(&self, dot: Dot) -> bool {
-        self.held().contains(dot)
+    pub(super) fn has_seen(&self, dot: Dot) -> bool {
+        self.seen_events().contains(dot)
     }
 
-    /// Fails if `covers` includes events under this replica's ID that this store did not create.
+    /// Fails if `vector` includes events under this replica's ID that this store did not create.
     ///
     /// The store then rejects local writes, because their dots would already identify other events.
-    pub(crate) fn check_own_events(&mut self, covers: &VersionVector) -> Result<(), ApplyError> {
+    pub(crate) fn check_own_events(&mut self, vector: &VersionVector) -> Result<(), ApplyError> {
         let replica = self.author();
-        let (claimed, made) = (covers.get(replica), self.context.get(replica));
+        let (claimed, made) = (vector.get(replica), self.context.get(replica));
         if claimed > made {
             self.id_status = IdStatus::Superseded;
             return Err(ApplyError::OwnEventsAhead {
@@ -301,7 +304,7 @@ impl Store {
             let live = LiveList::of(&unseen);
             self.live = LiveSet::of(&live);
             report.inserted.reserve(unseen.len());
-            report.added.reserve(self.live.paths());
+            report.added.reserve(self.live.path_count());
             for (event, &index) in unseen.iter().zip(&live.by_dot) {
                 report.inserted.push(event.dot);
                 if live.is_first(index) {
@@ -365,20 +368,20 @@ impl Store {
         remaining
     }
 
-    /// Returns the items of `parts` whose dots this store has not seen. `parts` must be sorted by dot.
-    pub(super) fn unseen<'a, T>(&self, parts: &'a [T], dot: impl Fn(&T) -> Dot) -> Vec<&'a T> {
-        let mut held = self.held();
-        parts
+    /// Returns the items of `items` whose dots this store has not seen. `items` must be sorted by dot.
+    pub(super) fn unseen<'a, T>(&self, items: &'a [T], dot: impl Fn(&T) -> Dot) -> Vec<&'a T> {
+        let mut seen = self.seen_events();
+        items
             .iter()
-            .filter(|part| !held.contains(dot(part)))
+            .filter(|item| !seen.contains(dot(item)))
             .collect()
     }
 
     /// Returns the live events of a message that this store has not seen, except for text.
     fn unseen_events<'a>(&self, live: &'a [LiveEvent]) -> Vec<&'a LiveEvent> {
-        let mut held = self.held();
+        let mut seen = self.seen_events();
         live.iter()
-            .filter(|event| !held.contains(event.dot) && !event.is_text())
+            .filter(|event| !seen.contains(event.dot) && !event.is_text())
             .collect()
     }
 

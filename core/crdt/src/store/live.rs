@@ -26,9 +26,9 @@ pub(super) struct LiveSet {
     /// The slots of all live events, sorted by path and dot.
     order: Order,
     /// The number of distinct paths in `order`.
-    paths: usize,
+    path_count: usize,
     /// The total bytes of all paths and payloads.
-    content: usize,
+    content_bytes: usize,
     /// The sum of the hashes of all live events, for comparing states in O(1).
     hash: u64,
     /// Like `hash`, but includes each event's time. Two different events with the same dot rarely have the same time.
@@ -77,7 +77,7 @@ impl LiveSet {
         for (&slot, live) in slots.iter().zip(&live.by_path) {
             match last.replace((slot, live.path)) {
                 Some((sibling, path)) if path == live.path => set.mark_same_path(sibling, slot),
-                _ => set.paths += 1,
+                _ => set.path_count += 1,
             }
         }
         // Build the index from the list, where events with neighboring paths are adjacent in memory. In the pages they
@@ -96,7 +96,7 @@ impl LiveSet {
             .map(|index| slots[index])
             .collect();
         self.order = Order::default();
-        self.paths = sorted.len();
+        self.path_count = sorted.len();
         let mut last = None;
         for chunk in sorted.chunks(PAGE_CAPACITY / 4 * 3) {
             prefetch(
@@ -110,7 +110,7 @@ impl LiveSet {
                     .filter(|&sibling| self.path_of(sibling) == self.path_of(slot))
                 {
                     self.mark_same_path(sibling, slot);
-                    self.paths -= 1;
+                    self.path_count -= 1;
                 }
             }
         }
@@ -123,13 +123,13 @@ impl LiveSet {
     /// See [`Dots::repack`].
     pub(super) fn repack(&mut self, row: usize, position: usize) -> Option<usize> {
         let mut moves = Vec::new();
-        let weight = self.dots.repack(row, position, |dots, old, new| {
+        let old_size = self.dots.repack(row, position, |dots, old, new| {
             moves.push((self.order.find(dots, old), new));
         });
         for (start, slot) in moves {
             self.order.replace_at(start, slot);
         }
-        weight
+        old_size
     }
 
     /// Lets clones share the memory of the current events.
@@ -142,12 +142,12 @@ impl LiveSet {
         self.dots.len()
     }
 
-    pub(super) fn paths(&self) -> usize {
-        self.paths
+    pub(super) fn path_count(&self) -> usize {
+        self.path_count
     }
 
-    pub(super) fn content(&self) -> usize {
-        self.content
+    pub(super) fn content_bytes(&self) -> usize {
+        self.content_bytes
     }
 
     pub(super) fn hash(&self) -> u64 {
@@ -354,7 +354,7 @@ impl LiveSet {
         let sibling = self.order.insert(&self.dots, key(live), slot);
         match sibling {
             Some(sibling) => self.mark_same_path(sibling, slot),
-            None => self.paths += 1,
+            None => self.path_count += 1,
         }
         sibling.is_none()
     }
@@ -363,7 +363,7 @@ impl LiveSet {
     pub(super) fn insert_at(&mut self, start: Start, live: Live<'_>) {
         let slot = self.insert_unordered(live);
         self.order.insert_at(&self.dots, start, slot);
-        self.paths += 1;
+        self.path_count += 1;
     }
 
     /// Inserts an event like [`insert`](Self::insert), and removes the events of `kills` that are at its path. Returns
@@ -439,7 +439,7 @@ impl LiveSet {
                 self.dots.set_shares_path(last, false);
             }
         } else {
-            self.paths -= 1;
+            self.path_count -= 1;
         }
         self.release(slot);
     }
@@ -455,7 +455,7 @@ impl LiveSet {
         let (hash, timed) = hashes(live);
         self.hash = self.hash.wrapping_add(hash);
         self.timed_hash = self.timed_hash.wrapping_add(timed);
-        self.content += content(live);
+        self.content_bytes += content_bytes(live);
         self.dots.insert(live)
     }
 
@@ -465,7 +465,7 @@ impl LiveSet {
         let (hash, timed) = hashes(live);
         self.hash = self.hash.wrapping_sub(hash);
         self.timed_hash = self.timed_hash.wrapping_sub(timed);
-        self.content -= content(live);
+        self.content_bytes -= content_bytes(live);
         self.dots.remove(slot);
         if self.dots.is_wasteful() {
             self.order.remap_slots(self.dots.compact());
@@ -489,7 +489,7 @@ impl Clone for LiveSet {
     fn clone_from(&mut self, other: &Self) {
         self.dots.clone_from(&other.dots);
         self.order.clone_from(&other.order);
-        (self.paths, self.content) = (other.paths, other.content);
+        (self.path_count, self.content_bytes) = (other.path_count, other.content_bytes);
         (self.hash, self.timed_hash) = (other.hash, other.timed_hash);
     }
 }
@@ -498,9 +498,9 @@ impl Clone for LiveSet {
 ///
 /// In a loop this tight, the processor overlaps many cache misses. A loop that also processed the events would wait for
 /// each miss in turn.
-fn prefetch<'a>(list: &mut Vec<Live<'a>>, dots: impl Iterator<Item = Live<'a>>) {
+fn prefetch<'a>(list: &mut Vec<Live<'a>>, events: impl Iterator<Item = Live<'a>>) {
     list.clear();
-    list.extend(dots);
+    list.extend(events);
     let bytes = list.iter().filter_map(|live| live.path.as_bytes().first());
     black_box(bytes.fold(0, |all, byte| all | byte));
 }
@@ -512,7 +512,7 @@ fn key(live: Live<'_>) -> Key<'_> {
     }
 }
 
-fn content(live: Live<'_>) -> usize {
+fn content_bytes(live: Live<'_>) -> usize {
     live.path.as_bytes().len() + live.payload.len()
 }
 

@@ -32,9 +32,9 @@ impl Store {
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
         // If the tables differ or a rule is disabled, merge through a message, whose validation detects the problems
         // that this can cause.
-        let keeps_all_rules = [self.rules, other.rules] == [Rules::default(); 2];
+        let enforces_all_rules = [self.rules, other.rules] == [Rules::default(); 2];
         if self.table == other.table
-            && keeps_all_rules
+            && enforces_all_rules
             && self.texts.is_empty()
             && other.texts.is_empty()
         {
@@ -75,8 +75,9 @@ impl Store {
         if !has_all_tombstones {
             report.records_pruned = self.raise_floor(&other.floor);
         }
-        for (replica, known) in other.context.beyond(&seen) {
-            self.journal.extend_above(&other.journal, replica, known);
+        for (replica, last_seen) in other.context.beyond(&seen) {
+            self.journal
+                .extend_above(&other.journal, replica, last_seen);
         }
         Ok(report)
     }
@@ -100,9 +101,10 @@ impl Store {
     /// `other` has seen and does not have live is removed here too.
     fn merge_without_tombstones(&mut self, other: &Self, report: &mut MergeReport) {
         let mut removed = Vec::new();
-        let mut known = Bounds::new(|replica| self.table.seen_upto(replica, &other.context));
+        let mut seen_by_other =
+            Bounds::new(|replica| self.table.seen_upto(replica, &other.context));
         self.live.dots_missing_in(&other.live, |dot| {
-            if known.contains(dot) {
+            if seen_by_other.contains(dot) {
                 removed.push(dot);
             }
         });
@@ -121,7 +123,7 @@ impl Store {
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = Live<'a>> + 'a {
         let authors = self.context.beyond(seen);
-        stepwise(authors.flat_map(|(replica, known)| self.live.above(replica, known)))
+        stepwise(authors.flat_map(|(replica, last_seen)| self.live.above(replica, last_seen)))
     }
 
     /// Returns the tombstones that `seen` does not include, sorted by dot.
@@ -130,6 +132,6 @@ impl Store {
         seen: &'a VersionVector,
     ) -> impl Iterator<Item = &'a Record> + 'a {
         let authors = self.context.beyond(seen);
-        stepwise(authors.flat_map(|(replica, known)| self.journal.above(replica, known)))
+        stepwise(authors.flat_map(|(replica, last_seen)| self.journal.above(replica, last_seen)))
     }
 }

@@ -60,7 +60,7 @@ impl Store {
             .map(|(author, _)| author)
             .filter(|&author| author != self.replica)
             .collect();
-        let mut taken = Vec::new();
+        let mut removed = Vec::new();
         for author in foreign {
             let agreed = table.closed_at(author).unwrap_or(0);
             let above: Vec<LiveEvent> = self
@@ -71,10 +71,10 @@ impl Store {
             for event in &above {
                 self.live.remove(event.dot, &Path::root());
             }
-            taken.extend(above);
+            removed.extend(above);
             self.truncate_events(author, agreed);
         }
-        taken
+        removed
     }
 
     /// Writes the events again under this replica's ID.
@@ -92,11 +92,11 @@ impl Store {
     /// Lowers the version vector and the pruning horizon to at most `upto` for `author`, and drops its later
     /// tombstones.
     pub(super) fn truncate_events(&mut self, author: ReplicaId, upto: u64) {
-        let counted = |(replica, seen): (ReplicaId, u64)| {
+        let cap_entry = |(replica, seen): (ReplicaId, u64)| {
             let is_cut = replica == author;
             (replica, if is_cut { seen.min(upto) } else { seen })
         };
-        let lower = |vector: &VersionVector| vector.iter().map(counted).collect();
+        let lower = |vector: &VersionVector| vector.iter().map(cap_entry).collect();
         self.context = lower(&self.context);
         self.floor = lower(&self.floor);
         let kept: Vec<Record> = self

@@ -18,21 +18,21 @@ pub(super) const PAGE_CAPACITY: usize = 256;
 #[derive(Debug)]
 pub(super) struct Page {
     /// The base dot. Entries store their counters as offsets from its counter.
-    first: Dot,
+    base: Dot,
     entries: Shared<Vec<Entry>>,
     /// The path and payload of each event. A payload ends where the next path begins. A removal does not change these
     /// bytes, so they stay shared with a snapshot.
     bytes: Shared<Vec<u8>>,
     /// The length of the last path if that is [`LONG_PATH`] or more, else zero.
-    long_path: usize,
+    long_path_len: usize,
     /// The number of live events.
-    live: usize,
+    live_count: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     at: Micros,
-    /// The event's counter minus that of `Page::first`.
+    /// The event's counter minus that of `Page::base`.
     counter_offset: u32,
     /// The offset of the event's path in `Page::bytes`.
     start: u16,
@@ -43,7 +43,7 @@ struct Entry {
 const REMOVED: u16 = 1 << 15;
 /// Set if other live events have the same path.
 const SHARES_PATH: u16 = 1 << 14;
-/// An event whose path has at least this length is the last of its page, which stores the length in `long_path`.
+/// An event whose path has at least this length is the last of its page, which stores the length in `long_path_len`.
 const LONG_PATH: u16 = SHARES_PATH - 1;
 
 /// Returns the bytes that an event takes in a page.
@@ -53,13 +53,13 @@ pub(super) fn stored_size(live: Live<'_>) -> usize {
 
 impl Page {
     /// Creates an empty page that can take the event with the dot `first`.
-    pub(super) fn new(first: Dot) -> Self {
+    pub(super) fn new(base: Dot) -> Self {
         Self {
-            first,
+            base,
             entries: Shared::default(),
             bytes: Shared::default(),
-            long_path: 0,
-            live: 0,
+            long_path_len: 0,
+            live_count: 0,
         }
     }
 
@@ -70,7 +70,7 @@ impl Page {
 
     /// Frees this page's spare capacity, and returns the next page. If this page is full, the next one is likely to
     /// fill too, so its memory is reserved up front.
-    pub(super) fn close(&mut self, next: Dot) -> Self {
+    pub(super) fn seal_and_start_next(&mut self, next: Dot) -> Self {
         self.entries.shrink_to_fit();
         self.bytes.shrink_to_fit();
         let mut page = Self::new(next);
@@ -86,20 +86,20 @@ impl Page {
     #[inline]
     pub(super) fn push(&mut self, live: &Live<'_>) -> Option<usize> {
         let counter_offset =
-            u32::try_from(live.dot.counter.checked_sub(self.first.counter)?).ok()?;
+            u32::try_from(live.dot.counter.checked_sub(self.base.counter)?).ok()?;
         let (entries, bytes) = (&mut *self.entries, &mut *self.bytes);
         let start = u16::try_from(bytes.len()).ok()?;
         let index = entries.len();
-        let follows = entries
+        let is_ascending = entries
             .last()
             .is_none_or(|last| last.counter_offset < counter_offset);
-        if !follows || index == PAGE_CAPACITY || self.long_path > 0 {
+        if !is_ascending || index == PAGE_CAPACITY || self.long_path_len > 0 {
             return None;
         }
         let path = live.path.as_bytes();
         let flags_and_len = u16::try_from(path.len()).map_or(LONG_PATH, |len| len.min(LONG_PATH));
         if flags_and_len == LONG_PATH {
-            self.long_path = path.len();
+            self.long_path_len = path.len();
         }
         entries.push(Entry {
             at: live.at,
@@ -111,15 +111,16 @@ impl Page {
         if !live.payload.is_empty() {
             bytes.extend_from_slice(live.payload);
         }
-        self.live += 1;
+        self.live_count += 1;
         Some(index)
     }
 
     /// Copies the live events of consecutive pages into one page. Returns `None` if they do not fit.
     pub(super) fn packed(pages: &[&Self]) -> Option<Self> {
-        let mut packed = Self::new(pages.first()?.first);
+        let mut packed = Self::new(pages.first()?.base);
         packed.entries.reserve_exact(
-            Some(pages.iter().map(|page| page.live).sum()).filter(|&live| live <= PAGE_CAPACITY)?,
+            Some(pages.iter().map(|page| page.live_count).sum())
+                .filter(|&live| live <= PAGE_CAPACITY)?,
         );
         for page in pages {
             for index in page.live_indexes() {
@@ -148,7 +149,7 @@ impl Page {
         {
             self.bytes.truncate(self.entries[last].start.into());
             self.entries.truncate(last);
-            self.long_path = 0;
+            self.long_path_len = 0;
         }
     }
 
@@ -160,20 +161,20 @@ impl Page {
 
     /// Returns the page's author, or `None` if the page has no live events.
     pub(super) fn live_replica(&self) -> Option<ReplicaId> {
-        (self.live > 0).then_some(self.first.replica)
+        (self.live_count > 0).then_some(self.base.replica)
     }
 
     /// Returns the base counter. No event in the page has a smaller one.
     #[inline]
     pub(super) fn first_counter(&self) -> u64 {
-        self.first.counter
+        self.base.counter
     }
 
     /// Returns the index of the first event whose counter is greater than `bound`.
     #[inline]
     pub(super) fn first_above(&self, bound: u64) -> usize {
         let entries = &self.entries[..];
-        bound.checked_sub(self.first.counter).map_or(0, |bound| {
+        bound.checked_sub(self.base.counter).map_or(0, |bound| {
             first_above(
                 entries.len(),
                 |index| entries[index].counter_offset.into(),
@@ -184,8 +185,8 @@ impl Page {
 
     #[inline]
     pub(super) fn dot(&self, index: usize) -> Dot {
-        let counter = self.first.counter + u64::from(self.entries[index].counter_offset);
-        Dot::new(self.first.replica, counter)
+        let counter = self.base.counter + u64::from(self.entries[index].counter_offset);
+        Dot::new(self.base.replica, counter)
     }
 
     #[inline]
@@ -202,7 +203,7 @@ impl Page {
     #[inline]
     fn path_len(&self, entry: Entry) -> usize {
         match entry.flags_and_len & LONG_PATH {
-            LONG_PATH => self.long_path,
+            LONG_PATH => self.long_path_len,
             len => len.into(),
         }
     }
@@ -217,8 +218,8 @@ impl Page {
         let (path, payload) = bytes[entry.start.into()..end].split_at(self.path_len(entry));
         Live {
             dot: Dot::new(
-                self.first.replica,
-                self.first.counter + u64::from(entry.counter_offset),
+                self.base.replica,
+                self.base.counter + u64::from(entry.counter_offset),
             ),
             at: entry.at,
             path: PathRef::trusted(path),
@@ -240,10 +241,10 @@ impl Page {
     /// the number of bytes freed.
     pub(super) fn remove(&mut self, index: usize) -> Option<usize> {
         self.entries[index].flags_and_len |= REMOVED;
-        self.live -= 1;
+        self.live_count -= 1;
         let stored_size = self.stored_size();
-        (self.live == 0 && stored_size >= PAGE_CAPACITY * size_of::<Entry>()).then(|| {
-            *self = Self::new(self.first);
+        (self.live_count == 0 && stored_size >= PAGE_CAPACITY * size_of::<Entry>()).then(|| {
+            *self = Self::new(self.base);
             stored_size - size_of::<Self>()
         })
     }
@@ -256,13 +257,14 @@ impl Page {
 
 impl Clone for Page {
     fn clone(&self) -> Self {
-        let mut clone = Self::new(self.first);
+        let mut clone = Self::new(self.base);
         clone.clone_from(self);
         clone
     }
 
     fn clone_from(&mut self, other: &Self) {
-        (self.first, self.long_path, self.live) = (other.first, other.long_path, other.live);
+        (self.base, self.long_path_len, self.live_count) =
+            (other.base, other.long_path_len, other.live_count);
         self.entries.clone_from(&other.entries);
         self.bytes.clone_from(&other.bytes);
     }

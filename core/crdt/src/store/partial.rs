@@ -84,17 +84,17 @@ impl Store {
         }
     }
 
-    /// Merges a full state, or a partial one from which [`FullState::take_omissions`] has taken `omissions`.
+    /// Merges a full state, or a partial one from which [`FullState::take_omissions`] has taken `marker`.
     pub(crate) fn apply_state(
         &mut self,
         state: &FullState,
-        omissions: Option<&LiveEvent>,
+        marker: Option<&LiveEvent>,
     ) -> Result<MergeReport, ApplyError> {
-        let Some(omissions) = omissions else {
+        let Some(marker) = marker else {
             return self.apply_full(state);
         };
         let (since, omitted) =
-            read(&omissions.payload).ok_or(ApplyError::OutsideContext { dot: MARKER })?;
+            decode_marker(&marker.payload).ok_or(ApplyError::OutsideContext { dot: MARKER })?;
         // This replica may have been restored since it reported its version. It would never get the omitted events.
         if !self.context.covers(&since) {
             let have = self.context.clone();
@@ -110,7 +110,7 @@ impl Store {
 }
 
 /// Returns the version that the receiver must have, and the omitted live events.
-fn read(payload: &[u8]) -> Option<(VersionVector, Spans)> {
+fn decode_marker(payload: &[u8]) -> Option<(VersionVector, Spans)> {
     let mut reader = Reader::new(payload);
     let (mut since, mut spans) = (Vec::new(), Vec::new());
     while reader.offset() < payload.len() {

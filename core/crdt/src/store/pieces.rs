@@ -42,7 +42,7 @@ pub(crate) struct Cutter {
     since: VersionVector,
     stages: &'static [Stage],
     /// The authors that the current stage has not finished, each with the last counter that the stage has handled.
-    authors: VecDeque<(ReplicaId, u64)>,
+    pending_authors: VecDeque<(ReplicaId, u64)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ pub(crate) struct Merger {
     /// Dots that are still to be removed. One gap can hold millions of live events here.
     removals: VecDeque<Span>,
     /// Whether the events are sorted by path only at the end.
-    sorts_last: bool,
+    defers_path_index: bool,
 }
 
 impl Store {
@@ -113,7 +113,7 @@ impl Cutter {
             snapshot,
             since: VersionVector::new(),
             stages: &[Stage::Begin, Stage::Tombstones, Stage::Live, Stage::End],
-            authors: VecDeque::new(),
+            pending_authors: VecDeque::new(),
         }
     }
 
@@ -123,7 +123,7 @@ impl Cutter {
 
     /// Returns the next piece, unless the budget is used up. A piece exceeds it by at most one event.
     pub(crate) fn next(&mut self, budget: &mut usize) -> Option<Piece> {
-        let (stage, later) = self.stages.split_first().filter(|_| *budget > 0)?;
+        let (stage, later_stages) = self.stages.split_first().filter(|_| *budget > 0)?;
         let piece = match stage {
             Stage::Begin => Piece::Begin {
                 since: self.since.clone(),
@@ -135,19 +135,21 @@ impl Cutter {
                     .excess_over(&self.since)
                     .min(self.snapshot.live_len() as u64),
             },
-            Stage::Gaps => Piece::Gaps(self.gaps(budget)),
-            Stage::Tombstones | Stage::Live => Piece::Events(self.events(*stage, budget)),
+            Stage::Gaps => Piece::Gaps(self.next_gaps(budget)),
+            Stage::Tombstones | Stage::Live => Piece::Events(self.next_events(*stage, budget)),
             Stage::End => Piece::End,
         };
-        if self.authors.is_empty() {
-            self.stages = later;
+        if self.pending_authors.is_empty() {
+            self.stages = later_stages;
             let context = &self.snapshot.context;
-            match later.first() {
+            match later_stages.first() {
                 // Send the gaps of the whole version vector, not only those up to `since`: the receiver may have merged
                 // more events by the time the pieces arrive.
-                Some(Stage::Gaps) => self.authors.extend(context.beyond(&VersionVector::new())),
+                Some(Stage::Gaps) => self
+                    .pending_authors
+                    .extend(context.beyond(&VersionVector::new())),
                 Some(Stage::Tombstones | Stage::Live) => {
-                    self.authors.extend(context.beyond(&self.since));
+                    self.pending_authors.extend(context.beyond(&self.since));
                 }
                 _ => {}
             }
@@ -155,9 +157,9 @@ impl Cutter {
         Some(piece)
     }
 
-    fn gaps(&mut self, budget: &mut usize) -> Vec<Span> {
+    fn next_gaps(&mut self, budget: &mut usize) -> Vec<Span> {
         let mut gaps = Vec::new();
-        while let Some(&mut (replica, ref mut done)) = self.authors.front_mut() {
+        while let Some(&mut (replica, ref mut last_handled)) = self.pending_authors.front_mut() {
             let gap = |after: u64, last| {
                 (after < last).then(|| Span {
                     replica,
@@ -165,30 +167,30 @@ impl Cutter {
                     last,
                 })
             };
-            for dot in self.snapshot.live.dots_above(replica, *done) {
-                let before = gap(*done, dot.counter - 1);
-                *budget = budget.saturating_sub(before.map_or(1, |_| EVENT_COST));
-                gaps.extend(before);
-                *done = dot.counter;
+            for dot in self.snapshot.live.dots_above(replica, *last_handled) {
+                let gap_before = gap(*last_handled, dot.counter - 1);
+                *budget = budget.saturating_sub(gap_before.map_or(1, |_| EVENT_COST));
+                gaps.extend(gap_before);
+                *last_handled = dot.counter;
                 if *budget == 0 {
                     return gaps;
                 }
             }
-            gaps.extend(gap(*done, self.snapshot.context.get(replica)));
-            self.authors.pop_front();
+            gaps.extend(gap(*last_handled, self.snapshot.context.get(replica)));
+            self.pending_authors.pop_front();
         }
         gaps
     }
 
-    fn events(&mut self, stage: Stage, budget: &mut usize) -> Delta {
+    fn next_events(&mut self, stage: Stage, budget: &mut usize) -> Delta {
         let mut delta = Delta::default();
-        while let Some(&mut (replica, ref mut done)) = self.authors.front_mut() {
-            let from = *done;
+        while let Some(&mut (replica, ref mut last_handled)) = self.pending_authors.front_mut() {
+            let from = *last_handled;
             let mut fits = |dot: Dot, cost| {
                 let has_room = *budget > 0;
                 if has_room {
                     *budget = budget.saturating_sub(cost);
-                    *done = dot.counter;
+                    *last_handled = dot.counter;
                 }
                 has_room
             };
@@ -207,14 +209,14 @@ impl Cutter {
                         .cloned(),
                 );
             }
-            if *done > from {
+            if *last_handled > from {
                 delta.since.raise(replica, from);
-                delta.upto.raise(replica, *done);
+                delta.upto.raise(replica, *last_handled);
             }
             if *budget == 0 {
                 break;
             }
-            self.authors.pop_front();
+            self.pending_authors.pop_front();
         }
         delta
     }
@@ -234,16 +236,16 @@ impl Merger {
             return Err(ApplyError::Gap { since, have });
         }
         // The horizon must rise only where tombstones that this store has not seen are missing from the pieces.
-        let unseen = floor
+        let raised_entries = floor
             .beyond(&store.context)
             .map(|(author, _)| (author, floor.get(author)));
         Ok(Self {
-            floor: unseen.collect(),
+            floor: raised_entries.collect(),
             upto,
             last_tombstone: None,
             last_live: None,
             removals: VecDeque::new(),
-            sorts_last: false,
+            defers_path_index: false,
         })
     }
 
@@ -253,7 +255,7 @@ impl Merger {
         store: &mut Store,
         pieces: impl Iterator<Item = Result<Piece, E>>,
     ) -> Result<(), E> {
-        self.sorts_last = store.live_len() == 0;
+        self.defers_path_index = store.live_len() == 0;
         let mut unlimited = usize::MAX;
         for piece in pieces {
             match piece? {
@@ -264,7 +266,7 @@ impl Merger {
                 Piece::Begin { .. } | Piece::End => {}
             }
         }
-        if self.sorts_last {
+        if self.defers_path_index {
             store.live.sort();
         }
         self.remove(store, &mut unlimited, &mut |_| {});
@@ -273,7 +275,8 @@ impl Merger {
 
     pub(crate) fn add_gaps(&mut self, gaps: Vec<Span>) -> Result<(), ApplyError> {
         // The sender cannot know that an event was removed unless it has seen the event.
-        gaps.iter().try_for_each(|gap| self.check_seen(gap.end()))?;
+        gaps.iter()
+            .try_for_each(|gap| self.check_within_snapshot(gap.end()))?;
         self.removals.extend(gaps);
         Ok(())
     }
@@ -291,14 +294,14 @@ impl Merger {
         }
         let tombstones = store.unseen(&piece.records, |record| record.dot);
         for tombstone in &tombstones {
-            advance(&mut self.last_tombstone, tombstone.dot)?;
+            check_ascending(&mut self.last_tombstone, tombstone.dot)?;
             self.add_gaps(tombstone.kills.iter().copied().map(Span::of).collect())?;
         }
         store.add_tombstones(&tombstones);
         // An event that the store has seen may have been removed here, and must not come back.
         for event in store.unseen(&piece.live, |event| event.dot) {
-            advance(&mut self.last_live, event.dot)?;
-            if self.sorts_last {
+            check_ascending(&mut self.last_live, event.dot)?;
+            if self.defers_path_index {
                 store.live.insert_unordered(event.into());
             } else {
                 store.insert(event, report);
@@ -351,7 +354,7 @@ impl Merger {
         Ok(())
     }
 
-    fn check_seen(&self, dot: Dot) -> Result<(), ApplyError> {
+    fn check_within_snapshot(&self, dot: Dot) -> Result<(), ApplyError> {
         self.upto
             .contains(dot)
             .then_some(())
@@ -361,7 +364,7 @@ impl Merger {
 
 /// Sets `last` to `dot`, and fails unless the dots ascend. The store keeps each author's events sorted by counter, and
 /// could not find an event that was inserted out of order.
-fn advance(last: &mut Option<Dot>, dot: Dot) -> Result<(), ApplyError> {
+fn check_ascending(last: &mut Option<Dot>, dot: Dot) -> Result<(), ApplyError> {
     (last.replace(dot) < Some(dot))
         .then_some(())
         .ok_or(ApplyError::OutOfOrder { dot })

@@ -139,7 +139,7 @@ impl Store {
             PruneTrigger::Explicit => options.stability_threshold,
             PruneTrigger::Automatic => options.retention,
         };
-        let covered = |dot: Dot| {
+        let is_within_frontier = |dot: Dot| {
             options
                 .frontier
                 .as_ref()
@@ -147,41 +147,41 @@ impl Store {
         };
         let mut horizon = VersionVector::new();
         let mut kept: Vec<(Micros, Dot)> = Vec::new();
-        let mut last: Option<Dot> = None;
-        let mut previous = None;
+        let mut last_prunable: Option<Dot> = None;
+        let mut previous_time = None;
         for record in self.journal.iter() {
             // A document's counter events store a label in place of a time, so their tombstones would never expire. Use
             // the time of the author's previous tombstone instead, or zero if it has no earlier one.
-            let at = match previous {
+            let at = match previous_time {
                 _ if record.at.0 < 1 << 63 => record.at,
                 Some((replica, at)) if replica == record.dot.replica => at,
                 _ => Micros::ZERO,
             };
-            previous = Some((record.dot.replica, at));
-            if now.since(at) < max_age && !covered(record.dot) {
+            previous_time = Some((record.dot.replica, at));
+            if now.since(at) < max_age && !is_within_frontier(record.dot) {
                 kept.push((at, record.dot));
                 continue;
             }
             // Tombstones are sorted by dot, so the last one of each author has its highest counter.
-            if let Some(dot) = last.filter(|dot| dot.replica != record.dot.replica) {
+            if let Some(dot) = last_prunable.filter(|dot| dot.replica != record.dot.replica) {
                 horizon.raise(dot.replica, dot.counter);
             }
-            last = Some(record.dot);
+            last_prunable = Some(record.dot);
         }
-        if let Some(dot) = last {
+        if let Some(dot) = last_prunable {
             horizon.raise(dot.replica, dot.counter);
         }
         kept.retain(|&(_, dot)| !horizon.contains(dot));
         if kept.len() > options.max_tombstones {
             // Sort by time, then by dot. Packing both into one integer sorts faster and compiles to less code.
-            let ranks = kept.iter().zip(0_u64..);
-            let mut ranks: Vec<u128> = ranks
+            let sort_keys = kept.iter().zip(0_u64..);
+            let mut sort_keys: Vec<u128> = sort_keys
                 .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))
                 .collect();
-            sort(&mut ranks);
+            sort(&mut sort_keys);
             let mut oldest = Vec::new();
-            for rank in &ranks[..kept.len() - options.max_tombstones] {
-                let index = narrow::<_, usize>(rank & u128::from(u64::MAX));
+            for key in &sort_keys[..kept.len() - options.max_tombstones] {
+                let index = narrow::<_, usize>(key & u128::from(u64::MAX));
                 oldest.push(kept[index].1);
             }
             horizon.raise_all(&oldest);

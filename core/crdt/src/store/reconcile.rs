@@ -41,10 +41,10 @@ impl Store {
         &mut self,
         replica: ReplicaId,
         theirs: &FullState,
-        amounts: Option<&CounterRules>,
+        counter_rules: Option<&CounterRules>,
     ) -> Result<(), ReconcileError> {
         self.refuse_text(&theirs.live)?;
-        *self = self.reconciled(replica, theirs, amounts)?;
+        *self = self.reconciled(replica, theirs, counter_rules)?;
         Ok(())
     }
 
@@ -53,12 +53,12 @@ impl Store {
         &self,
         replica: ReplicaId,
         theirs: &FullState,
-        amounts: Option<&CounterRules>,
+        counter_rules: Option<&CounterRules>,
     ) -> Result<Self, ReconcileError> {
         self.check_unused(replica, theirs)?;
-        let mut joined = Self::new(replica);
-        joined.rules = self.rules;
-        joined.apply_full_events(theirs)?;
+        let mut result = Self::new(replica);
+        result.rules = self.rules;
+        result.apply_full_events(theirs)?;
         // Applying `others_delta` can remove values that are live in `theirs`. Those must not be lost either, so the
         // loop below then checks the live events of both sides.
         let mut their_live = &theirs.live[..0];
@@ -66,18 +66,18 @@ impl Store {
             others_delta: Some(delta),
             can_remove,
             ..
-        }) = amounts
+        }) = counter_rules
         {
-            // If the reused ID is a third replica's, a dot in a tombstone may identify a different event in `joined`
+            // If the reused ID is a third replica's, a dot in a tombstone may identify a different event in `result`
             // than the one that was removed. Keep such events.
             let mut delta = delta.clone();
             delta.records.retain_mut(|record| {
-                let is_meant =
-                    |dot: &Dot| joined.get(*dot).is_none_or(|live| can_remove(record, live));
-                let kills = record.kills.iter().copied().filter(is_meant).collect();
+                let may_remove =
+                    |dot: &Dot| result.get(*dot).is_none_or(|live| can_remove(record, live));
+                let kills = record.kills.iter().copied().filter(may_remove).collect();
                 restrict_tombstone(record, kills)
             });
-            joined.apply_events(&delta)?;
+            result.apply_events(&delta)?;
             their_live = &theirs.live;
         }
         for live in self.iter().chain(
@@ -86,21 +86,21 @@ impl Store {
                 .filter(|event| !event.is_text())
                 .map(Live::from),
         ) {
-            let counter_rules = amounts.filter(|amounts| (amounts.is_amount)(live.path));
-            let (path, is_present) = match counter_rules {
-                None => (live.path.to_path(), joined.has_equal_value(live)),
+            let amount_rules = counter_rules.filter(|rules| (rules.is_amount)(live.path));
+            let (path, is_present) = match amount_rules {
+                None => (live.path.to_path(), result.has_equal_value(live)),
                 // Another author's amount keeps its dot, and arrives in `others_delta` or through sync. Writing it
                 // again would count it twice.
-                Some(amounts) => (
-                    (amounts.under)(live.path, replica),
-                    live.dot.replica != self.replica || joined.get(live.dot) == Some(live),
+                Some(rules) => (
+                    (rules.under)(live.path, replica),
+                    live.dot.replica != self.replica || result.get(live.dot) == Some(live),
                 ),
             };
-            if !is_present && !amounts.is_some_and(|amounts| (amounts.is_skipped)(live)) {
-                joined.record(live.at, &path, Write::Append(live.payload.into()))?;
+            if !is_present && !counter_rules.is_some_and(|rules| (rules.is_skipped)(live)) {
+                result.record(live.at, &path, Write::Append(live.payload.into()))?;
             }
         }
-        Ok(joined)
+        Ok(result)
     }
 
     /// Fails if either side has used the ID `replica`, or if this store has a membership table. A cluster must admit a
@@ -126,19 +126,19 @@ impl Store {
     /// tombstones that it needs were pruned.
     pub(crate) fn delta_of_other_authors(&self, theirs: &VersionVector) -> Option<Delta> {
         let mut delta = self.delta_since(theirs)?;
-        let (own, known) = (self.replica, theirs.get(self.replica));
+        let (own, own_count_in_theirs) = (self.replica, theirs.get(self.replica));
         let upto = delta.upto.iter();
         let upto = upto.map(|(replica, upto)| {
             let is_own = replica == own;
-            (replica, if is_own { known } else { upto })
+            (replica, if is_own { own_count_in_theirs } else { upto })
         });
         delta.upto = upto.collect();
         delta
             .live
             .retain(|event| event.dot.replica != own && !event.is_text());
         delta.records.retain_mut(|record| {
-            let is_known = |dot: &&Dot| dot.replica != own || dot.counter <= known;
-            let kills: Vec<Dot> = record.kills.iter().filter(is_known).copied().collect();
+            let is_kept = |dot: &&Dot| dot.replica != own || dot.counter <= own_count_in_theirs;
+            let kills: Vec<Dot> = record.kills.iter().filter(is_kept).copied().collect();
             record.dot.replica != own && restrict_tombstone(record, kills)
         });
         Some(delta)

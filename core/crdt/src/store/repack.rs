@@ -24,19 +24,20 @@ impl Repacker {
         let live = &mut store.live;
         let mut budget = live
             .dots()
-            .wasted()
+            .wasted_bytes()
             .saturating_sub(self.handled_waste)
             .min(limit)
             * PACE;
-        while budget > 0 && live.dots().wasted() > live.dots().used() / 3 {
-            let visited = live.repack(self.row, self.page);
+        while budget > 0 && live.dots().wasted_bytes() > live.dots().used_bytes() / 3 {
+            let visited_bytes = live.repack(self.row, self.page);
             self.page += 1;
-            if visited.is_none() {
-                (self.row, self.page) = ((self.row + 1) % live.dots().rows().max(1), 0);
+            if visited_bytes.is_none() {
+                (self.row, self.page) = ((self.row + 1) % live.dots().row_count().max(1), 0);
             }
-            budget = budget.saturating_sub(visited.unwrap_or(0) + size_of::<super::page::Page>());
+            budget =
+                budget.saturating_sub(visited_bytes.unwrap_or(0) + size_of::<super::page::Page>());
         }
-        self.handled_waste = live.dots().wasted();
+        self.handled_waste = live.dots().wasted_bytes();
     }
 }
 
@@ -70,7 +71,7 @@ mod tests {
             }
             let dots = stores[0].live.dots();
             assert!(
-                step < 1_000 || dots.wasted() < dots.used() * 3 / 4,
+                step < 1_000 || dots.wasted_bytes() < dots.used_bytes() * 3 / 4,
                 "step {step}"
             );
         }

@@ -141,7 +141,10 @@ impl Store {
         self.id_status = IdStatus::Usable;
         if self.table.is_managed() {
             let epoch = self.table.epoch();
-            self.retired = Some(self.retired.map_or(epoch, |since| since.max(epoch)));
+            self.retired = Some(
+                self.retired
+                    .map_or(epoch, |excluded_in| excluded_in.max(epoch)),
+            );
         }
         Ok(())
     }
@@ -216,8 +219,8 @@ impl Store {
     /// Fails if the table rejects the entry, or the entry closes a replica at an event count that differs from this
     /// store's count.
     pub fn enter(&mut self, index: Epoch, entry: &Entry) -> Result<Entered, EnterError> {
-        if let Some(since) = self.retired {
-            self.retired = Some(since.max(self.retired_by(index, entry)));
+        if let Some(excluded_in) = self.retired {
+            self.retired = Some(excluded_in.max(self.epoch_if_fenced(index, entry)));
             return Ok(Entered::Waiting);
         }
         let next = self
@@ -280,9 +283,9 @@ impl Store {
         table: &Arc<Table>,
         full: &FullState,
     ) -> Result<MergeReport, ReadmitError> {
-        let since = self.retired.ok_or(ReadmitError::NotRetired)?;
+        let excluded_in = self.retired.ok_or(ReadmitError::NotRetired)?;
         let epoch = table.epoch();
-        if epoch <= since || !table.is_active(self.replica) {
+        if epoch <= excluded_in || !table.is_active(self.replica) {
             return Err(ReadmitError::NotAdmitted { epoch });
         }
         check_sender(table, full.sender, full.epoch).map_err(ReadmitError::Apply)?;
@@ -290,15 +293,15 @@ impl Store {
         full.validate(table).map_err(ReadmitError::Apply)?;
         self.check_own_events(&full.context)
             .map_err(ReadmitError::Apply)?;
-        let reissued = self.remove_for_reissue(table);
+        let to_reissue = self.remove_for_reissue(table);
         let ours = self.table.expand(&self.context);
-        let mut joined = table.expand(&full.context);
-        joined.join(&ours);
-        check_settled(table, &joined)?;
+        let mut merged = table.expand(&full.context);
+        merged.join(&ours);
+        check_agrees_with_table(table, &merged)?;
         let mut floor = full.floor.clone();
         floor.join(&self.table.expand(&self.floor));
 
-        let mut report = MergeReport::with_new_events(joined.excess_over(&ours));
+        let mut report = MergeReport::with_new_events(merged.excess_over(&ours));
         let removed = self.removed_by_state(full, table, &|_| false);
         self.insert_unseen(&full.live, &mut report);
         self.remove_dots(&removed, &Path::root(), &mut report);
@@ -306,10 +309,10 @@ impl Store {
         let records_before = self.journal.len();
         // Closed and expired replicas have no entry in the pruning horizon, so the journal must keep none of their
         // tombstones.
-        let is_closed = |replica| joined.get(replica) > 0 && !table.is_open(replica);
+        let is_closed = |replica| merged.get(replica) > 0 && !table.is_open(replica);
         self.journal
             .prune(&|replica| is_closed(replica).then_some(u64::MAX));
-        self.context = joined;
+        self.context = merged;
         self.raise_floor(&floor);
         report.records_pruned = records_before - self.journal.len();
         self.add_tombstones(&records);
@@ -318,7 +321,7 @@ impl Store {
         self.table = Arc::clone(table);
         self.retired = None;
         if !self.enforces(Rule::ReadmittedKeepsDots) {
-            self.reissue(reissued);
+            self.reissue(to_reissue);
         }
         Ok(report)
     }
@@ -328,7 +331,7 @@ impl Store {
     pub(crate) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
         match self.redo(event) {
             Err(StoreError::KillsUnseen { .. }) if !self.checks_agreement() => {
-                self.incorporate(event, None);
+                self.apply_own_event(event, None);
                 Ok(())
             }
             redone => redone,
@@ -341,7 +344,7 @@ impl Store {
     /// A readmission entry does not count, although the table before it may have excluded the replica. A late duplicate
     /// request is rejected because the first was granted. Counting it would lock the replica out of the table that
     /// readmitted it.
-    fn retired_by(&self, index: Epoch, entry: &Entry) -> Epoch {
+    fn epoch_if_fenced(&self, index: Epoch, entry: &Entry) -> Epoch {
         match entry {
             Entry::Fence { replica } if *replica == self.replica => index,
             _ => Epoch(0),
@@ -367,11 +370,11 @@ impl Store {
 
 /// Checks that the merged version vector agrees with `table`: every author is listed or is a session, none was
 /// discarded, and every closed one has its agreed event count.
-fn check_settled(table: &Table, joined: &VersionVector) -> Result<(), ReadmitError> {
+fn check_agrees_with_table(table: &Table, merged: &VersionVector) -> Result<(), ReadmitError> {
     let discarded = Member::Expired {
         expiry: Expiry::Discarded,
     };
-    for (replica, held) in joined.iter() {
+    for (replica, held) in merged.iter() {
         match table.member(replica) {
             None if replica.is_session() => {}
             None => return Err(ReadmitError::Unlisted { replica }),

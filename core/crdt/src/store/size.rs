@@ -43,7 +43,7 @@ impl Store {
     /// Returns the store's size in bytes, by component. O(1).
     pub fn size(&self) -> SizeReport {
         SizeReport {
-            content: self.live.content() + self.texts.totals().content,
+            content: self.live.content_bytes() + self.texts.totals().content,
             dots: self.live.len() * DOT_BYTES + self.texts.totals().metadata,
             context: (self.context.len() + self.floor.len()) * VECTOR_ENTRY_BYTES,
             journal: self.journal.bytes(),

@@ -141,30 +141,30 @@ impl Store {
         let fragments = Fragments::of(&delta.live)?
             .inside(&|dot| delta.upto.contains(dot) && !delta.since.contains(dot))?;
         let (seen, deletions) = (
-            self.seen_authors(&fragments.spans),
+            self.seen_counts(&fragments.spans),
             self.unseen_deletions(&delta.records),
         );
-        let is_single = deletions.len() == 1;
+        let has_one_deletion = deletions.len() == 1;
         let report = self.apply_events(delta)?;
         self.texts.merge(fragments, &seen, deletions, listener);
-        if let Some(record) = delta.records.last().filter(|_| is_single) {
-            self.drop_absorbed(record.dot.replica);
+        if let Some(record) = delta.records.last().filter(|_| has_one_deletion) {
+            self.drop_covered_tombstone(record.dot.replica);
         }
         Ok(report)
     }
 
-    /// Like [`apply_full`](Self::apply_full), for a document. `deletes` is `false` only in a mutation test, which keeps
+    /// Like [`apply_full`](Self::apply_full), for a document. `applies_deletions` is `false` only in a mutation test, which keeps
     /// the characters that the sender deleted.
     pub(crate) fn apply_full_with_text(
         &mut self,
         full: &FullState,
-        deletes: bool,
+        applies_deletions: bool,
         listener: Listener<'_>,
     ) -> Result<MergeReport, ApplyError> {
         let fragments = self.fragments_of(full)?;
         let (seen, deletions) = (
-            self.seen_authors(&fragments.spans),
-            if deletes {
+            self.seen_counts(&fragments.spans),
+            if applies_deletions {
                 self.unlisted_text(full, &fragments)
             } else {
                 Vec::new()
@@ -189,9 +189,9 @@ impl Store {
         let ignore: Listener<'_> = &mut |_, _, _, _| {};
         self.texts = Texts::of(self.fragments_of(theirs)?);
         let mut texts = self.texts.clone();
-        let others_spans = Spans::between(&theirs.context, &self.context);
+        let unseen_by_them = Spans::between(&theirs.context, &self.context);
         for (path, layers) in before.texts.under(&Path::root()) {
-            texts.add(path, layers.select(&others_spans), ignore);
+            texts.add(path, layers.select(&unseen_by_them), ignore);
         }
         let deletions = self.records_beyond(&theirs.context);
         for deletion in Deletion::by_text(deletions.filter_map(Deletion::of).collect()) {
@@ -242,7 +242,7 @@ impl Store {
     }
 
     /// Returns how many events this store has seen from each author in `spans`.
-    pub(super) fn seen_authors(&self, spans: &Spans) -> VersionVector {
+    pub(super) fn seen_counts(&self, spans: &Spans) -> VersionVector {
         let mut seen = VersionVector::new();
         for replica in spans.extents().map(|span| span.replica) {
             seen.raise(replica, self.table.seen_upto(replica, &self.context));
@@ -252,7 +252,7 @@ impl Store {
     }
 
     pub(super) fn unseen_deletions(&self, records: &[Record]) -> Vec<Deletion> {
-        let unseen = records.iter().filter(|record| !self.holds(record.dot));
+        let unseen = records.iter().filter(|record| !self.has_seen(record.dot));
         unseen.filter_map(Deletion::of).collect()
     }
 
@@ -277,7 +277,7 @@ impl Store {
     }
 
     /// Drops an author's previous tombstone if its newest one covers it, as the author did in `delete_text`.
-    fn drop_absorbed(&mut self, replica: ReplicaId) {
+    fn drop_covered_tombstone(&mut self, replica: ReplicaId) {
         if let Some(newest) = self.journal.pop(replica) {
             let previous = self.journal.get(Dot::new(replica, newest.dot.counter - 1));
             if previous.is_some_and(|previous| newest.absorbs(previous)) {

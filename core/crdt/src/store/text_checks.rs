@@ -12,8 +12,8 @@ impl Store {
     /// Returns a dot that is live both in this store and in a message, but identifies different events or characters.
     pub(crate) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
         // A text event with a new dot can still hold known characters of other replicas.
-        let is_suspect = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
-        if !live.iter().any(is_suspect) {
+        let may_clash = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
+        if !live.iter().any(may_clash) {
             return None;
         }
         let fragments = Fragments::of(live).unwrap_or_default();
@@ -24,7 +24,7 @@ impl Store {
                 return Some(dot);
             }
         }
-        let mut seen = characters.to_vec();
+        let mut possible_characters = characters.to_vec();
         for event in live
             .iter()
             .filter(|event| !event.is_text() && self.context.contains(event.dot))
@@ -32,36 +32,37 @@ impl Store {
             match self.get(event.dot) {
                 Some(own) if own != event.into() => return Some(event.dot),
                 Some(_) => {}
-                None => seen.push(Span::of(event.dot)),
+                None => possible_characters.push(Span::of(event.dot)),
             }
         }
-        let (seen, mut difference, mut shared) = (Spans::new(&seen), 0_u64, Vec::new());
-        for path in self.texts.candidates(&seen) {
-            let own = self.texts.select(&path, &seen);
-            difference = difference.wrapping_add(hash_of(&path, &own));
-            shared.extend_from_slice(&spans_of(&own));
+        let (possible_characters, mut hash_difference, mut on_both_sides) =
+            (Spans::new(&possible_characters), 0_u64, Vec::new());
+        for path in self.texts.candidates(&possible_characters) {
+            let own = self.texts.select(&path, &possible_characters);
+            hash_difference = hash_difference.wrapping_add(hash_of(&path, &own));
+            on_both_sides.extend_from_slice(&spans_of(&own));
         }
-        let shared = Spans::new(&shared);
-        let first = shared.first()?.start();
+        let on_both_sides = Spans::new(&on_both_sides);
+        let first = on_both_sides.first()?.start();
         for fragment in &fragments.all {
-            let theirs = fragment.layers.select(&shared);
-            difference = difference.wrapping_sub(hash_of(&fragment.path, &theirs));
+            let theirs = fragment.layers.select(&on_both_sides);
+            hash_difference = hash_difference.wrapping_sub(hash_of(&fragment.path, &theirs));
         }
-        (difference != 0).then_some(first)
+        (hash_difference != 0).then_some(first)
     }
 
     /// Returns the hash that the texts must have at the sender of a delta, if no ID was reused. Returns `None` if this
     /// store may have deleted characters that are still live at the sender.
     pub(crate) fn expected_text_hash(&self, delta: &Delta) -> Option<u64> {
-        let mut own = self.records_beyond(&delta.upto).filter_map(Deletion::of);
-        if own.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
+        let mut unseen_by_sender = self.records_beyond(&delta.upto).filter_map(Deletion::of);
+        if unseen_by_sender.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
             return None;
         }
-        let mut absent = self.texts.beyond(&delta.upto).to_vec();
-        absent.extend_from_slice(&self.removed_by(self.unseen_deletions(&delta.records)));
-        let (absent, mut hash) = (Spans::new(&absent), self.texts.totals().hash);
-        for path in self.texts.candidates(&absent) {
-            hash = hash.wrapping_sub(hash_of(&path, &self.texts.select(&path, &absent)));
+        let mut not_at_sender = self.texts.beyond(&delta.upto).to_vec();
+        not_at_sender.extend_from_slice(&self.removed_by(self.unseen_deletions(&delta.records)));
+        let (not_at_sender, mut hash) = (Spans::new(&not_at_sender), self.texts.totals().hash);
+        for path in self.texts.candidates(&not_at_sender) {
+            hash = hash.wrapping_sub(hash_of(&path, &self.texts.select(&path, &not_at_sender)));
         }
         for fragment in &Fragments::of(&delta.live).ok()?.all {
             let unseen = fragment.spans.minus(&fragment.spans.within(&self.context));
@@ -73,16 +74,16 @@ impl Store {
     /// Returns whether a full state would remove a character without having a new tombstone for it.
     pub(crate) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
-            let explained = self.removed_by(self.unseen_deletions(&full.records));
+            let with_tombstone = self.removed_by(self.unseen_deletions(&full.records));
             !self
                 .removed_by(self.unlisted_text(full, &listed))
-                .minus(&explained)
+                .minus(&with_tombstone)
                 .is_empty()
         })
     }
 
-    /// Returns whether another replica would agree with this store on which of the `shared` dots are live. Call it
-    /// after merging `news`. The other replica is assumed to have the version `known`, `news`, and this store's
+    /// Returns whether another replica would agree with this store on which of the `compared` dots are live. Call it
+    /// after merging `news`. The other replica is assumed to have the version `other_version`, `news`, and this store's
     /// tombstones.
     ///
     /// The two can disagree under a reused ID, because a tombstone removes characters only from its own text.
@@ -91,64 +92,68 @@ impl Store {
     /// tombstone. The call updates it for the next message.
     pub(crate) fn agrees_on(
         &self,
-        shared: &Spans,
+        compared: &Spans,
         news: &News,
-        known: &VersionVector,
+        other_version: &VersionVector,
         unexplained: &mut Spans,
     ) -> bool {
         let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
-        let (mut own, mut listed, mut removed, mut deletions) =
+        let (mut live_here, mut listed, mut removed, mut deletions) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        for span in shared.iter() {
+        for span in compared.iter() {
             for event in self.live.above(span.replica, span.first - 1) {
-                own.push(Span::of(event.dot));
+                live_here.push(Span::of(event.dot));
             }
         }
-        for path in self.texts.candidates(shared) {
-            own.extend_from_slice(&spans_of(&self.texts.select(&path, shared)));
+        for path in self.texts.candidates(compared) {
+            live_here.extend_from_slice(&spans_of(&self.texts.select(&path, compared)));
         }
-        let mut note = |record: &Record| {
+        let mut collect_removals = |record: &Record| {
             for &dot in record.kills.iter() {
                 removed.push(Span::of(dot));
             }
             deletions.extend(Deletion::of(record));
         };
-        self.records_beyond(known).for_each(&mut note);
+        self.records_beyond(other_version)
+            .for_each(&mut collect_removals);
         if let News::Delta(delta) = news {
             // The tombstones below the pruning horizon were not kept in the merge.
-            delta.records.iter().for_each(note);
+            delta.records.iter().for_each(collect_removals);
         }
-        let (not_live, removed) = (shared.minus(&Spans::new(&own)), Spans::new(&removed));
+        let (not_live_here, removed) = (
+            compared.minus(&Spans::new(&live_here)),
+            Spans::new(&removed),
+        );
         let deletions = Deletion::by_text(deletions);
         for deletion in &deletions {
             *unexplained = unexplained.minus(&deletion.spans);
         }
-        let mut lacking = unexplained.minus(&removed).to_vec();
+        let mut still_unexplained = unexplained.minus(&removed).to_vec();
         for event in live {
             listed.push(Span::of(event.dot));
-            if !event.is_text() && not_live.has(event.dot) && !removed.has(event.dot) {
-                lacking.push(Span::of(event.dot));
+            if !event.is_text() && not_live_here.has(event.dot) && !removed.has(event.dot) {
+                still_unexplained.push(Span::of(event.dot));
             }
         }
         for fragment in &Fragments::of(live).unwrap_or_default().all {
             listed.extend_from_slice(&fragment.spans);
-            let mut missing = fragment.spans.minus(&fragment.spans.minus(&not_live));
+            let mut missing = fragment.spans.minus(&fragment.spans.minus(&not_live_here));
             if let Ok(index) = deletions.binary_search_by(|one| one.path.cmp(&fragment.path)) {
                 missing = missing.minus(&deletions[index].spans);
             }
-            lacking.extend_from_slice(&missing);
+            still_unexplained.extend_from_slice(&missing);
         }
         let listed = Spans::new(&listed);
-        *unexplained = Spans::new(&lacking);
+        *unexplained = Spans::new(&still_unexplained);
         if matches!(news, News::Full(_)) {
             // The sender may have pruned the same tombstones. It has removed every event that it does not list.
             *unexplained = unexplained.minus(&unexplained.minus(&listed));
         }
         // A pruned tombstone may have removed a listed event, but not one that the message's sender has seen.
-        let mut seen = known.clone();
+        let mut seen = other_version.clone();
         seen.join(news.context());
         (unexplained.is_empty() || !seen.covers(&self.floor))
-            && shared.minus(&not_live).minus(&listed).is_empty()
+            && compared.minus(&not_live_here).minus(&listed).is_empty()
     }
 
     /// Returns the size that the texts would have after merging an update. O(size), because it merges into a copy.
@@ -159,7 +164,7 @@ impl Store {
             News::Delta(delta) => self.unseen_deletions(&delta.records),
             News::Full(full) => self.unlisted_text(full, &fragments),
         };
-        let (seen, mut texts) = (self.seen_authors(&fragments.spans), self.texts.clone());
+        let (seen, mut texts) = (self.seen_counts(&fragments.spans), self.texts.clone());
         texts.merge(fragments, &seen, deletions, &mut |_, _, _, _| {});
         texts.totals().size()
     }

@@ -5,24 +5,24 @@ use crate::{Dot, Live, Micros, PathRef, Record};
 
 impl Store {
     /// Writes to `path` if its ancestor `scope` has no live events under it, or only one, at `path` itself. That event
-    /// is superseded and passed to `replaced`. In all other cases, changes nothing and returns `None`.
+    /// is superseded and passed to `on_superseded`. In all other cases, changes nothing and returns `None`.
     pub(crate) fn record_if_alone(
         &mut self,
         at: Micros,
         scope: PathRef<'_>,
         path: PathRef<'_>,
         payload: &[u8],
-        replaced: &mut dyn FnMut(Live<'_>),
+        on_superseded: &mut dyn FnMut(Live<'_>),
     ) -> Result<Option<Dot>, StoreError> {
         let mut subtree = self.live.find_subtree(scope);
-        let only = subtree.only.filter(|&only| self.live.path_of(only) == path);
-        if only.is_none() && !subtree.dots.is_empty() {
+        let old_slot = subtree.only.filter(|&slot| self.live.path_of(slot) == path);
+        if old_slot.is_none() && !subtree.dots.is_empty() {
             return Ok(None);
         }
         self.check_id_usable()?;
         let dot = self.next_dot()?;
-        if let Some(only) = only {
-            replaced(self.live.at(only));
+        if let Some(slot) = old_slot {
+            on_superseded(self.live.at(slot));
             self.journal.push(Record {
                 dot,
                 path: path.to_path(),
@@ -30,7 +30,7 @@ impl Store {
                 at,
             });
         }
-        subtree.start.clear_head();
+        subtree.start.clear_cached_head();
         self.live.replace_subtree(
             &subtree,
             Live {
