@@ -1,4 +1,11 @@
 //! The acknowledgements of one membership epoch.
+//!
+//! The membership [`Table`] gives each replica's status, and each version of the table has a number, its *epoch*. A
+//! replica leaves the cluster in two steps. First it is *fenced*: the members stop accepting its messages. Then it is
+//! *closed*: the members agree on its final event count.
+//!
+//! A *row* is one replica's acknowledged version vector. The *frontier* is the pointwise minimum of the active
+//! replicas' rows.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -10,7 +17,8 @@ use crate::{Epoch, Member, ReplicaId, Table, VersionVector};
 /// The latest durable version vector that each replica has acknowledged in one epoch.
 ///
 /// Acknowledgements within an epoch are merged, so they may be lost, repeated or late. A new membership table discards
-/// them all and resets the frontier, because they were made under different rules about who may send.
+/// them all. An older acknowledgement may be out of date, because its sender could still receive events from a replica
+/// that the new table excludes.
 ///
 /// ```
 /// use quorate::NodeId;
@@ -32,8 +40,7 @@ pub struct Acks {
     rows: BTreeMap<ReplicaId, VersionVector>,
 }
 
-/// The reason why the cluster cannot yet agree on a departing replica's final event count, which it needs to retire
-/// (close) that replica.
+/// The reason why a departing replica cannot be closed yet: the cluster cannot agree on its final event count.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotClosable {
     /// The replica is not fenced. Only a fenced replica can be closed.
@@ -71,8 +78,7 @@ pub enum NotClosable {
 }
 
 impl Acks {
-    /// Creates an empty tracker of the events that each replica has acknowledged as durable, for the membership epoch
-    /// of `table`.
+    /// Creates an empty set of acknowledgements for the epoch of the membership `table`.
     pub fn of(table: &Table) -> Self {
         Self {
             epoch: table.epoch(),
@@ -115,9 +121,9 @@ impl Acks {
 
     /// Returns the active replicas that have sent an acknowledgement in the table's epoch, sorted by ID.
     ///
-    /// A readmitted replica is active before it has received the state, but cannot yet supply the state to others.
-    /// Fence a replica only while this list has another replica, or none may be left that can bring the others up to
-    /// date.
+    /// A readmitted replica is active before it has received the cluster's state. It appears in this list only once it
+    /// has the state and can pass it on. Fence a replica only while this list has another replica. Otherwise, no active
+    /// replica may be left that has the state.
     pub fn entered<'a>(&'a self, table: &'a Table) -> impl Iterator<Item = ReplicaId> + 'a {
         table
             .active()
@@ -126,8 +132,9 @@ impl Acks {
 
     /// Returns the version vector of the events that every active replica has acknowledged.
     ///
-    /// A replica without an acknowledgement counts as empty, so the frontier falls when the table changes or a replica
-    /// joins. Pruning horizons do not fall with it. O(active replicas²), independent of the number of elements.
+    /// A replica without an acknowledgement counts as having no events. The result, called the frontier, therefore
+    /// falls when the table changes or a replica joins. A store's pruning horizon does not fall with the frontier.
+    /// O(active replicas²), independent of the number of elements.
     pub fn frontier(&self, table: &Table) -> VersionVector {
         meet(
             table
@@ -136,7 +143,7 @@ impl Acks {
         )
     }
 
-    /// Returns the active replica that lacks the most events of `context`, and how many it lacks.
+    /// Returns the active replica that lacks the most events of the version vector `context`, and how many it lacks.
     ///
     /// Returns `None` if every active replica has acknowledged all of `context`.
     pub fn held_back_by(&self, table: &Table, context: &VersionVector) -> Option<(ReplicaId, u64)> {
@@ -151,13 +158,13 @@ impl Acks {
             .max_by_key(|&(replica, missing)| (missing, core::cmp::Reverse(replica)))
     }
 
-    /// Returns the final event count with which a departing (fenced) replica can be retired, once all active replicas
-    /// have acknowledged the same count.
+    /// Returns the final event count at which a fenced replica can be closed, once all active replicas have
+    /// acknowledged the same count.
     ///
     /// You can then propose `Entry::Close` with this count and this epoch.
     ///
-    /// Within an epoch, members can only exchange the fenced replica's events that they already had, and never lose
-    /// any. Equal acknowledgements are therefore final. O(active replicas · log listed replicas).
+    /// Equal acknowledgements are final: no member accepts new events from the fenced replica, no member has an event
+    /// that another lacks, and none loses a durable event. O(active replicas · log listed replicas).
     ///
     /// # Errors
     ///

@@ -1,4 +1,8 @@
-//! Prune certificates, which let another program verify a pruning.
+//! Prune certificates, which let another program verify that a pruning of tombstones was justified.
+//!
+//! A *row* is the version vector that one replica, the row's *owner*, has acknowledged as durable. The *frontier* is
+//! the pointwise minimum of the rows. An *epoch* is a version of the membership [`Table`], which lists the active
+//! replicas.
 
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
@@ -9,9 +13,13 @@ use crate::{Epoch, ReplicaId, Table, VersionVector};
 
 /// A verifiable record of a pruning, with the acknowledgements that show which tombstones no replica needs.
 ///
-/// It certifies the part of the pruning within the frontier, which every active replica has acknowledged. Pruning
-/// beyond that, by age or count, is also safe, but a replica that lacks those tombstones needs a full state. That part
-/// is listed separately as `uncovered`. Every list is sorted by replica and has no duplicates.
+/// The certificate splits the pruned events into two parts:
+///
+/// - `pruned` lies within the frontier, so every active replica has acknowledged these events.
+/// - `uncovered` lies beyond the frontier, and was pruned by age or count. That is also safe, but a replica that lacks
+///   these tombstones needs a full state.
+///
+/// Every list is sorted by replica and has no duplicates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PruneCertificate {
     /// The epoch in which the acknowledgements were made.
@@ -84,7 +92,7 @@ pub enum CertificateError {
         /// The author of the events in the invalid range.
         replica: ReplicaId,
     },
-    /// A range listed as acknowledged by all replicas ends beyond the frontier.
+    /// A range in `pruned` ends beyond the frontier, so some active replica has not acknowledged all of the range.
     #[error("the certificate covers {replica} up to {upto}, but the frontier is at {frontier}")]
     BeyondFrontier {
         /// The author of the events in the invalid range.
@@ -94,7 +102,7 @@ pub enum CertificateError {
         /// The frontier's event counter for `replica`.
         frontier: u64,
     },
-    /// A range listed as `uncovered` starts within the frontier, which all replicas have acknowledged.
+    /// A range in `uncovered` starts within the frontier, so its first part belongs in `pruned`.
     #[error(
         "the certificate lists {replica} as uncovered from {from}, but the frontier is at \
              {frontier}"
@@ -110,11 +118,10 @@ pub enum CertificateError {
 }
 
 impl PruneCertificate {
-    /// Creates a verifiable record of the acknowledgements behind a tombstone pruning that raised the pruning horizon
-    /// from `before` to `after`.
+    /// Creates the certificate for a tombstone pruning that raised the pruning horizon from `before` to `after`.
     ///
-    /// It lists every counter in between, whether or not that event had a tombstone: a horizon at `n` means that no
-    /// tombstone up to `n` will be sent to any replica.
+    /// The certificate lists every counter between the two horizons, even if that event left no tombstone. A horizon at
+    /// `n` means that no tombstone up to `n` will be sent to any replica.
     pub fn of(acks: &Acks, table: &Table, before: &VersionVector, after: &VersionVector) -> Self {
         let frontier = acks.frontier(table);
         let row = |replica| {
@@ -145,8 +152,8 @@ impl PruneCertificate {
         self.uncovered.is_empty()
     }
 
-    /// Checks this record of a tombstone pruning against its epoch's membership table and each replica's durable
-    /// version vector.
+    /// Checks the certificate against the membership table of its epoch, and against each replica's durable version
+    /// vector.
     ///
     /// `durable` returns a replica's vector in that epoch. `None` counts as an empty vector. Durable vectors only grow,
     /// so a valid certificate stays valid within its epoch.

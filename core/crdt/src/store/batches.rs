@@ -7,12 +7,17 @@
 //! - If a tombstone is within the cut, so is every event that it removes.
 //! - If a removed event is within the cut, so is at least one event that removed it.
 //!
-//! A naive cut violates the second condition. The receiver would count the event as seen but not live, and would lose
-//! it if it crashed before the tombstone arrived. Sending the event as live would be correct, but this store no longer
-//! has its payload. The cut is therefore raised until both conditions hold.
+//! A naive cut can violate the second condition. The receiver would then count the event as seen but not live, with no
+//! tombstone to justify that. After a crash before the tombstone arrives, the event would be lost. Sending the event as
+//! live would be correct, but this store no longer has its payload. The cut is therefore raised until both conditions
+//! hold.
 //!
 //! A cut is not causally consistent: it may include an event without everything that its author had seen. See
 //! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may observe.
+//!
+//! In the code, `context` is the store's version vector, the `journal` holds its tombstones, a `Record` is one
+//! tombstone, and `kills` are the dots that a tombstone removes. `enforces(rule)` is always true, except in a mutation
+//! test that disables the rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -20,19 +25,20 @@ use super::{Store, copy_sharing_paths};
 use crate::text::{Span, order_of};
 use crate::{Delta, Dot, Record, Rule, VersionVector};
 
-/// A scan of this many removals costs too little to be worth sharing between batches.
+/// Listing up to this many removed events is cheap enough to repeat for every batch.
 const CHEAP_SCAN: u64 = 1_024;
 
 impl Store {
     /// Returns a delta of about `limit` events for a replica whose version vector is `since`.
     ///
-    /// The delta is larger if a smaller one would separate a removal from the event that it removes. A delta is never
-    /// split if the store has text or the delta deletes text. Returns `None` if the tombstones that it needs were
-    /// pruned.
+    /// The delta is larger if a smaller one would separate a tombstone from an event that it removes. A delta is never
+    /// split if the store has collaborative text or the delta deletes such text. Returns `None` if the delta would need
+    /// tombstones that were pruned.
     ///
-    /// The receiver's next acknowledgement requests the rest. Until that arrives, the receiver may have an event
-    /// without all of its causal dependencies. Takes time for the batch and for the tombstones after `since`,
-    /// but not for the other live events.
+    /// The receiver's next acknowledgement requests the rest. Until the rest arrives, the receiver may have an event
+    /// without all of its causal dependencies.
+    ///
+    /// The time is proportional to the size of the batch plus the number of tombstones after `since`.
     pub fn batch_since(&self, since: &VersionVector, limit: usize) -> Option<Delta> {
         if !self.can_send_delta_since(since) || self.is_one_batch(since, limit) {
             return self.delta_since(since);
@@ -43,8 +49,8 @@ impl Store {
     /// Returns the next batch, and further batches that cover about `extra` more events. The journal must still have
     /// every tombstone after `since`.
     ///
-    /// If there are many tombstones, returns enough batches to amortize the scan over them. A whole transfer would
-    /// otherwise take quadratic time.
+    /// Each call scans all tombstones after `since`. If there are many, the call returns more batches than requested,
+    /// because one scan per batch would make the whole transfer take quadratic time.
     pub(crate) fn batches_since(
         &self,
         since: &VersionVector,
@@ -81,7 +87,8 @@ impl Store {
                 removals.extend(record.kills.iter().map(|&removed| (removed, record.dot)));
             }
         }
-        // This sort is stable, and the tombstones are in order already.
+        // Sort by removed event. The sort is stable and the tombstones were in dot order, so ties stay sorted by
+        // removing event.
         let removed: Vec<Span> = removals.iter().map(|pair| Span::of(pair.0)).collect();
         order_of(&removed)
             .into_iter()
@@ -148,6 +155,7 @@ impl Store {
                 .above(replica, from)
                 .take_while(|record| record.dot <= last)
             {
+                // First condition: include every event that this tombstone removes.
                 for dot in record
                     .kills
                     .iter()
@@ -156,6 +164,7 @@ impl Store {
                     cut.raise(dot.replica, dot.counter);
                 }
             }
+            // Second condition: for each removed event that is now included, include an event that removed it.
             let index_after = |dot| removals.partition_point(|&(removed, _)| removed <= dot);
             let newly_included = &removals[index_after(Dot::new(replica, from))..index_after(last)];
             for removers in newly_included.chunk_by(|a, b| a.0 == b.0) {

@@ -1,8 +1,9 @@
 //! One author's tombstones, sorted by counter and stored in blocks that clones share.
 //!
 //! Replicas in one process often copy each other's tombstones, and a program that supports rollback keeps whole copies
-//! of a store. Cloning tombstones one by one would be most of the cost of such a copy. They are therefore stored in
-//! reference-counted blocks, which are shared once they are large enough. Only the last block grows.
+//! of a store. Cloning tombstones one by one would be most of the cost of such a copy. The tombstones ([`Record`]s) are
+//! therefore stored in reference-counted blocks, and a copy shares each block that is large enough. Only the last block
+//! grows.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -14,9 +15,10 @@ use crate::collections::stepwise::stepwise;
 /// A list of tombstones, sorted by counter.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocks {
-    /// No block is empty.
+    /// The blocks, in counter order. No block is empty.
     blocks: Vec<Arc<Vec<Record>>>,
-    /// The number of pruned tombstones at the start of the first block. It is less than that block's length.
+    /// The number of tombstones at the start of the first block that are pruned but still stored. It is always less
+    /// than the block's length.
     pruned_len: usize,
 }
 
@@ -59,6 +61,7 @@ impl Blocks {
                 Some(last) if last.len() < BLOCK_CAPACITY => return last.push(record),
                 // The last block is full, so the next one is likely to fill too.
                 Some(_) => capacity = BLOCK_CAPACITY,
+                // Another list shares the last block. Start a new block instead of copying the shared one.
                 None => {}
             }
         }
@@ -77,8 +80,8 @@ impl Blocks {
         record
     }
 
-    /// Appends the tombstones of `other` whose counters are greater than `since`, and passes each to `visit`. Their
-    /// counters must be greater than all in this list.
+    /// Appends the tombstones of `other` whose counters are greater than `since`, and passes each to `visit`. The
+    /// appended counters must be greater than every counter in this list.
     pub(super) fn extend_above(
         &mut self,
         other: &Self,
@@ -164,7 +167,7 @@ mod tests {
         }
     }
 
-    /// Compares lists that append, prune and copy from each other with plain vectors.
+    /// Appends, prunes and copies between lists at random, and compares each list with a plain `Vec`.
     #[test]
     fn behaves_like_a_vec_and_shares_blocks() {
         let (mut random, mut shared) = (Random::new(1), 0);

@@ -1,10 +1,11 @@
-//! The paths that have changed since a version, and how far back the tombstones reach.
+//! Queries for the paths that have changed since a version, and for each replica's oldest tombstone.
 
 use super::Store;
 use crate::{Dot, PathRef, Record, VersionVector};
 
 impl Store {
-    /// Returns the live events and the tombstones after `since`, by dot, each dot once. It omits text.
+    /// Returns the dot and path of each live event and each tombstone after `since`, sorted by dot. Characters of
+    /// collaborative texts are not included.
     ///
     /// Returns `None` if some of those tombstones were pruned. Each item takes constant time, after O(log n) for each
     /// replica.
@@ -19,7 +20,8 @@ impl Store {
             let mut tombstones = tombstones.map(|it| (it.dot, it.path.as_ref())).peekable();
             core::iter::from_fn(move || {
                 let next = tombstones.peek().map(|&(dot, _)| dot);
-                // An overwrite is both a live event and a tombstone.
+                // An overwrite leaves both a live event and a tombstone with the same dot. Skip the live event, so that
+                // the dot appears only once.
                 live.next_if(|&(dot, _)| Some(dot) == next);
                 live.next_if(|&(dot, _)| next.is_none_or(|next| dot < next))
                     .or_else(|| tombstones.next())
@@ -29,7 +31,7 @@ impl Store {
             .then(|| self.context.beyond(since).flat_map(of_replica))
     }
 
-    /// Returns the first tombstone of each replica that has one.
+    /// Returns the oldest unpruned tombstone of each replica that has one.
     pub(crate) fn first_tombstones(&self) -> impl Iterator<Item = &Record> {
         self.context
             .iter()

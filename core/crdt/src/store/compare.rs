@@ -1,4 +1,7 @@
-//! Computing the difference between two live sets.
+//! Computing the difference between two sets of live events.
+//!
+//! A *slot* is a handle to an event in one set. Concurrent writes can leave several live events at one path, and
+//! `shares_path` returns whether a slot's event is one of several.
 
 use core::cmp::Ordering;
 
@@ -6,8 +9,8 @@ use super::live::LiveSet;
 use super::run::Slot;
 use crate::{MergeReport, PathRef};
 
-/// Adds to `report` the changes from replacing `ours` with `theirs`: added paths, removed paths and removed dots. The
-/// caller adds the inserted dots. Takes one pass over both sets in path order.
+/// Adds to `report` the changes that replacing `ours` with `theirs` would make: added paths, removed paths, and removed
+/// dots (`killed`). The caller adds the inserted dots. Takes one pass over both sets in path order.
 pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport) {
     let (our_slots, their_slots) = (ours.slots(), theirs.slots());
     let mut our_cursor = Cursor::new(ours, &our_slots);
@@ -28,6 +31,7 @@ pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport
             (None, Some(_)) => Ordering::Greater,
             (None, None) => return,
         };
+        // Consume the smaller path, or both paths if they are equal. `their_group` is their events at that path.
         let mut their_group = &[][..];
         if order.is_ge() {
             if order.is_gt() {
@@ -43,6 +47,7 @@ pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport
                     .removed
                     .extend(our_cursor.path().map(PathRef::to_path));
             }
+            // Each of our events at this path is removed unless `their_group` has its dot. Both are sorted by dot.
             for &slot in our_cursor.advance_path() {
                 let dot = ours.dot(slot);
                 while let [next, rest @ ..] = their_group
@@ -100,7 +105,7 @@ impl<'a> Cursor<'a> {
     #[inline(never)]
     fn advance_shared_path(&mut self) -> &'a [Slot] {
         let path = self.path();
-        // Check the flag first: a slot without it cannot have the same path.
+        // Check `shares_path` first, which is cheaper than reading and comparing the path.
         let has_same_path =
             |slot: &&Slot| self.set.shares_path(**slot) && Some(self.set.path_of(**slot)) == path;
         let others = self.slots.iter().skip(1).take_while(has_same_path).count();

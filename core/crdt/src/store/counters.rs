@@ -1,11 +1,14 @@
 //! Searching a sorted list of one replica's event counters.
 //!
-//! A binary search over a million counters costs twenty cache misses. But counters are distinct, so two of them differ
-//! by at least as much as their indexes do. The first and last counters therefore narrow the range to search. If the
-//! list has no gaps, as in a set without removals, no search is needed. In a search for recent events, the range is no
-//! longer than the number of those events.
+//! A binary search over a million counters costs twenty cache misses, so this search narrows the range first. The
+//! counters are distinct integers, so at most `last - bound` of them exceed `bound`, where `last` is the last counter.
+//! The first counter gives a similar limit from the other end.
+//!
+//! If the list has no gaps, the two limits meet and no search is needed. If `bound` is close to `last`, as in a search
+//! for recent events, only a few counters remain to be searched.
 
-/// Returns the index of the first of `len` ascending counters that is greater than `bound`, or `len` if none is.
+/// Returns the index of the first counter that is greater than `bound`, or `len` if there is none. `counter(index)`
+/// must ascend strictly for the indexes `0..len`.
 pub(super) fn first_above(len: usize, counter: impl Fn(usize) -> u64, bound: u64) -> usize {
     let Some(end) = len.checked_sub(1) else {
         return 0;

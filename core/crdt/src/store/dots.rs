@@ -18,13 +18,14 @@ use crate::collections::integers::narrow;
 use crate::version_vector::position;
 use crate::{Dot, Live, PathRef, ReplicaId};
 
-/// All pages, and for each author a row that lists its pages.
+/// The live events of a store: all pages, and for each author a *row* that lists the author's pages.
 #[derive(Debug, Default)]
 pub(super) struct Dots {
     pages: Vec<Page>,
-    /// Sorted by replica.
+    /// One row for each author, sorted by replica ID.
     rows: Vec<Row>,
-    /// The author and number of the page that was written last. The next event probably has the same author.
+    /// The author and page number of the last insertion. The next event probably has the same author, and can then skip
+    /// the search for a row.
     last_written: Option<(ReplicaId, usize)>,
     len: usize,
     /// The bytes that live events take.
@@ -40,7 +41,8 @@ struct Row {
     pages: Vec<usize>,
 }
 
-/// The extra wasted bytes that are tolerated, so that a small set is not compacted all the time.
+/// Compaction starts when the wasted bytes exceed the used bytes by more than this. Without the allowance, a small
+/// store would be compacted after every few removals.
 const WASTE_ALLOWANCE: usize = 4 * 1024;
 
 impl Keys for Dots {
@@ -159,6 +161,7 @@ impl Dots {
         self.pages[page].set_shares_path(index, shares_path);
     }
 
+    /// Makes the pages copy-on-write, so that clones share them.
     pub(super) fn freeze(&mut self) {
         self.pages.iter_mut().for_each(Page::freeze);
     }
@@ -168,7 +171,8 @@ impl Dots {
         add_rows(&mut self.rows, replicas);
     }
 
-    /// Adds an event and returns its slot. Its counter must be greater than those of its author's live events.
+    /// Adds an event and returns its slot. The event's counter must be greater than that of every live event of the
+    /// same author.
     pub(super) fn insert(&mut self, live: Live<'_>) -> Slot {
         self.len += 1;
         self.used_bytes += stored_size(live);
@@ -215,8 +219,8 @@ impl Dots {
         self.reserve_rows(&mut old.pages.iter().filter_map(Page::live_replica));
         let mut starts = Vec::with_capacity(old.pages.len());
         let mut moved = Vec::with_capacity(old.pages.iter().map(Page::len).sum());
-        // Each author's pages were created in counter order, as `insert` requires. Each old page is freed as soon as it
-        // is copied.
+        // `insert` needs each author's events in counter order. `old.pages` provides that order, because each author's
+        // pages were created in it. Each old page is freed as soon as it is copied.
         for page in old.pages {
             starts.push(moved.len());
             moved.extend((0..page.len()).map(|index| {
@@ -236,11 +240,11 @@ impl Dots {
         }
     }
 
-    /// Rewrites a page without its removed events if more than a third of it is wasted. Merges it with the next page if
-    /// both fit into one.
+    /// Rewrites the page at `position` in `row` without its removed events, if those take more than a third of the
+    /// page. If the live events of the row's next page fit as well, merges the two pages.
     ///
-    /// Calls `will_move` with the old and the new slot of each event before any event moves. Returns the size of the
-    /// old pages, or `None` at the end of the row.
+    /// Before any event moves, calls `will_move` with the old and the new slot of each event. Returns the bytes that
+    /// the visited pages took before the call, or `None` if `position` is past the end of the row.
     pub(super) fn repack(
         &mut self,
         row: usize,
@@ -269,14 +273,15 @@ impl Dots {
             .map(|&number| self.pages[number].stored_size())
             .sum();
         self.wasted_bytes -= old_size - packed.stored_size();
-        // Reuse the first page's number, because `compact` relies on the order of the pages.
+        // Reuse the first page's number, because `compact` needs each author's page numbers to ascend with the
+        // counters.
         self.pages[target] = packed;
         if let [_, next] = numbers[..] {
             self.pages[next] = Page::new(Dot::new(self.rows[row].replica, 0));
             self.rows[row].pages.remove(position + 1);
             self.last_written = None;
         }
-        // Only `compact` frees an empty page, so that counts as waste.
+        // An empty page keeps its place in `pages` until `compact` runs, so count its fixed size as waste.
         self.wasted_bytes += size_of::<Page>()
             * numbers
                 .iter()
@@ -310,8 +315,8 @@ impl Dots {
         self.wasted_bytes
     }
 
-    /// Finds where the events of `replica` after `since` begin. Returns its pages from that point on, and the index
-    /// within the first of those pages.
+    /// Finds where the events of `replica` after the counter `since` begin. Returns the replica's page numbers from
+    /// that point on, and the event's index within the first of those pages.
     fn first_above(&self, replica: ReplicaId, since: u64) -> (&[usize], usize) {
         let Ok(row) = self.row(replica) else {
             return (&[], 0);
@@ -374,7 +379,8 @@ impl Dots {
         let row = &mut self.rows[row].pages;
         let mut page = Page::new(dot);
         while let Some(&last) = row.last() {
-            // Only a store with a disabled rule reuses the dots of removed events. Drop those to keep the row sorted.
+            // Drop removed events whose counters are not below the new one, to keep the row sorted. Such events exist
+            // only in mutation tests, where an injected bug reuses dots.
             let last = &mut self.pages[last];
             last.truncate_removed(dot.counter);
             if last.len() > 0 {
@@ -444,7 +450,8 @@ mod tests {
     use crate::{LiveEvent, Path};
     use crate::{NodeId, Random};
 
-    /// Returns random bytes. A few results are around the longest path that an entry can describe, or fill a page.
+    /// Returns random bytes. A few results are long enough to test the limits of a page: the longest path length that
+    /// an entry can store, and the largest buffer offset.
     fn bytes(random: &mut Random) -> Vec<u8> {
         let long = [16_380, 16_381, 16_382, 65_535, 70_000];
         let len = long.get(random.index(4_000)).copied();

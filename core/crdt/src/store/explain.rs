@@ -6,8 +6,7 @@ use super::{Live, Store};
 use crate::Micros;
 use crate::{Dot, Path};
 
-/// The reason why a path in a CRDT store has a value or has none, such as the events that wrote or removed it. See
-/// [`Store::explain`].
+/// The reason why a path in a CRDT store has a value or has none. [`Store::explain`] returns it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Explanation<'a> {
     /// The path, or a path under it, has live events.
@@ -26,9 +25,9 @@ pub enum Explanation<'a> {
     NeverSeen,
 }
 
-/// A copy of a tombstone for display, unlike the [`Record`](crate::Record) that a store keeps and sends to peers.
+/// A copy of a tombstone, for display. The store itself keeps each tombstone as a [`Record`](crate::Record).
 ///
-/// [`Store::explain`] returns it.
+/// See [`Store::explain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Removal {
     /// The ID of the removing event, which includes its author.
@@ -65,7 +64,9 @@ impl Store {
         if !by.is_empty() {
             return Explanation::Removed { by };
         }
-        // Closing a replica drops its tombstones without leaving an entry in the pruning horizon.
+        // The path was certainly never written only if no tombstone was ever dropped. Pruning drops tombstones and
+        // raises the pruning horizon (`floor`). Closing a replica that left the cluster also drops tombstones, but
+        // leaves no entry in the horizon, so check for both.
         if self.floor().is_empty() && self.table().closed().next().is_none() {
             return Explanation::NeverSeen;
         }

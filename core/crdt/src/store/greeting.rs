@@ -1,6 +1,11 @@
 //! Sync requests and responses, and the detection of two different events with the same dot.
 //!
-//! The [`greeting`](crate::greeting) module describes which cases are detected, and when.
+//! A `Greeting` is a sync request, and an `Answer` is a sync response. Two different events get the same dot (a
+//! *clash*) if two processes use the same replica ID. The [`greeting`](crate::greeting) module describes which clashes
+//! are detected, and when.
+//!
+//! In the code, `context` is a version vector, `floor` is the pruning horizon, `records` are tombstones, and `kills`
+//! are the dots that a tombstone removes.
 
 use alloc::vec::Vec;
 
@@ -38,6 +43,7 @@ impl Store {
         })
     }
 
+    /// Returns a hash of the live events, including their times, and of the characters of collaborative texts.
     pub(crate) fn content_hash(&self) -> u64 {
         self.live
             .timed_hash()
@@ -52,8 +58,10 @@ impl Store {
         }
     }
 
-    /// Returns the version from which to compute a delta for the requester. Returns `None` if its epoch differs or its
-    /// version vector equals this store's, because only a full state can help it then.
+    /// Returns the version from which to compute a delta for the requester.
+    ///
+    /// Returns `None` if only a full state can help: the requester is in another membership epoch, or has the same
+    /// version vector as this store, so a delta would be empty.
     pub(crate) fn delta_base<'a>(&self, greeting: &'a Greeting) -> Option<&'a VersionVector> {
         let is_usable = greeting.epoch == self.epoch() && greeting.context != self.context;
         is_usable.then_some(&greeting.context)
@@ -70,7 +78,7 @@ impl Store {
     ///
     /// The merge itself reports all other problems with the response. O(size of the response · log n).
     ///
-    /// `expected_text_hash` is the counterpart of [`expected_hash`](Self::expected_hash) for texts.
+    /// The callback `expected_text_hash` does for texts what [`expected_hash`](Self::expected_hash) does for events.
     pub(crate) fn check_dot_reuse(
         &self,
         answer: &Answer,
@@ -78,6 +86,7 @@ impl Store {
     ) -> Result<(), AnswerError> {
         let news = &answer.news;
         let made = self.context.get(self.replica);
+        // The merge itself rejects another epoch, and events under this replica's ID that this store did not create.
         if news.epoch() != self.epoch() || news.context().get(self.replica) > made {
             return Ok(());
         }
@@ -93,6 +102,8 @@ impl Store {
         }
         let expected = match news {
             News::Delta(delta) if self.context.covers(&delta.since) => {
+                // Compare the times of each author's last event before the delta. Different times mean different
+                // events.
                 for (dot, their_time) in delta.base_dots().zip(&answer.follows) {
                     let our_time = self.made_at(dot);
                     if our_time.is_some() && their_time.is_some() && our_time != *their_time {
@@ -112,7 +123,8 @@ impl Store {
         Ok(())
     }
 
-    /// Returns the time of an event, or `None` unless the event is live or the journal has a tombstone that it created.
+    /// Returns the time of an event that is live or that left a tombstone which is still stored. Otherwise returns
+    /// `None`.
     pub(crate) fn made_at(&self, dot: Dot) -> Option<Micros> {
         let live = self.get(dot).map(|live| live.at);
         live.or_else(|| self.journal.get(dot).map(|record| record.at))
@@ -130,8 +142,8 @@ impl Store {
                 let Some(live) = self.get(dot) else {
                     continue;
                 };
-                // An event removes only events under its own path, so the sender must know a different event by this
-                // dot.
+                // A tombstone removes only events under its own path. The local event is elsewhere, so the sender must
+                // have a different event with this dot.
                 if !live.path.is_under(record.path.as_ref()) {
                     return Err(clash(dot));
                 }
@@ -157,7 +169,7 @@ impl Store {
         Ok(Some(hash))
     }
 
-    /// Returns whether an event outside `theirs` may have removed an event within it.
+    /// Returns whether this store may have removed an event within the version `theirs`, by an event outside `theirs`.
     fn may_have_removed_from(&self, theirs: &VersionVector) -> bool {
         let is_only_local = |dot: &Dot| self.context.contains(*dot) && !theirs.contains(*dot);
         let mut records = self.records_beyond(theirs);

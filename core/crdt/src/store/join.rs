@@ -1,11 +1,15 @@
 //! Merging deltas and full states from other replicas.
 //!
-//! A delta removes only the events that its tombstones list. That is enough because a delta is merged only if this
-//! store has seen its `since` version: for each removed event in the delta's range, the removing event is then either
-//! in the delta or already seen.
+//! A delta covers the events between two version vectors, `since` and `upto`. It removes only the events that its
+//! tombstones list. That is enough, because the store merges a delta only if it has seen everything in `since`. Every
+//! removal within `upto` is then either in the delta or already applied.
 //!
-//! A full state has no such precondition. Every event that its version vector includes and that it does not list as
-//! live was removed.
+//! A full state has no such precondition. If the state's version vector includes an event that the state does not list
+//! as live, the event was removed.
+//!
+//! In the code, `context` is a version vector, `floor` is a pruning horizon, `records` are tombstones, and `kills` are
+//! the dots that a tombstone removes. `enforces(rule)` is always true, except in a mutation test that disables the rule
+//! to inject a bug.
 
 use core::cmp::Ordering;
 
@@ -30,8 +34,13 @@ impl Store {
     ///
     /// # Errors
     ///
-    /// Fails if the delta is invalid, depends on missing events, comes from another epoch or an inactive sender, or
-    /// reveals that this replica's ID was reused. Also fails if this replica is retired or either side has text.
+    /// Fails if:
+    ///
+    /// - The delta is invalid, or depends on events that this store lacks.
+    /// - The sender is in another membership epoch, or is not an active member.
+    /// - The delta reveals that another process used this replica's ID.
+    /// - This replica is retired from its cluster.
+    /// - The delta or the store has collaborative text, which only a document can merge.
     pub fn apply(&mut self, delta: &Delta) -> Result<MergeReport, ApplyError> {
         self.refuse_text(&delta.live)?;
         self.apply_events(delta)
@@ -63,6 +72,7 @@ impl Store {
             {
                 report.added.push(event.path.clone());
             }
+            // `put` supersedes only events at the same path. The superseded event may be at a path below it.
             if report.killed.is_empty() {
                 self.remove_dots(&record.kills, &record.path, &mut report);
             }
@@ -72,7 +82,8 @@ impl Store {
         }
         delta.validate(&self.table)?;
         self.check_own_events(&delta.upto)?;
-        // After a gap, the missing events would count as seen, and this replica would never request them.
+        // Reject a delta that starts beyond this store's version vector. Merging it would mark the events in the gap as
+        // seen, and this replica would never request them.
         if !self.context.covers(&delta.since) && self.enforces(Rule::DeltaAttaches) {
             let since = delta.since.clone();
             return Err(ApplyError::Gap {
@@ -88,7 +99,8 @@ impl Store {
 
     /// Returns the delta's event if the delta consists of one add that is the next event of another replica.
     ///
-    /// This is the fast path for nearly every message of a sync session. Such a delta would pass every check.
+    /// Nearly every message between connected replicas has this form. The caller skips the full validation for such a
+    /// delta, which would pass every check.
     fn as_single_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
         delta
             .records
@@ -125,7 +137,7 @@ impl Store {
 
     /// Inserts the delta's unseen live events, and applies its unseen tombstones.
     fn join_events(&mut self, delta: &Delta, report: &mut MergeReport) {
-        // Skip the tombstones that were seen before: the events that they remove are already gone (invariant K).
+        // Skip the tombstones that were seen before: the events that they remove are already gone.
         let records = self.unseen(&delta.records, |record| record.dot);
         let live = self.unseen_events(&delta.live);
         self.reserve_rows(&live);
@@ -141,8 +153,13 @@ impl Store {
     ///
     /// # Errors
     ///
-    /// Fails if the state is invalid, comes from another epoch or an inactive sender, or reveals that this replica's ID
-    /// was reused. Also fails if this replica is retired or either side has text.
+    /// Fails if:
+    ///
+    /// - The state is invalid.
+    /// - The sender is in another membership epoch, or is not an active member.
+    /// - The state reveals that another process used this replica's ID.
+    /// - This replica is retired from its cluster.
+    /// - The state or the store has collaborative text, which only a document can merge.
     pub fn apply_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         self.refuse_text(&full.live)?;
         self.apply_full_events(full)
@@ -156,8 +173,8 @@ impl Store {
         self.join_state(full, &|_| false)
     }
 
-    /// Merges a full or partial state. `is_omitted` returns whether an event is live at the sender although the state
-    /// does not list it.
+    /// Merges a full state, or a partial state, which omits live events that the receiver already has. `is_omitted`
+    /// returns whether a dot is one of those events.
     pub(super) fn join_state(
         &mut self,
         full: &FullState,
@@ -184,8 +201,10 @@ impl Store {
         Ok(report)
     }
 
-    /// Builds a store from decoded parts: the live events in `live`, and everything else in `rest`. Fails if they
-    /// violate invariant K or P.
+    /// Builds a store from decoded parts: the live events in `live`, and everything else in `rest`.
+    ///
+    /// Fails if the parts are inconsistent: for example, if a tombstone removes an event that is live or unseen, or if
+    /// the pruning horizon exceeds the version vector.
     pub(crate) fn assemble(
         replica: ReplicaId,
         table: Arc<Table>,
@@ -217,8 +236,8 @@ impl Store {
         check_sender(&self.table, sender, epoch)
     }
 
-    /// Fails if this replica is retired. It must not merge more events, because the members may already have agreed on
-    /// their author's final event count without it.
+    /// Fails if this replica is retired (excluded from its cluster). The members agree on a departed author's final
+    /// event count without asking retired replicas, so a retired replica that kept merging could exceed that count.
     pub(super) fn check_not_retired(&self) -> Result<(), ApplyError> {
         match self.retired {
             Some(since) => Err(ApplyError::Joining { since }),
@@ -226,8 +245,8 @@ impl Store {
         }
     }
 
-    /// Checks that the version vector lists only open replicas. A replica that waits for admission may also list IDs
-    /// that it wrote under and that are not in the membership table yet.
+    /// Checks that the version vector lists only open replicas: those with no agreed final event count. While this
+    /// replica waits for admission, the vector may also list the replica's own IDs that are not in the table yet.
     fn check_vector_replicas(&self) -> Result<(), ApplyError> {
         let is_allowed = |replica| match self.table.member(replica) {
             None => self.table.is_open(replica) || self.retired.is_some(),
@@ -242,8 +261,8 @@ impl Store {
 
     /// Returns the set of events that this store has seen.
     ///
-    /// Unlike a peer's version vector, the store's own is trusted even for IDs that are not in the membership table
-    /// yet.
+    /// `Table::seen_upto` ignores the IDs that are not in the membership table yet. That is right for a peer's version
+    /// vector, but the store trusts its own vector for those IDs too.
     pub(super) fn seen_events(&self) -> Bounds<impl Fn(ReplicaId) -> u64 + '_> {
         let (table, context) = (&self.table, &self.context);
         Bounds::new(|replica| table.seen_upto(replica, context).max(context.get(replica)))
@@ -271,8 +290,9 @@ impl Store {
         Ok(())
     }
 
-    /// Returns the live dots that the sender of `full` has removed: it has seen them, according to `table`, and neither
-    /// lists nor omits them.
+    /// Returns the dots that are live in this store and that the sender of `full` has removed. The sender has removed
+    /// an event if it has seen the event, `full` does not list the event, and `is_omitted` returns `false`. `table` is
+    /// the sender's membership table.
     pub(crate) fn removed_by_state(
         &self,
         full: &FullState,
@@ -334,11 +354,11 @@ impl Store {
         }
     }
 
-    /// Inserts live events, each in place of the events that it supersedes at its own path. Both inputs must be sorted
-    /// by dot. Returns the tombstones that may still have events to remove.
+    /// Inserts live events. Each one replaces the events that it supersedes at its own path. `live` and `records` must
+    /// be sorted by dot. Returns the tombstones that may still have events to remove.
     ///
-    /// The caller applies those afterwards. If removals came first, a path could be empty for a moment, and would be
-    /// reported as both removed and added.
+    /// The caller applies the returned tombstones afterwards. If removals came first, a path could be empty for a
+    /// moment, and would be reported as both removed and added.
     pub(super) fn insert_superseding<'a>(
         &mut self,
         live: impl IntoIterator<Item = impl Incoming>,
@@ -385,7 +405,8 @@ impl Store {
             .collect()
     }
 
-    /// Removes those of `kills` that are live, and adds them to `report`. `path` is the path of their tombstone.
+    /// Removes the live events whose dots are in `kills`, and adds them to `report`. `path` is the path of the
+    /// tombstone that removes them.
     pub(super) fn remove_dots(&mut self, kills: &[Dot], path: &Path, report: &mut MergeReport) {
         for &dot in kills {
             match self.live.remove(dot, path) {

@@ -1,7 +1,8 @@
 //! The journal: all tombstones of a store, sorted by dot.
 //!
-//! Each author has its own list. Tombstones arrive in counter order and leave in the same order, because pruning always
-//! removes a prefix of the list.
+//! Each author has its own list, called a *row*. Tombstones arrive in counter order and leave in the same order,
+//! because pruning always removes a prefix of the row. A [`Record`] is one tombstone, and its `kills` are the dots that
+//! it removes.
 
 use core::mem;
 
@@ -27,7 +28,8 @@ impl Journal {
         self.len
     }
 
-    /// Returns the size of the tombstones in bytes. Shared paths count in full.
+    /// Returns the size of the tombstones in bytes. If several tombstones share a path's allocation, each counts the
+    /// path in full.
     pub(super) fn bytes(&self) -> usize {
         self.bytes
     }
@@ -54,8 +56,10 @@ impl Journal {
         record.filter(|record| record.dot == dot)
     }
 
-    /// Returns a tombstone that removes `dot`. Searches only the last 64 events of each author in `context`, and then
-    /// the last 2,048.
+    /// Returns a recent tombstone that removes `dot`, or `None` if there is no recent one.
+    ///
+    /// Searches the last 64 events of each author first, and then the last 2,048. `context` is the store's version
+    /// vector, which gives each author's last counter.
     pub(super) fn recent_removal(&self, dot: Dot, context: &VersionVector) -> Option<&Record> {
         for &events in &[64, 2_048] {
             for &(replica, _) in &self.rows {
@@ -69,7 +73,7 @@ impl Journal {
         None
     }
 
-    /// Appends a tombstone, whose counter must be greater than those of its author's other tombstones.
+    /// Appends a tombstone. Its counter must be greater than every counter in its author's row.
     pub(super) fn push(&mut self, record: Record) {
         let index = self.row_or_new(record.dot.replica);
         self.len += 1;
@@ -123,7 +127,8 @@ impl Journal {
         }
     }
 
-    /// Prunes each author's tombstones up to the counter that `upto` returns for it. O(authors + pruned tombstones).
+    /// Prunes each author's tombstones up to and including the counter `upto(author)`. Skips an author for which `upto`
+    /// returns `None`. O(authors + pruned tombstones).
     pub(super) fn prune(&mut self, upto: &dyn Fn(ReplicaId) -> Option<u64>) {
         self.rows.retain_mut(|(replica, row)| {
             if let Some(upto) = upto(*replica) {
@@ -159,12 +164,13 @@ impl Eq for Journal {}
 /// Returns the size of a tombstone in bytes.
 pub(super) fn bytes(record: &Record) -> usize {
     let dots = match record.kills.len() {
+        // A single dot is stored inline, so `TOMBSTONE_BYTES` already counts it.
         1 => 0,
         many => many * mem::size_of::<Dot>(),
     };
     TOMBSTONE_BYTES + record.path.as_bytes().len() + dots
 }
 
-/// The fixed size of a tombstone on a 64-bit machine. All platforms count this size, so that the same budget rejects
-/// the same write everywhere.
+/// The fixed size of a tombstone on a 64-bit machine. All platforms count this size, so that a limit on the store's
+/// size rejects the same writes everywhere.
 const TOMBSTONE_BYTES: usize = 80;

@@ -1,7 +1,8 @@
 //! The set of live events, indexed by dot and by path.
 //!
-//! [`Dots`] stores the events, and [`Order`] lists their slots in path order. Together they take about 25 bytes per
-//! event beyond its path and payload. Two trees of boxed keys would take five times as much.
+//! [`Dots`] stores the events in pages, and identifies each event by a 32-bit handle, its *slot*. [`Order`] is the
+//! *path index*: it lists the slots in path order. Together they take about 25 bytes per event beyond the event's path
+//! and payload. Two trees of boxed keys would take five times as much.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -31,7 +32,8 @@ pub(super) struct LiveSet {
     content_bytes: usize,
     /// The sum of the hashes of all live events, for comparing states in O(1).
     hash: u64,
-    /// Like `hash`, but includes each event's time. Two different events with the same dot rarely have the same time.
+    /// Like `hash`, but includes each event's time. This helps to detect a reused replica ID, because two different
+    /// events with the same dot rarely have the same time.
     timed_hash: u64,
 }
 
@@ -45,10 +47,12 @@ pub(super) enum RemoveOutcome {
     PathRemoved(Path),
 }
 
-/// The live events at and under a path, with their position, so that replacing or removing them needs no second search.
+/// The live events at and under a path. It includes their position in the path index, so that replacing or removing
+/// them needs no second search.
 pub(super) struct Subtree {
     /// The dots of those events.
     pub(super) dots: Kills,
+    /// The position in the path index where the events begin, or where an event at the path would be inserted.
     pub(super) start: Start,
     /// The event's slot, if there is exactly one event.
     pub(super) only: Option<Slot>,
@@ -80,8 +84,9 @@ impl LiveSet {
                 _ => set.path_count += 1,
             }
         }
-        // Build the index from the list, where events with neighboring paths are adjacent in memory. In the pages they
-        // are scattered. Then translate the list's indexes to slots.
+        // Build the path index from `live`, using indexes into `live.by_path` as temporary slots, and then replace
+        // those with the real slots. This is faster because neighboring paths are adjacent in `live`, but scattered
+        // across the pages.
         set.order = Order::of(live, slots.len());
         set.order.remap_slots(|index| slots[index as usize]);
         set
@@ -98,6 +103,7 @@ impl LiveSet {
         self.order = Order::default();
         self.path_count = sorted.len();
         let mut last = None;
+        // Each chunk becomes a leaf of the path index. Fill leaves to three quarters, to leave room for insertions.
         for chunk in sorted.chunks(PAGE_CAPACITY / 4 * 3) {
             prefetch(
                 &mut Vec::new(),
@@ -120,7 +126,8 @@ impl LiveSet {
         &self.dots
     }
 
-    /// See [`Dots::repack`].
+    /// Frees the removed events of one page with [`Dots::repack`], and updates the path index for the events that
+    /// moved.
     pub(super) fn repack(&mut self, row: usize, position: usize) -> Option<usize> {
         let mut moves = Vec::new();
         let old_size = self.dots.repack(row, position, |dots, old, new| {
@@ -167,7 +174,8 @@ impl LiveSet {
     pub(super) fn each<'a>(&'a self, visit: &mut dyn FnMut(&[Live<'a>])) {
         let mut chunk = Vec::new();
         for leaf in self.order.leaves() {
-            // Load the page entries into the cache first, in a tight loop. See `prefetch`.
+            // The count is unused. Computing it loads the events' metadata into the CPU cache, as `prefetch` does for
+            // their paths.
             black_box(leaf.slots().filter(|&slot| self.shares_path(slot)).count());
             prefetch(&mut chunk, leaf.slots().map(|slot| self.dots.get(slot)));
             visit(&chunk);
@@ -236,7 +244,7 @@ impl LiveSet {
         let slots = self.order.from(self.start(path));
         slots.filter_map(move |slot| {
             let path = self.dots.path_of(slot);
-            // Check the flag first: an event without it cannot repeat the previous path.
+            // Check `shares_path` first, which is cheaper than comparing the paths.
             let is_repeat = self.dots.shares_path(slot) && previous == Some(path);
             previous = Some(path);
             (!is_repeat).then_some(path)
@@ -342,13 +350,13 @@ impl LiveSet {
         self.dots.find(dot)
     }
 
-    /// Reserves rows for these authors, so that the time to insert their events does not depend on the authors' order.
+    /// Creates the page lists (rows) of these authors in one pass. Creating them one at a time can take quadratic time.
     pub(super) fn reserve_rows(&mut self, replicas: &mut dyn Iterator<Item = ReplicaId>) {
         self.dots.reserve_rows(replicas);
     }
 
-    /// Inserts an event, and returns whether it is the only one at its path. Its counter must be greater than that of
-    /// every event of its author that was inserted before.
+    /// Inserts an event, and returns whether it is the only one at its path. Each author's events must be inserted in
+    /// ascending order of their counters.
     pub(super) fn insert(&mut self, live: Live<'_>) -> bool {
         let slot = self.insert_unordered(live);
         let sibling = self.order.insert(&self.dots, key(live), slot);
@@ -366,8 +374,8 @@ impl LiveSet {
         self.path_count += 1;
     }
 
-    /// Inserts an event like [`insert`](Self::insert), and removes the events of `kills` that are at its path. Returns
-    /// whether the path had no live events before.
+    /// Inserts an event like [`insert`](Self::insert), and removes the events that it supersedes at its own path.
+    /// `kills` lists the superseded dots. Returns whether the path had no live events before.
     ///
     /// If the event supersedes the only event at its path, it reuses that position in the path index, so no entries
     /// shift.
@@ -391,8 +399,8 @@ impl LiveSet {
         self.insert(live)
     }
 
-    /// Removes an event if it is live. Its path usually equals `tombstone_path`, and the outcome then shares that path
-    /// instead of allocating a copy.
+    /// Removes an event if it is live. The event's path usually equals `tombstone_path`, and the result then shares the
+    /// allocation of `tombstone_path` instead of copying the path.
     pub(super) fn remove(&mut self, dot: Dot, tombstone_path: &Path) -> RemoveOutcome {
         let Some(slot) = self.dots.find(dot) else {
             return RemoveOutcome::NotLive;

@@ -3,8 +3,11 @@
 //! A delta would copy every path and payload one more time, and would be validated in full, because a message can come
 //! from any program. Another store maintains the invariants itself, so its events need no validation.
 //!
-//! If the other store has seen every event that this one has seen, the merge can copy its live set, because the live
-//! set is a function of the events seen (invariant F).
+//! The set of live events is a function of the events seen. If the other store has seen every event that this store has
+//! seen, the merge can therefore copy the other store's live set.
+//!
+//! In the code, `context` is a version vector, `floor` is a pruning horizon, and the `journal` holds the tombstones. A
+//! `Record` is one tombstone, and its `kills` are the dots that it removes.
 
 use alloc::vec::Vec;
 
@@ -19,19 +22,23 @@ use crate::{ApplyError, MergeReport, Path, Record, VersionVector};
 impl Store {
     /// Merges all events of another store into this store.
     ///
-    /// The result is the same as applying the other store's delta, or its full state if the tombstones for a delta were
-    /// pruned, but this method is faster.
+    /// The result is the same as applying the other store's delta, but this method is faster. If the delta would need
+    /// pruned tombstones, the result is the same as applying the other store's full state.
     ///
     /// O((new events + events that they supersede) · log n). If this store is behind the other's pruning horizon, the
     /// dots of all live events are compared as well.
     ///
     /// # Errors
     ///
-    /// Fails if the epochs differ, `other` is not an active member, this replica is retired, either store has text, or
-    /// `other` has events under this replica's ID that were not made here.
+    /// Fails if:
+    ///
+    /// - `other` is in another membership epoch, or is not an active member.
+    /// - `other` has events under this replica's ID that this store did not create.
+    /// - This replica is retired from its cluster.
+    /// - Either store has collaborative text, which only a document can merge.
     pub fn merge(&mut self, other: &Self) -> Result<MergeReport, ApplyError> {
-        // If the tables differ or a rule is disabled, merge through a message, whose validation detects the problems
-        // that this can cause.
+        // The direct merge skips validation. That is unsafe if the membership tables differ, or if a mutation test has
+        // disabled a correctness rule. In those cases, merge a delta or a full state, which is validated.
         let enforces_all_rules = [self.rules, other.rules] == [Rules::default(); 2];
         if self.table == other.table
             && enforces_all_rules
@@ -84,8 +91,8 @@ impl Store {
 
     /// Replaces the live set with that of `other`, which must have seen every event that this store has seen.
     ///
-    /// The copy takes a few blocks of memory, and the report takes one pass over both sets. That is cheaper than one
-    /// search per new event, unless the new events are few compared with the live ones.
+    /// Copying the set takes a few bulk memory copies, and computing the report takes one pass over both sets. That is
+    /// cheaper than one search per new event, unless only a small share of the live events is new.
     fn fast_forward(&mut self, other: &Self, report: &mut MergeReport) {
         let new_events = usize::try_from(report.new_events).unwrap_or(usize::MAX);
         report.inserted.reserve(new_events.min(other.live.len()));
@@ -97,8 +104,8 @@ impl Store {
         self.live.clone_from(&other.live);
     }
 
-    /// Merges the live events of a store that has pruned tombstones which this store has not seen. An event that
-    /// `other` has seen and does not have live is removed here too.
+    /// Merges the live events of `other`, which has pruned tombstones that this store has not seen. If `other` has seen
+    /// an event that is not live in `other`, this store removes the event too.
     fn merge_without_tombstones(&mut self, other: &Self, report: &mut MergeReport) {
         let mut removed = Vec::new();
         let mut seen_by_other =

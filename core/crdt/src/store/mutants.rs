@@ -1,6 +1,8 @@
 //! Injected bugs that need more code than skipping the check of a [`Rule`].
 //!
 //! Without the feature `mutants`, every rule is in force and none of these bugs can occur.
+//!
+//! In the store, `context` is the version vector, `floor` is the pruning horizon, and `journal` holds the tombstones.
 
 use alloc::vec::Vec;
 
@@ -12,7 +14,7 @@ use crate::{
 };
 
 impl Store {
-    /// Breaks [`Rule::FullStateIsJoined`]: replaces the local state with a full state that has unseen events.
+    /// Breaks [`Rule::FullStateIsJoined`]: overwrites the local state with `full` instead of merging the two.
     pub(super) fn replaced_by(&mut self, full: &FullState) -> MergeReport {
         let report = MergeReport::with_new_events(full.context.excess_over(&self.context));
         let mut live = super::LiveSet::default();
@@ -34,22 +36,24 @@ impl Store {
         self.truncate_events(self.replica, live.map_or(0, |live| live.dot.counter));
     }
 
-    /// Breaks [`Rule::FencedIsNotHeard`]: returns whether to accept a sender even if it is fenced or in an older epoch.
+    /// Breaks [`Rule::FencedIsNotHeard`]: returns `true` even for a sender that is fenced (excluded from the cluster)
+    /// or in an older membership epoch. Always returns `false` if the rule is in force.
     pub(crate) fn accepts_fenced_sender(&self, sender: ReplicaId, epoch: Epoch) -> bool {
         !self.enforces(Rule::FencedIsNotHeard)
             && epoch <= self.epoch()
             && self.table.is_open(sender)
     }
 
-    /// Returns whether the store checks a closed replica's agreed event count against its own count.
+    /// Returns whether the store should verify the final event count that the members agreed on for a departed replica.
+    /// Returns `false` if a disabled rule can make that count wrong.
     pub(super) fn checks_agreement(&self) -> bool {
         Rule::AGREEMENT_RULES
             .into_iter()
             .all(|rule| self.enforces(rule))
     }
 
-    /// Breaks [`Rule::ReadmittedKeepsDots`]: removes and returns the live events of other authors that the members have
-    /// not agreed on. Does nothing if the rule is in force.
+    /// Breaks [`Rule::ReadmittedKeepsDots`]: removes and returns the live events of other authors that lie beyond the
+    /// event counts agreed in `table`. The caller passes them to `reissue`. Does nothing if the rule is in force.
     pub(super) fn remove_for_reissue(&mut self, table: &Table) -> Vec<LiveEvent> {
         if self.enforces(Rule::ReadmittedKeepsDots) {
             return Vec::new();
@@ -77,7 +81,7 @@ impl Store {
         removed
     }
 
-    /// Writes the events again under this replica's ID.
+    /// Writes the events again under this replica's ID, which gives them new dots.
     pub(super) fn reissue(&mut self, events: Vec<LiveEvent>) {
         for LiveEvent {
             at, path, payload, ..
@@ -89,8 +93,8 @@ impl Store {
         }
     }
 
-    /// Lowers the version vector and the pruning horizon to at most `upto` for `author`, and drops its later
-    /// tombstones.
+    /// Forgets that `author` has events after the counter `upto`: lowers the version vector and the pruning horizon,
+    /// and drops the tombstones of those events.
     pub(super) fn truncate_events(&mut self, author: ReplicaId, upto: u64) {
         let cap_entry = |(replica, seen): (ReplicaId, u64)| {
             let is_cut = replica == author;

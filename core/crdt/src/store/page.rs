@@ -1,8 +1,8 @@
 //! A page of one author's events in counter order, with their paths and payloads.
 //!
-//! Boxing each path would cost an allocation with its header and padding, which is more than a short path takes, and a
-//! full dot takes 24 bytes. A page instead stores all paths and payloads in one buffer, and the replica ID and a base
-//! counter only once. That leaves 16 bytes per event, half of them for its time.
+//! Boxing each path would cost an allocation, whose header and padding are larger than a short path. A full dot would
+//! add 24 bytes. A page instead stores all paths and payloads in one buffer, and stores the replica ID and a base
+//! counter only once. Each event then needs a 16-byte entry, half of which is the event's time.
 
 use alloc::vec::Vec;
 
@@ -17,13 +17,13 @@ pub(super) const PAGE_CAPACITY: usize = 256;
 /// Live and removed events, sorted by counter. Events are only appended, so their indexes do not change.
 #[derive(Debug)]
 pub(super) struct Page {
-    /// The base dot. Entries store their counters as offsets from its counter.
+    /// The page's author and base counter. Each entry stores its counter as an offset from the base counter.
     base: Dot,
     entries: Shared<Vec<Entry>>,
-    /// The path and payload of each event. A payload ends where the next path begins. A removal does not change these
-    /// bytes, so they stay shared with a snapshot.
+    /// The path and payload of each event. A payload ends where the next path begins. Removing an event changes only
+    /// its entry, so a snapshot of the store can keep sharing this buffer.
     bytes: Shared<Vec<u8>>,
-    /// The length of the last path if that is [`LONG_PATH`] or more, else zero.
+    /// The length of the last event's path, if that length is at least [`LONG_PATH`]. Otherwise zero.
     long_path_len: usize,
     /// The number of live events.
     live_count: usize,
@@ -43,7 +43,8 @@ struct Entry {
 const REMOVED: u16 = 1 << 15;
 /// Set if other live events have the same path.
 const SHARES_PATH: u16 = 1 << 14;
-/// An event whose path has at least this length is the last of its page, which stores the length in `long_path_len`.
+/// The largest path length that fits in `flags_and_len`, and the mask for that length. For a path this long or longer,
+/// the page stores the real length in `long_path_len`, and accepts no further events.
 const LONG_PATH: u16 = SHARES_PATH - 1;
 
 /// Returns the bytes that an event takes in a page.
@@ -52,7 +53,7 @@ pub(super) fn stored_size(live: Live<'_>) -> usize {
 }
 
 impl Page {
-    /// Creates an empty page that can take the event with the dot `first`.
+    /// Creates an empty page for events of the author of `base`, with counters of at least `base.counter`.
     pub(super) fn new(base: Dot) -> Self {
         Self {
             base,
@@ -63,13 +64,14 @@ impl Page {
         }
     }
 
+    /// Makes the page's buffers copy-on-write, so that clones share them.
     pub(super) fn freeze(&mut self) {
         self.entries.freeze();
         self.bytes.freeze();
     }
 
-    /// Frees this page's spare capacity, and returns the next page. If this page is full, the next one is likely to
-    /// fill too, so its memory is reserved up front.
+    /// Frees this page's spare capacity, and returns a new page whose base is `next`. If this page is full, the new
+    /// page is likely to fill too, so the new page's memory is reserved up front.
     pub(super) fn seal_and_start_next(&mut self, next: Dot) -> Self {
         self.entries.shrink_to_fit();
         self.bytes.shrink_to_fit();
@@ -237,8 +239,8 @@ impl Page {
         self.entries[index].flags_and_len & SHARES_PATH != 0
     }
 
-    /// Marks an event as removed. If it was the last live event of a large page, frees the page's memory and returns
-    /// the number of bytes freed.
+    /// Marks an event as removed. If that leaves a large page without live events, frees the page's buffers and returns
+    /// the number of bytes freed. Otherwise returns `None`.
     pub(super) fn remove(&mut self, index: usize) -> Option<usize> {
         self.entries[index].flags_and_len |= REMOVED;
         self.live_count -= 1;

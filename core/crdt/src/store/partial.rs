@@ -1,16 +1,21 @@
 //! Partial states, for a cluster member that lacks pruned tombstones.
 //!
 //! A full state conveys removals by listing every live event. The receiver already has most of those events, so a
-//! partial state lists only their dots, as ranges. The public enums `SyncMessage` and `Change` are exhaustive and
-//! cannot gain variants. A partial state is therefore a [`FullState`] with the new events and a final marker event,
-//! whose payload has the ranges:
+//! partial state omits them and lists only their dots, as ranges.
+//!
+//! A partial state has no type of its own, because the public enums `SyncMessage` and `Change` are exhaustive and
+//! cannot gain variants. It is a [`FullState`] with the new events, followed by a *marker* event. The marker's payload
+//! has these varints for each author:
 //!
 //! ```text
-//! for each author: node, incarnation, events that the receiver must have, number of ranges, (gap, length − 1)…
+//! node, incarnation       the author's replica ID
+//! required                the number of the author's events that the receiver must have seen
+//! range count
+//! (skipped, length − 1)…  for each range: the counters skipped since the previous range, and the range's length
 //! ```
 //!
-//! The marker's dot is outside the version vector. Code that does not know partial states therefore rejects one,
-//! instead of removing everything that it omits.
+//! The marker's dot is outside the state's version vector (`context`). Code that does not know about partial states
+//! therefore rejects the state as invalid, instead of removing every omitted event.
 
 use alloc::vec::Vec;
 
@@ -25,7 +30,7 @@ use crate::{
 const MARKER: Dot = Dot::new(ReplicaId::RESERVED, 1);
 
 impl FullState {
-    /// Removes and returns the event that makes this a partial state.
+    /// Removes and returns the marker event, or returns `None` if this is not a partial state.
     pub(crate) fn take_omissions(&mut self) -> Option<LiveEvent> {
         self.live.pop_if(|event| event.dot == MARKER)
     }
@@ -40,7 +45,8 @@ impl Store {
     pub(crate) fn partial_state(&self, since: &VersionVector) -> FullState {
         let mut delta = self.events_since(since);
         let live = Spans::new(&self.event_spans());
-        // The receiver is in the same epoch, so it also has all events of closed replicas.
+        // Version vectors omit closed replicas: those that left the cluster with an agreed event count. The receiver
+        // has the same membership table, so it has seen all of their events. Add them to `seen`.
         let mut seen = delta.since.clone();
         for replica in self.live_replicas() {
             seen.raise(replica, self.table.seen_upto(replica, &delta.since));
@@ -84,7 +90,8 @@ impl Store {
         }
     }
 
-    /// Merges a full state, or a partial one from which [`FullState::take_omissions`] has taken `marker`.
+    /// Merges a full or partial state. For a partial state, pass the `marker` that [`FullState::take_omissions`]
+    /// returned.
     pub(crate) fn apply_state(
         &mut self,
         state: &FullState,
@@ -95,11 +102,13 @@ impl Store {
         };
         let (since, omitted) =
             decode_marker(&marker.payload).ok_or(ApplyError::OutsideContext { dot: MARKER })?;
-        // This replica may have been restored since it reported its version. It would never get the omitted events.
+        // This replica may have been restored from a backup after it reported its version. Reject the state then,
+        // because the omitted events would count as seen and never arrive.
         if !self.context.covers(&since) {
             let have = self.context.clone();
             return Err(ApplyError::Gap { since, have });
         }
+        // The omitted events are live at the sender, so none of the sender's tombstones may remove one.
         let mut removed = state.records.iter().flat_map(|record| record.kills.iter());
         if let Some(&dot) = removed.find(|&&dot| omitted.has(dot)) {
             return Err(ApplyError::KilledLive { dot });
@@ -109,7 +118,7 @@ impl Store {
     }
 }
 
-/// Returns the version that the receiver must have, and the omitted live events.
+/// Decodes a marker's payload into the version that the receiver must have, and the dots of the omitted events.
 fn decode_marker(payload: &[u8]) -> Option<(VersionVector, Spans)> {
     let mut reader = Reader::new(payload);
     let (mut since, mut spans) = (Vec::new(), Vec::new());

@@ -1,9 +1,13 @@
 //! A snapshot of a store, cut into pieces of a bounded size, and merged one piece at a time.
 //!
-//! Unlike the batches of [`Store::batch_since`], pieces need no tombstones and can end anywhere. In return, a store is
-//! inconsistent between the first piece and the last, so merge them into a private copy.
+//! Unlike the batches of [`Store::batch_since`], pieces work even if tombstones were pruned, and a piece can end at any
+//! event. The price is that the receiving store is inconsistent between the first piece and the last, so merge the
+//! pieces into a private copy.
 //!
-//! A *budget* limits the work of a call. It counts bytes of paths and payloads, and [`EVENT_COST`] for each event.
+//! Handling an event has a *cost*: [`EVENT_COST`] plus the bytes of its path and payload. A *budget* is the total cost
+//! that a call may still spend.
+//!
+//! In the code, `context` is a version vector, `floor` is a pruning horizon, and the `journal` holds the tombstones.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -12,7 +16,7 @@ use super::{Store, journal};
 use crate::text::Span;
 use crate::{ApplyError, Delta, Dot, Live, MergeReport, Path, PathRef, ReplicaId, VersionVector};
 
-/// The budget for handling an event, apart from its bytes.
+/// The fixed cost of handling an event, in addition to its bytes.
 const EVENT_COST: usize = 32;
 
 /// One piece of a snapshot. Pieces are sent in the order of these variants, with tombstones before live events.
@@ -28,9 +32,11 @@ pub(crate) enum Piece {
         /// An upper bound on the number of live events that follow.
         events: u64,
     },
-    /// Dots within `upto` that are not live. They replace pruned tombstones that the receiver has not seen.
+    /// Ranges of dots that the snapshot has seen but that are not live in it. The receiver removes these events. Gaps
+    /// are sent only if the receiver lacks tombstones that the sender has pruned.
     Gaps(Vec<Span>),
-    /// Tombstones or live events after `since`. The delta's vectors only bound their dots.
+    /// Tombstones or live events after `since`. The `Delta` is only a container: its version vectors enclose the dots
+    /// in this piece, but the piece need not have every event between the two vectors.
     Events(Delta),
     End,
 }
@@ -40,6 +46,7 @@ pub(crate) enum Piece {
 pub(crate) struct Cutter {
     snapshot: Store,
     since: VersionVector,
+    /// The remaining stages. The first one is the current stage.
     stages: &'static [Stage],
     /// The authors that the current stage has not finished, each with the last counter that the stage has handled.
     pending_authors: VecDeque<(ReplicaId, u64)>,
@@ -57,18 +64,24 @@ enum Stage {
 /// Merges the pieces that follow [`Piece::Begin`].
 #[derive(Debug)]
 pub(crate) struct Merger {
+    /// The snapshot's version.
     upto: VersionVector,
+    /// The pruning horizon that the store must reach when the merge finishes.
     floor: VersionVector,
+    /// The dot of the last tombstone merged, to check that dots ascend.
     last_tombstone: Option<Dot>,
+    /// The dot of the last live event merged, for the same check.
     last_live: Option<Dot>,
-    /// Dots that are still to be removed. One gap can hold millions of live events here.
+    /// Ranges of dots that are still to be removed from the store. They are queued because one range can cover millions
+    /// of live events, which is too many for one call.
     removals: VecDeque<Span>,
-    /// Whether the events are sorted by path only at the end.
+    /// Whether to build the store's path index once at the end, instead of updating it for each event.
     defers_path_index: bool,
 }
 
 impl Store {
-    /// Returns a copy that shares the memory of the events until either store changes them. O(n / 100).
+    /// Returns a copy-on-write copy of the store. The time is proportional to the number of pages, each of which holds
+    /// up to 256 events.
     pub(crate) fn snapshot(&mut self) -> Self {
         self.live.freeze();
         self.clone()
@@ -82,7 +95,7 @@ impl Live<'_> {
 }
 
 impl Delta {
-    /// The budget for merging the delta.
+    /// Returns the cost of merging the delta.
     pub(crate) fn cost(&self) -> usize {
         let live = self.live.iter().map(|event| Live::from(event).cost());
         let tombstones = self.records.iter().map(journal::bytes);
@@ -121,7 +134,8 @@ impl Cutter {
         self.stages.is_empty()
     }
 
-    /// Returns the next piece, unless the budget is used up. A piece exceeds it by at most one event.
+    /// Returns the next piece and subtracts its cost from `budget`. A piece exceeds the budget by at most one event.
+    /// Returns `None` if the budget is zero or no pieces remain.
     pub(crate) fn next(&mut self, budget: &mut usize) -> Option<Piece> {
         let (stage, later_stages) = self.stages.split_first().filter(|_| *budget > 0)?;
         let piece = match stage {
@@ -143,8 +157,8 @@ impl Cutter {
             self.stages = later_stages;
             let context = &self.snapshot.context;
             match later_stages.first() {
-                // Send the gaps of the whole version vector, not only those up to `since`: the receiver may have merged
-                // more events by the time the pieces arrive.
+                // Send the gaps of the whole version vector, not only those up to `since`. By the time the pieces
+                // arrive, the receiver may have merged later events that the snapshot has removed.
                 Some(Stage::Gaps) => self
                     .pending_authors
                     .extend(context.beyond(&VersionVector::new())),
@@ -223,19 +237,21 @@ impl Cutter {
 }
 
 impl Merger {
-    /// Starts with the fields of [`Piece::Begin`]. Nothing else may change `store` until the merge is finished.
+    /// Starts a merge, given the fields of [`Piece::Begin`]. Nothing else may change `store` until the merge finishes.
     pub(crate) fn begin(
         store: &Store,
         since: VersionVector,
         upto: VersionVector,
         floor: &VersionVector,
     ) -> Result<Self, ApplyError> {
-        // The pieces omit these events, so the store would count them as seen and never get them.
+        // Reject a store that lacks events within `since`. The pieces omit those events, so after the merge the store
+        // would count them as seen and never request them.
         if !store.context.covers(&since) {
             let have = store.context.clone();
             return Err(ApplyError::Gap { since, have });
         }
-        // The horizon must rise only where tombstones that this store has not seen are missing from the pieces.
+        // Raise the pruning horizon only for authors with pruned tombstones that this store has not seen. For the other
+        // authors, the store misses no tombstones.
         let raised_entries = floor
             .beyond(&store.context)
             .map(|(author, _)| (author, floor.get(author)));
@@ -249,7 +265,8 @@ impl Merger {
         })
     }
 
-    /// Merges all remaining pieces in one step. Into an empty store, that is several times as fast.
+    /// Merges all remaining pieces in one call. If the store is empty, this is several times as fast as merging the
+    /// pieces one by one, because the path index is built only once.
     pub(crate) fn merge_all<E: From<ApplyError>>(
         mut self,
         store: &mut Store,
@@ -281,7 +298,7 @@ impl Merger {
         Ok(())
     }
 
-    /// Adds the events of a decoded piece, whose dots are therefore in order.
+    /// Adds the tombstones and live events of a piece. Their dots must be sorted, which decoding has checked.
     pub(crate) fn add_events(
         &mut self,
         store: &mut Store,
@@ -298,7 +315,7 @@ impl Merger {
             self.add_gaps(tombstone.kills.iter().copied().map(Span::of).collect())?;
         }
         store.add_tombstones(&tombstones);
-        // An event that the store has seen may have been removed here, and must not come back.
+        // Skip the events that the store has seen. The store may have removed one, and it must not come back.
         for event in store.unseen(&piece.live, |event| event.dot) {
             check_ascending(&mut self.last_live, event.dot)?;
             if self.defers_path_index {
@@ -315,7 +332,7 @@ impl Merger {
         !self.removals.is_empty()
     }
 
-    /// Removes events that the pieces so far have named, and passes their paths to `removed`.
+    /// Removes the queued events from `store` until `budget` is spent, and passes each event's path to `removed`.
     pub(crate) fn remove(
         &mut self,
         store: &mut Store,
@@ -340,8 +357,8 @@ impl Merger {
 
     /// Makes the store consistent again, after [`Piece::End`].
     pub(crate) fn finish(&self, store: &mut Store) -> Result<(), ApplyError> {
-        // Reject a live event that a new tombstone removes. It would stay live forever, because the tombstone counts as
-        // seen from now on.
+        // Fail if an event is still live although a new tombstone removes it. The event would stay live forever,
+        // because the tombstone counts as seen from now on and is never applied again.
         let revived = (self.upto.beyond(&store.context))
             .flat_map(|(author, seen)| store.journal.above(author, seen))
             .flat_map(|tombstone| tombstone.kills.iter().copied())

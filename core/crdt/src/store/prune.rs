@@ -4,10 +4,12 @@
 //! tag. Pruning by age is only a guess: with a limit of one day, a replica that was offline for two days brings the
 //! element back.
 //!
-//! Here, pruning a tombstone only raises the pruning horizon. A replica behind the horizon receives a full state
-//! instead of a delta. If the state's version vector includes an event that the state does not list as live, the
-//! receiver knows that the event was removed. Tombstones can therefore be pruned at any time and in any order: by age,
-//! by count, or because every replica has them.
+//! This store prunes a tombstone by raising its *pruning horizon*: the version vector up to which tombstones may be
+//! missing. A replica behind the horizon receives a full state instead of a delta. If the state's version vector
+//! includes an event that the state does not list as live, the receiver knows that the event was removed. Tombstones
+//! can therefore be pruned at any time and in any order: by age, by count, or because every replica has them.
+//!
+//! In the code, `floor` is the pruning horizon, the `journal` holds the tombstones, and a `record` is one tombstone.
 
 use alloc::vec::Vec;
 
@@ -23,13 +25,14 @@ pub struct PruneOptions {
     pub stability_threshold: Micros,
     /// The maximum number of tombstones to keep, regardless of their age.
     ///
-    /// Automatic pruning starts above this number, and keeps the newest seven eighths of it.
+    /// Automatic pruning starts above this number, and keeps at most the newest `7/8 * max_tombstones` tombstones.
     pub max_tombstones: usize,
     /// The age at which automatic pruning removes a tombstone.
     pub retention: Micros,
     /// Whether to prune the removed tags of elements that are still present.
     ///
-    /// This applies only to the classic OR-Set. In a [`Store`], an element has no more dots than concurrent adds.
+    /// This applies only to the classic OR-Set. A [`Store`] needs no compaction, because each add supersedes the
+    /// element's earlier tags.
     pub compaction: Compaction,
     /// The version vector that every active replica is known to have. Tombstones within it are pruned at any age.
     pub frontier: Option<VersionVector>,
@@ -62,8 +65,8 @@ impl Default for PruneOptions {
 impl PruneOptions {
     /// Returns the options for automatic pruning, if `store` has more than `max_tombstones`.
     ///
-    /// The returned options prune to below the limit. Pruning visits every tombstone, so many writes must share its
-    /// cost.
+    /// The returned options prune to 7/8 of the limit. Pruning visits every tombstone, and stopping exactly at the
+    /// limit would repeat that work after every removal.
     #[doc(hidden)]
     pub fn when_over_limit(&self, store: &Store) -> Option<Self> {
         (store.journal_len() > self.max_tombstones).then(|| Self {
@@ -73,8 +76,7 @@ impl PruneOptions {
     }
 }
 
-/// Whether the application requested tombstone pruning or a merge triggered it automatically, which selects the age
-/// limit.
+/// The cause of a tombstone pruning, which selects the age limit that applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PruneTrigger {
     /// The application requested pruning, so `stability_threshold` is the age limit.
@@ -96,7 +98,7 @@ pub struct PruneReport {
     pub bytes_after: usize,
     /// The time of the pruning.
     pub pruned_at: Micros,
-    /// The active replica that is furthest behind and so delays pruning, with the number of events that it lacks.
+    /// The active replica that delays pruning most, and the number of events that it lacks.
     ///
     /// Only a [`Replica`](crate::Replica) with a membership table sets this field. It is `None` if no replica is
     /// behind.
@@ -150,8 +152,9 @@ impl Store {
         let mut last_prunable: Option<Dot> = None;
         let mut previous_time = None;
         for record in self.journal.iter() {
-            // A document's counter events store a label in place of a time, so their tombstones would never expire. Use
-            // the time of the author's previous tombstone instead, or zero if it has no earlier one.
+            // In a document's counters, some events store a label in the time field, with the highest bit set. Read as
+            // a time, the label lies far in the future, so the tombstone would never expire. Use the time of the
+            // author's previous tombstone instead, or zero if there is none.
             let at = match previous_time {
                 _ if record.at.0 < 1 << 63 => record.at,
                 Some((replica, at)) if replica == record.dot.replica => at,
@@ -171,9 +174,11 @@ impl Store {
         if let Some(dot) = last_prunable {
             horizon.raise(dot.replica, dot.counter);
         }
+        // The horizon prunes a prefix of each author's tombstones, which can include some that were kept above.
         kept.retain(|&(_, dot)| !horizon.contains(dot));
         if kept.len() > options.max_tombstones {
-            // Sort by time, then by dot. Packing both into one integer sorts faster and compiles to less code.
+            // Sort by time, then by index in `kept`, which is in dot order. Packing both into one integer sorts faster
+            // and compiles to less code.
             let sort_keys = kept.iter().zip(0_u64..);
             let mut sort_keys: Vec<u128> = sort_keys
                 .map(|(&(at, _), index)| u128::from(at.0) << 64 | u128::from(index))

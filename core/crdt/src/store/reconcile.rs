@@ -1,11 +1,15 @@
 //! Recovery after two processes have used the same replica ID.
 //!
 //! The two processes created different events with the same dots, so a merge cannot tell those events apart. Removing
-//! the ambiguous dots and writing everything again would also remove what a third process wrote under them.
+//! the ambiguous dots and writing everything again is not safe: if a third process also used the ID, the tombstones
+//! would remove its events too.
 //!
-//! Instead, one side adopts the other's state unchanged and switches to an unused ID. Under that ID, it writes again
+//! Instead, one side adopts the other's state unchanged and switches to an unused ID. Under the new ID, it writes again
 //! each value that was live locally and is missing from the adopted state. No value that was live on either side is
 //! lost, but a value that only one side had removed comes back.
+//!
+//! In the code, `theirs` is the adopted state and `context` is a version vector. A `Record` is a tombstone, and its
+//! `kills` are the dots that it removes.
 
 use alloc::vec::Vec;
 
@@ -16,19 +20,19 @@ use crate::{
     Write,
 };
 
-/// The rules for reconciling counters.
+/// The callbacks and data that a CRDT with counters supplies for reconciling.
 ///
-/// Writing a set element again is harmless, but a counter sums its amounts. If an amount were written again under a new
-/// dot and the original also arrived through sync, it would count twice.
+/// Writing a set element again is harmless, but a counter's value is the sum of its events, called *amounts*. If an
+/// amount were written again under a new dot and the original also arrived through sync, the amount would count twice.
 pub(crate) struct CounterRules {
     /// Returns whether the events at a path are counter amounts.
     pub(crate) is_amount: fn(PathRef<'_>) -> bool,
     /// Returns whether to skip an event, because the caller writes it again itself.
     pub(crate) is_skipped: fn(Live<'_>) -> bool,
-    /// Returns whether a tombstone can refer to this event. Under a reused ID, it may refer to another event with the
-    /// same dot.
+    /// Returns whether the tombstone could have been created to remove this event. If an ID was reused, a dot in the
+    /// tombstone may mean a different event with the same dot.
     pub(crate) can_remove: fn(&Record, Live<'_>) -> bool,
-    /// Returns the path at which to write an amount again under the given replica ID.
+    /// Maps an amount's old path and the new replica ID to the path at which to write the amount again.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
     /// The events of other authors that this store has and the other side lacks. See [`Store::delta_of_other_authors`].
     pub(crate) others_delta: Option<Delta>,
@@ -59,8 +63,8 @@ impl Store {
         let mut result = Self::new(replica);
         result.rules = self.rules;
         result.apply_full_events(theirs)?;
-        // Applying `others_delta` can remove values that are live in `theirs`. Those must not be lost either, so the
-        // loop below then checks the live events of both sides.
+        // Values that are live in `theirs` must not be lost, but applying `others_delta` can remove some. If there is
+        // such a delta, the final loop therefore also checks `their_live`. Otherwise `their_live` stays empty.
         let mut their_live = &theirs.live[..0];
         if let Some(CounterRules {
             others_delta: Some(delta),
@@ -68,8 +72,8 @@ impl Store {
             ..
         }) = counter_rules
         {
-            // If the reused ID is a third replica's, a dot in a tombstone may identify a different event in `result`
-            // than the one that was removed. Keep such events.
+            // The reused ID may belong to a third replica. A dot in one of the delta's tombstones may then identify an
+            // unrelated event in `result`. Drop such dots from the tombstones, so that those events stay live.
             let mut delta = delta.clone();
             delta.records.retain_mut(|record| {
                 let may_remove =
@@ -89,8 +93,8 @@ impl Store {
             let amount_rules = counter_rules.filter(|rules| (rules.is_amount)(live.path));
             let (path, is_present) = match amount_rules {
                 None => (live.path.to_path(), result.has_equal_value(live)),
-                // Another author's amount keeps its dot, and arrives in `others_delta` or through sync. Writing it
-                // again would count it twice.
+                // Treat another author's amount as present. It keeps its dot, and arrives in `others_delta` or through
+                // sync, so writing it again would count it twice.
                 Some(rules) => (
                     (rules.under)(live.path, replica),
                     live.dot.replica != self.replica || result.get(live.dot) == Some(live),
@@ -103,8 +107,10 @@ impl Store {
         Ok(result)
     }
 
-    /// Fails if either side has used the ID `replica`, or if this store has a membership table. A cluster must admit a
-    /// new ID first, so its members use [`reincarnate`](Self::reincarnate) instead.
+    /// Fails if either side has used the ID `replica`.
+    ///
+    /// Also fails if this store has a membership table, because a cluster must admit a new ID before the ID can sync.
+    /// Cluster members use [`reincarnate`](Self::reincarnate) instead.
     pub(crate) fn check_unused(
         &self,
         replica: ReplicaId,
@@ -122,8 +128,8 @@ impl Store {
         Ok(())
     }
 
-    /// Returns the delta since `theirs`, without text and without this replica's own events. Returns `None` if the
-    /// tombstones that it needs were pruned.
+    /// Returns the delta since `theirs`, without collaborative text and without this replica's own events. Returns
+    /// `None` if the delta would need tombstones that were pruned.
     pub(crate) fn delta_of_other_authors(&self, theirs: &VersionVector) -> Option<Delta> {
         let mut delta = self.delta_since(theirs)?;
         let (own, own_count_in_theirs) = (self.replica, theirs.get(self.replica));
@@ -154,7 +160,7 @@ impl Store {
 }
 
 /// Restricts a tombstone to `kills`, a subset of the dots that it removes. Returns whether the tombstone is still
-/// valid: it must remove something, and a text deletion cannot be restricted.
+/// valid. A tombstone becomes invalid if it loses all of its dots, or if it deletes text and loses any dot.
 fn restrict_tombstone(record: &mut Record, kills: Vec<Dot>) -> bool {
     let is_unchanged = kills.len() == record.kills.len();
     record.kills = Kills::from(kills);

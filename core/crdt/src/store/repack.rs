@@ -1,12 +1,15 @@
 //! Incremental compaction: frees the memory of removed events one page at a time, for a store that must not pause.
 //!
-//! Every store compacts all of its events at once when half of its memory is wasted. Repacking page by page costs more
-//! in total, but keeps the store from reaching that point.
+//! A store keeps its events in *pages*, and each author has a *row* of pages. The bytes that removed events still take
+//! in the pages are *waste*.
+//!
+//! Every store compacts all of its pages in one long call when about half of their memory is waste. Repacking page by
+//! page costs more in total, but keeps the waste below that point.
 
 use super::Store;
 
-/// The bytes of pages to visit for each removed byte. At this pace, a pass over all pages ends before the waste has
-/// grown much.
+/// The bytes of pages to visit for each new byte of waste. A pass over all pages then ends before the new waste reaches
+/// an eighth of their size.
 const PACE: usize = 8;
 
 /// A cursor that cycles through all pages of a store.
@@ -14,12 +17,13 @@ const PACE: usize = 8;
 pub(crate) struct Repacker {
     row: usize,
     page: usize,
-    /// The store's wasted bytes at the end of the last run. Only waste beyond this amount causes more work.
+    /// The store's wasted bytes at the end of the last call to `run`. Only waste beyond this amount causes more work.
     handled_waste: usize,
 }
 
 impl Repacker {
-    /// Repacks pages in proportion to the bytes removed since the last call, counting at most `limit` of those bytes.
+    /// Visits about [`PACE`] bytes of pages for each byte of waste added since the last call, and repacks the wasteful
+    /// ones. `limit` caps the new waste that counts. Stops early once the waste is at most a third of the live bytes.
     pub(crate) fn run(&mut self, store: &mut Store, limit: usize) {
         let live = &mut store.live;
         let mut budget = live

@@ -1,14 +1,22 @@
 //! Membership changes: how a store moves to a new membership table, is retired, and is readmitted.
 //!
-//! A member applies the entries of the membership log one by one. When a replica is closed, its entry leaves the
-//! version vector and the pruning horizon. That loses nothing, because every member of the new table has exactly the
-//! agreed number of its events. When the replica is reopened, both entries return at the agreed number: the horizon
-//! too, because the tombstones up to there were dropped.
+//! The *membership table* gives the status of each replica in the cluster. Each entry of the membership log produces a
+//! new table, whose *epoch* is the entry's index. A replica leaves the cluster in two steps:
+//!
+//! 1. It is *fenced*: the members stop accepting its messages. Its own store is now *retired*.
+//! 2. It is *closed*: the members agree on its final event count, and the table records that count.
+//!
+//! Closing a replica drops its tombstones, and removes it from the version vector (`context`) and the pruning horizon
+//! (`floor`). That loses nothing, because every member has exactly the agreed number of the replica's events. If the
+//! replica is reopened, it returns to both vectors at that number. The horizon must not restart at zero, because the
+//! tombstones up to that number are gone.
 //!
 //! A retired replica keeps its last table and can still create events. It merges nothing until it receives a full state
-//! under a table that readmits it. It then removes the events that the members have seen and removed. Events that the
-//! members have not seen keep their dots, because writing them again under another ID would bring back elements that
-//! were removed in the meantime.
+//! together with a table that readmits it. It then removes the events that the members have seen and removed. Events
+//! that the members have not seen keep their dots, because writing them again under another ID would bring back
+//! elements that were removed in the meantime.
+//!
+//! `enforces(rule)` is always true, except in a mutation test that disables the rule to inject a bug.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -20,8 +28,7 @@ use crate::{
     Path, ReplicaId, Rule, StoreError, Table, VersionVector,
 };
 
-/// The status of a store's replica after it applied a membership change: active, newly retired, or still waiting for
-/// readmission.
+/// The status of a store's replica after a membership change: active, newly retired, or still waiting for readmission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Entered {
     /// The replica is active in the new membership table.
@@ -40,7 +47,7 @@ pub enum EnterError {
     Refused(EntryRefused),
     /// The entry closes a replica at an event count that differs from this store's count.
     ///
-    /// This means that another process reported under this replica's ID.
+    /// This means that another process sent acknowledgements under this replica's ID.
     #[error(
         "{replica} is closed at {closed_at}, but this replica has {seen} of its events: another \
          program reported under this ID"
@@ -89,7 +96,8 @@ pub enum ReadmitError {
         /// The replica that the membership table does not list.
         replica: ReplicaId,
     },
-    /// The store has events from a replica that was permanently discarded.
+    /// The store has events from a replica that an operator has discarded: removed for good, with no agreed event
+    /// count.
     ///
     /// The members can no longer tell which of those events they have seen. Rejoin as a new, empty replica.
     #[error(
@@ -105,8 +113,8 @@ pub enum ReadmitError {
 impl Store {
     /// Creates an empty store for a founding member of a cluster, given the initial membership table.
     ///
-    /// Returns a [newcomer](Self::newcomer) if the table does not admit `replica` or lists any inactive replica,
-    /// because an empty store cannot claim to have the agreed events.
+    /// Returns a [newcomer](Self::newcomer) if the table does not admit `replica`. Also returns one if the table lists
+    /// an inactive replica, because members must have that replica's events and an empty store does not.
     pub fn member(replica: ReplicaId, table: Arc<Table>) -> Self {
         if !table.admits(replica) || table.members().any(|(_, member)| member != Member::Active) {
             return Self::newcomer(replica);
@@ -149,10 +157,10 @@ impl Store {
         Ok(())
     }
 
-    /// Makes this store write under the ID of a replica that has stopped after its `last` event, so that version
-    /// vectors do not grow, and returns whether that succeeded.
+    /// Takes over the ID of a replica that has stopped, so that version vectors do not grow. `last` is the dot of that
+    /// replica's final event. Returns whether the store took over the ID.
     ///
-    /// Every ID that ever wrote stays in the version vectors. If each session that ends passes its ID on, a document
+    /// Every ID that ever wrote stays in the version vectors. If each writer that stops passes its ID on, a document
     /// needs only as many IDs as it had simultaneous writers. You must ensure that the old replica creates no more
     /// events, and that each ID has only one successor.
     ///
@@ -186,8 +194,8 @@ impl Store {
         can_take_over
     }
 
-    /// Returns whether this replica's ID was also used elsewhere, which is known once a peer shows events under that ID
-    /// that this store did not make.
+    /// Returns whether another process has also used this replica's ID. The store detects this when a peer has events
+    /// under the ID that this store did not create.
     ///
     /// If so, the store rejects local events until you call [`reincarnate`](Self::reincarnate).
     pub fn is_superseded(&self) -> bool {
@@ -271,8 +279,8 @@ impl Store {
     /// Events that the members have seen and removed are removed here too. Events that they have not seen stay, and the
     /// members will request them. O(n + m).
     ///
-    /// Afterwards, [`enter`](Self::enter) every log entry after the table's epoch, including those that you passed
-    /// while waiting: the member that responded may have read less of the log.
+    /// Afterwards, call [`enter`](Self::enter) for every log entry after the table's epoch, even if you already did so
+    /// while the replica was retired. The member that sent `table` may have applied fewer log entries than you have.
     ///
     /// # Errors
     ///
@@ -294,6 +302,7 @@ impl Store {
         self.check_own_events(&full.context)
             .map_err(ReadmitError::Apply)?;
         let to_reissue = self.remove_for_reissue(table);
+        // The two tables may omit different closed replicas from their vectors. `expand` adds those entries back.
         let ours = self.table.expand(&self.context);
         let mut merged = table.expand(&full.context);
         merged.join(&ours);
@@ -307,8 +316,8 @@ impl Store {
         self.remove_dots(&removed, &Path::root(), &mut report);
         let records = self.unseen(&full.records, |record| record.dot);
         let records_before = self.journal.len();
-        // Closed and expired replicas have no entry in the pruning horizon, so the journal must keep none of their
-        // tombstones.
+        // Drop all tombstones of closed and expired replicas. Those replicas have no entry in the pruning horizon, so
+        // their tombstones could never be pruned later.
         let is_closed = |replica| merged.get(replica) > 0 && !table.is_open(replica);
         self.journal
             .prune(&|replica| is_closed(replica).then_some(u64::MAX));
@@ -326,8 +335,10 @@ impl Store {
         Ok(report)
     }
 
-    /// Replays one of this replica's saved events, like [`redo`](Self::redo). If a test has disabled a rule of the
-    /// agreement on closed replicas, the event may remove events that the table counts as unseen.
+    /// Replays one of this replica's saved events, like [`redo`](Self::redo).
+    ///
+    /// The two differ only in mutation tests that let a replica be closed at too low a count. A saved event may then
+    /// remove events that count as unseen, which this method accepts.
     pub(crate) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
         match self.redo(event) {
             Err(StoreError::KillsUnseen { .. }) if !self.checks_agreement() => {
@@ -338,12 +349,11 @@ impl Store {
         }
     }
 
-    /// Returns `index` if the entry shows that this epoch excludes the replica, and zero otherwise. Only a fence shows
-    /// that, even one that was rejected because the replica was not active.
+    /// Returns `index` if `entry` fences this replica, and epoch zero otherwise. A fence proves that the epoch excludes
+    /// the replica, even if the fence was rejected because the replica was already inactive.
     ///
-    /// A readmission entry does not count, although the table before it may have excluded the replica. A late duplicate
-    /// request is rejected because the first was granted. Counting it would lock the replica out of the table that
-    /// readmitted it.
+    /// A readmission entry proves nothing, because it may be a late duplicate of a request that was already granted.
+    /// Counting its epoch would make this store reject the earlier table that readmitted it.
     fn epoch_if_fenced(&self, index: Epoch, entry: &Entry) -> Epoch {
         match entry {
             Entry::Fence { replica } if *replica == self.replica => index,
@@ -351,6 +361,7 @@ impl Store {
         }
     }
 
+    /// Returns the replicas that are open now and closed in `next`, each with its agreed event count.
     fn newly_closed(&self, next: &Table) -> Vec<(ReplicaId, u64)> {
         next.closed()
             .filter(|&(replica, _)| self.table.is_open(replica))
@@ -368,8 +379,11 @@ impl Store {
     }
 }
 
-/// Checks that the merged version vector agrees with `table`: every author is listed or is a session, none was
-/// discarded, and every closed one has its agreed event count.
+/// Checks that each author in the merged version vector agrees with `table`:
+///
+/// - The author is listed, or is a session ID, which needs no admission.
+/// - The author was not discarded.
+/// - If the author is closed, the vector has exactly the agreed event count.
 fn check_agrees_with_table(table: &Table, merged: &VersionVector) -> Result<(), ReadmitError> {
     let discarded = Member::Expired {
         expiry: Expiry::Discarded,

@@ -8,7 +8,7 @@ use crate::rules::Rules;
 impl Store {
     /// Returns the store with `rule` disabled, to inject a bug in a test.
     ///
-    /// A host that replays changes on its own copy of the store must disable the rule in that copy too.
+    /// If the test replays changes on a second copy of the store, it must disable the rule in that copy too.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub fn breaking(mut self, rule: Rule) -> Self {
@@ -16,7 +16,7 @@ impl Store {
         self
     }
 
-    /// Returns whether `rule` is in force.
+    /// Returns whether `rule` is in force. Always `true` without the feature `mutants`.
     pub(crate) fn enforces(&self, rule: Rule) -> bool {
         self.rules.enforces(rule)
     }

@@ -1,4 +1,5 @@
-//! A node of the path index: a list of slots, sorted by path.
+//! A *run* is a node of the B-tree that indexes live events by path. It lists *slots* (handles to events), sorted by
+//! the events' paths.
 //!
 //! Comparing two paths costs two cache misses. Each slot is therefore stored with its *head*: the four bytes of its
 //! path that follow the prefix common to the whole run. Nearly all comparisons are then between integers that are
@@ -36,7 +37,8 @@ pub(super) struct Key<'a> {
 /// A list of slots, sorted by path and dot.
 #[derive(Debug, Default)]
 pub(super) struct Run {
-    /// A prefix of all paths in the run. It is a copy, because reading it from a path would be a cache miss.
+    /// A prefix of all paths in the run. The run keeps its own copy, because reading the prefix from an event's path
+    /// would be a cache miss.
     pub(super) prefix: Box<[u8]>,
     pub(super) entries: Vec<Entry>,
 }
@@ -53,11 +55,12 @@ pub(super) struct Entry {
 #[derive(Clone, Copy)]
 pub(super) struct Position {
     pub(super) index: usize,
-    /// The key's head, or `None` if it must be computed on insertion, as for a path that lacks the run's prefix.
+    /// The key's head, if the search computed it. If it is `None`, as for a path that lacks the run's prefix, `insert`
+    /// computes the head.
     pub(super) head: Option<u32>,
 }
 
-/// The number of entries in two cache lines, which the processor fetches together.
+/// The number of entries in a *group*: two cache lines, which the processor fetches together.
 const GROUP: usize = 16;
 /// The maximum number of groups to scan. Longer runs use a binary search.
 const MAX_GROUPS: usize = 32;
@@ -104,7 +107,8 @@ impl Run {
     /// so that the misses overlap.
     #[inline]
     fn lower_bound(&self, head: u32) -> usize {
-        // Counting beats a binary search only with vector instructions.
+        // The code below counts the smaller heads, which beats a binary search only with vector instructions. Use a
+        // binary search on WebAssembly.
         if cfg!(target_family = "wasm") {
             let mut range = 0..self.entries.len();
             while range.start < range.end {
@@ -118,7 +122,8 @@ impl Run {
             return range.start;
         }
         if self.entries.len() > MAX_GROUPS * GROUP {
-            // Only the root is this long, and it is read so often that it stays in the cache.
+            // Only the B-tree's root is this long. It is read so often that it stays in the cache, so a binary search
+            // causes no misses.
             return self.entries.partition_point(|entry| entry.head < head);
         }
         let (groups, rest) = self.entries.as_chunks::<GROUP>();
@@ -130,7 +135,8 @@ impl Run {
         let Some(last) = groups_before.checked_sub(1) else {
             return 0;
         };
-        // Count again within the group, first by quarters and then by entries. Its first entry is known to be less.
+        // The result is in the group `last` or just after it. Count within that group, first by quarters and then by
+        // entries. Each count skips the first entry, whose head is already known to be less than `head`.
         let quarters = groups[last].as_chunks::<4>().0;
         let quarter = quarters[1..]
             .iter()
@@ -143,8 +149,8 @@ impl Run {
         last * GROUP + 4 * quarter + within + 1
     }
 
-    /// Returns the position after all slots that sort before the search key. `is_before` decides for the slots whose
-    /// head equals that of `path`.
+    /// Returns the position after all slots that sort before the key with this `path`. If a slot's head equals the head
+    /// of `path`, the heads cannot decide, so `is_before` must return whether the slot sorts before the key.
     pub(super) fn search(&self, path: &[u8], is_before: impl Fn(Slot) -> bool) -> Position {
         let Some(rest) = strip_prefix(path, &self.prefix) else {
             let is_after = path > &*self.prefix;
@@ -216,8 +222,8 @@ impl Run {
         }
     }
 
-    /// Returns the length of the prefix that all paths share. They are sorted, so comparing the first and last is
-    /// enough.
+    /// Returns the length of the prefix that all paths share. The paths are sorted, so comparing the first and the last
+    /// is enough.
     pub(super) fn common_prefix_len(&self, keys: &impl Keys) -> usize {
         let outer = self.entries.first().zip(self.entries.last());
         outer.map_or(0, |(first, last)| {

@@ -1,11 +1,11 @@
 //! Sessions: writing under a new ID while remaining the same member of a cluster.
 //!
-//! A store cannot tell whether it was restored from a backup. If it was, its next dots already identify other events on
-//! its peers. A session writes under a random ID instead, so the store can receive its own lost events like those of
-//! any other author.
+//! A store cannot tell whether it was restored from a backup. If it was, the dots that it would use next may already
+//! identify events that it has lost and that its peers still have. During a session, the store therefore writes under a
+//! random ID. It can then receive its own lost events like those of any other author.
 //!
-//! A session ID needs no admission. It never sends or acknowledges anything, and a membership table treats it as an
-//! author that stays open.
+//! A session ID appears only in dots: messages and acknowledgements still carry the replica's ID. The cluster therefore
+//! does not have to admit a session ID, and never drops one from the version vector (`context`).
 
 use super::{IdStatus, Store, StoreError};
 use crate::{Delta, Dot, ReplicaId, Rule};
@@ -21,10 +21,12 @@ impl Store {
         self.id_status = IdStatus::Usable;
     }
 
-    /// Runs `replay` with [`ReplicaId::RESERVED`] in place of a session ID. No event has that author, so `replay` can
-    /// merge this replica's own lost events.
+    /// Runs `replay` with [`ReplicaId::RESERVED`] as a temporary session ID, so that `replay` can merge this replica's
+    /// own lost events. A merge rejects unseen events under the ID that the store writes with, and no event has the
+    /// reserved ID.
     pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
-        // With this injected bug, replaying a readmission writes events.
+        // Only a mutation test disables this rule. Replaying a readmission then creates events, which must not get the
+        // reserved ID.
         if !self.enforces(Rule::ReadmittedKeepsDots) {
             return replay(self);
         }
@@ -43,13 +45,13 @@ impl Store {
         self.session.unwrap_or(self.replica)
     }
 
-    /// Returns the number of events under the ID that [`author`](Self::author) returns.
+    /// Returns the number of events that this store has created under its current [`author`](Self::author) ID.
     pub(crate) fn authored(&self) -> u64 {
         self.context.get(self.author())
     }
 
-    /// Creates a marker event that changes no value, and returns it as a delta. Its dot stands for everything that this
-    /// store has seen.
+    /// Creates a marker event that changes no value, and returns it as a delta. The caller uses the marker's dot as a
+    /// short name for everything that this store has seen so far.
     pub(crate) fn record_marker(&mut self) -> Result<Delta, StoreError> {
         self.check_id_usable()?;
         let Dot { replica, counter } = self.next_dot()?;
@@ -72,7 +74,8 @@ impl Store {
             .count() as u64
     }
 
-    /// Makes a member wait for the state of a later epoch, because it lacks events that it had acknowledged.
+    /// Retires this replica until a member sends it the full state of a later membership epoch. Call this when the
+    /// store has lost events that it had acknowledged.
     pub(crate) fn fall_behind(&mut self) {
         self.retired = Some(self.epoch());
     }

@@ -1,7 +1,10 @@
 //! Copy-on-write for the pages of a store, which makes a snapshot cheap.
 //!
-//! An `Arc` alone would cost every write of every store an atomic operation. Here a value is shared only after it was
-//! frozen. WebAssembly has no thread to give a snapshot to, so it leaves this code out, and a snapshot copies.
+//! With a plain `Arc`, every write to every store would need an atomic operation. [`Shared`] therefore owns its value
+//! directly, and moves it into an `Arc` only when a snapshot *freezes* it.
+//!
+//! WebAssembly has no other thread to give a snapshot to. To save code there, freezing does nothing, and a snapshot is
+//! a full copy.
 
 use core::ops::{Deref, DerefMut};
 
@@ -13,7 +16,7 @@ pub(super) enum Shared<T> {
 }
 
 impl<T: Clone + Default> Shared<T> {
-    /// Makes clones share the value, until one of them changes it.
+    /// Moves the value into an `Arc`, so that clones share the value until one of them changes it.
     pub(super) fn freeze(&mut self) {
         match self {
             #[cfg(not(target_family = "wasm"))]
@@ -25,6 +28,7 @@ impl<T: Clone + Default> Shared<T> {
         }
     }
 
+    /// Makes the value owned again, and returns it. Copies the value if a clone still shares it.
     #[cfg(not(target_family = "wasm"))]
     #[cold]
     #[inline(never)]

@@ -1,14 +1,14 @@
 //! The size of a store, computed in O(1).
 //!
-//! A periodically refreshed estimate cannot enforce a budget, because a write between two refreshes could exceed it.
-//! Each component therefore keeps a running total.
+//! Each component of a store keeps a running total. A periodically refreshed estimate could not enforce a size limit,
+//! because a write between two refreshes could exceed the limit.
 
 use super::Store;
 
 /// The size of a store in bytes, by component.
 ///
 /// Content is counted exactly. Dots, tombstones and version vector entries count as their size on a 64-bit machine, so
-/// that a budget means the same on every platform. Allocator overhead is not counted.
+/// that a size limit means the same on every platform. Allocator overhead is not counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SizeReport {
     /// The bytes of user data: the paths and payloads of live events.
@@ -21,8 +21,8 @@ pub struct SizeReport {
     pub journal: usize,
 }
 
-/// The bytes counted per live event: 16 in a page, 8 in the path index, and spare capacity. Budgets depend on this
-/// number, so it stays fixed when the layout changes.
+/// The bytes of metadata counted per live event: 16 where the event is stored, 8 in the index by path, and 8 for spare
+/// capacity. Keep this number fixed when the memory layout changes, because users' size limits depend on it.
 const DOT_BYTES: usize = 32;
 /// The bytes of a replica ID and a counter.
 const VECTOR_ENTRY_BYTES: usize = 24;

@@ -1,7 +1,13 @@
-//! Editing and merging the texts of a store.
+//! Editing and merging the collaborative texts of a store.
 //!
-//! Only documents call these methods. The public methods that merge refuse text, so that other programs do not have
-//! to link this code.
+//! Each character is an event with its own dot. A *span* is a range of one author's dots, and a *run* is a sequence of
+//! characters with their positions and dots. In a message, all characters of one text are packed into a single *text
+//! event*. `Fragments` are the decoded text events of a message.
+//!
+//! Only documents (`Doc`) call these methods. The store's public merge methods refuse text, so that programs without
+//! documents do not have to link this code.
+//!
+//! In the code, `context` is a version vector, the `journal` holds the tombstones, and a `Record` is one tombstone.
 
 use alloc::vec::Vec;
 
@@ -18,10 +24,11 @@ use crate::{
     VersionVector,
 };
 
+/// The end of the error message for text that reaches a store which is not a document's.
 const ONLY_DOCUMENTS: &str = "supported here: use `Doc` to load and merge text";
 
 impl Store {
-    /// Fails if this store or a message has text.
+    /// Fails if this store has text, or if a message's events `live` include a text event.
     pub(super) fn refuse_text(&self, live: &[LiveEvent]) -> Result<(), ApplyError> {
         let text = live.iter().find(|event| event.is_text()).map(Live::from);
         match text.or_else(|| self.texts.first()) {
@@ -30,7 +37,8 @@ impl Store {
         }
     }
 
-    /// Fails if a decoded state has text.
+    /// Fails if a decoded state has text. Has the signature of [`extract_text`](Self::extract_text), so that the
+    /// decoder can take either function.
     pub(crate) fn expect_no_text(
         live: &mut LiveList<'_>,
         _: &LiveBuffer,
@@ -42,7 +50,10 @@ impl Store {
         }
     }
 
-    /// Adds to a decoded state the events that its encoding omits, then moves its text events into the returned texts.
+    /// Completes the live events of a decoded state, and returns the state's texts:
+    ///
+    /// 1. Adds the events of `omitted`, which were encoded separately, to `live`.
+    /// 2. Moves the text events out of `live`. Fails unless `seen` returns `true` for their characters.
     pub(crate) fn extract_text<'a>(
         live: &mut LiveList<'a>,
         omitted: &'a LiveBuffer,
@@ -74,8 +85,8 @@ impl Store {
         })
     }
 
-    /// Inserts a run of characters into `gap`. The run must have this replica's next dots, and positions within the
-    /// gap.
+    /// Inserts a run of characters at `gap`, a place between two characters of the text at `path`. The run must have
+    /// this replica's next dots, and its positions must sort into the gap.
     pub(crate) fn insert_text(
         &mut self,
         path: &Path,
@@ -92,7 +103,7 @@ impl Store {
             });
     }
 
-    /// Deletes the characters at the positions of these pieces, as one event. Returns whether there were any.
+    /// Deletes the characters at the positions that `pieces` lists, as one event. Returns whether any were deleted.
     pub(crate) fn delete_text(
         &mut self,
         at: Micros,
@@ -112,7 +123,8 @@ impl Store {
         if deletion.spans.is_empty() {
             return Ok(false);
         }
-        // A series of backspaces leaves one tombstone.
+        // If the previous event deleted adjacent dots of the same text, replace its tombstone with one that covers both
+        // deletions. A series of backspaces then leaves a single tombstone.
         let previous = self.journal.get(Dot::new(dot.replica, dot.counter - 1));
         if let Some(previous) = previous
             .and_then(Deletion::of)
@@ -153,8 +165,9 @@ impl Store {
         Ok(report)
     }
 
-    /// Like [`apply_full`](Self::apply_full), for a document. `applies_deletions` is `false` only in a mutation test, which keeps
-    /// the characters that the sender deleted.
+    /// Like [`apply_full`](Self::apply_full), for a document.
+    ///
+    /// `applies_deletions` is `false` only in a mutation test. The store then keeps characters that the sender deleted.
     pub(crate) fn apply_full_with_text(
         &mut self,
         full: &FullState,
@@ -175,12 +188,15 @@ impl Store {
         Ok(report)
     }
 
+    /// Decodes the text events of a full state. Fails if a character is outside the state's version vector.
     pub(crate) fn fragments_of(&self, full: &FullState) -> Result<Fragments, ApplyError> {
         Fragments::of(&full.live)?.inside(&|dot| self.table.seen(dot, &full.context))
     }
 
-    /// Adds the characters that keep their dots to a store that [`reconciled`](Self::reconciled) built from `before`
-    /// and `theirs`. Returns the texts of `theirs`.
+    /// Fills in the texts after recovery from a reused replica ID, and returns the unchanged texts of `theirs`.
+    ///
+    /// `self` is the store that [`reconciled`](Self::reconciled) built from `before` and `theirs`. It gets the
+    /// characters of `theirs`, and those characters of `before` whose dots `self` has seen and `theirs` has not.
     pub(crate) fn reconcile_text(
         &mut self,
         before: &Self,
@@ -276,7 +292,8 @@ impl Store {
         deletions
     }
 
-    /// Drops an author's previous tombstone if its newest one covers it, as the author did in `delete_text`.
+    /// Drops the second-newest tombstone of `replica` if the newest one deletes all of the same characters. The author
+    /// dropped the same tombstone in `delete_text`.
     fn drop_covered_tombstone(&mut self, replica: ReplicaId) {
         if let Some(newest) = self.journal.pop(replica) {
             let previous = self.journal.get(Dot::new(replica, newest.dot.counter - 1));

@@ -1,6 +1,10 @@
-//! Checks of the text in a message, for reused replica IDs and for size limits.
+//! Checks of the collaborative text in a message, which detect reused replica IDs and enforce size limits.
 //!
-//! Malformed text passes these checks, because merging refuses it.
+//! Each character is an event with its own dot. In a message, all characters of one text are packed into a single *text
+//! event*, which decodes to a *fragment*. `Spans` is a set of dots, stored as ranges. `News` is a delta or a full
+//! state, `context` is a version vector, `floor` is the pruning horizon, and a `Record` is a tombstone.
+//!
+//! These checks ignore malformed text, because the merge rejects it afterwards.
 
 use alloc::vec::Vec;
 
@@ -9,21 +13,28 @@ use crate::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
 use crate::{Delta, Dot, FullState, LiveEvent, News, Record, VersionVector};
 
 impl Store {
-    /// Returns a dot that is live both in this store and in a message, but identifies different events or characters.
+    /// Detects a dot that is live both in this store and in a message's events `live`, but with different content. That
+    /// can happen only if two processes used the same replica ID.
+    ///
+    /// Returns the dot. For differing characters, returns the first dot that is a live character in this store and also
+    /// appears in the message, because characters are compared only by a combined hash.
     pub(crate) fn clash(&self, live: &[LiveEvent]) -> Option<Dot> {
-        // A text event with a new dot can still hold known characters of other replicas.
+        // Only a dot that this store has seen can clash. A text event is checked even if its own dot is new, because it
+        // may also hold characters that this store has seen.
         let may_clash = |event: &LiveEvent| event.is_text() || self.context.contains(event.dot);
         if !live.iter().any(may_clash) {
             return None;
         }
         let fragments = Fragments::of(live).unwrap_or_default();
         let characters = fragments.spans.within(&self.context);
+        // Look for a dot that is a character in the message, but an ordinary event in this store.
         for span in characters.extents() {
             let mut events = self.live.dots_above(span.replica, span.first - 1);
             if let Some(dot) = events.find(|&dot| characters.has(dot)) {
                 return Some(dot);
             }
         }
+        // Compare the ordinary events. A seen dot that is not a live ordinary event may still be a local character.
         let mut possible_characters = characters.to_vec();
         for event in live
             .iter()
@@ -37,6 +48,7 @@ impl Store {
         }
         let (possible_characters, mut hash_difference, mut on_both_sides) =
             (Spans::new(&possible_characters), 0_u64, Vec::new());
+        // Compare the characters: add the hashes of the local ones, and subtract those of the message's.
         for path in self.texts.candidates(&possible_characters) {
             let own = self.texts.select(&path, &possible_characters);
             hash_difference = hash_difference.wrapping_add(hash_of(&path, &own));
@@ -71,7 +83,8 @@ impl Store {
         Some(hash)
     }
 
-    /// Returns whether a full state would remove a character without having a new tombstone for it.
+    /// Returns whether merging `full` would remove a character for which `full` has no tombstone that is new to this
+    /// store.
     pub(crate) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
             let with_tombstone = self.removed_by(self.unseen_deletions(&full.records));
@@ -83,13 +96,17 @@ impl Store {
     }
 
     /// Returns whether another replica would agree with this store on which of the `compared` dots are live. Call it
-    /// after merging `news`. The other replica is assumed to have the version `other_version`, `news`, and this store's
-    /// tombstones.
+    /// after merging `news`. The other replica is assumed to:
     ///
-    /// The two can disagree under a reused ID, because a tombstone removes characters only from its own text.
+    /// 1. start at the version `other_version`,
+    /// 2. merge `news`, and
+    /// 3. apply this store's tombstones.
     ///
-    /// `unexplained` holds the dots that were live in earlier messages, but that this store has removed without a
-    /// tombstone. The call updates it for the next message.
+    /// The two can disagree if a replica ID was reused. A dot may then belong to a different text on each side, and a
+    /// tombstone removes characters only from its own text.
+    ///
+    /// `unexplained` holds the dots that were live in earlier messages, are not live in this store, and have no
+    /// tombstone in this store. The call updates the set for the next message.
     pub(crate) fn agrees_on(
         &self,
         compared: &Spans,
@@ -117,7 +134,7 @@ impl Store {
         self.records_beyond(other_version)
             .for_each(&mut collect_removals);
         if let News::Delta(delta) = news {
-            // The tombstones below the pruning horizon were not kept in the merge.
+            // Also read the delta's own tombstones, because the merge dropped those within the pruning horizon.
             delta.records.iter().for_each(collect_removals);
         }
         let (not_live_here, removed) = (
@@ -146,10 +163,12 @@ impl Store {
         let listed = Spans::new(&listed);
         *unexplained = Spans::new(&still_unexplained);
         if matches!(news, News::Full(_)) {
-            // The sender may have pruned the same tombstones. It has removed every event that it does not list.
+            // Keep only the dots that the full state lists as live. The sender has removed all others, even if it has
+            // pruned their tombstones too.
             *unexplained = unexplained.minus(&unexplained.minus(&listed));
         }
-        // A pruned tombstone may have removed a listed event, but not one that the message's sender has seen.
+        // A tombstone that this store has pruned can account for the unexplained dots, but only if the other replica
+        // has not seen that tombstone. If `seen` covers the pruning horizon, no such tombstone exists.
         let mut seen = other_version.clone();
         seen.join(news.context());
         (unexplained.is_empty() || !seen.covers(&self.floor))

@@ -1,11 +1,16 @@
-//! A fast path for writes to a subtree that has no other live events. It needs only one search.
+//! A fast path for a write to a subtree that is empty, or holds only the value being overwritten. It searches the path
+//! index only once.
 
 use super::{Store, StoreError};
 use crate::{Dot, Live, Micros, PathRef, Record};
 
 impl Store {
-    /// Writes to `path` if its ancestor `scope` has no live events under it, or only one, at `path` itself. That event
-    /// is superseded and passed to `on_superseded`. In all other cases, changes nothing and returns `None`.
+    /// Writes `payload` to `path` if no other path in the subtree `scope` has a live event. `scope` must be an ancestor
+    /// of `path`.
+    ///
+    /// - If the subtree is empty, creates an event and returns its dot.
+    /// - If the subtree's only live event is at `path`, also supersedes that event and passes it to `on_superseded`.
+    /// - Otherwise, changes nothing and returns `None`.
     pub(crate) fn record_if_alone(
         &mut self,
         at: Micros,
@@ -23,6 +28,7 @@ impl Store {
         let dot = self.next_dot()?;
         if let Some(slot) = old_slot {
             on_superseded(self.live.at(slot));
+            // Add a tombstone for the superseded event. `kills` lists the dots that the tombstone removes.
             self.journal.push(Record {
                 dot,
                 path: path.to_path(),
@@ -30,6 +36,8 @@ impl Store {
                 at,
             });
         }
+        // The search cached a few bytes of `scope` as the sort key for this position. Clear them, because the new event
+        // is at `path` and needs its own sort key.
         subtree.start.clear_cached_head();
         self.live.replace_subtree(
             &subtree,
@@ -40,6 +48,7 @@ impl Store {
                 payload,
             },
         );
+        // Add the new dot to the version vector.
         self.context.raise(dot.replica, dot.counter);
         Ok(Some(dot))
     }
