@@ -12,11 +12,11 @@
 
 mod columns;
 mod compat;
+mod delta_view;
 mod error;
 mod few_events;
 mod follow_up;
 mod greeting;
-mod interval;
 mod live;
 mod membership;
 mod numbering;
@@ -24,12 +24,12 @@ mod one_event;
 mod outgoing;
 mod paths;
 mod piece;
-mod records;
 mod replicas;
 mod session;
 mod single;
 mod sync;
 mod times;
+mod tombstones;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -45,13 +45,13 @@ pub(super) use columns::{unzigzag, zigzag};
 pub(super) use sync::read_hash;
 
 use compat::version_1;
-use interval::Interval;
+use delta_view::Interval;
 use live::{LiveDots, put_live, read_live};
 use membership::{put_table, read_table};
 use paths::PathBytes;
-use records::{Preceding, put_records, read_records};
 use replicas::{DecodedTable, ReplicaTable, put_counters};
 use times::Clock;
+use tombstones::{Preceding, put_records, read_records};
 
 use super::text::Texts;
 use super::{

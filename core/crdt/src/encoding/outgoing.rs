@@ -6,8 +6,8 @@
 
 use alloc::vec::Vec;
 
+use super::delta_view::Interval;
 use super::greeting::put_answer;
-use super::interval::Interval;
 use super::live::LiveDots;
 use super::{put_interval, put_replica, put_state_and_history, table_of_state};
 use crate::codec::{self, Kind, put_varint};

@@ -13,17 +13,17 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::columns::{unzigzag, zigzag};
+use super::delta_view::Interval;
 use super::error::EncodingError;
 use super::follow_up::{put_follow_up, read_follow_up};
-use super::interval::Interval;
 use super::live::{put_live, read_events, read_live};
 use super::numbering::ReplicaNumbering;
 use super::paths::PathBytes;
 use super::put_interval;
-use super::records::{Preceding, put_records, read_records};
 use super::replicas::{DecodedTable, ReplicaTable, TableEntry, put_counters};
 use super::single::Single;
 use super::times::Clock;
+use super::tombstones::{Preceding, put_records, read_records};
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink, put_varint};
 use crate::{
     ApplyError, Delta, Dot, Epoch, Live, LiveEvent, Record, ReplicaId, Store, VersionVector,

@@ -2,7 +2,7 @@
 
 use alloc::boxed::Box;
 
-use super::known_row::{KnownRow, impl_row_counter};
+use super::baseline::{KnownRow, impl_row_counter};
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;

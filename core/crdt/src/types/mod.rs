@@ -28,8 +28,8 @@ pub(super) mod or_set;
 pub(super) mod pn_counter;
 pub(super) mod standalone;
 
+mod baseline;
 mod element;
-mod known_row;
 pub(super) mod layout;
 pub(crate) mod row;
 
