@@ -30,7 +30,7 @@ pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64
             .zip(values)
             .map(|(slot, value)| *slot = value)
             .count();
-        return put_numbers(out, &few[..len]);
+        return put_block(out, &few[..len]);
     }
     loop {
         let mut block = [0; BLOCK_LEN];
@@ -39,7 +39,7 @@ pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64
             *slot = value;
             len += 1;
         }
-        put_numbers(out, &block[..len]);
+        put_block(out, &block[..len]);
         if len < BLOCK_LEN {
             return;
         }
@@ -48,7 +48,7 @@ pub(super) fn put_column(out: &mut Vec<u8>, values: impl IntoIterator<Item = u64
 
 /// Builds a column one value at a time, so that one pass over the entries can fill several columns.
 #[derive(Clone, Debug)]
-pub(super) struct Packer {
+pub(super) struct ColumnEncoder {
     /// The encoded blocks that are complete.
     packed: Vec<u8>,
     block: [u64; BLOCK_LEN],
@@ -56,7 +56,7 @@ pub(super) struct Packer {
     len: usize,
 }
 
-impl Packer {
+impl ColumnEncoder {
     pub(super) const fn new() -> Self {
         Self {
             packed: Vec::new(),
@@ -68,7 +68,7 @@ impl Packer {
     #[inline]
     pub(super) fn push(&mut self, value: u64) {
         if self.len >= BLOCK_LEN {
-            put_numbers(&mut self.packed, &self.block);
+            put_block(&mut self.packed, &self.block);
             self.len = 0;
         }
         self.block[self.len] = value;
@@ -78,7 +78,7 @@ impl Packer {
     /// Writes the column, as [`put_column`] does.
     pub(super) fn put(&self, out: &mut Vec<u8>) {
         out.put(&self.packed);
-        put_numbers(out, &self.block[..self.len]);
+        put_block(out, &self.block[..self.len]);
     }
 }
 
@@ -109,7 +109,7 @@ pub(super) fn read_column<'a>(
             }
         } else {
             let offset = reader.offset();
-            if !Block::read(reader, len)?.is_minimal() {
+            if !Block::read(reader, len)?.is_canonical() {
                 return Err(Reader::bad_value(offset, EXPECTED_BLOCK));
             }
         }
@@ -254,12 +254,12 @@ impl<'a> Block<'a> {
     }
 
     /// Returns whether the block is canonical: some value needs the full width, and the padding bits are zero.
-    fn is_minimal(&self) -> bool {
+    fn is_canonical(&self) -> bool {
         let bit = |bit_offset: usize| self.bytes[bit_offset / 8] >> (bit_offset % 8) & 1;
         let mut top_bits = (1..=self.len).map(|end| bit(end * self.width - 1));
-        let is_narrow = self.width == 0 || top_bits.any(|bit| bit == 1);
+        let needs_full_width = self.width == 0 || top_bits.any(|bit| bit == 1);
         let padding = self.bits()..self.bits().next_multiple_of(8);
-        is_narrow && padding.map(bit).all(|bit| bit == 0)
+        needs_full_width && padding.map(bit).all(|bit| bit == 0)
     }
 
     fn bits(&self) -> usize {
@@ -302,18 +302,18 @@ fn read_wide(rest: &[u8], skipped: usize) -> u64 {
 
 /// Writes one block. It is not inlined, because a copy in every caller made up a tenth of a WebAssembly module.
 #[inline(never)]
-fn put_numbers(out: &mut Vec<u8>, block: &[u64]) {
+fn put_block(out: &mut Vec<u8>, block: &[u64]) {
     if block.len() < MIN_PACKED_LEN {
         for &value in block {
             put_varint(out, value);
         }
     } else {
-        put_block(out, block);
+        put_packed_block(out, block);
     }
 }
 
 /// Writes a block with the bit width of its largest value.
-fn put_block(out: &mut Vec<u8>, block: &[u64]) {
+fn put_packed_block(out: &mut Vec<u8>, block: &[u64]) {
     let width = width(block);
     out.put(&[width]);
     if width == 0 {
@@ -346,7 +346,7 @@ mod tests {
 
     fn round_trip(values: &[u64]) -> usize {
         let bytes = frame(Kind::State, |out| put_column(out, values.iter().copied()));
-        let mut column = Packer::new();
+        let mut column = ColumnEncoder::new();
         for &value in values {
             column.push(value);
         }

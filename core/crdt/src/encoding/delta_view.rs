@@ -3,21 +3,21 @@
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
-use super::live::LiveDots;
+use super::live::LiveEvents;
 use crate::{Delta, Epoch, Live, Record, ReplicaId, Store, VersionVector};
 
 /// The fields of a [`Delta`], with borrowed events and tombstones.
 #[derive(Debug)]
-pub(super) struct Interval<'a> {
+pub(super) struct DeltaView<'a> {
     pub(super) sender: ReplicaId,
     pub(super) epoch: Epoch,
     pub(super) since: Cow<'a, VersionVector>,
     pub(super) upto: &'a VersionVector,
-    pub(super) live: LiveDots<'a>,
+    pub(super) live: LiveEvents<'a>,
     pub(super) records: Vec<&'a Record>,
 }
 
-impl<'a> Interval<'a> {
+impl<'a> DeltaView<'a> {
     /// Borrows the contents of a delta.
     pub(super) fn of(delta: &'a Delta) -> Self {
         Self {
@@ -25,7 +25,7 @@ impl<'a> Interval<'a> {
             epoch: delta.epoch,
             since: Cow::Borrowed(&delta.since),
             upto: &delta.upto,
-            live: LiveDots::of(delta.live.iter().map(Live::from)),
+            live: LiveEvents::of(delta.live.iter().map(Live::from)),
             records: delta.records.iter().collect(),
         }
     }
@@ -42,7 +42,7 @@ impl<'a> Interval<'a> {
                 Cow::Owned(since.meet(context))
             },
             upto: context,
-            live: LiveDots::of(store.live_beyond(since)),
+            live: LiveEvents::of(store.live_beyond(since)),
             records: store.records_beyond(since).collect(),
         })
     }

@@ -6,30 +6,30 @@
 use alloc::vec::Vec;
 
 use super::columns::{MIN_PACKED_LEN, zigzag};
-use super::one_event::{NO_RECORD, put_header};
+use super::one_event::{EMPTY_JOURNAL, put_header};
 use crate::Delta;
 use crate::codec::put_varint;
 use crate::path::END;
 use crate::path::order::{common_prefix, order_of};
 
 /// A few paths of up to this length cannot exhaust the allowance for shared prefixes.
-const LONGEST_PATH: usize = 1_024;
+const MAX_PATH_LEN: usize = 1_024;
 
 /// Writes a delta that has only a few events, all from one replica and at different paths. For any other delta, returns
 /// `None` and writes nothing.
 pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let (events, len) = (&delta.live[..], delta.live.len());
     let replica = events.first()?.dot.replica;
-    let (known, upto) = (delta.since.get(replica), delta.upto.get(replica));
+    let (since_counter, upto_counter) = (delta.since.get(replica), delta.upto.get(replica));
     let is_small = len < MIN_PACKED_LEN
         && delta.records.is_empty()
-        && (delta.upto.len(), delta.since.len()) == (1, usize::from(known > 0))
-        && known < upto;
+        && (delta.upto.len(), delta.since.len()) == (1, usize::from(since_counter > 0))
+        && since_counter < upto_counter;
     is_small.then_some(())?;
     let mut paths = [&[][..]; MIN_PACKED_LEN];
     for (path, event) in paths.iter_mut().zip(events) {
         *path = event.path.as_bytes();
-        (event.dot.replica == replica && path.len() <= LONGEST_PATH).then_some(())?;
+        (event.dot.replica == replica && path.len() <= MAX_PATH_LEN).then_some(())?;
     }
     // One row per event, in path order: bytes dropped from the previous path, suffix length, counter, payload length.
     let (mut rows, mut suffixes) = ([[0; 4]; MIN_PACKED_LEN], [&[][..]; MIN_PACKED_LEN]);
@@ -45,7 +45,11 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         rows[row] = [
             (previous.len() - shared) as u64,
             (path.len() - shared + usize::from(row == 0)) as u64,
-            event.dot.counter.wrapping_sub(known).wrapping_sub(1),
+            event
+                .dot
+                .counter
+                .wrapping_sub(since_counter)
+                .wrapping_sub(1),
             event.payload.len() as u64,
         ];
         previous = path;
@@ -55,8 +59,8 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
             put_varint(out, row[column]);
         }
     };
-    put_header(out, delta, replica, known);
-    put_varint(out, upto - known);
+    put_header(out, delta, replica, since_counter);
+    put_varint(out, upto_counter - since_counter);
     put_varint(out, len as u64);
     // Every event takes at least one byte, so no padding is needed.
     put_column(out, 0);
@@ -74,7 +78,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         put_varint(out, zigzag(event.at.0.wrapping_sub(time)));
         time = event.at.0;
     }
-    out.extend_from_slice(&NO_RECORD);
+    out.extend_from_slice(&EMPTY_JOURNAL);
     Some(())
 }
 
@@ -82,7 +86,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
 mod tests {
     use alloc::vec;
 
-    use super::super::{Interval, put_interval};
+    use super::super::{DeltaView, put_delta_body};
     use super::*;
     use crate::{Micros, NodeId, Path, Random, ReplicaId, Store, Write};
 
@@ -115,7 +119,7 @@ mod tests {
             let delta = store.delta_since(&before).expect("nothing is pruned");
             let (mut quick, mut general) = (Vec::new(), Vec::new());
             if put(&mut quick, &delta).is_some() {
-                put_interval(&mut general, &Interval::of(&delta));
+                put_delta_body(&mut general, &DeltaView::of(&delta));
                 written += 1;
             }
             assert_eq!(quick, general);

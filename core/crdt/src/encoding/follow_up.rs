@@ -5,8 +5,8 @@
 
 use alloc::vec::Vec;
 
-use super::single::{is_single, put_single};
-use super::times::Clock;
+use super::single::{is_at_single_event, put_single_event};
+use super::times::TimeBase;
 use crate::Live;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
 
@@ -16,11 +16,16 @@ const ONE_REPLICA: [u8; 2] = [0, 1];
 const ONE_EVENT: u8 = 1;
 
 /// Writes everything after the message number. `number` is the session's number for the event's replica.
-pub(super) fn put_follow_up(out: &mut Vec<u8>, number: u64, live: &Live<'_>, clock: &mut Clock) {
+pub(super) fn put_follow_up(
+    out: &mut Vec<u8>,
+    number: u64,
+    live: &Live<'_>,
+    time_base: &mut TimeBase,
+) {
     out.put(&ONE_REPLICA);
     put_varint(out, number);
     out.put(&[ONE_EVENT]);
-    put_single(out, None, 0, live, clock);
+    put_single_event(out, None, 0, live, time_base);
 }
 
 /// Reads a follow-up up to its event, and returns the number of the event's replica. For any other message, returns
@@ -33,7 +38,7 @@ pub(super) fn read_follow_up(reader: &mut Reader<'_>) -> Result<Option<u64>, Dec
     let mut ahead = reader.clone();
     ahead.take(ONE_REPLICA.len())?;
     let number = ahead.varint()?;
-    if ahead.byte()? != ONE_EVENT || !is_single(&ahead) {
+    if ahead.byte()? != ONE_EVENT || !is_at_single_event(&ahead) {
         return Ok(None);
     }
     *reader = ahead;

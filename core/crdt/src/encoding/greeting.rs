@@ -51,21 +51,21 @@ impl Greeting {
 
     pub(crate) fn decode_with_features(bytes: &[u8]) -> Result<(Self, u64), EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
-        expect(&mut reader, GREETING, "a sync request")?;
+        expect_tag(&mut reader, GREETING, "a sync request")?;
         let epoch = Epoch(reader.varint()?);
         let content = read_hash(&mut reader)?;
         let mut table = DecodedTable::read(&mut reader)?;
         let seen = table.read_vector(&mut reader, &VersionVector::new())?;
         table.finish()?;
         reader.finish()?;
-        let mut others = VersionVector::new();
+        let mut context = VersionVector::new();
         for (replica, counter) in seen.iter().filter(|&(replica, _)| replica != FEATURES) {
-            others.raise(replica, counter);
+            context.raise(replica, counter);
         }
         Ok((
             Self {
                 epoch,
-                context: others,
+                context,
                 content,
             },
             seen.get(FEATURES),
@@ -90,15 +90,15 @@ impl Answer {
     /// Fails if the bytes are corrupt, in an unsupported format, or not a valid sync response.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
-        expect(&mut reader, ANSWER, "a sync response")?;
+        expect_tag(&mut reader, ANSWER, "a sync response")?;
         let content = read_hash(&mut reader)?;
         let news = News::decode(reader.bytes()?)?;
-        let base_times = match &news {
+        let base_dot_count = match &news {
             News::Delta(delta) => delta.base_dots().count(),
             News::Full(_) => 0,
         };
         let mut follows = Vec::new();
-        for _ in 0..base_times {
+        for _ in 0..base_dot_count {
             follows.push(reader.varint()?.checked_sub(1).map(Micros));
         }
         reader.finish()?;
@@ -163,22 +163,22 @@ pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
 pub(super) fn put_answer(
     content: u64,
     update: &[u8],
-    follows: impl Iterator<Item = Option<Micros>>,
+    base_times: impl Iterator<Item = Option<Micros>>,
 ) -> Vec<u8> {
     codec::frame(Kind::Sync, |out| {
         out.put(&[ANSWER]);
         out.put(&content.to_le_bytes());
         put_bytes(out, update);
-        for at in follows {
+        for at in base_times {
             // Zero means that the time is unknown.
             put_varint(out, at.and_then(|at| at.0.checked_add(1)).unwrap_or(0));
         }
     })
 }
 
-fn expect(reader: &mut Reader<'_>, message: u8, expected: &'static str) -> Result<(), DecodeError> {
+fn expect_tag(reader: &mut Reader<'_>, tag: u8, expected: &'static str) -> Result<(), DecodeError> {
     let offset = reader.offset();
-    if reader.byte()? == message {
+    if reader.byte()? == tag {
         Ok(())
     } else {
         Err(Reader::bad_value(offset, expected))

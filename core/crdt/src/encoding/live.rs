@@ -8,11 +8,11 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::columns::{Column, Packer, put_padded, read_choices, read_column, read_padded};
-use super::paths::{PathBytes, PathColumns};
+use super::columns::{Column, ColumnEncoder, put_padded, read_choices, read_column, read_padded};
+use super::paths::{DecodedPaths, PathsEncoder};
 use super::replicas::{DecodedTable, ReplicaTable};
-use super::single::{Single, is_single, put_single};
-use super::times::{Clock, TimeColumn, Times};
+use super::single::{SingleEvent, is_at_single_event, put_single_event};
+use super::times::{TimeBase, TimesDecoder, TimesEncoder};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};
 use crate::collections::integers::{narrow, sort};
@@ -22,11 +22,11 @@ use crate::{Dot, Live, LiveEvent, PathRef, Store, VersionVector};
 
 /// The live events to encode. The encoder visits them both in path order and in dot order.
 #[derive(Clone, Debug)]
-pub(super) enum LiveDots<'a> {
+pub(super) enum LiveEvents<'a> {
     /// All live events of a store, which already keeps both orders.
-    All(&'a Store),
+    Store(&'a Store),
     /// A list of events, sorted by dot.
-    Some(Vec<Live<'a>>),
+    List(Vec<Live<'a>>),
     /// A single event.
     One(Live<'a>),
 }
@@ -36,23 +36,23 @@ pub(super) fn put_live(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
     since: &VersionVector,
-    clock: &mut Clock,
-    dots: &LiveDots<'_>,
+    time_base: &mut TimeBase,
+    events: &LiveEvents<'_>,
 ) {
-    if let LiveDots::One(live) = dots {
+    if let LiveEvents::One(live) = events {
         let Dot { replica, counter } = live.dot;
-        let index = (table.state_len() > 1).then(|| table.index(replica));
+        let index = (table.main_len() > 1).then(|| table.index(replica));
         let skipped = counter.wrapping_sub(since.get(replica)).wrapping_sub(1);
-        return put_single(out, index, skipped, live, clock);
+        return put_single_event(out, index, skipped, live, time_base);
     }
-    let len = dots.len();
+    let len = events.len();
     put_varint(out, len as u64);
     put_padded(out, len, |out| {
-        let mut paths = PathColumns::new();
-        let [mut indices, mut counters, mut lengths] = [const { Packer::new() }; 3];
+        let mut paths = PathsEncoder::new();
+        let [mut indices, mut counters, mut lengths] = [const { ColumnEncoder::new() }; 3];
         let mut payloads = Vec::new();
         // Fill all columns in one pass, because the events are scattered in memory and each pass misses the cache.
-        dots.each_by_path(&mut |batch| {
+        events.each_by_path(&mut |batch| {
             for run in batch.chunk_by(|one, next| one.dot.replica == next.dot.replica) {
                 let replica = run[0].dot.replica;
                 let (index, first) = (table.index(replica), since.get(replica).wrapping_add(1));
@@ -68,23 +68,23 @@ pub(super) fn put_live(
             }
         });
         paths.put(out);
-        if table.state_len() > 1 {
+        if table.main_len() > 1 {
             indices.put(out);
         }
         counters.put(out);
         lengths.put(out);
         out.put(&payloads);
-        dots.times().put(out, clock);
+        events.times().put(out, time_base);
     });
 }
 
 /// Reads what [`put_live`] wrote. The returned events borrow their paths from `paths`.
 pub(super) fn read_live<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
-    paths: &'a mut PathBytes,
+    paths: &'a mut DecodedPaths,
     table: &mut DecodedTable,
     since: &VersionVector,
-    clock: &mut Clock,
+    time_base: &mut TimeBase,
 ) -> Result<LiveList<'a>, DecodeError> {
     let offset = reader.offset();
     let len = reader.count(1)?;
@@ -92,12 +92,13 @@ pub(super) fn read_live<'a, 'message: 'a>(
         return Err(Reader::bad_value(offset, "a dot count below 2^32"));
     }
     read_padded(reader, len, |reader| {
-        *paths = PathBytes::read(reader, len)?;
+        *paths = DecodedPaths::read(reader, len)?;
         let columns = DotColumns::read(reader, table, len)?;
         let mut counter_spans = vec![0; table.len()];
-        let mut by_path = read_dots(reader, &columns, since, paths, table, &mut counter_spans)?;
-        let by_dot = columns.by_dot(counter_spans);
-        let mut times = TimeColumn::read(reader, clock, len)?;
+        let mut by_path =
+            read_events_by_path(reader, &columns, since, paths, table, &mut counter_spans)?;
+        let by_dot = columns.positions_by_dot(counter_spans);
+        let mut times = TimesDecoder::read(reader, time_base, len)?;
         for &position in &by_dot {
             let live = &mut by_path[position as usize];
             live.at = times.next_of(live.dot.replica);
@@ -107,48 +108,48 @@ pub(super) fn read_live<'a, 'message: 'a>(
 }
 
 /// Reads what [`put_live`] wrote into owned events. Use it if no tombstones follow, since they would need the paths.
-pub(super) fn read_events(
+pub(super) fn read_owned_events(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     since: &VersionVector,
-    clock: &mut Clock,
+    time_base: &mut TimeBase,
 ) -> Result<Vec<LiveEvent>, DecodeError> {
-    if is_single(reader) {
+    if is_at_single_event(reader) {
         let offset = reader.offset();
-        let single = Single::read(reader, table.len() > 1, clock)?;
+        let single = SingleEvent::read(reader, table.len() > 1, time_base)?;
         let replica = table.get(single.index, offset)?;
         let event = single.into_event(replica, since.get(replica));
         return Ok(vec![
             event.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?,
         ]);
     }
-    let mut paths = PathBytes::default();
-    let live = read_live(reader, &mut paths, table, since, clock)?;
+    let mut paths = DecodedPaths::default();
+    let live = read_live(reader, &mut paths, table, since, time_base)?;
     Ok(live.to_events())
 }
 
-impl<'a> LiveDots<'a> {
+impl<'a> LiveEvents<'a> {
     /// Collects events that are sorted by dot.
     pub(super) fn of(mut live: impl Iterator<Item = Live<'a>>) -> Self {
         match (live.next(), live.next()) {
             (Some(only), None) => Self::One(only),
-            (first, second) => Self::Some(first.into_iter().chain(second).chain(live).collect()),
+            (first, second) => Self::List(first.into_iter().chain(second).chain(live).collect()),
         }
     }
 
     /// Takes all live events of a store. If the store has text, the events are first copied into `copies`.
     pub(super) fn of_store(store: &'a Store, copies: &'a mut Vec<LiveEvent>) -> Self {
         if store.texts.is_empty() {
-            return Self::All(store);
+            return Self::Store(store);
         }
         *copies = store.live_events();
-        Self::Some(copies.iter().map(Live::from).collect())
+        Self::List(copies.iter().map(Live::from).collect())
     }
 
     fn len(&self) -> usize {
         match self {
-            Self::All(store) => store.live_len(),
-            Self::Some(live) => live.len(),
+            Self::Store(store) => store.live_len(),
+            Self::List(live) => live.len(),
             Self::One(_) => 1,
         }
     }
@@ -156,10 +157,10 @@ impl<'a> LiveDots<'a> {
     /// Passes the events to `visit` in batches, sorted by path and then by dot.
     fn each_by_path(&self, visit: &mut dyn FnMut(&[Live<'a>])) {
         match self {
-            Self::All(store) => store.each(visit),
+            Self::Store(store) => store.each(visit),
             Self::One(live) => visit(&[*live]),
-            Self::Some(live) if live.is_sorted_by_key(|live| live.path) => visit(live),
-            Self::Some(live) => {
+            Self::List(live) if live.is_sorted_by_key(|live| live.path) => visit(live),
+            Self::List(live) => {
                 let paths: Vec<&[u8]> = live.iter().map(|live| live.path.as_bytes()).collect();
                 let mut batch = Vec::new();
                 for positions in order_of(&paths).chunks(256) {
@@ -179,19 +180,21 @@ impl<'a> LiveDots<'a> {
         paths
     }
 
-    fn times(&self) -> Times {
+    fn times(&self) -> TimesEncoder {
         match self {
-            Self::All(store) => Times::of(store.live_times()),
-            Self::Some(live) => Times::of(live.iter().map(|live| (live.dot.replica, live.at))),
-            Self::One(live) => Times::of([(live.dot.replica, live.at)].into_iter()),
+            Self::Store(store) => TimesEncoder::of(store.live_times()),
+            Self::List(live) => {
+                TimesEncoder::of(live.iter().map(|live| (live.dot.replica, live.at)))
+            }
+            Self::One(live) => TimesEncoder::of([(live.dot.replica, live.at)].into_iter()),
         }
     }
 
     /// Adds the authors of the events to a replica table.
-    pub(super) fn put_replicas_into(&self, table: &mut ReplicaTable) {
+    pub(super) fn add_authors_to(&self, table: &mut ReplicaTable) {
         match self {
-            Self::All(store) => table.add(store.live_replicas()),
-            Self::Some(live) => table.add(live.iter().map(|live| live.dot.replica)),
+            Self::Store(store) => table.add(store.live_replicas()),
+            Self::List(live) => table.add(live.iter().map(|live| live.dot.replica)),
             Self::One(live) => table.add([live.dot.replica]),
         }
     }
@@ -229,9 +232,9 @@ impl<'a> DotColumns<'a> {
         indices.zip(self.skipped.clone())
     }
 
-    /// Returns the positions of the events, sorted by dot. `counter_spans` comes from [`read_dots`], which has
+    /// Returns the positions of the events, sorted by dot. `counter_spans` comes from [`read_events_by_path`], which has
     /// validated the replica indices.
-    fn by_dot(&self, counter_spans: Vec<u64>) -> Vec<u32> {
+    fn positions_by_dot(&self, counter_spans: Vec<u64>) -> Vec<u32> {
         if self.len == 1 {
             return vec![0];
         }
@@ -244,7 +247,7 @@ impl<'a> DotColumns<'a> {
             *end = counters;
         }
         if counters > 4 * self.len as u64 {
-            return self.sorted();
+            return self.positions_by_sorting();
         }
         let to_index = |counter: u64| narrow::<_, usize>(counter);
         let mut slots = vec![u32::MAX; to_index(counters)];
@@ -252,15 +255,15 @@ impl<'a> DotColumns<'a> {
             let begin = index.checked_sub(1).map_or(0, |before| range_ends[before]);
             let taken = mem::replace(&mut slots[to_index(begin + skipped)], position);
             if taken != u32::MAX {
-                return self.sorted();
+                return self.positions_by_sorting();
             }
         }
         slots.retain(|&position| position != u32::MAX);
         slots
     }
 
-    /// The fallback of [`by_dot`](Self::by_dot) for sparse or duplicate dots. It sorts one integer key per dot.
-    fn sorted(&self) -> Vec<u32> {
+    /// The fallback of [`positions_by_dot`](Self::positions_by_dot) for sparse or duplicate dots. It sorts one integer key per dot.
+    fn positions_by_sorting(&self) -> Vec<u32> {
         let key = |(position, (index, skipped)): (u32, (usize, u64))| {
             (index as u128) << 96 | u128::from(skipped) << 32 | u128::from(position)
         };
@@ -273,43 +276,43 @@ impl<'a> DotColumns<'a> {
 
 /// Reads the live events in path order, without their times. For each replica in the table, `counter_spans` receives
 /// the distance from `since` to its highest counter.
-fn read_dots<'a, 'message: 'a>(
+fn read_events_by_path<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     columns: &DotColumns<'_>,
     since: &VersionVector,
-    paths: &'a PathBytes,
+    paths: &'a DecodedPaths,
     table: &mut DecodedTable,
     counter_spans: &mut [u64],
 ) -> Result<Vec<Live<'a>>, DecodeError> {
     let lengths = read_column(reader, columns.len)?;
-    let mut dots: Vec<Live<'a>> = Vec::with_capacity(columns.len);
-    let mut known = 0;
+    let mut events: Vec<Live<'a>> = Vec::with_capacity(columns.len);
+    let mut last_since = 0;
     for ((path, (index, skipped)), len) in paths.iter().zip(columns.iter()).zip(lengths) {
         let replica = table.get(index as u64, columns.offset)?;
         counter_spans[index] = skipped.saturating_add(1).max(counter_spans[index]);
         let counter = skipped.checked_add(1);
-        let since = match dots.last() {
-            Some(last) if last.dot.replica == replica => known,
+        let since = match events.last() {
+            Some(last) if last.dot.replica == replica => last_since,
             _ => since.get(replica),
         };
-        known = since;
+        last_since = since;
         let counter = counter.and_then(|distance| since.checked_add(distance));
         let counter = counter.ok_or(Reader::bad_value(columns.offset, "a 64-bit counter"))?;
         let dot = Dot { replica, counter };
         let path = PathRef::trusted(path);
-        if let Some(last) = dots.last()
+        if let Some(last) = events.last()
             && last.dot >= dot
             && last.path == path
         {
             let expected = "a dot in ascending order";
             return Err(Reader::bad_value(reader.offset(), expected));
         }
-        dots.push(Live {
+        events.push(Live {
             dot,
             at: Micros::ZERO,
             path,
             payload: reader.take(usize::try_from(len).unwrap_or(usize::MAX))?,
         });
     }
-    Ok(dots)
+    Ok(events)
 }

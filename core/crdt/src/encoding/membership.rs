@@ -35,7 +35,7 @@ impl Entry {
 impl Table {
     /// Encodes the membership table as bytes. Equal tables have equal encodings.
     pub fn encode(&self) -> Vec<u8> {
-        codec::frame(Kind::Table, |out| put_table(out, self))
+        codec::frame(Kind::Table, |out| put_membership_table(out, self))
     }
 
     /// Decodes a membership table that [`encode`](Self::encode) wrote.
@@ -46,7 +46,7 @@ impl Table {
     /// produce.
     pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = codec::unframe(Kind::Table, bytes)?;
-        let table = read_table(&mut reader)?;
+        let table = read_membership_table(&mut reader)?;
         reader.finish()?;
         Ok(table)
     }
@@ -129,7 +129,7 @@ const UNMANAGED: u8 = 0;
 const MANAGED: u8 = 1;
 
 /// Writes a membership table. An unmanaged table is only a tag, because it has no members and its epoch is zero.
-pub(super) fn put_table(out: &mut impl Sink, table: &Table) {
+pub(super) fn put_membership_table(out: &mut impl Sink, table: &Table) {
     let Some(members) = &table.members else {
         out.put(&[UNMANAGED]);
         return;
@@ -143,7 +143,7 @@ pub(super) fn put_table(out: &mut impl Sink, table: &Table) {
     }
 }
 
-pub(super) fn read_table(reader: &mut Reader<'_>) -> Result<Table, DecodeError> {
+pub(super) fn read_membership_table(reader: &mut Reader<'_>) -> Result<Table, DecodeError> {
     let offset = reader.offset();
     match reader.byte()? {
         UNMANAGED => Ok(Table::unmanaged()),

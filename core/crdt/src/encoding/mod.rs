@@ -45,13 +45,13 @@ pub(super) use columns::{unzigzag, zigzag};
 pub(super) use sync::read_hash;
 
 use compat::version_1;
-use delta_view::Interval;
-use live::{LiveDots, put_live, read_live};
-use membership::{put_table, read_table};
-use paths::PathBytes;
+use delta_view::DeltaView;
+use live::{LiveEvents, put_live, read_live};
+use membership::{put_membership_table, read_membership_table};
+use paths::DecodedPaths;
 use replicas::{DecodedTable, ReplicaTable, put_counters};
-use times::Clock;
-use tombstones::{Preceding, put_records, read_records};
+use times::TimeBase;
+use tombstones::{Preceding, put_tombstones, read_tombstones};
 
 use super::text::Texts;
 use super::{
@@ -75,11 +75,11 @@ impl Store {
     /// Two stores have equal encodings exactly if their states are equal, regardless of their IDs and of pruning.
     pub fn encode_state(&self) -> Vec<u8> {
         let mut copies = Vec::new();
-        let live = LiveDots::of_store(self, &mut copies);
-        let table = table_of_state(&[self.context()], &live);
+        let live = LiveEvents::of_store(self, &mut copies);
+        let table = replica_table_of(&[self.context()], &live);
         let frame = codec::frame(Kind::State, |out| {
             put_varint(out, self.epoch().0);
-            put_state(out, &table, self.context(), &mut Clock::default(), &live);
+            put_state(out, &table, self.context(), &mut TimeBase::default(), &live);
         });
         codec::mark_text(frame, !self.texts.is_empty())
     }
@@ -95,7 +95,7 @@ impl Store {
     /// Encodes the store as if it were pruned up to `horizon`, which must lie between the store's pruning horizon and
     /// its version vector.
     pub(super) fn encode_above(&self, horizon: &VersionVector) -> Vec<u8> {
-        self.encode_image(&LiveDots::of_store(self, &mut Vec::new()), horizon)
+        self.encode_image(&LiveEvents::of_store(self, &mut Vec::new()), horizon)
     }
 
     /// Encodes the store without some live events. The caller must supply them to [`decode_with`](Self::decode_with).
@@ -106,24 +106,24 @@ impl Store {
     ) -> Vec<u8> {
         let events = self.live_events();
         let kept = events.iter().filter(|event| !is_omitted(event.dot));
-        self.encode_image(&LiveDots::Some(kept.map(Live::from).collect()), horizon)
+        self.encode_image(&LiveEvents::List(kept.map(Live::from).collect()), horizon)
     }
 
-    fn encode_image(&self, live: &LiveDots<'_>, horizon: &VersionVector) -> Vec<u8> {
+    fn encode_image(&self, live: &LiveEvents<'_>, horizon: &VersionVector) -> Vec<u8> {
         let mut records: Vec<&Record> = self.journal().collect();
         if horizon != self.floor() {
             records.retain(|record| !horizon.contains(record.dot));
         }
-        let table = table_of_state(&[self.context()], live);
+        let table = replica_table_of(&[self.context()], live);
         let frame = codec::frame(Kind::Image, |out| {
             put_replica(out, self.replica());
-            put_table(out, self.table());
+            put_membership_table(out, self.table());
             put_varint(
                 out,
                 self.retired().map_or(0, |since| since.0.saturating_add(1)),
             );
             out.put(&[if self.is_superseded() {
-                ID_SUPERSEDED
+                ID_REUSED
             } else {
                 ID_USABLE
             }]);
@@ -200,11 +200,17 @@ impl Store {
         let (mut reader, mut table, _) = open_image(&bytes)?;
         (reader.clone().count(1).ok()? <= max_events).then_some(())?;
         let (reader, empty_vector) = (&mut reader, VersionVector::new());
-        let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
+        let (mut paths, mut time_base) = (DecodedPaths::default(), TimeBase::default());
         read(
-            &read_live(reader, &mut paths, &mut table, &empty_vector, &mut clock)
-                .ok()?
-                .by_path,
+            &read_live(
+                reader,
+                &mut paths,
+                &mut table,
+                &empty_vector,
+                &mut time_base,
+            )
+            .ok()?
+            .by_path,
         )
     }
 
@@ -221,26 +227,26 @@ impl Store {
         if version == 1 {
             let full = version_1::read_full(&mut reader, replica)?;
             reader.finish()?;
-            let table = Arc::new(Table::unmanaged());
+            let membership = Arc::new(Table::unmanaged());
             let live: Vec<&LiveEvent> = full.live.iter().collect();
             let mut live = LiveList::of(&live);
             Self::expect_no_text(&mut live, &LiveBuffer::default(), &|_| false)?;
-            return Ok(Self::assemble(replica, table, None, &full, &live)?);
+            return Ok(Self::assemble(replica, membership, None, &full, &live)?);
         }
-        let table = Arc::new(read_table(&mut reader)?);
+        let membership = Arc::new(read_membership_table(&mut reader)?);
         let retired = reader.varint()?.checked_sub(1).map(Epoch);
-        let is_superseded = version > 2 && read_id_status(&mut reader)?;
-        let mut paths = PathBytes::default();
+        let is_id_reused = version > 2 && read_is_id_reused(&mut reader)?;
+        let mut paths = DecodedPaths::default();
         let (mut live, rest) =
-            read_state_and_history(&mut reader, &mut paths, replica, table.epoch())?;
+            read_state_and_history(&mut reader, &mut paths, replica, membership.epoch())?;
         reader.finish()?;
         let omitted = omitted(&rest.context)?;
         let texts = read_text(&mut live, &omitted, &|dot| {
-            rest.context.contains(dot) || table.seen(dot, &rest.context)
+            rest.context.contains(dot) || membership.seen(dot, &rest.context)
         })?;
-        let mut store = Self::assemble(replica, table, retired, &rest, &live)?;
+        let mut store = Self::assemble(replica, membership, retired, &rest, &live)?;
         store.texts = texts;
-        if is_superseded {
+        if is_id_reused {
             store.mark_id_reused();
         }
         Ok(store)
@@ -298,20 +304,20 @@ impl Delta {
 
     fn put(&self, out: &mut Vec<u8>) {
         if one_event::put(out, self).is_none() {
-            put_interval(out, &Interval::of(self));
+            put_delta_body(out, &DeltaView::of(self));
         }
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<(Self, Vec<ReplicaId>, Clock), DecodeError> {
-        let mut clock = Clock::default();
+    fn read(reader: &mut Reader<'_>) -> Result<(Self, Vec<ReplicaId>, TimeBase), DecodeError> {
+        let mut time_base = TimeBase::default();
         let sender = read_replica(reader)?;
         let epoch = Epoch(reader.varint()?);
         let mut table = DecodedTable::read(reader)?;
         let since = table.read_vector(reader, &VersionVector::new())?;
         let upto = table.read_vector(reader, &since)?;
-        let mut paths = PathBytes::default();
-        let live = read_live(reader, &mut paths, &mut table, &since, &mut clock)?;
-        let records = read_journal(reader, &mut table, &since, &mut clock, &live)?;
+        let mut paths = DecodedPaths::default();
+        let live = read_live(reader, &mut paths, &mut table, &since, &mut time_base)?;
+        let records = read_journal(reader, &mut table, &since, &mut time_base, &live)?;
         let replicas = table.replicas().collect();
         table.finish()?;
         let delta = Self {
@@ -322,7 +328,7 @@ impl Delta {
             live: live.to_events(),
             records,
         };
-        Ok((delta, replicas, clock))
+        Ok((delta, replicas, time_base))
     }
 }
 
@@ -352,7 +358,7 @@ impl FullState {
             version_1::read_full(&mut reader, sender)?
         } else {
             let epoch = Epoch(reader.varint()?);
-            let mut paths = PathBytes::default();
+            let mut paths = DecodedPaths::default();
             let (live, rest) = read_state_and_history(&mut reader, &mut paths, sender, epoch)?;
             FullState {
                 live: live.to_events(),
@@ -371,9 +377,15 @@ impl FullState {
         let epoch = Epoch(reader.varint()?);
         let mut table = DecodedTable::read(reader)?;
         let context = table.read_vector(reader, &empty_vector)?;
-        let (mut paths, mut clock) = (PathBytes::default(), Clock::default());
-        let live =
-            read_live(reader, &mut paths, &mut table, &empty_vector, &mut clock)?.to_events();
+        let (mut paths, mut time_base) = (DecodedPaths::default(), TimeBase::default());
+        let live = read_live(
+            reader,
+            &mut paths,
+            &mut table,
+            &empty_vector,
+            &mut time_base,
+        )?
+        .to_events();
         table.finish()?;
         reader.clone().finish()?;
         let full = Self {
@@ -391,74 +403,74 @@ impl FullState {
     fn put(&self, out: &mut Vec<u8>) {
         put_replica(out, self.sender);
         put_varint(out, self.epoch.0);
-        let live = LiveDots::Some(self.live.iter().map(Live::from).collect());
+        let live = LiveEvents::List(self.live.iter().map(Live::from).collect());
         let records: Vec<&Record> = self.records.iter().collect();
-        let table = table_of_state(&[&self.context, &self.floor], &live);
+        let table = replica_table_of(&[&self.context, &self.floor], &live);
         put_state_and_history(out, table, &self.context, &live, &self.floor, &records);
     }
 }
 
 const ID_USABLE: u8 = 0;
-const ID_SUPERSEDED: u8 = 1;
+const ID_REUSED: u8 = 1;
 
 /// Reads an image in the current format, up to its live events. Returns a reader at that position, the replica table
 /// and the version vector.
 fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, DecodedTable, VersionVector)> {
     let mut reader = codec::unframe(Kind::Image, bytes).ok()?;
     read_replica(&mut reader).ok()?;
-    read_table(&mut reader).ok()?;
+    read_membership_table(&mut reader).ok()?;
     reader.varint().ok()?;
-    read_id_status(&mut reader).ok()?;
+    read_is_id_reused(&mut reader).ok()?;
     let mut table = DecodedTable::read(&mut reader).ok()?;
     let context = table.read_vector(&mut reader, &VersionVector::new()).ok()?;
     Some((reader, table, context))
 }
 
 /// Reads whether the image's replica ID is superseded, and so can no longer write. Version 2 lacks this byte.
-fn read_id_status(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
+fn read_is_id_reused(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
     let offset = reader.offset();
     match reader.byte()? {
         ID_USABLE => Ok(false),
-        ID_SUPERSEDED => Ok(true),
+        ID_REUSED => Ok(true),
         _ => Err(Reader::bad_value(offset, "a replica ID status")),
     }
 }
 
 /// Builds the table of all replicas that occur in the version vectors or in the live events.
-fn table_of_state(vectors: &[&VersionVector], live: &LiveDots<'_>) -> ReplicaTable {
+fn replica_table_of(vectors: &[&VersionVector], live: &LiveEvents<'_>) -> ReplicaTable {
     let entries = vectors.iter().flat_map(|vector| vector.iter());
     let mut table = ReplicaTable::of(entries.map(|(replica, _)| replica));
-    live.put_replicas_into(&mut table);
+    live.add_authors_to(&mut table);
     table
 }
 
 /// Writes the body of a delta. Returns the replica table and the clock, which the next message of a session builds on.
-fn put_interval(out: &mut Vec<u8>, interval: &Interval<'_>) -> (ReplicaTable, Clock) {
-    let (since, upto) = (&*interval.since, interval.upto);
-    let (live, records) = (&interval.live, &interval.records);
-    put_replica(out, interval.sender);
-    put_varint(out, interval.epoch.0);
-    let mut table = table_of_state(&[upto, since], live);
-    let mut clock = Clock::default();
+fn put_delta_body(out: &mut Vec<u8>, view: &DeltaView<'_>) -> (ReplicaTable, TimeBase) {
+    let (since, upto) = (&*view.since, view.upto);
+    let (live, records) = (&view.live, &view.records);
+    put_replica(out, view.sender);
+    put_varint(out, view.epoch.0);
+    let mut table = replica_table_of(&[upto, since], live);
+    let mut time_base = TimeBase::default();
     table.put(out);
     put_counters(out, &table, since, &VersionVector::new());
     put_counters(out, &table, upto, since);
-    put_live(out, &table, since, &mut clock, live);
-    put_journal(out, &mut table, since, &mut clock, live, records);
-    (table, clock)
+    put_live(out, &table, since, &mut time_base, live);
+    put_journal(out, &mut table, since, &mut time_base, live, records);
+    (table, time_base)
 }
 
 fn put_state(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
     context: &VersionVector,
-    clock: &mut Clock,
-    live: &LiveDots<'_>,
+    time_base: &mut TimeBase,
+    live: &LiveEvents<'_>,
 ) {
     let empty_vector = VersionVector::new();
     table.put(out);
     put_counters(out, table, context, &empty_vector);
-    put_live(out, table, &empty_vector, clock, live);
+    put_live(out, table, &empty_vector, time_base, live);
 }
 
 /// Writes the replicated state, followed by the pruning horizon and the tombstones.
@@ -466,31 +478,31 @@ fn put_state_and_history(
     out: &mut Vec<u8>,
     mut table: ReplicaTable,
     context: &VersionVector,
-    live: &LiveDots<'_>,
+    live: &LiveEvents<'_>,
     floor: &VersionVector,
     records: &[&Record],
 ) {
-    let mut clock = Clock::default();
-    put_state(out, &table, context, &mut clock, live);
+    let mut time_base = TimeBase::default();
+    put_state(out, &table, context, &mut time_base, live);
     put_counters(out, &table, floor, &VersionVector::new());
-    put_journal(out, &mut table, floor, &mut clock, live, records);
+    put_journal(out, &mut table, floor, &mut time_base, live, records);
 }
 
 /// Reads what [`put_state_and_history`] wrote. Returns the live events, which borrow from `paths`, and a full state
 /// that holds everything else.
 fn read_state_and_history<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
-    paths: &'a mut PathBytes,
+    paths: &'a mut DecodedPaths,
     sender: ReplicaId,
     epoch: Epoch,
 ) -> Result<(LiveList<'a>, FullState), DecodeError> {
     let empty_vector = VersionVector::new();
-    let mut clock = Clock::default();
+    let mut time_base = TimeBase::default();
     let mut table = DecodedTable::read(reader)?;
     let context = table.read_vector(reader, &empty_vector)?;
-    let live = read_live(reader, paths, &mut table, &empty_vector, &mut clock)?;
+    let live = read_live(reader, paths, &mut table, &empty_vector, &mut time_base)?;
     let floor = table.read_vector(reader, &empty_vector)?;
-    let records = read_journal(reader, &mut table, &floor, &mut clock, &live)?;
+    let records = read_journal(reader, &mut table, &floor, &mut time_base, &live)?;
     table.finish()?;
     let rest = FullState {
         sender,
@@ -508,8 +520,8 @@ fn put_journal(
     out: &mut Vec<u8>,
     table: &mut ReplicaTable,
     since: &VersionVector,
-    clock: &mut Clock,
-    live: &LiveDots<'_>,
+    time_base: &mut TimeBase,
+    live: &LiveEvents<'_>,
     records: &[&Record],
 ) {
     let dots = records
@@ -517,16 +529,16 @@ fn put_journal(
         .flat_map(|record| record.kills.iter().chain([&record.dot]));
     table.add_extras(dots.map(|dot| dot.replica));
     table.put_extras(out);
-    put_records(out, table, &Preceding { live, since }, clock, records);
+    put_tombstones(out, table, &Preceding { live, since }, time_base, records);
 }
 
 fn read_journal(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     since: &VersionVector,
-    clock: &mut Clock,
+    time_base: &mut TimeBase,
     live: &LiveList<'_>,
 ) -> Result<Vec<Record>, DecodeError> {
     table.read_extras(reader)?;
-    read_records(reader, table, live, since, clock)
+    read_tombstones(reader, table, live, since, time_base)
 }

@@ -8,15 +8,15 @@ use alloc::vec::Vec;
 
 use super::columns::MIN_PACKED_LEN;
 use super::replicas::{put_replica, read_next_replica, read_replica};
-use super::single::{Single, is_single, put_single};
-use super::times::Clock;
+use super::single::{SingleEvent, is_at_single_event, put_single_event};
+use super::times::TimeBase;
 use crate::codec::{Reader, put_varint};
 use crate::{Delta, Dot, Epoch, Record, ReplicaId, VersionVector};
 
 /// An empty journal: no extra replicas and no tombstones.
-pub(super) const NO_RECORD: [u8; 2] = [0, 0];
+pub(super) const EMPTY_JOURNAL: [u8; 2] = [0, 0];
 /// The start of a journal with no extra replicas and one tombstone, which reuses the event's path.
-const ONE_RECORD: [u8; 3] = [0, 1, 0];
+const ONE_TOMBSTONE: [u8; 3] = [0, 1, 0];
 /// The tombstone's next fields: it has the same counter and time as the event, and removes exactly one dot.
 const ONE_REMOVED_DOT: [u8; 3] = [0, 0, 0];
 
@@ -39,17 +39,17 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         }
         _ => return None,
     };
-    let (mut known, mut since) = ([0; MIN_PACKED_LEN], delta.since.iter());
+    let (mut since_counter, mut since) = ([0; MIN_PACKED_LEN], delta.since.iter());
     let (mut author, mut superseded_author) = (None, None);
     for (index, (id, upto)) in delta.upto.iter().enumerate() {
-        known[index] = upto;
+        since_counter[index] = upto;
         if id == replica && upto == counter {
-            (author, known[index]) = (Some(index), upto.checked_sub(1)?);
+            (author, since_counter[index]) = (Some(index), upto.checked_sub(1)?);
         }
         if superseded.is_none_or(|superseded| superseded.replica == id) {
             superseded_author = Some(index);
         }
-        (known[index] == 0 || since.next()? == (id, known[index])).then_some(())?;
+        (since_counter[index] == 0 || since.next()? == (id, since_counter[index])).then_some(())?;
     }
     let (author, superseded_author, None) = (author?, superseded_author?, since.next()) else {
         return None;
@@ -60,19 +60,28 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     for (id, _) in delta.upto.iter() {
         put_replica(out, id);
     }
-    for &counter in &known[..len] {
+    for &counter in &since_counter[..len] {
         put_varint(out, counter);
     }
     for index in 0..len {
         out.push((index == author).into());
     }
-    let choice = (len > 1).then_some(author as u64);
-    put_single(out, choice, 0, &event.into(), &mut Clock::default());
+    let author_index = (len > 1).then_some(author as u64);
+    put_single_event(
+        out,
+        author_index,
+        0,
+        &event.into(),
+        &mut TimeBase::default(),
+    );
     let Some(superseded) = superseded else {
-        out.extend_from_slice(&NO_RECORD);
+        out.extend_from_slice(&EMPTY_JOURNAL);
         return Some(());
     };
-    for (bytes, index) in [(&ONE_RECORD, author), (&ONE_REMOVED_DOT, superseded_author)] {
+    for (bytes, index) in [
+        (&ONE_TOMBSTONE, author),
+        (&ONE_REMOVED_DOT, superseded_author),
+    ] {
         out.extend_from_slice(bytes);
         if len > 1 {
             put_varint(out, index as u64);
@@ -83,12 +92,12 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
 }
 
 /// Writes the start of a delta whose table has one replica, up to and including that replica's counter in `since`.
-pub(super) fn put_header(out: &mut Vec<u8>, delta: &Delta, replica: ReplicaId, known: u64) {
+pub(super) fn put_header(out: &mut Vec<u8>, delta: &Delta, replica: ReplicaId, since_counter: u64) {
     put_replica(out, delta.sender);
     put_varint(out, delta.epoch.0);
     out.push(1);
     put_replica(out, replica);
-    put_varint(out, known);
+    put_varint(out, since_counter);
 }
 
 /// Reads the whole body of a valid delta of one event. Returns `None` for any other input, which the general decoder
@@ -102,11 +111,11 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
     };
     let mut rows = [(delta.sender, 0); MIN_PACKED_LEN - 1];
     let rows = rows.get_mut(..reader.byte().ok()?.into())?;
-    let author = read_rows(reader, rows).filter(|_| is_single(reader))?;
-    let single = Single::read(reader, rows.len() > 1, &mut Clock::default()).ok()?;
+    let author = read_table_and_vectors(reader, rows).filter(|_| is_at_single_event(reader))?;
+    let single = SingleEvent::read(reader, rows.len() > 1, &mut TimeBase::default()).ok()?;
     (single.index == author as u64).then_some(())?;
     let event = single.into_next_event(rows[author].0, rows[author].1)?;
-    if reader.ahead() != NO_RECORD {
+    if reader.ahead() != EMPTY_JOURNAL {
         let mut index_after = |bytes: [u8; 3]| {
             (reader.take(bytes.len()).ok()? == bytes).then_some(())?;
             let index = if rows.len() > 1 {
@@ -116,14 +125,17 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
             };
             Some(usize::from(index))
         };
-        (index_after(ONE_RECORD)? == author).then_some(())?;
-        let &(superseded_author, known) = rows.get(index_after(ONE_REMOVED_DOT)?)?;
-        let below = reader.varint().ok().filter(|below| *below < known)?;
+        (index_after(ONE_TOMBSTONE)? == author).then_some(())?;
+        let &(superseded_author, since_counter) = rows.get(index_after(ONE_REMOVED_DOT)?)?;
+        let counter_minus_one = reader
+            .varint()
+            .ok()
+            .filter(|counter_minus_one| *counter_minus_one < since_counter)?;
         reader.ahead().is_empty().then_some(())?;
         delta.records = vec![Record {
             dot: event.dot,
             path: event.path.clone(),
-            kills: Dot::new(superseded_author, below + 1).into(),
+            kills: Dot::new(superseded_author, counter_minus_one + 1).into(),
             at: event.at,
         }];
     }
@@ -136,7 +148,7 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
 
 /// Reads the replica table and `since` into `rows`, and then reads `upto`. Exactly one replica must advance, by one
 /// event. Returns its index.
-fn read_rows(reader: &mut Reader<'_>, rows: &mut [(ReplicaId, u64)]) -> Option<usize> {
+fn read_table_and_vectors(reader: &mut Reader<'_>, rows: &mut [(ReplicaId, u64)]) -> Option<usize> {
     let (mut previous, mut author) = (None, None);
     for row in &mut *rows {
         row.0 = read_next_replica(reader, previous).ok()?;
@@ -157,7 +169,7 @@ fn read_rows(reader: &mut Reader<'_>, rows: &mut [(ReplicaId, u64)]) -> Option<u
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Interval, put_interval};
+    use super::super::{DeltaView, put_delta_body};
     use super::*;
     use crate::{Micros, NodeId, Random};
     use crate::{Path, Store, Write};
@@ -180,7 +192,7 @@ mod tests {
             let delta = store.delta_since(&before).expect("nothing is pruned");
             let (mut quick, mut general) = (Vec::new(), Vec::new());
             put(&mut quick, &delta).expect("one event");
-            put_interval(&mut general, &Interval::of(&delta));
+            put_delta_body(&mut general, &DeltaView::of(&delta));
             assert_eq!(quick, general);
             assert_eq!(read(Reader::new(&quick)).as_ref(), Some(&delta));
 

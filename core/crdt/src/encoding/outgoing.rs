@@ -6,10 +6,10 @@
 
 use alloc::vec::Vec;
 
-use super::delta_view::Interval;
+use super::delta_view::DeltaView;
 use super::greeting::put_answer;
-use super::live::LiveDots;
-use super::{put_interval, put_replica, put_state_and_history, table_of_state};
+use super::live::LiveEvents;
+use super::{put_delta_body, put_replica, put_state_and_history, replica_table_of};
 use crate::codec::{self, Kind, put_varint};
 use crate::greeting::{Greeting, base_dots};
 use crate::{Record, Store, VersionVector};
@@ -35,13 +35,13 @@ impl Store {
         let since = self.delta_base(greeting);
         let update = self.news_since(since);
         let since = since.filter(|_| !update.is_full);
-        let follows = since.map(|since| since.meet(self.context()));
-        let follows = follows
+        let base = since.map(|since| since.meet(self.context()));
+        let dots = base
             .iter()
             .flat_map(|since| base_dots(since, self.context()));
-        let follows = follows.map(|dot| self.made_at(dot));
+        let base_times = dots.map(|dot| self.made_at(dot));
         Some(NewsBytes {
-            bytes: put_answer(self.greeting().content, &update.bytes, follows),
+            bytes: put_answer(self.greeting().content, &update.bytes, base_times),
             ..update
         })
     }
@@ -58,22 +58,22 @@ impl Store {
                 bytes: delta.map_or_else(|| self.full_state().encode(), |delta| delta.encode()),
             };
         }
-        let interval = since.and_then(|since| Interval::since(self, since));
-        let kind = interval.as_ref().map_or(Kind::FullState, |_| Kind::Delta);
+        let view = since.and_then(|since| DeltaView::since(self, since));
+        let kind = view.as_ref().map_or(Kind::FullState, |_| Kind::Delta);
         let bytes = codec::frame(kind, |out| {
-            if let Some(interval) = &interval {
-                put_interval(out, interval);
+            if let Some(view) = &view {
+                put_delta_body(out, view);
             } else {
                 put_replica(out, self.replica());
                 put_varint(out, self.epoch().0);
-                let live = LiveDots::All(self);
+                let live = LiveEvents::Store(self);
                 let records: Vec<&Record> = self.journal().collect();
-                let table = table_of_state(&[self.context(), self.floor()], &live);
+                let table = replica_table_of(&[self.context(), self.floor()], &live);
                 put_state_and_history(out, table, self.context(), &live, self.floor(), &records);
             }
         });
         NewsBytes {
-            is_full: interval.is_none(),
+            is_full: view.is_none(),
             bytes,
         }
     }

@@ -71,11 +71,11 @@ impl Piece {
 }
 
 fn put_gaps(out: &mut Vec<u8>, gaps: &[Span]) {
-    for of_author in gaps.chunk_by(|a, b| a.replica == b.replica) {
-        put_replica(out, of_author[0].replica);
-        put_varint(out, of_author.len() as u64);
+    for run in gaps.chunk_by(|a, b| a.replica == b.replica) {
+        put_replica(out, run[0].replica);
+        put_varint(out, run.len() as u64);
         let mut previous = 0;
-        for gap in of_author {
+        for gap in run {
             put_varint(out, gap.first - previous - 1);
             put_varint(out, gap.last - gap.first);
             previous = gap.last;

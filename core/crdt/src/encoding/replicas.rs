@@ -20,14 +20,14 @@ pub(super) struct ReplicaTable {
     /// tombstones.
     replicas: Vec<ReplicaId>,
     /// The number of replicas before the extra ones.
-    state_len: usize,
+    main_len: usize,
 }
 
 /// A decoded replica table. It tracks which entries the message uses, because an unused entry is invalid.
 #[derive(Clone, Debug)]
 pub(super) struct DecodedTable {
     replicas: Vec<TableEntry>,
-    state_len: usize,
+    main_len: usize,
     /// The byte offset of the table, for errors.
     offset: usize,
 }
@@ -50,7 +50,7 @@ impl ReplicaTable {
     pub(super) fn of_sorted(replicas: impl Iterator<Item = ReplicaId>) -> Self {
         let replicas: Vec<ReplicaId> = replicas.collect();
         Self {
-            state_len: replicas.len(),
+            main_len: replicas.len(),
             replicas,
         }
     }
@@ -58,7 +58,7 @@ impl ReplicaTable {
     /// Adds replicas of the state. It must not be called after extra replicas were added.
     pub(super) fn add(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
         add_rows(&mut self.replicas, &mut replicas.into_iter());
-        self.state_len = self.replicas.len();
+        self.main_len = self.replicas.len();
     }
 
     /// Appends the replicas that occur only in tombstones. They come last, so that the encoding of the state does not
@@ -75,8 +75,8 @@ impl ReplicaTable {
     }
 
     /// Returns the number of replicas, excluding the extra ones.
-    pub(super) fn state_len(&self) -> usize {
-        self.state_len
+    pub(super) fn main_len(&self) -> usize {
+        self.main_len
     }
 
     pub(super) fn len(&self) -> usize {
@@ -85,18 +85,18 @@ impl ReplicaTable {
 
     /// Returns the index of a replica, which must be in the table.
     pub(super) fn index(&self, replica: ReplicaId) -> u64 {
-        let (state, extras) = self.replicas.split_at(self.state_len);
-        let extra = || Some(self.state_len + index_of(extras, replica)?);
-        let index = index_of(state, replica).or_else(extra);
+        let (main, extras) = self.replicas.split_at(self.main_len);
+        let extra = || Some(self.main_len + index_of(extras, replica)?);
+        let index = index_of(main, replica).or_else(extra);
         index.expect("the table has every replica that is encoded") as u64
     }
 
     pub(super) fn put(&self, out: &mut impl Sink) {
-        put_replicas(out, &self.replicas[..self.state_len]);
+        put_replicas(out, &self.replicas[..self.main_len]);
     }
 
     pub(super) fn put_extras(&self, out: &mut impl Sink) {
-        put_replicas(out, &self.replicas[self.state_len..]);
+        put_replicas(out, &self.replicas[self.main_len..]);
     }
 }
 
@@ -109,7 +109,7 @@ impl DecodedTable {
     /// Creates a table from sorted replicas that the caller has decoded at `offset`.
     pub(super) fn from_sorted(replicas: Vec<TableEntry>, offset: usize) -> Self {
         Self {
-            state_len: replicas.len(),
+            main_len: replicas.len(),
             replicas,
             offset,
         }
@@ -134,8 +134,8 @@ impl DecodedTable {
     }
 
     /// Returns the number of replicas, excluding the extra ones.
-    pub(super) fn state_len(&self) -> usize {
-        self.state_len
+    pub(super) fn main_len(&self) -> usize {
+        self.main_len
     }
 
     /// Iterates over all replicas in index order.
@@ -145,8 +145,8 @@ impl DecodedTable {
 
     /// Returns the index of a replica, or `None` if it is absent or an extra replica.
     pub(super) fn index_of(&self, replica: ReplicaId) -> Option<usize> {
-        let state = &self.replicas[..self.state_len];
-        position(state, replica, |entry| entry.replica).ok()
+        let main = &self.replicas[..self.main_len];
+        position(main, replica, |entry| entry.replica).ok()
     }
 
     /// Returns the replica at `index` and marks it as used. `offset` is the position to report if the index is invalid.
@@ -165,17 +165,17 @@ impl DecodedTable {
         since: &VersionVector,
     ) -> Result<VersionVector, DecodeError> {
         let offset = reader.offset();
-        let counters = read_column(reader, self.state_len)?;
+        let counters = read_column(reader, self.main_len)?;
         let mut vector = since.clone();
         // Collect the replicas that `since` lacks, and join them at once. Inserting each would take quadratic time.
         let mut new = VersionVector::new();
-        for (entry, above) in self.replicas.iter_mut().zip(counters) {
+        for (entry, increase) in self.replicas.iter_mut().zip(counters) {
             // A zero does not count as a use of the replica.
-            if above > 0 {
-                let known = since.get(entry.replica);
-                let counter = known.checked_add(above);
+            if increase > 0 {
+                let since_counter = since.get(entry.replica);
+                let counter = since_counter.checked_add(increase);
                 let counter = counter.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?;
-                let is_new = known == 0;
+                let is_new = since_counter == 0;
                 let vector = if is_new { &mut new } else { &mut vector };
                 vector.raise(entry.replica, counter);
                 entry.is_used = true;
@@ -214,8 +214,8 @@ pub(super) fn put_counters(
     vector: &VersionVector,
     since: &VersionVector,
 ) {
-    let above = |&replica| vector.get(replica).wrapping_sub(since.get(replica));
-    put_column(out, table.replicas[..table.state_len].iter().map(above));
+    let increase = |&replica| vector.get(replica).wrapping_sub(since.get(replica));
+    put_column(out, table.replicas[..table.main_len].iter().map(increase));
 }
 
 fn put_replicas(out: &mut impl Sink, replicas: &[ReplicaId]) {

@@ -13,17 +13,17 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::columns::{unzigzag, zigzag};
-use super::delta_view::Interval;
+use super::delta_view::DeltaView;
 use super::error::EncodingError;
 use super::follow_up::{put_follow_up, read_follow_up};
-use super::live::{put_live, read_events, read_live};
+use super::live::{put_live, read_live, read_owned_events};
 use super::numbering::ReplicaNumbering;
-use super::paths::PathBytes;
-use super::put_interval;
+use super::paths::DecodedPaths;
+use super::put_delta_body;
 use super::replicas::{DecodedTable, ReplicaTable, TableEntry, put_counters};
-use super::single::Single;
-use super::times::Clock;
-use super::tombstones::{Preceding, put_records, read_records};
+use super::single::SingleEvent;
+use super::times::TimeBase;
+use super::tombstones::{Preceding, put_tombstones, read_tombstones};
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink, put_varint};
 use crate::{
     ApplyError, Delta, Dot, Epoch, Live, LiveEvent, Record, ReplicaId, Store, VersionVector,
@@ -102,12 +102,12 @@ struct Base {
     epoch: Epoch,
     /// The `upto` of the last message.
     upto: VersionVector,
-    clock: Clock,
+    time_base: TimeBase,
     numbering: ReplicaNumbering,
 }
 
 /// Message flag: `since` differs from the previous `upto`.
-const OTHER_SINCE: u8 = 1;
+const HAS_OWN_SINCE: u8 = 1;
 /// Message flag: the message introduces replicas that have no number yet.
 const NEW_REPLICAS: u8 = 2;
 /// Message flag: the message has tombstones.
@@ -143,7 +143,7 @@ impl Session {
     /// You must send the message or reset the session. The session resets itself when the delta's sender or epoch
     /// changes.
     pub fn encode(&mut self, delta: &Delta) -> Vec<u8> {
-        self.encode_interval(&Interval::of(delta))
+        self.encode_view(&DeltaView::of(delta))
     }
 
     /// Encodes the events that `store` has beyond the version vector `since` as the next message of this compressed
@@ -155,16 +155,16 @@ impl Session {
         if !store.texts.is_empty() {
             return Some(self.encode(&store.delta_since(since)?));
         }
-        if let Some((number, event)) = self.follow_up(store, since) {
+        if let Some((number, event)) = self.as_follow_up(store, since) {
             return Some(self.encode_follow_up(number, event));
         }
-        let interval = Interval::since(store, since)?;
-        Some(self.encode_interval(&interval))
+        let view = DeltaView::since(store, since)?;
+        Some(self.encode_view(&view))
     }
 
     /// Checks for the fast path: the store is ahead of the last message by exactly one live event, which left no
     /// tombstone. Returns the number of the event's replica, and the event.
-    fn follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
+    fn as_follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
         let (sender, epoch) = (store.replica(), store.epoch());
         let continues = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
         if !continues || self.base.upto != *since || !store.can_send_delta_since(since) {
@@ -179,23 +179,23 @@ impl Session {
     }
 
     fn encode_follow_up(&mut self, number: u64, live: Live<'_>) -> Vec<u8> {
-        let mut clock = self.base.clock;
+        let mut time_base = self.base.time_base;
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
-            put_follow_up(out, number, &live, &mut clock);
+            put_follow_up(out, number, &live, &mut time_base);
         });
-        self.advance_by_event(live.dot, hash, clock);
+        self.advance_by_event(live.dot, hash, time_base);
         bytes
     }
 
-    fn encode_interval(&mut self, interval: &Interval<'_>) -> Vec<u8> {
-        let continues = interval.sender == self.base.sender && interval.epoch == self.base.epoch;
+    fn encode_view(&mut self, view: &DeltaView<'_>) -> Vec<u8> {
+        let continues = view.sender == self.base.sender && view.epoch == self.base.epoch;
         if !continues || self.base.numbering.is_over_limit() {
             self.reset();
         }
         match self.next {
-            0 => self.encode_start(interval),
-            _ => self.encode_next(interval),
+            0 => self.encode_start(view),
+            _ => self.encode_next(view),
         }
     }
 
@@ -230,27 +230,27 @@ impl Session {
                 if let Some(number) = read_follow_up(&mut reader)? {
                     return self.decode_follow_up(reader, number, hash, delta);
                 }
-                let known = self.base.numbering.replicas.len();
+                let numbered_before = self.base.numbering.replicas.len();
                 let decoded = self.decode_next(reader, hash);
-                decoded.inspect_err(|_| self.base.numbering.truncate(known))?
+                decoded.inspect_err(|_| self.base.numbering.truncate(numbered_before))?
             }
         };
         Ok(())
     }
 
-    fn encode_start(&mut self, interval: &Interval<'_>) -> Vec<u8> {
+    fn encode_start(&mut self, view: &DeltaView<'_>) -> Vec<u8> {
         let mut numbering = ReplicaNumbering::default();
-        let mut clock = Clock::default();
+        let mut time_base = TimeBase::default();
         let (bytes, hash) = codec::frame_after(0, Kind::Session, |out| {
             put_varint(out, 0);
             put_varint(out, self.generation);
-            let (table, last) = put_interval(out, interval);
+            let (table, last) = put_delta_body(out, view);
             numbering.extend(table.replicas().iter().copied());
-            clock = last;
+            time_base = last;
         });
         self.base.numbering = numbering;
-        (self.base.sender, self.base.epoch) = (interval.sender, interval.epoch);
-        self.advance(interval.upto, hash, clock);
+        (self.base.sender, self.base.epoch) = (view.sender, view.epoch);
+        self.advance(view.upto, hash, time_base);
         bytes
     }
 
@@ -262,84 +262,93 @@ impl Session {
         if self.next > 0 && found <= current {
             return Err(SessionError::Stale { current, found });
         }
-        let (delta, replicas, clock) = Delta::read(&mut reader)?;
+        let (delta, replicas, time_base) = Delta::read(&mut reader)?;
         reader.finish()?;
         delta.validate_shape()?;
         *self = Self::new(found);
         self.base.numbering.extend(replicas);
         (self.base.sender, self.base.epoch) = (delta.sender, delta.epoch);
-        self.advance(&delta.upto, hash, clock);
+        self.advance(&delta.upto, hash, time_base);
         Ok(delta)
     }
 
-    fn encode_next(&mut self, interval: &Interval<'_>) -> Vec<u8> {
-        let (live, records) = (&interval.live, &interval.records);
-        let table = table_of_message(interval);
-        let has_other_since = *interval.since != self.base.upto;
+    fn encode_next(&mut self, view: &DeltaView<'_>) -> Vec<u8> {
+        let (live, records) = (&view.live, &view.records);
+        let table = table_of_message(view);
+        let has_own_since = *view.since != self.base.upto;
         // The replicas of the previous `upto` already have numbers, so `since` matters only if it differs.
-        let since = interval.since.iter().filter(|_| has_other_since);
+        let since = view.since.iter().filter(|_| has_own_since);
         let mentioned = table.replicas().iter().copied();
         let mentioned = mentioned.chain(since.map(|(replica, _)| replica));
         let numbering = &mut self.base.numbering;
         let new = ReplicaTable::of(mentioned.filter(|&replica| !numbering.contains(replica)));
         numbering.extend(new.replicas().iter().copied());
-        let mut clock = self.base.clock;
+        let mut time_base = self.base.time_base;
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
-            out.put(&[flag(has_other_since, OTHER_SINCE)
+            out.put(&[flag(has_own_since, HAS_OWN_SINCE)
                 | flag(new.len() > 0, NEW_REPLICAS)
                 | flag(!records.is_empty(), HAS_TOMBSTONES)]);
             if new.len() > 0 {
                 new.put(out);
             }
-            if has_other_since {
-                self.put_since(out, &interval.since);
+            if has_own_since {
+                self.put_since(out, &view.since);
             }
             put_varint(out, table.len() as u64);
             for replica in table.replicas() {
                 put_varint(out, self.base.numbering.numbers[replica]);
             }
-            put_counters(out, &table, interval.upto, &interval.since);
-            put_live(out, &table, &interval.since, &mut clock, live);
+            put_counters(out, &table, view.upto, &view.since);
+            put_live(out, &table, &view.since, &mut time_base, live);
             if !records.is_empty() {
-                let since = &interval.since;
-                put_records(out, &table, &Preceding { live, since }, &mut clock, records);
+                let since = &view.since;
+                put_tombstones(
+                    out,
+                    &table,
+                    &Preceding { live, since },
+                    &mut time_base,
+                    records,
+                );
             }
         });
-        self.advance(interval.upto, hash, clock);
+        self.advance(view.upto, hash, time_base);
         bytes
     }
 
     /// Decodes a message after the first. It may number new replicas before it fails, which the caller must undo.
     fn decode_next(&mut self, mut reader: Reader<'_>, hash: u64) -> Result<Delta, SessionError> {
-        let known = self.base.numbering.replicas.len();
+        let numbered_before = self.base.numbering.replicas.len();
         let offset = reader.offset();
         let flags = reader.byte()?;
-        if flags > OTHER_SINCE | NEW_REPLICAS | HAS_TOMBSTONES {
+        if flags > HAS_OWN_SINCE | NEW_REPLICAS | HAS_TOMBSTONES {
             return Err(Reader::bad_value(offset, "a set of message flags").into());
         }
         if flags & NEW_REPLICAS != 0 {
             self.read_new_replicas(&mut reader)?;
         }
-        let since = match flags & OTHER_SINCE {
+        let since = match flags & HAS_OWN_SINCE {
             0 => self.base.upto.clone(),
             _ => self.read_since(&mut reader)?,
         };
-        let mut clock = self.base.clock;
+        let mut time_base = self.base.time_base;
         let offset = reader.offset();
         let mut table = self.read_table(&mut reader)?;
         let is_used =
             |&replica: &ReplicaId| since.get(replica) > 0 || table.index_of(replica).is_some();
-        if !self.base.numbering.replicas[known..].iter().all(is_used) {
+        if !self.base.numbering.replicas[numbered_before..]
+            .iter()
+            .all(is_used)
+        {
             return Err(Reader::bad_value(offset, "a table with all new replicas").into());
         }
         let upto = table.read_vector(&mut reader, &since)?;
         let (live, records) = match flags & HAS_TOMBSTONES {
             0 => (
-                read_events(&mut reader, &mut table, &since, &mut clock)?,
+                read_owned_events(&mut reader, &mut table, &since, &mut time_base)?,
                 Vec::new(),
             ),
-            _ => read_events_and_tombstones(&mut reader, &mut table, &since, &mut clock)?,
+            _ => read_events_and_tombstones(&mut reader, &mut table, &since, &mut time_base)?,
         };
         table.finish()?;
         reader.finish()?;
@@ -352,7 +361,7 @@ impl Session {
             records,
         };
         delta.validate_shape()?;
-        self.advance(&delta.upto, hash, clock);
+        self.advance(&delta.upto, hash, time_base);
         Ok(delta)
     }
 
@@ -366,15 +375,15 @@ impl Session {
     ) -> Result<(), SessionError> {
         let offset = reader.offset();
         let replica = self.base.numbering.get(number, offset)?;
-        let mut clock = self.base.clock;
-        let event = Single::read(&mut reader, false, &mut clock)?;
+        let mut time_base = self.base.time_base;
+        let event = SingleEvent::read(&mut reader, false, &mut time_base)?;
         reader.finish()?;
         // The message advances `upto` by one, so its event must directly follow `since`.
         let event = event.into_next_event(replica, self.base.upto.get(replica));
         let event = event.ok_or(Reader::bad_value(offset, "the next event of its replica"))?;
         (delta.sender, delta.epoch) = (self.base.sender, self.base.epoch);
         delta.since.clone_from(&self.base.upto);
-        self.advance_by_event(event.dot, hash, clock);
+        self.advance_by_event(event.dot, hash, time_base);
         delta.upto.clone_from(&self.base.upto);
         delta.records.clear();
         delta.live.clear();
@@ -383,18 +392,18 @@ impl Session {
     }
 
     /// Advances the session past a message that held only `event`.
-    fn advance_by_event(&mut self, event: Dot, hash: u64, clock: Clock) {
+    fn advance_by_event(&mut self, event: Dot, hash: u64, time_base: TimeBase) {
         self.next += 1;
         self.base.hash = hash;
         self.base.upto.raise(event.replica, event.counter);
-        self.base.clock = clock;
+        self.base.time_base = time_base;
     }
 
-    fn advance(&mut self, upto: &VersionVector, hash: u64, clock: Clock) {
+    fn advance(&mut self, upto: &VersionVector, hash: u64, time_base: TimeBase) {
         self.next += 1;
         self.base.hash = hash;
         self.base.upto.clone_from(upto);
-        self.base.clock = clock;
+        self.base.time_base = time_base;
     }
 
     fn read_new_replicas(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
@@ -474,12 +483,12 @@ fn read_events_and_tombstones(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     since: &VersionVector,
-    clock: &mut Clock,
+    time_base: &mut TimeBase,
 ) -> Result<(Vec<LiveEvent>, Vec<Record>), DecodeError> {
-    let mut paths = PathBytes::default();
-    let live = read_live(reader, &mut paths, table, since, clock)?;
+    let mut paths = DecodedPaths::default();
+    let live = read_live(reader, &mut paths, table, since, time_base)?;
     let offset = reader.offset();
-    let records = read_records(reader, table, &live, since, clock)?;
+    let records = read_tombstones(reader, table, &live, since, time_base)?;
     if records.is_empty() {
         return Err(Reader::bad_value(offset, "records"));
     }
@@ -487,15 +496,15 @@ fn read_events_and_tombstones(
 }
 
 /// Builds the table of the replicas that advance beyond `since`, or that occur in an event or a tombstone.
-fn table_of_message(interval: &Interval<'_>) -> ReplicaTable {
-    let mut since = interval.since.ascending_lookup();
-    let changed = interval
+fn table_of_message(view: &DeltaView<'_>) -> ReplicaTable {
+    let mut since = view.since.ascending_lookup();
+    let changed = view
         .upto
         .iter()
         .filter(|&(replica, counter)| counter != since(replica));
     let mut table = ReplicaTable::of_sorted(changed.map(|(replica, _)| replica));
-    interval.live.put_replicas_into(&mut table);
-    let dots = interval
+    view.live.add_authors_to(&mut table);
+    let dots = view
         .records
         .iter()
         .flat_map(|record| record.kills.iter().chain([&record.dot]));

@@ -2,16 +2,16 @@
 
 use alloc::vec::Vec;
 
-use super::columns::{Column, Packer, read_column, unzigzag, zigzag};
+use super::columns::{Column, ColumnEncoder, read_column, unzigzag, zigzag};
 use crate::Micros;
 use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader, put_varint};
 
 /// The base for the first time of the next section (live events or tombstones): the first time of the previous section.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Clock(u64);
+pub(super) struct TimeBase(u64);
 
-impl Clock {
+impl TimeBase {
     /// Writes the first time of a section.
     pub(super) fn put(&mut self, out: &mut Vec<u8>, first: u64) {
         put_varint(out, zigzag(first.wrapping_sub(self.0)));
@@ -27,16 +27,16 @@ impl Clock {
 
 /// An encoder for the times of events that are sorted by dot.
 ///
-/// The first time is relative to the [`Clock`]. Each later time is relative to the previous time of the same replica
+/// The first time is relative to the [`TimeBase`]. Each later time is relative to the previous time of the same replica
 /// or, if there is none, to the first time.
 #[derive(Debug)]
-pub(super) struct Times {
+pub(super) struct TimesEncoder {
     first: Option<u64>,
     previous: (ReplicaId, u64),
-    differences: Packer,
+    differences: ColumnEncoder,
 }
 
-impl Times {
+impl TimesEncoder {
     /// Collects the replicas and times of events that are sorted by dot.
     pub(super) fn of(dots: impl Iterator<Item = (ReplicaId, Micros)>) -> Self {
         let mut times = Self::new();
@@ -48,7 +48,7 @@ impl Times {
         Self {
             first: None,
             previous: (ReplicaId::default(), 0),
-            differences: Packer::new(),
+            differences: ColumnEncoder::new(),
         }
     }
 
@@ -69,17 +69,17 @@ impl Times {
         self.previous = (replica, at.0);
     }
 
-    pub(super) fn put(&self, out: &mut Vec<u8>, clock: &mut Clock) {
+    pub(super) fn put(&self, out: &mut Vec<u8>, time_base: &mut TimeBase) {
         if let Some(first) = self.first {
-            clock.put(out, first);
+            time_base.put(out, first);
             self.differences.put(out);
         }
     }
 }
 
-/// A decoder for the times that [`Times`] wrote.
+/// A decoder for the times that [`TimesEncoder`] wrote.
 #[derive(Clone, Debug)]
-pub(super) struct TimeColumn<'a> {
+pub(super) struct TimesDecoder<'a> {
     first: u64,
     /// One difference for each time after the first.
     differences: Column<'a>,
@@ -87,18 +87,18 @@ pub(super) struct TimeColumn<'a> {
     previous: Option<(ReplicaId, u64)>,
 }
 
-impl<'a> TimeColumn<'a> {
+impl<'a> TimesDecoder<'a> {
     /// Reads the times of `len` events.
     pub(super) fn read(
         reader: &mut Reader<'a>,
-        clock: &mut Clock,
+        time_base: &mut TimeBase,
         len: usize,
     ) -> Result<Self, DecodeError> {
         if len > 0 {
-            clock.read(reader)?;
+            time_base.read(reader)?;
         }
         Ok(Self {
-            first: clock.0,
+            first: time_base.0,
             differences: read_column(reader, len.saturating_sub(1))?,
             previous: None,
         })

@@ -10,10 +10,10 @@ use alloc::vec::Vec;
 use super::columns::{
     Column, put_choices, put_column, put_padded, read_choices, read_column, read_padded,
 };
-use super::live::LiveDots;
-use super::paths::{PathBytes, PathColumns};
+use super::live::LiveEvents;
+use super::paths::{DecodedPaths, PathsEncoder};
 use super::replicas::{DecodedTable, ReplicaTable};
-use super::times::{Clock, TimeColumn, Times};
+use super::times::{TimeBase, TimesDecoder, TimesEncoder};
 use crate::codec::{DecodeError, Reader, put_varint};
 use crate::collections::integers::narrow;
 use crate::event::live_list::LiveList;
@@ -23,67 +23,69 @@ use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
 /// The earlier parts of a message that the tombstones are encoded against: the live events, whose paths they reuse, and
 /// the version vector that their dots are above.
 pub(super) struct Preceding<'a> {
-    pub(super) live: &'a LiveDots<'a>,
+    pub(super) live: &'a LiveEvents<'a>,
     pub(super) since: &'a VersionVector,
 }
 
 /// Writes tombstones that are sorted by dot.
-pub(super) fn put_records(
+pub(super) fn put_tombstones(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
     preceding: &Preceding<'_>,
-    clock: &mut Clock,
-    records: &[&Record],
+    time_base: &mut TimeBase,
+    tombstones: &[&Record],
 ) {
-    put_varint(out, records.len() as u64);
-    put_padded(out, records.len(), |out| {
-        if !records.is_empty() {
-            put_record_paths(out, &preceding.live.paths(), records);
-            put_sorted_dots(out, table, preceding.since, records);
-            let times = records.iter().map(|record| (record.dot.replica, record.at));
-            Times::of(times).put(out, clock);
-            put_removed_dots(out, table, records);
+    put_varint(out, tombstones.len() as u64);
+    put_padded(out, tombstones.len(), |out| {
+        if !tombstones.is_empty() {
+            put_tombstone_paths(out, &preceding.live.paths(), tombstones);
+            put_sorted_dots(out, table, preceding.since, tombstones);
+            let times = tombstones
+                .iter()
+                .map(|tombstone| (tombstone.dot.replica, tombstone.at));
+            TimesEncoder::of(times).put(out, time_base);
+            put_removed_dots(out, table, tombstones);
         }
     });
 }
 
-/// Reads what [`put_records`] wrote.
-pub(super) fn read_records(
+/// Reads what [`put_tombstones`] wrote.
+pub(super) fn read_tombstones(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     live: &LiveList<'_>,
     since: &VersionVector,
-    clock: &mut Clock,
+    time_base: &mut TimeBase,
 ) -> Result<Vec<Record>, DecodeError> {
     let len = reader.count(1)?;
     read_padded(reader, len, |reader| {
         if len == 0 {
             return Ok(Vec::new());
         }
-        let paths = read_record_paths(reader, &live.paths(), len)?;
+        let paths = read_tombstone_paths(reader, &live.paths(), len)?;
         let dots = read_sorted_dots(reader, table, since, len)?;
-        let mut times = TimeColumn::read(reader, clock, len)?;
+        let mut times = TimesDecoder::read(reader, time_base, len)?;
         let kills = read_removed_dots(reader, table, len)?;
         let rows = dots.into_iter().zip(paths).zip(kills);
-        let records = rows.map(|((dot, path), kills)| Record {
+        let tombstones = rows.map(|((dot, path), kills)| Record {
             dot,
             path,
             kills,
             at: times.next_of(dot.replica),
         });
-        Ok(records.collect())
+        Ok(tombstones.collect())
     })
 }
 
 /// Writes the paths that have no live event. Then writes each tombstone's path as an index into the live paths followed
 /// by those paths.
-fn put_record_paths(out: &mut Vec<u8>, live: &[&[u8]], records: &[&Record]) {
-    let paths: Vec<&[u8]> = records
+fn put_tombstone_paths(out: &mut Vec<u8>, live: &[&[u8]], tombstones: &[&Record]) {
+    let paths: Vec<&[u8]> = tombstones
         .iter()
-        .map(|record| record.path.as_bytes())
+        .map(|tombstone| tombstone.path.as_bytes())
         .collect();
-    let mut others: Vec<&[u8]> = Vec::new();
-    let mut choices = vec![0; records.len()];
+    let mut new_paths: Vec<&[u8]> = Vec::new();
+    let mut choices = vec![0; tombstones.len()];
     let mut rest = live.iter().enumerate().peekable();
     for position in order_of(&paths) {
         let path = paths[position];
@@ -91,49 +93,49 @@ fn put_record_paths(out: &mut Vec<u8>, live: &[&[u8]], records: &[&Record]) {
         choices[position] = match rest.peek() {
             Some(&(index, &live)) if live == path => index as u64,
             _ => {
-                if others.last() != Some(&path) {
-                    others.push(path);
+                if new_paths.last() != Some(&path) {
+                    new_paths.push(path);
                 }
-                (live.len() + others.len() - 1) as u64
+                (live.len() + new_paths.len() - 1) as u64
             }
         };
     }
-    let mut paths = PathColumns::new();
-    for path in &others {
+    let mut paths = PathsEncoder::new();
+    for path in &new_paths {
         paths.push(path);
     }
-    put_varint(out, others.len() as u64);
+    put_varint(out, new_paths.len() as u64);
     paths.put(out);
-    put_choices(out, live.len() + others.len(), choices);
+    put_choices(out, live.len() + new_paths.len(), choices);
 }
 
-fn read_record_paths(
+fn read_tombstone_paths(
     reader: &mut Reader<'_>,
     live: &[&[u8]],
     len: usize,
 ) -> Result<Vec<Path>, DecodeError> {
     let offset = reader.offset();
     let count = reader.count(1)?;
-    let others = PathBytes::read(reader, count)?;
-    let others: Vec<&[u8]> = others.iter().collect();
-    let is_repeated = others.windows(2).any(|pair| pair[0] == pair[1]);
-    if is_repeated || have_common(&others, live) {
+    let new_paths = DecodedPaths::read(reader, count)?;
+    let new_paths: Vec<&[u8]> = new_paths.iter().collect();
+    let is_repeated = new_paths.windows(2).any(|pair| pair[0] == pair[1]);
+    if is_repeated || have_common_path(&new_paths, live) {
         return Err(Reader::bad_value(offset, "a list of new paths"));
     }
     // Tombstones at the same path share one `Path`. It is created on first use, because most live paths have no
     // tombstone.
-    let mut shared_paths: Vec<Option<Path>> = vec![None; live.len() + others.len()];
+    let mut shared_paths: Vec<Option<Path>> = vec![None; live.len() + new_paths.len()];
     let choice = |index: u64| {
         let index = usize::try_from(index).ok()?;
         let path = shared_paths.get_mut(index)?;
         let bytes = || match index.checked_sub(live.len()) {
             None => live[index],
-            Some(other) => others[other],
+            Some(other) => new_paths[other],
         };
         let path = path.get_or_insert_with(|| PathRef::trusted(bytes()).to_path());
         Some(path.clone())
     };
-    let choices = read_choices(reader, live.len() + others.len(), len)?;
+    let choices = read_choices(reader, live.len() + new_paths.len(), len)?;
     let paths: Option<Vec<Path>> = choices.map(choice).collect();
     let paths = paths.ok_or(Reader::bad_value(offset, "a path index"))?;
     if shared_paths[live.len()..].iter().all(Option::is_some) {
@@ -144,11 +146,11 @@ fn read_record_paths(
 }
 
 /// Returns whether two sorted lists have a path in common.
-fn have_common(paths: &[&[u8]], others: &[&[u8]]) -> bool {
-    let mut others = others.iter().peekable();
+fn have_common_path(paths: &[&[u8]], new_paths: &[&[u8]]) -> bool {
+    let mut new_paths = new_paths.iter().peekable();
     paths.iter().any(|path| {
-        while others.next_if(|other| *other < path).is_some() {}
-        others.peek().is_some_and(|other| *other == path)
+        while new_paths.next_if(|other| *other < path).is_some() {}
+        new_paths.peek().is_some_and(|other| *other == path)
     })
 }
 
@@ -157,19 +159,19 @@ fn put_sorted_dots(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
     since: &VersionVector,
-    records: &[&Record],
+    tombstones: &[&Record],
 ) {
     let mut previous_index = 0;
-    let index_steps = records.iter().map(|record| {
-        let index = table.index(record.dot.replica);
+    let index_steps = tombstones.iter().map(|tombstone| {
+        let index = table.index(tombstone.dot.replica);
         let step = index.wrapping_sub(previous_index);
         previous_index = index;
         step
     });
-    put_choices(out, table.state_len(), index_steps);
+    put_choices(out, table.main_len(), index_steps);
     let mut previous: Option<Dot> = None;
-    let gaps = records.iter().map(|record| {
-        let dot = record.dot;
+    let gaps = tombstones.iter().map(|tombstone| {
+        let dot = tombstone.dot;
         let before = previous.filter(|previous| previous.replica == dot.replica);
         let before = before.map_or(since.get(dot.replica), |previous| previous.counter);
         previous = Some(dot);
@@ -185,13 +187,13 @@ fn read_sorted_dots(
     len: usize,
 ) -> Result<Vec<Dot>, DecodeError> {
     let offset = reader.offset();
-    let index_steps = read_choices(reader, table.state_len(), len)?;
+    let index_steps = read_choices(reader, table.main_len(), len)?;
     let gaps = read_column(reader, len)?;
     let mut dots: Vec<Dot> = Vec::with_capacity(len);
     let mut index = 0_u64;
     for (step, gap) in index_steps.zip(gaps) {
         index = index.saturating_add(step);
-        if index >= table.state_len() as u64 {
+        if index >= table.main_len() as u64 {
             return Err(Reader::bad_value(offset, "a replica index"));
         }
         let replica = table.get(index, offset)?;
@@ -206,17 +208,21 @@ fn read_sorted_dots(
 
 /// Writes the dots that the tombstones remove. First comes their total minus the number of tombstones. Unless that is
 /// zero, each tombstone's count minus one follows. The dots come last.
-fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, records: &[&Record]) {
-    let beyond_one = |record: &&Record| (record.kills.len() as u64).wrapping_sub(1);
-    let surplus = records
+fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, tombstones: &[&Record]) {
+    let count_minus_one = |tombstone: &&Record| (tombstone.kills.len() as u64).wrapping_sub(1);
+    let surplus = tombstones
         .iter()
-        .map(beyond_one)
+        .map(count_minus_one)
         .fold(0_u64, u64::wrapping_add);
     put_varint(out, surplus);
     if surplus > 0 {
-        put_column(out, records.iter().map(beyond_one));
+        put_column(out, tombstones.iter().map(count_minus_one));
     }
-    let removed = || records.iter().flat_map(|record| record.kills.iter());
+    let removed = || {
+        tombstones
+            .iter()
+            .flat_map(|tombstone| tombstone.kills.iter())
+    };
     put_padded(out, removed().count(), |out| {
         let indices = removed().map(|dot| table.index(dot.replica));
         put_choices(out, table.len(), indices);
@@ -227,36 +233,36 @@ fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, records: &[&Record]
 fn read_removed_dots(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
-    records: usize,
+    tombstones: usize,
 ) -> Result<Vec<Kills>, DecodeError> {
     let surplus = reader.count(1)?;
     let offset = reader.offset();
     let counts = match surplus {
-        0 => Column::zeros(records),
-        _ => read_column(reader, records)?,
+        0 => Column::zeros(tombstones),
+        _ => read_column(reader, tombstones)?,
     };
     let sum = counts.clone().try_fold(0, u64::checked_add);
     if sum != Some(surplus as u64) {
         return Err(Reader::bad_value(offset, "the declared number of dots"));
     }
-    let len = records + surplus;
+    let len = tombstones + surplus;
     let dots = read_padded(reader, len, |reader| {
         let indices = read_choices(reader, table.len(), len)?;
         let counters = read_column(reader, len)?;
-        let dots = indices.zip(counters).map(|(index, below)| {
+        let dots = indices.zip(counters).map(|(index, counter_minus_one)| {
             let replica = table.get(index, offset)?;
-            let counter = below.checked_add(1);
+            let counter = counter_minus_one.checked_add(1);
             let counter = counter.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?;
             Ok(Dot { replica, counter })
         });
         dots.collect::<Result<Vec<_>, DecodeError>>()
     })?;
     let mut dots = dots.into_iter();
-    let kills = counts.map(|beyond_one| {
+    let kills = counts.map(|count_minus_one| {
         let first = dots
             .next()
             .expect("the counts add up to the number of dots read");
-        match narrow::<_, usize>(beyond_one) {
+        match narrow::<_, usize>(count_minus_one) {
             0 => Kills::from(first),
             more => Kills::from(
                 [first]

@@ -19,7 +19,7 @@ use crate::{
 /// The baseline: the last version of this replica's row that other programs may also have. It takes 40 bytes of memory
 /// and is not saved.
 #[derive(Clone, Debug, Default)]
-pub(super) struct KnownRow {
+pub(super) struct RowSnapshot {
     /// The counter of the row's dot, or zero if there was no row.
     counter: u64,
     at: Micros,
@@ -28,15 +28,15 @@ pub(super) struct KnownRow {
 }
 
 /// Implements the constructors and `Replicated` for a row-based counter, which must have the fields `store` and
-/// `known`.
+/// `baseline`.
 macro_rules! impl_row_counter {
     ($counter:ident) => {
         $crate::types::standalone::impl_standalone!($counter);
 
         impl $counter {
             fn from_store(store: $crate::Store) -> Self {
-                let known = KnownRow::of(&store);
-                Self { store, known }
+                let baseline = RowSnapshot::current(&store);
+                Self { store, baseline }
             }
         }
 
@@ -55,14 +55,14 @@ macro_rules! impl_row_counter {
                 theirs: &$crate::FullState,
             ) -> Result<(), $crate::ReconcileError> {
                 Self::check_full(theirs).map_err($crate::ApplyError::from)?;
-                self.known
+                self.baseline
                     .reconcile(&mut self.store, now, replica, theirs)?;
                 self.confirmed();
                 Ok(())
             }
 
             fn confirmed(&mut self) {
-                self.known = KnownRow::of(&self.store);
+                self.baseline = RowSnapshot::current(&self.store);
             }
         }
     };
@@ -70,9 +70,9 @@ macro_rules! impl_row_counter {
 
 pub(super) use impl_row_counter;
 
-impl KnownRow {
+impl RowSnapshot {
     /// Returns this replica's current row.
-    pub(super) fn of(store: &Store) -> Self {
+    pub(super) fn current(store: &Store) -> Self {
         let path = row_path(&Path::root(), store.replica());
         let row = store.live_at(&path).next();
         row.map_or_else(Self::default, |live| Self::from(&live.into()))
@@ -84,23 +84,23 @@ impl KnownRow {
         &self,
         store: &mut Store,
         now: Micros,
-        replica: ReplicaId,
+        new_id: ReplicaId,
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
         let Some(common) = self.last_common_row(store, theirs)? else {
             store.apply_full(theirs)?;
             return Ok(());
         };
-        store.check_unused(replica, theirs)?;
-        let mut joined = Store::new(replica);
-        joined.apply_full(&common.rolled_back_state(store))?;
-        joined.apply_full(theirs)?;
-        let counted_here = common.sums_since(&Self::of(store));
-        if counted_here.iter().any(|&byte| byte > 0) {
-            let path = row_path(&Path::root(), replica);
-            joined.record(now, &path, Write::Put(counted_here))?;
+        store.check_unused(new_id, theirs)?;
+        let mut merged = Store::new(new_id);
+        merged.apply_full(&common.rolled_back_state(store))?;
+        merged.apply_full(theirs)?;
+        let counted_locally = common.totals_since(&Self::current(store));
+        if counted_locally.iter().any(|&byte| byte > 0) {
+            let path = row_path(&Path::root(), new_id);
+            merged.record(now, &path, Write::Put(counted_locally))?;
         }
-        *store = joined;
+        *store = merged;
         Ok(())
     }
 
@@ -111,18 +111,18 @@ impl KnownRow {
         store: &Store,
         theirs: &FullState,
     ) -> Result<Option<Self>, ReconcileError> {
-        let (own, mut common) = (store.replica(), self.clone());
+        let (own_id, mut common) = (store.replica(), self.clone());
         let mut is_id_reused = store.is_superseded();
         for row in &theirs.live {
             let Dot { replica, counter } = row.dot;
-            let is_own = replica == own;
+            let is_own = replica == own_id;
             if counter > store.context().get(replica) {
                 is_id_reused |= is_own;
                 continue;
             }
-            let here = store.get(row.dot);
+            let local = store.get(row.dot);
             match store.made_at(row.dot) {
-                Some(at) if at == row.at && here.is_none_or(|here| here == row.into()) => {
+                Some(at) if at == row.at && local.is_none_or(|local| local == row.into()) => {
                     if is_own {
                         common = row.into();
                     }
@@ -138,15 +138,22 @@ impl KnownRow {
 
     /// Returns the state of `store`, with this replica's row and version vector entry rolled back to `self`.
     fn rolled_back_state(&self, store: &Store) -> FullState {
-        let own = store.replica();
+        let own_id = store.replica();
         let mut context = VersionVector::new();
         for (replica, seen) in store.context().iter() {
-            context.raise(replica, if replica == own { self.counter } else { seen });
+            context.raise(
+                replica,
+                if replica == own_id {
+                    self.counter
+                } else {
+                    seen
+                },
+            );
         }
         let mut live: Vec<LiveEvent> = Vec::new();
         for row in store.iter_by_dot() {
             let mut row = LiveEvent::from(row);
-            if row.dot.replica == own {
+            if row.dot.replica == own_id {
                 if self.counter == 0 {
                     continue;
                 }
@@ -157,7 +164,7 @@ impl KnownRow {
             live.push(row);
         }
         FullState {
-            sender: own,
+            sender: own_id,
             epoch: store.epoch(),
             floor: context.clone(),
             context,
@@ -167,15 +174,15 @@ impl KnownRow {
     }
 
     /// Returns the amounts by which the totals of `later` exceed those of `self`, encoded as a row.
-    fn sums_since(&self, later: &Self) -> Payload {
-        let before = sums(&self.payload).chain(iter::repeat(0));
-        let grown = sums(&later.payload).zip(before);
+    fn totals_since(&self, later: &Self) -> Payload {
+        let before = totals(&self.payload).chain(iter::repeat(0));
+        let grown = totals(&later.payload).zip(before);
         let grown = grown.flat_map(|(later, before)| later.saturating_sub(before).to_le_bytes());
         Box::from(grown.collect::<Vec<u8>>())
     }
 }
 
-impl From<&LiveEvent> for KnownRow {
+impl From<&LiveEvent> for RowSnapshot {
     fn from(row: &LiveEvent) -> Self {
         Self {
             counter: row.dot.counter,
@@ -186,23 +193,23 @@ impl From<&LiveEvent> for KnownRow {
 }
 
 /// Iterates over a row's totals: the increments, then the decrements if the counter has them.
-fn sums(payload: &[u8]) -> impl Iterator<Item = u64> + '_ {
-    let sums = payload.as_chunks::<8>().0.iter();
-    sums.map(|&sum| u64::from_le_bytes(sum))
+fn totals(payload: &[u8]) -> impl Iterator<Item = u64> + '_ {
+    let totals = payload.as_chunks::<8>().0.iter();
+    totals.map(|&total| u64::from_le_bytes(total))
 }
 
 /// Returns a row's contribution to the counter's value.
 fn value(payload: &[u8]) -> i128 {
-    let mut sums = sums(payload).map(i128::from);
-    let increments = sums.next().unwrap_or(0);
-    increments - sums.next().unwrap_or(0)
+    let mut totals = totals(payload).map(i128::from);
+    let increments = totals.next().unwrap_or(0);
+    increments - totals.next().unwrap_or(0)
 }
 
-fn conflicting_rows(store: &Store, there: &LiveEvent) -> ReconcileError {
-    let here = store.live_at(&there.path).next();
+fn conflicting_rows(store: &Store, their_row: &LiveEvent) -> ReconcileError {
+    let local = store.live_at(&their_row.path).next();
     ReconcileError::Rows {
-        replica: there.dot.replica,
-        here: here.map_or(0, |here| value(here.payload)),
-        there: value(&there.payload),
+        replica: their_row.dot.replica,
+        here: local.map_or(0, |local| value(local.payload)),
+        there: value(&their_row.payload),
     }
 }

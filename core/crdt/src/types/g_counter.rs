@@ -2,7 +2,7 @@
 
 use alloc::boxed::Box;
 
-use super::baseline::{KnownRow, impl_row_counter};
+use super::baseline::{RowSnapshot, impl_row_counter};
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
 use crate::Micros;
@@ -32,7 +32,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 pub struct GCounter {
     store: Store,
     /// The baseline for recovering from a reused replica ID. It is not part of the replicated state.
-    known: KnownRow,
+    baseline: RowSnapshot,
 }
 
 /// The reason why an increment or a decrement failed. The counter is unchanged.

@@ -125,7 +125,7 @@ impl<V: Element> LwwRegister<V> {
 
     fn from_store(store: Store) -> Self {
         let mut clock = HybridClock::new();
-        observe_siblings(&mut clock, &store, &Path::root());
+        observe_live_writes(&mut clock, &store, &Path::root());
         Self {
             store,
             clock,
@@ -206,7 +206,7 @@ pub(crate) fn write(
     value: &[u8],
 ) -> Result<Event, WriteError> {
     let mut ticked = *clock;
-    observe_siblings(&mut ticked, store, path);
+    observe_live_writes(&mut ticked, store, path);
     let mut stamp = ticked.tick(now).map_err(WriteError::Clock)?;
     if !store.enforces(Rule::StampsAreHybrid) {
         stamp = Stamp {
@@ -236,7 +236,7 @@ pub(crate) fn observe_events(
     }
 }
 
-fn observe_siblings(clock: &mut HybridClock, store: &Store, path: &Path) {
+fn observe_live_writes(clock: &mut HybridClock, store: &Store, path: &Path) {
     for write in store.live_at(path).filter_map(parse) {
         clock.observe(write.stamp);
     }

@@ -5,7 +5,7 @@
 
 use alloc::boxed::Box;
 
-use super::baseline::{KnownRow, impl_row_counter};
+use super::baseline::{RowSnapshot, impl_row_counter};
 use super::g_counter::CounterError;
 use super::layout::Layout;
 use super::row::{self, is_row, own_row, row_path, rows};
@@ -36,7 +36,7 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 pub struct PnCounter {
     store: Store,
     /// The baseline for recovering from a reused replica ID. It is not part of the replicated state.
-    known: KnownRow,
+    baseline: RowSnapshot,
 }
 
 /// One replica's totals.
@@ -113,10 +113,10 @@ pub(crate) fn increment(
 ) -> Result<Option<Event>, CounterError> {
     let row = Row::own(store, path);
     let grown = Row {
-        increments: grow(row.increments, by)?,
+        increments: add_to_total(row.increments, by)?,
         ..row
     };
-    replace(store, now, path, row, grown)
+    write_row_if_changed(store, now, path, row, grown)
 }
 
 /// Adds `by` to this replica's total of decrements in the counter at `path`.
@@ -128,18 +128,18 @@ pub(crate) fn decrement(
 ) -> Result<Option<Event>, CounterError> {
     let row = Row::own(store, path);
     let grown = Row {
-        decrements: grow(row.decrements, by)?,
+        decrements: add_to_total(row.decrements, by)?,
         ..row
     };
-    replace(store, now, path, row, grown)
+    write_row_if_changed(store, now, path, row, grown)
 }
 
-fn grow(row: u64, by: u64) -> Result<u64, CounterError> {
+fn add_to_total(row: u64, by: u64) -> Result<u64, CounterError> {
     row.checked_add(by)
         .ok_or(CounterError::Overflow { row, by })
 }
 
-fn replace(
+fn write_row_if_changed(
     store: &mut Store,
     now: Micros,
     path: &Path,

@@ -17,13 +17,13 @@ use crate::{
 pub(in crate::encoding) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, DecodeError> {
     let sender = read_replica(reader)?;
     let (epoch, upto) = read_context(reader)?;
-    let table = Replicas::of(&upto);
+    let table = ReplicaTable::of(&upto);
     Ok(Delta {
         sender,
         epoch,
         since: table.read_vector(reader)?,
         live: table.read_live(reader)?,
-        records: table.read_records(reader)?,
+        records: table.read_tombstones(reader)?,
         upto,
     })
 }
@@ -34,19 +34,19 @@ pub(in crate::encoding) fn read_full(
     sender: ReplicaId,
 ) -> Result<FullState, DecodeError> {
     let (epoch, context) = read_context(reader)?;
-    let table = Replicas::of(&context);
+    let table = ReplicaTable::of(&context);
     Ok(FullState {
         sender,
         epoch,
         live: table.read_live(reader)?,
         floor: table.read_vector(reader)?,
-        records: table.read_records(reader)?,
+        records: table.read_tombstones(reader)?,
         context,
     })
 }
 
 /// The replicas of the version vector, to which dots refer by index.
-struct Replicas(Vec<ReplicaId>);
+struct ReplicaTable(Vec<ReplicaId>);
 
 /// Reads the epoch and the version vector. The epoch must be zero, because membership could not change in version 1.
 fn read_context(reader: &mut Reader<'_>) -> Result<(Epoch, VersionVector), DecodeError> {
@@ -70,7 +70,7 @@ fn read_context(reader: &mut Reader<'_>) -> Result<(Epoch, VersionVector), Decod
     Ok((epoch, context))
 }
 
-impl Replicas {
+impl ReplicaTable {
     fn of(context: &VersionVector) -> Self {
         Self(context.iter().map(|(replica, _)| replica).collect())
     }
@@ -95,27 +95,27 @@ impl Replicas {
     fn read_live(&self, reader: &mut Reader<'_>) -> Result<Vec<LiveEvent>, DecodeError> {
         let start = reader.offset();
         let mut events = Vec::new();
-        let mut expanded = Expanded(0);
+        let mut path_bytes = PathBytesTotal(0);
         let mut previous: Option<Path> = None;
         for _ in 0..reader.count(4)? {
             let offset = reader.offset();
             let path = read_path(reader, previous.as_ref())?;
-            expanded.add(&path, offset)?;
+            path_bytes.add(&path, offset)?;
             if previous.is_some_and(|previous| previous >= path) {
                 return Err(Reader::bad_value(offset, "a path in ascending order"));
             }
-            self.read_dots(reader, &path, &mut events)?;
+            self.read_events_at(reader, &path, &mut events)?;
             previous = Some(path);
         }
         if u32::try_from(events.len()).is_err() {
             return Err(Reader::bad_value(start, "a dot count below 2^32"));
         }
-        Ok(self.by_dot(events))
+        Ok(self.sort_by_dot(events))
     }
 
     /// Sorts events by dot, moving each only once. It sorts integer keys that consist of the replica's index, the
     /// counter and the event's position.
-    fn by_dot(&self, events: Vec<LiveEvent>) -> Vec<LiveEvent> {
+    fn sort_by_dot(&self, events: Vec<LiveEvent>) -> Vec<LiveEvent> {
         let key = |(position, event): (usize, &LiveEvent)| {
             let Dot { replica, counter } = event.dot;
             let replica = self
@@ -135,7 +135,7 @@ impl Replicas {
     }
 
     /// Reads the live events at `path`, and appends them to `events`.
-    fn read_dots(
+    fn read_events_at(
         &self,
         reader: &mut Reader<'_>,
         path: &Path,
@@ -164,7 +164,7 @@ impl Replicas {
         Ok(())
     }
 
-    fn read_records(&self, reader: &mut Reader<'_>) -> Result<Vec<Record>, DecodeError> {
+    fn read_tombstones(&self, reader: &mut Reader<'_>) -> Result<Vec<Record>, DecodeError> {
         let mut records = Vec::new();
         for _ in 0..reader.count(7)? {
             let dot = self.read_dot(reader)?;
@@ -188,15 +188,15 @@ impl Replicas {
 
 /// The total size of the decoded paths. Version 1 does not limit prefix sharing, as later versions do, so a small input
 /// could otherwise expand enormously.
-struct Expanded(usize);
+struct PathBytesTotal(usize);
 
 /// The limit on that size, in bytes. No version 1 image exceeds it.
-const MAX_EXPANDED_BYTES: usize = 256 << 20;
+const MAX_PATH_BYTES: usize = 256 << 20;
 
-impl Expanded {
+impl PathBytesTotal {
     fn add(&mut self, path: &Path, offset: usize) -> Result<(), DecodeError> {
         self.0 += path.as_bytes().len();
-        if self.0 <= MAX_EXPANDED_BYTES {
+        if self.0 <= MAX_PATH_BYTES {
             Ok(())
         } else {
             Err(Reader::bad_value(offset, "within the 256 MiB path limit"))

@@ -137,14 +137,15 @@ impl<K: Element> Replicated for OrMap<K> {
         theirs: &FullState,
     ) -> Result<(), ReconcileError> {
         Self::check_full(theirs).map_err(ApplyError::from)?;
-        let amounts = CounterRules {
+        let counter_rules = CounterRules {
             is_amount: |path| Kind::of_path(path) == Some(Kind::Counter),
             is_skipped: |_| false,
             can_remove: |record, live| live.path.is_under(record.path.as_ref()),
             under: |path, _| path.to_path(),
             others_delta: self.store.delta_of_other_authors(&theirs.context),
         };
-        self.store.reconcile(replica, theirs, Some(&amounts))?;
+        self.store
+            .reconcile(replica, theirs, Some(&counter_rules))?;
         self.observe(&theirs.live);
         Ok(())
     }
