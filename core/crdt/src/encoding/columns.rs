@@ -6,8 +6,8 @@
 //! written as varints, which is shorter.
 //!
 //! A column can thus take less than one bit per entry, so a malicious message could announce millions of entries in a
-//! few bytes. To prevent this, [`put_padded`] pads the output with zeros to at least one byte per entry. Real data is
-//! long enough without padding.
+//! few bytes. To prevent this, [`put_padded`] pads the output with zeros to at least one byte per entry, and decoders
+//! reject a count that exceeds the remaining bytes. Real data is long enough without padding.
 
 use alloc::vec::Vec;
 
@@ -94,7 +94,8 @@ pub(super) struct Column<'a> {
     block: Block<'a>,
 }
 
-/// Validates a column of `len` values and returns an iterator over it. The caller must have bounded `len`.
+/// Validates a column of `len` values and returns an iterator over it. The caller must have checked `len` against the
+/// size of the input.
 pub(super) fn read_column<'a>(
     reader: &mut Reader<'a>,
     len: usize,
@@ -122,7 +123,8 @@ pub(super) fn read_column<'a>(
     })
 }
 
-/// Writes a column of values below `choices`. Writes nothing if only one value is possible.
+/// Writes a column of indices into a list of `choices` items. Writes nothing if the list has at most one item, because
+/// every index is then zero.
 pub(super) fn put_choices(
     out: &mut Vec<u8>,
     choices: usize,
@@ -210,8 +212,8 @@ impl Iterator for Column<'_> {
     }
 }
 
-/// Unwraps the result of reading validated bytes again. `unwrap` would link the error's formatting code into the
-/// WebAssembly modules.
+/// Unwraps the result of reading bytes that [`read_column`] has validated. It avoids `unwrap`, which would link the
+/// error's formatting code into the WebAssembly modules.
 fn expect_valid<T>(read: Result<T, DecodeError>) -> T {
     let Ok(value) = read else {
         panic!("the column was checked when it was read");
@@ -281,6 +283,7 @@ impl Iterator for Block<'_> {
         );
         self.bit_offset += self.width;
         let bits = match rest.first_chunk() {
+            // Up to 7 bits are skipped, so a value of up to 57 bits fits into one 64-bit load.
             Some(eight) if self.width <= 57 => u64::from_le_bytes(*eight) >> skipped,
             _ => read_wide(rest, skipped),
         };
@@ -300,7 +303,8 @@ fn read_wide(rest: &[u8], skipped: usize) -> u64 {
     u64::from_le_bytes(low) >> skipped | high
 }
 
-/// Writes one block. It is not inlined, because a copy in every caller made up a tenth of a WebAssembly module.
+/// Writes one block. It is not inlined, because inlined copies would make up a tenth of the size of a WebAssembly
+/// module.
 #[inline(never)]
 fn put_block(out: &mut Vec<u8>, block: &[u64]) {
     if block.len() < MIN_PACKED_LEN {

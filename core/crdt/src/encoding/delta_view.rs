@@ -11,9 +11,12 @@ use crate::{Delta, Epoch, Live, Record, ReplicaId, Store, VersionVector};
 pub(super) struct DeltaView<'a> {
     pub(super) sender: ReplicaId,
     pub(super) epoch: Epoch,
+    /// The version that the receiver must already have.
     pub(super) since: Cow<'a, VersionVector>,
+    /// The version that the delta brings the receiver to.
     pub(super) upto: &'a VersionVector,
     pub(super) live: LiveEvents<'a>,
+    /// The tombstones.
     pub(super) records: Vec<&'a Record>,
 }
 
@@ -30,7 +33,10 @@ impl<'a> DeltaView<'a> {
         }
     }
 
-    /// Borrows the delta after `since` from a store that has no text. Returns `None` if it needs pruned tombstones.
+    /// Borrows the changes that `store` has beyond the version `since`. Returns `None` if the delta would need
+    /// tombstones that were pruned.
+    ///
+    /// The store must not contain a document's collaborative text, because text events cannot be borrowed.
     pub(super) fn since(store: &'a Store, since: &'a VersionVector) -> Option<Self> {
         let context = store.context();
         store.can_send_delta_since(since).then(|| Self {

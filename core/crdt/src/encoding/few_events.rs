@@ -1,7 +1,8 @@
-//! A fast path for the delta of a small transaction that supersedes nothing, such as the insertion of a map.
+//! A fast path for encoding the delta of a small transaction that leaves no tombstones, such as the insertion of a map
+//! into a document.
 //!
-//! It produces the same bytes as the column encoder, which writes such short columns as plain varints. Setting up that
-//! encoder takes longer than writing the events.
+//! The bytes are the same as from the general column encoder, which writes such short columns as plain varints. Setting
+//! up that encoder takes longer than writing the events.
 
 use alloc::vec::Vec;
 
@@ -12,7 +13,9 @@ use crate::codec::put_varint;
 use crate::path::END;
 use crate::path::order::{common_prefix, order_of};
 
-/// A few paths of up to this length cannot exhaust the allowance for shared prefixes.
+/// The longest path that the fast path accepts, in bytes. The general encoder limits how many prefix bytes paths may
+/// share (see [`paths`](super::paths)). A few paths of this length cannot reach that limit, so this module can ignore
+/// it.
 const MAX_PATH_LEN: usize = 1_024;
 
 /// Writes a delta that has only a few events, all from one replica and at different paths. For any other delta, returns
@@ -21,6 +24,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let (events, len) = (&delta.live[..], delta.live.len());
     let replica = events.first()?.dot.replica;
     let (since_counter, upto_counter) = (delta.since.get(replica), delta.upto.get(replica));
+    // Require few events, no tombstones (`records`), and version vectors that list no other replica.
     let is_small = len < MIN_PACKED_LEN
         && delta.records.is_empty()
         && (delta.upto.len(), delta.since.len()) == (1, usize::from(since_counter > 0))
@@ -31,7 +35,11 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         *path = event.path.as_bytes();
         (event.dot.replica == replica && path.len() <= MAX_PATH_LEN).then_some(())?;
     }
-    // One row per event, in path order: bytes dropped from the previous path, suffix length, counter, payload length.
+    // Build one row per event, in path order. Each path is encoded relative to the previous one. The columns are:
+    // 0. the number of bytes to drop from the previous path;
+    // 1. the length of the suffix to append, plus one in the first row;
+    // 2. the number of counters skipped between `since` and the event;
+    // 3. the length of the payload.
     let (mut rows, mut suffixes) = ([[0; 4]; MIN_PACKED_LEN], [&[][..]; MIN_PACKED_LEN]);
     let (order, mut previous) = (order_of(&paths[..len]), &[][..]);
     for (row, &index) in order.iter().enumerate() {
@@ -55,6 +63,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         previous = path;
     }
     let put_column = |out: &mut Vec<u8>, column: usize| {
+        // The first path has no predecessor, so column 0 omits the first row.
         for row in &rows[usize::from(column == 0)..len] {
             put_varint(out, row[column]);
         }
@@ -62,7 +71,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     put_header(out, delta, replica, since_counter);
     put_varint(out, upto_counter - since_counter);
     put_varint(out, len as u64);
-    // Every event takes at least one byte, so no padding is needed.
+    // The general encoder pads the columns to one byte per event. These varints already take at least that much.
     put_column(out, 0);
     put_column(out, 1);
     for suffix in &suffixes[..len] {

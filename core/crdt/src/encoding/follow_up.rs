@@ -1,7 +1,7 @@
 //! A fast path for the most common session message, the *follow-up*, which holds only the next event of one replica.
 //!
-//! It produces the same bytes as the general encoder, whose tables and lists take longer to set up than one event takes
-//! to write.
+//! A [`Session`](super::Session) is a stream of deltas. The bytes are the same as from its general encoder, whose
+//! tables and lists take longer to set up than one event takes to write.
 
 use alloc::vec::Vec;
 
@@ -10,12 +10,13 @@ use super::times::TimeBase;
 use crate::Live;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
 
-/// The start of the message: no flags, and a table of one replica.
+/// The start of the message: a flags byte of zero, and the length of a replica table with one entry.
 const ONE_REPLICA: [u8; 2] = [0, 1];
-/// The difference between `upto` and `since` for that replica.
+/// The number of that replica's events in the delta: its counter in `upto` minus its counter in `since`.
 const ONE_EVENT: u8 = 1;
 
-/// Writes everything after the message number. `number` is the session's number for the event's replica.
+/// Writes a follow-up, except for the sequence number that starts every session message. `number` is the short number
+/// that the session has assigned to the event's replica.
 pub(super) fn put_follow_up(
     out: &mut Vec<u8>,
     number: u64,

@@ -10,12 +10,16 @@ use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes,
 use crate::greeting::{Answer, Greeting, News};
 use crate::{Delta, Epoch, FullState, NodeId, ReplicaId, VersionVector};
 
-/// The type tags start at 16, above those of [`SyncMessage`](crate::SyncMessage), which uses the same kind of frame.
+/// The first byte of a sync request's body. [`SyncMessage`](crate::SyncMessage) uses the same kind of frame with tags
+/// below 16, so these two tags start at 16.
 const GREETING: u8 = 16;
+/// The first byte of a sync response's body.
 const ANSWER: u8 = 17;
 
-/// A reserved version vector entry whose counter holds the sender's feature flags. Releases up to 0.2.0 reject any
-/// other extension of a sync request, but treat this entry as an unknown replica.
+/// A reserved replica ID. In a sync request, the version vector's counter for this ID holds the sender's feature flags.
+///
+/// The flags travel in the vector because releases up to 0.2.0 reject a sync request with an extra field. Those
+/// releases accept this entry as an unknown replica.
 const FEATURES: ReplicaId = ReplicaId {
     node: NodeId(0),
     incarnation: u64::MAX - 0x51,
@@ -49,6 +53,7 @@ impl Greeting {
         Ok(Self::decode_with_features(bytes)?.0)
     }
 
+    /// Decodes a sync request and the sender's feature flags, which are zero if the request has none.
     pub(crate) fn decode_with_features(bytes: &[u8]) -> Result<(Self, u64), EncodingError> {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect_tag(&mut reader, GREETING, "a sync request")?;
@@ -93,6 +98,7 @@ impl Answer {
         expect_tag(&mut reader, ANSWER, "a sync response")?;
         let content = read_hash(&mut reader)?;
         let news = News::decode(reader.bytes()?)?;
+        // A delta is followed by one time per base dot. See `put_answer`.
         let base_dot_count = match &news {
             News::Delta(delta) => delta.base_dots().count(),
             News::Full(_) => 0,
@@ -139,16 +145,18 @@ impl News {
     }
 }
 
-/// Returns the declared size of the replica table in a sync request, a sync response or an update. It reads only the
-/// header, and validates nothing.
+/// Returns the declared number of replicas in the replica table of a sync request, a sync response or an update. It
+/// reads only the header, and validates nothing.
 pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
     let body = |kind, frame| Some(Frame::open(kind, frame).ok()?.unverified());
     let mut update = frame;
     if let Some(mut reader) = body(Kind::Sync, frame) {
         if reader.byte().ok()? == GREETING {
+            // Skip the epoch and the content hash.
             reader.varint().and_then(|_| reader.take(8)).ok()?;
             return reader.varint().ok();
         }
+        // This is a sync response. Skip the content hash, and continue with the update inside.
         update = reader.take(8).and_then(|_| reader.bytes()).ok()?;
     }
     let mut reader = body(Kind::Delta, update).or_else(|| body(Kind::FullState, update))?;
@@ -159,7 +167,11 @@ pub(crate) fn count_named_replicas(frame: &[u8]) -> Option<u64> {
     reader.varint().ok()
 }
 
-/// Encodes a sync response around an update that is already encoded.
+/// Encodes a sync response around an update that is already encoded. `content` is the hash of the responder's live
+/// events.
+///
+/// `base_times` has the time of each *base dot*: an author's last event before the delta. The receiver compares these
+/// times with its own to detect a reused replica ID.
 pub(super) fn put_answer(
     content: u64,
     update: &[u8],

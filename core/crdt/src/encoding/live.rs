@@ -1,8 +1,10 @@
-//! The column encoding of live events, sorted by path and then by dot.
+//! The column encoding of live events (those not removed or superseded), sorted by path and then by dot.
 //!
 //! Paths make up most of the data, and sorting by path lets them share long prefixes. A dot is written as a replica
-//! index and a counter relative to the version vector `since`. Times are written in dot order, in which they usually
-//! increase. That order needs no extra bytes, because the decoder can sort the dots itself.
+//! index and a counter relative to the version vector `since`.
+//!
+//! Only the times are written in dot order, because they usually increase in that order. The message need not store the
+//! order, because the decoder can sort the dots itself.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -51,7 +53,8 @@ pub(super) fn put_live(
         let mut paths = PathsEncoder::new();
         let [mut indices, mut counters, mut lengths] = [const { ColumnEncoder::new() }; 3];
         let mut payloads = Vec::new();
-        // Fill all columns in one pass, because the events are scattered in memory and each pass misses the cache.
+        // Fill all columns in one pass. The events are scattered in memory, so each further pass would repeat the cache
+        // misses.
         events.each_by_path(&mut |batch| {
             for run in batch.chunk_by(|one, next| one.dot.replica == next.dot.replica) {
                 let replica = run[0].dot.replica;
@@ -107,7 +110,8 @@ pub(super) fn read_live<'a, 'message: 'a>(
     })
 }
 
-/// Reads what [`put_live`] wrote into owned events. Use it if no tombstones follow, since they would need the paths.
+/// Like [`read_live`], but returns owned events. Use `read_live` if tombstones follow, because their decoder needs the
+/// borrowed list to look up paths.
 pub(super) fn read_owned_events(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
@@ -137,7 +141,8 @@ impl<'a> LiveEvents<'a> {
         }
     }
 
-    /// Takes all live events of a store. If the store has text, the events are first copied into `copies`.
+    /// Takes all live events of a store. A document's collaborative text is not stored as plain events, so for a store
+    /// with text, all events are first copied into `copies`.
     pub(super) fn of_store(store: &'a Store, copies: &'a mut Vec<LiveEvent>) -> Self {
         if store.texts.is_empty() {
             return Self::Store(store);
@@ -206,7 +211,8 @@ struct DotColumns<'a> {
     offset: usize,
     /// Indices into the table of replicas.
     indices: Column<'a>,
-    /// For each dot, the number of counters skipped since its replica's entry in `since`.
+    /// For each dot, the number of counters between its replica's entry in `since` and the dot. For example, if `since`
+    /// has 5 and the dot has 8, the value is 2.
     skipped: Column<'a>,
     len: usize,
 }
@@ -232,14 +238,16 @@ impl<'a> DotColumns<'a> {
         indices.zip(self.skipped.clone())
     }
 
-    /// Returns the positions of the events, sorted by dot. `counter_spans` comes from [`read_events_by_path`], which has
-    /// validated the replica indices.
+    /// Returns the events' positions in path order, rearranged into dot order.
+    ///
+    /// `counter_spans` holds, for each replica, its highest counter minus its entry in `since`. It must come from
+    /// [`read_events_by_path`], which validates the replica indices.
     fn positions_by_dot(&self, counter_spans: Vec<u64>) -> Vec<u32> {
         if self.len == 1 {
             return vec![0];
         }
-        // Counters are usually dense. Give every possible dot a slot in one array, which orders the dots without a
-        // sort.
+        // Counters are usually dense. Give every possible dot a slot in one array, with one range of slots per replica.
+        // Putting each position into its slot then orders the dots without a sort.
         let mut range_ends = counter_spans;
         let mut counters = 0;
         for end in &mut range_ends {
@@ -262,7 +270,8 @@ impl<'a> DotColumns<'a> {
         slots
     }
 
-    /// The fallback of [`positions_by_dot`](Self::positions_by_dot) for sparse or duplicate dots. It sorts one integer key per dot.
+    /// The fallback of [`positions_by_dot`](Self::positions_by_dot) for sparse or duplicate dots. It sorts one integer
+    /// key per dot.
     fn positions_by_sorting(&self) -> Vec<u32> {
         let key = |(position, (index, skipped)): (u32, (usize, u64))| {
             (index as u128) << 96 | u128::from(skipped) << 32 | u128::from(position)
@@ -274,8 +283,8 @@ impl<'a> DotColumns<'a> {
     }
 }
 
-/// Reads the live events in path order, without their times. For each replica in the table, `counter_spans` receives
-/// the distance from `since` to its highest counter.
+/// Reads the live events in path order, without their times. For each replica in the table, sets `counter_spans` to the
+/// replica's highest counter minus its entry in `since`.
 fn read_events_by_path<'a, 'message: 'a>(
     reader: &mut Reader<'message>,
     columns: &DotColumns<'_>,
@@ -291,6 +300,7 @@ fn read_events_by_path<'a, 'message: 'a>(
         let replica = table.get(index as u64, columns.offset)?;
         counter_spans[index] = skipped.saturating_add(1).max(counter_spans[index]);
         let counter = skipped.checked_add(1);
+        // Consecutive events often have the same replica, so reuse the last lookup in `since`.
         let since = match events.last() {
             Some(last) if last.dot.replica == replica => last_since,
             _ => since.get(replica),

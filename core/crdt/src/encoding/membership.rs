@@ -1,8 +1,11 @@
 //! The canonical encoding of membership tables, membership log entries and prune certificates.
 //!
-//! Entries arrive through a consensus log, and tables arrive in the reply to a replica that is behind, so both are
-//! untrusted input. This module runs the checks that need only the value itself. [`Table::apply`] checks an entry
-//! against the table, and [`PruneCertificate::verify`] checks a certificate's claims.
+//! A membership table lists a cluster's replicas, and its *epoch* is its version. Each log entry changes the table. A
+//! prune certificate holds the acknowledgements that justify pruning some tombstones.
+//!
+//! Entries arrive through a consensus log, and a replica that is behind receives tables from its peers, so both are
+//! untrusted input. This module runs only the checks that need nothing but the decoded value. [`Table::apply`] checks
+//! an entry against the table, and [`PruneCertificate::verify`] checks a certificate's claims.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -53,13 +56,12 @@ impl Table {
 }
 
 impl PruneCertificate {
-    /// Encodes this certificate, the evidence that justifies a pruning of tombstones, as bytes.
+    /// Encodes the prune certificate as bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::frame(Kind::Certificate, |out| put_certificate(out, self))
     }
 
-    /// Decodes a certificate of tombstone pruning that [`encode`](Self::encode) wrote, without
-    /// [verifying](Self::verify) it.
+    /// Decodes a prune certificate that [`encode`](Self::encode) wrote, without [verifying](Self::verify) it.
     ///
     /// # Errors
     ///
@@ -72,6 +74,7 @@ impl PruneCertificate {
     }
 }
 
+// The tags of the variants of `Entry`.
 const FENCE: u8 = 1;
 const CLOSE: u8 = 2;
 const READMIT: u8 = 3;
@@ -128,7 +131,8 @@ fn read_entry(reader: &mut Reader<'_>) -> Result<Entry, DecodeError> {
 const UNMANAGED: u8 = 0;
 const MANAGED: u8 = 1;
 
-/// Writes a membership table. An unmanaged table is only a tag, because it has no members and its epoch is zero.
+/// Writes a membership table. A store outside a cluster has an *unmanaged* table, which has no members and the epoch
+/// zero, and so is written as only a tag.
 pub(super) fn put_membership_table(out: &mut impl Sink, table: &Table) {
     let Some(members) = &table.members else {
         out.put(&[UNMANAGED]);
@@ -161,7 +165,7 @@ fn read_members(reader: &mut Reader<'_>) -> Result<Table, DecodeError> {
         let replica = read_next_replica(reader, last)?;
         members.insert(replica, read_member(reader, epoch)?);
     }
-    // No log produces a table without an active member, because the last active replica is never fenced.
+    // The log never excludes (fences) the last active replica, so a table without one must be invalid.
     let has_active = members.values().any(|&member| member == Member::Active);
     if epoch > Epoch(0) && !has_active {
         return Err(Reader::bad_value(start, "a table with an active replica"));
@@ -172,6 +176,7 @@ fn read_members(reader: &mut Reader<'_>) -> Result<Table, DecodeError> {
     })
 }
 
+// The tags of the variants of `Member`.
 const ACTIVE: u8 = 0;
 const FENCED: u8 = 1;
 const CLOSED: u8 = 2;
@@ -195,7 +200,7 @@ fn put_member(out: &mut impl Sink, member: Member) {
     }
 }
 
-/// Reads a member's status, and checks that it is possible in a table of `epoch`.
+/// Reads a member's status, and checks that the status is possible in a table whose epoch is `epoch`.
 fn read_member(reader: &mut Reader<'_>, epoch: Epoch) -> Result<Member, DecodeError> {
     let offset = reader.offset();
     let tag = reader.byte()?;
@@ -225,6 +230,7 @@ fn read_member(reader: &mut Reader<'_>, epoch: Epoch) -> Result<Member, DecodeEr
     }
 }
 
+// The tags of the variants of `Expiry`.
 const DRAINED: u8 = 0;
 const DISCARDED: u8 = 1;
 

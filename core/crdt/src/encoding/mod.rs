@@ -1,12 +1,15 @@
 //! The canonical binary encoding of stores, deltas, full states and session messages.
 //!
-//! Written row by row, a live event would take about fifteen bytes for its lengths, replica index, counter and time,
-//! although most of these barely differ from the previous row. Each field is therefore a separate column, in which
-//! similar values take very little space. See [`columns`].
+//! A *live* event is one that has not been removed or superseded. Written row by row, each would take about fifteen
+//! bytes for its lengths, replica index, counter and time, although most of these barely differ from the previous row.
+//! Each field is therefore a separate column, in which similar values take very little space. See [`columns`].
 //!
-//! The replicated state comes first: a table of replica IDs, the version vector and the live events. Replicas with
-//! equal states produce identical bytes for this part. The history follows it: the pruning horizon and the journal of
-//! tombstones, which can differ between such replicas.
+//! An encoded store, called an *image*, has two main parts:
+//!
+//! 1. The *state*: a table of replica IDs, the version vector (`context`) and the live events. Replicas that have seen
+//!    the same events produce identical bytes for this part.
+//! 2. The *history*: the pruning horizon (`floor`) and the tombstones (`journal`, `records`). This part can differ
+//!    between such replicas, because each prunes on its own.
 //!
 //! `docs/reference/formats/crdt.md` specifies the formats.
 
@@ -61,8 +64,11 @@ use super::{
 use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
 use crate::event::live_list::{LiveBuffer, LiveList};
 
-/// A function that adds the omitted events to a decoded list of live events, and extracts the text events from it. Its
-/// last argument tells whether the store has seen a dot.
+/// A function that completes the decoded live events of an image. Its arguments are:
+///
+/// 1. The decoded events. The function takes the text events out of this list, and returns them as [`Texts`].
+/// 2. The events that [`Store::encode_without`] omitted. The function adds them to the list.
+/// 3. A predicate that tells whether the saved store has seen a dot.
 type ReadText = for<'a> fn(
     &mut LiveList<'a>,
     &'a LiveBuffer,
@@ -70,7 +76,7 @@ type ReadText = for<'a> fn(
 ) -> Result<Texts, ApplyError>;
 
 impl Store {
-    /// Encodes only the replicated state: the epoch, the version vector and the live events.
+    /// Encodes only the replicated state: the membership epoch, the version vector and the live events.
     ///
     /// Two stores have equal encodings exactly if their states are equal, regardless of their IDs and of pruning.
     pub fn encode_state(&self) -> Vec<u8> {
@@ -86,8 +92,8 @@ impl Store {
 
     /// Encodes the whole store for saving to disk.
     ///
-    /// This includes the replica's ID and whether it is still usable, the membership table, the state, the pruning
-    /// horizon and the tombstones.
+    /// This includes the replicated state, the pruning horizon, the tombstones and the membership table. It also
+    /// includes the replica's ID, and whether that ID was found to be in use elsewhere.
     pub fn encode(&self) -> Vec<u8> {
         self.encode_above(self.floor())
     }
@@ -120,8 +126,10 @@ impl Store {
             put_membership_table(out, self.table());
             put_varint(
                 out,
+                // Zero for an active replica. Otherwise, one plus the epoch in which the cluster excluded the replica.
                 self.retired().map_or(0, |since| since.0.saturating_add(1)),
             );
+            // `is_superseded` means that another program has written under this replica's ID.
             out.put(&[if self.is_superseded() {
                 ID_REUSED
             } else {
@@ -134,27 +142,27 @@ impl Store {
 
     /// Encodes the store like [`encode`](Self::encode), but compresses repeated paths and payloads.
     ///
-    /// The result is never larger, and every function that reads `encode`'s output reads it too. Versions without this
-    /// method reject it as an unknown format.
+    /// The result is never larger than the output of `encode`, and the same functions read both. Releases that predate
+    /// this method reject the result as an unknown format.
     pub fn encode_compact(&self) -> Vec<u8> {
         codec::compact(self.encode())
     }
 
     /// Restores a saved store under a new, unused replica ID.
     ///
-    /// Pass the output of [`encode`](Self::encode), and an ID from [`ReplicaId::fresh`]. The new ID makes this safe
-    /// even if events were sent to peers but not saved. If the store has a membership table, the new ID waits to be
-    /// admitted.
+    /// Pass the output of [`encode`](Self::encode), and an ID from [`ReplicaId::fresh`]. Events that were sent to peers
+    /// but not saved do no harm, because the new ID cannot repeat their dots. If the store has a membership table, the
+    /// cluster must admit the new ID before the store can sync.
     ///
     /// # Errors
     ///
     /// Fails if [`decode`](Self::decode) fails. Returns [`ApplyError::OwnEventsAhead`] if the saved state has events
-    /// from `replica` or lists it as a member: generate another ID.
+    /// from `replica` or lists `replica` as a member. In that case, generate another ID.
     pub fn load(bytes: &[u8], replica: ReplicaId) -> Result<Self, EncodingError> {
         Self::decode(bytes)?.continued_as(replica)
     }
 
-    /// Continues a decoded store under an unused ID.
+    /// Switches a decoded store to the ID `replica`. Fails if that ID has been used before.
     pub(super) fn continued_as(mut self, replica: ReplicaId) -> Result<Self, EncodingError> {
         let claimed = self.context().get(replica);
         let is_new = self.reincarnate(replica);
@@ -169,14 +177,14 @@ impl Store {
 
     /// Restores a saved store under its original replica ID.
     ///
-    /// Reads the output of [`encode`](Self::encode) from this version or an older one. Use it only if no other process
-    /// continues from this state, and the state includes every event that was ever sent to peers. Otherwise, use
-    /// [`load`](Self::load).
+    /// Reads the output of [`encode`](Self::encode) from this version or an older one. Use this method only if no other
+    /// process continues from this state, and the state includes every event that was ever sent to peers. Otherwise,
+    /// use [`load`](Self::load).
     ///
     /// # Errors
     ///
-    /// Fails if the bytes are corrupt, in an unsupported format or not a valid store, or if they contain text, which
-    /// requires a `Doc`.
+    /// Fails if the bytes are corrupt, in an unsupported format or not a valid store. Also fails if they contain
+    /// collaborative text, which only a `Doc` can load.
     pub fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         Self::decode_with(
             bytes,
@@ -185,7 +193,8 @@ impl Store {
         )
     }
 
-    /// Passes the live events of an image (a saved store) to `read`, without decoding the tombstones.
+    /// Decodes only the live events of an image, and returns the store that `read` builds from them. Skips the
+    /// tombstones.
     ///
     /// Returns `None` if the image is invalid, is in an older format, or has more than `max_events` live events. If
     /// `needs_text` is set and the image has no text, it returns `None` without validating anything.
@@ -259,8 +268,8 @@ impl Delta {
         self.encode_with_fast_path(|_, _| None)
     }
 
-    /// Like [`encode`](Self::encode), but faster for a delta with a few events. Only documents call this, so other
-    /// programs do not link the fast path.
+    /// Like [`encode`](Self::encode), but faster for a delta with a few events, such as one transaction. It is a
+    /// separate method that only documents call, so that the linker drops the fast path from other programs.
     pub(super) fn encode_step(&self) -> Vec<u8> {
         self.encode_with_fast_path(few_events::put)
     }
@@ -308,6 +317,8 @@ impl Delta {
         }
     }
 
+    /// Reads the body of a delta. Also returns its replica table and its time base, which the next message of a session
+    /// builds on.
     fn read(reader: &mut Reader<'_>) -> Result<(Self, Vec<ReplicaId>, TimeBase), DecodeError> {
         let mut time_base = TimeBase::default();
         let sender = read_replica(reader)?;
@@ -410,7 +421,9 @@ impl FullState {
     }
 }
 
+/// The ID status of an image whose replica may still write under its ID.
 const ID_USABLE: u8 = 0;
+/// The ID status of an image whose replica ID another program has also used.
 const ID_REUSED: u8 = 1;
 
 /// Reads an image in the current format, up to its live events. Returns a reader at that position, the replica table
@@ -426,7 +439,7 @@ fn open_image(bytes: &[u8]) -> Option<(Reader<'_>, DecodedTable, VersionVector)>
     Some((reader, table, context))
 }
 
-/// Reads whether the image's replica ID is superseded, and so can no longer write. Version 2 lacks this byte.
+/// Reads whether another program has also used the image's replica ID. Format version 2 lacks this byte.
 fn read_is_id_reused(reader: &mut Reader<'_>) -> Result<bool, DecodeError> {
     let offset = reader.offset();
     match reader.byte()? {
@@ -444,7 +457,8 @@ fn replica_table_of(vectors: &[&VersionVector], live: &LiveEvents<'_>) -> Replic
     table
 }
 
-/// Writes the body of a delta. Returns the replica table and the clock, which the next message of a session builds on.
+/// Writes the body of a delta. Returns the replica table and the time base, which the next message of a session builds
+/// on.
 fn put_delta_body(out: &mut Vec<u8>, view: &DeltaView<'_>) -> (ReplicaTable, TimeBase) {
     let (since, upto) = (&*view.since, view.upto);
     let (live, records) = (&view.live, &view.records);
@@ -515,7 +529,8 @@ fn read_state_and_history<'a, 'message: 'a>(
     Ok((live, rest))
 }
 
-/// Writes the extra replicas, which occur only in tombstones, and then the tombstones. These must be above `since`.
+/// Writes the replicas that occur only in tombstones (the *extra* replicas), and then the tombstones. The dot of each
+/// tombstone must be above `since`.
 fn put_journal(
     out: &mut Vec<u8>,
     table: &mut ReplicaTable,

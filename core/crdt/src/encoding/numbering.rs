@@ -1,4 +1,5 @@
-//! The numbers that a session assigns to replicas, so that a message can use one byte instead of a full ID.
+//! The numbers that a [`Session`](super::Session) (a stream of deltas) assigns to replicas, so that a message can use
+//! one byte instead of a full replica ID.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -11,6 +12,7 @@ use crate::codec::{DecodeError, Reader};
 pub(super) struct ReplicaNumbering {
     /// The replicas, indexed by number.
     pub(super) replicas: Vec<ReplicaId>,
+    /// The number of each replica: the inverse of `replicas`.
     pub(super) numbers: BTreeMap<ReplicaId, u64>,
 }
 

@@ -1,7 +1,10 @@
 //! A fast path for the most common delta: the next event of one replica, which supersedes at most one event.
 //!
-//! It produces the same bytes as the column encoder. Setting up that encoder takes several times as long as writing one
-//! event.
+//! The bytes are the same as from the general column encoder, which takes several times as long to set up as one event
+//! takes to write.
+//!
+//! A delta's body has a replica table, the version vectors `since` and `upto`, the events, and a *journal*. The journal
+//! lists the replicas that only tombstones mention (the *extra* replicas), and then the tombstones ([`Record`]).
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -15,18 +18,21 @@ use crate::{Delta, Dot, Epoch, Record, ReplicaId, VersionVector};
 
 /// An empty journal: no extra replicas and no tombstones.
 pub(super) const EMPTY_JOURNAL: [u8; 2] = [0, 0];
-/// The start of a journal with no extra replicas and one tombstone, which reuses the event's path.
+/// The start of a journal with one tombstone. The bytes mean: no extra replicas, one tombstone, and no new paths (the
+/// tombstone has the event's path).
 const ONE_TOMBSTONE: [u8; 3] = [0, 1, 0];
-/// The tombstone's next fields: it has the same counter and time as the event, and removes exactly one dot.
+/// The fields that follow the tombstone's replica index. The bytes mean: the same counter as the event, the same time
+/// as the event, and exactly one removed dot.
 const ONE_REMOVED_DOT: [u8; 3] = [0, 0, 0];
 
-/// Writes a delta of one event, if it has so few replicas that its columns are plain varints. For any other delta,
-/// returns `None` and writes nothing.
+/// Writes a delta that has one event and fewer than [`MIN_PACKED_LEN`] replicas, so that its columns are plain varints.
+/// For any other delta, returns `None` and writes nothing.
 pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let ([event], len @ ..MIN_PACKED_LEN) = (&delta.live[..], delta.upto.len()) else {
         return None;
     };
     let Dot { replica, counter } = event.dot;
+    // The only tombstone allowed is the event's own, and it must remove (`kills`) exactly one dot.
     let superseded = match &delta.records[..] {
         [] => None,
         [record]
@@ -39,6 +45,8 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         }
         _ => return None,
     };
+    // Check that `since` equals `upto` without the event. Also find the table indices of the event's author and of the
+    // superseded event's author.
     let (mut since_counter, mut since) = ([0; MIN_PACKED_LEN], delta.since.iter());
     let (mut author, mut superseded_author) = (None, None);
     for (index, (id, upto)) in delta.upto.iter().enumerate() {
@@ -63,6 +71,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     for &counter in &since_counter[..len] {
         put_varint(out, counter);
     }
+    // Write `upto` minus `since`, which is one for the author and zero for every other replica.
     for index in 0..len {
         out.push((index == author).into());
     }
@@ -109,6 +118,7 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
         epoch: Epoch(reader.varint().ok()?),
         ..Delta::default()
     };
+    // Each row holds a replica and its counter in `since`.
     let mut rows = [(delta.sender, 0); MIN_PACKED_LEN - 1];
     let rows = rows.get_mut(..reader.byte().ok()?.into())?;
     let author = read_table_and_vectors(reader, rows).filter(|_| is_at_single_event(reader))?;
@@ -116,6 +126,7 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
     (single.index == author as u64).then_some(())?;
     let event = single.into_next_event(rows[author].0, rows[author].1)?;
     if reader.ahead() != EMPTY_JOURNAL {
+        // Expects the given bytes, then reads a replica index. A table of one replica has no indices.
         let mut index_after = |bytes: [u8; 3]| {
             (reader.take(bytes.len()).ok()? == bytes).then_some(())?;
             let index = if rows.len() > 1 {
@@ -146,8 +157,8 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
     Some(delta)
 }
 
-/// Reads the replica table and `since` into `rows`, and then reads `upto`. Exactly one replica must advance, by one
-/// event. Returns its index.
+/// Reads the replica table and `since` into `rows`, and then reads `upto`. Returns the index of the event's author, or
+/// `None` unless `upto` exceeds `since` by exactly one event.
 fn read_table_and_vectors(reader: &mut Reader<'_>, rows: &mut [(ReplicaId, u64)]) -> Option<usize> {
     let (mut previous, mut author) = (None, None);
     for row in &mut *rows {

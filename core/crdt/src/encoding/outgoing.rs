@@ -1,8 +1,8 @@
 //! Encodes updates and sync responses directly from a store.
 //!
 //! A [`Delta`](crate::Delta) or a [`FullState`](crate::FullState) owns copies of its events, so that it can be
-//! inspected, split or sent in a session. This module skips the copies for an update that only needs encoding, because
-//! creating and freeing them takes half as long as the encoding itself.
+//! inspected, split or sent in a session. Creating and freeing those copies takes half as long as the encoding itself.
+//! This module therefore encodes an update without building either type.
 
 use alloc::vec::Vec;
 
@@ -25,7 +25,7 @@ pub struct NewsBytes {
 }
 
 impl Store {
-    /// Answers a sync request like [`answer`](Self::answer), but returns the encoded response.
+    /// Answers a sync request (a [`Greeting`]) like [`answer`](Self::answer), but returns the encoded response.
     ///
     /// Returns `None` if the requester lacks nothing.
     pub fn answer_bytes(&self, greeting: &Greeting) -> Option<NewsBytes> {
@@ -34,6 +34,8 @@ impl Store {
         }
         let since = self.delta_base(greeting);
         let update = self.news_since(since);
+        // A delta comes with the time of each author's last event before the delta. The receiver compares these times
+        // with its own to detect a reused replica ID.
         let since = since.filter(|_| !update.is_full);
         let base = since.map(|since| since.meet(self.context()));
         let dots = base
@@ -48,9 +50,10 @@ impl Store {
 
     /// Encodes the update for a replica whose version vector is `since`.
     ///
-    /// The update is the result of [`delta_since`](Self::delta_since). If that or `since` is `None`, it is the
-    /// [`full_state`](Self::full_state).
+    /// The update is normally the [delta](Self::delta_since). It is the [full state](Self::full_state) if `since` is
+    /// `None`, or if the delta would need tombstones that were pruned.
     pub fn news_since(&self, since: Option<&VersionVector>) -> NewsBytes {
+        // A document's collaborative text is not stored as plain events, so it cannot be encoded without copies.
         if !self.texts.is_empty() {
             let delta = since.and_then(|since| self.delta_since(since));
             return NewsBytes {

@@ -1,4 +1,6 @@
-//! The encoding of snapshot pieces. They have no checksum, because the enclosing log or message has one.
+//! The encoding of a [`Piece`]: one part of a store's snapshot, which is sent in parts of a bounded size.
+//!
+//! A piece has no checksum, because the enclosing log or message has one.
 
 use alloc::vec::Vec;
 
@@ -70,6 +72,8 @@ impl Piece {
     }
 }
 
+/// Writes gaps: sorted ranges of dots whose events are not live. The ranges are grouped by replica. Each is written as
+/// the number of counters since the previous range, and its length minus one.
 fn put_gaps(out: &mut Vec<u8>, gaps: &[Span]) {
     for run in gaps.chunk_by(|a, b| a.replica == b.replica) {
         put_replica(out, run[0].replica);

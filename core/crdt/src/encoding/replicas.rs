@@ -1,8 +1,12 @@
 //! The encoding of replica IDs and version vectors, and the replica table, which lets a dot use an index for its ID.
 //!
-//! The replicas in the version vector are not enough for the table. A closed replica has no entry in the vector, but
-//! its dots can still be live or occur in tombstones. The table therefore lists exactly the replicas that the encoded
-//! data refers to, so equal data always has the same table.
+//! A message's table lists exactly the replicas that the message refers to, so equal data always has the same table.
+//! The replicas of the version vector would not be enough. The vector drops a replica that has left the cluster, but
+//! that replica's dots can still occur in live events and in tombstones.
+//!
+//! The table has two sorted parts. The *main* replicas occur in a version vector or in a live event. The *extra*
+//! replicas occur only in tombstones. (A [`Session`](super::Session) message after the first lists all its replicas as
+//! main.)
 
 use alloc::vec::Vec;
 
@@ -16,10 +20,9 @@ use crate::{ReplicaId, VersionVector};
 /// The replica table of a message that is being encoded.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ReplicaTable {
-    /// The replicas of the state, sorted, followed by the extra replicas, sorted. Extra replicas occur only in
-    /// tombstones.
+    /// The main replicas, followed by the extra replicas.
     replicas: Vec<ReplicaId>,
-    /// The number of replicas before the extra ones.
+    /// The number of main replicas.
     main_len: usize,
 }
 
@@ -27,6 +30,7 @@ pub(super) struct ReplicaTable {
 #[derive(Clone, Debug)]
 pub(super) struct DecodedTable {
     replicas: Vec<TableEntry>,
+    /// The number of main replicas, which come first in `replicas`.
     main_len: usize,
     /// The byte offset of the table, for errors.
     offset: usize,
@@ -55,14 +59,14 @@ impl ReplicaTable {
         }
     }
 
-    /// Adds replicas of the state. It must not be called after extra replicas were added.
+    /// Adds main replicas. Call this before [`add_extras`](Self::add_extras).
     pub(super) fn add(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
         add_rows(&mut self.replicas, &mut replicas.into_iter());
         self.main_len = self.replicas.len();
     }
 
-    /// Appends the replicas that occur only in tombstones. They come last, so that the encoding of the state does not
-    /// depend on the tombstones.
+    /// Appends those of `replicas` that the table lacks, as extra replicas. They come last so that they do not shift
+    /// the main replicas' indices. Otherwise the bytes of the live events would depend on which tombstones were pruned.
     pub(super) fn add_extras(&mut self, replicas: impl IntoIterator<Item = ReplicaId>) {
         let mut extras = Self::of(replicas).replicas;
         extras.retain(|&replica| index_of(&self.replicas, replica).is_none());
@@ -74,7 +78,7 @@ impl ReplicaTable {
         &self.replicas
     }
 
-    /// Returns the number of replicas, excluding the extra ones.
+    /// Returns the number of main replicas.
     pub(super) fn main_len(&self) -> usize {
         self.main_len
     }
@@ -115,8 +119,8 @@ impl DecodedTable {
         }
     }
 
-    /// Reads the extra replicas. Fails if an earlier entry is still unused, because a replica that only tombstones use
-    /// must be listed as an extra one.
+    /// Reads the extra replicas. Fails if the message has not yet used every main replica, because a replica that only
+    /// tombstones use must be listed as an extra one.
     pub(super) fn read_extras(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
         self.check_all_used()?;
         let offset = reader.offset();
@@ -133,7 +137,7 @@ impl DecodedTable {
         self.replicas.len()
     }
 
-    /// Returns the number of replicas, excluding the extra ones.
+    /// Returns the number of main replicas.
     pub(super) fn main_len(&self) -> usize {
         self.main_len
     }
@@ -143,7 +147,7 @@ impl DecodedTable {
         self.replicas.iter().map(|entry| entry.replica)
     }
 
-    /// Returns the index of a replica, or `None` if it is absent or an extra replica.
+    /// Returns the index of a main replica, or `None` for any other replica.
     pub(super) fn index_of(&self, replica: ReplicaId) -> Option<usize> {
         let main = &self.replicas[..self.main_len];
         position(main, replica, |entry| entry.replica).ok()
@@ -167,7 +171,8 @@ impl DecodedTable {
         let offset = reader.offset();
         let counters = read_column(reader, self.main_len)?;
         let mut vector = since.clone();
-        // Collect the replicas that `since` lacks, and join them at once. Inserting each would take quadratic time.
+        // Collect the replicas that `since` lacks in `new`, and merge them into the sorted `vector` in one step.
+        // Inserting them one by one would take quadratic time.
         let mut new = VersionVector::new();
         for (entry, increase) in self.replicas.iter_mut().zip(counters) {
             // A zero does not count as a use of the replica.
@@ -207,7 +212,8 @@ fn index_of(sorted: &[ReplicaId], replica: ReplicaId) -> Option<usize> {
     position(sorted, replica, |&replica| replica).ok()
 }
 
-/// Writes a column with `vector` minus `since` for each replica of the state, including zeros.
+/// Writes a column with one value per main replica: its counter in `vector` minus its counter in `since`, even if that
+/// is zero.
 pub(super) fn put_counters(
     out: &mut Vec<u8>,
     table: &ReplicaTable,

@@ -6,8 +6,9 @@
 //! or reordered message, and the checksum reveals a message from another session. The receiver then returns an error
 //! and changes nothing, and the sender restarts with a self-contained message.
 //!
-//! A decoded delta always has its exact `since`, so the receiver still detects missing events. A message omits `since`
-//! if it equals the previous `upto`, and otherwise holds the difference.
+//! A delta holds the events between two version vectors, `since` and `upto`. A message omits `since` if it equals the
+//! previous message's `upto`, and otherwise holds the difference between the two. The decoder always restores the exact
+//! `since`, so the receiver can still detect missing events.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -32,8 +33,9 @@ use crate::{
 /// A stateful codec that compresses a one-way stream of deltas between two replicas.
 ///
 /// The sender keeps one session to encode, and the receiver keeps another to decode. Each message builds on the
-/// previous message, so only a receiver that has decoded every message since the last reset accepts it. A session takes
-/// the memory of two version vectors. With or without a session, send only events that are durable.
+/// previous message, so only a receiver that has decoded every message since the last reset accepts it. A session uses
+/// about as much memory as two version vectors. With or without a session, send only events that you have saved to
+/// disk.
 ///
 /// ```
 /// use quorate::crdt::{Path, ReplicaId, Session, Store, Write};
@@ -52,16 +54,17 @@ use crate::{
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Session {
-    /// Increases with each reset. The receiver accepts a restart only if it has a higher generation.
+    /// The number of the session's current run, which increases with each reset. The receiver accepts a restart only
+    /// from a higher generation.
     generation: u64,
     /// The number of the next message. Message 0 starts the session.
     next: u64,
-    /// The state after the last message, or the default before the first message.
+    /// The data that the next message is encoded relative to. It has default values before the first message.
     base: Base,
 }
 
-/// An error from decoding a message in a compressed stream of CRDT deltas between two replicas. The session is
-/// unchanged, and the sender must [reset](Session::reset).
+/// An error from decoding a message of a [`Session`]. The receiver's session is unchanged, and the sender must
+/// [reset](Session::reset) its own.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SessionError {
     /// Earlier messages of the session were lost or have not arrived yet.
@@ -93,7 +96,7 @@ pub enum SessionError {
     Encoding(EncodingError),
 }
 
-/// The state that both sides share after a message. The next message is encoded relative to it.
+/// The data that both sides share after a message. The next message is encoded relative to this data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Base {
     /// The hash of the last message.
@@ -102,11 +105,13 @@ struct Base {
     epoch: Epoch,
     /// The `upto` of the last message.
     upto: VersionVector,
+    /// The time that the next message's first event time is relative to.
     time_base: TimeBase,
+    /// The short numbers that messages use in place of replica IDs.
     numbering: ReplicaNumbering,
 }
 
-/// Message flag: `since` differs from the previous `upto`.
+/// Message flag: the message includes `since`, because it differs from the previous `upto`.
 const HAS_OWN_SINCE: u8 = 1;
 /// Message flag: the message introduces replicas that have no number yet.
 const NEW_REPLICAS: u8 = 2;
@@ -114,12 +119,13 @@ const NEW_REPLICAS: u8 = 2;
 const HAS_TOMBSTONES: u8 = 4;
 
 impl Session {
-    /// Creates a stateful codec that compresses a one-way stream of CRDT deltas between two replicas, starting with a
-    /// self-contained message.
+    /// Creates a session whose first message is self-contained.
     ///
-    /// The receiver rejects a restart whose `generation` is not higher than the last. If the sender loses its session
-    /// in a crash, pass a higher `generation` than ever before, such as the current time. Alternatively, create new
-    /// sessions on both sides, as on a new connection. Otherwise, pass zero.
+    /// Normally, pass zero for `generation`. A receiver that has decoded earlier messages accepts a restart only from a
+    /// higher generation. If the sender loses its session in a crash, you therefore have two choices:
+    ///
+    /// - Pass a higher `generation` than ever before, such as the current time.
+    /// - Create new sessions on both sides, as on a new connection.
     pub fn new(generation: u64) -> Self {
         Self {
             generation,
@@ -128,8 +134,7 @@ impl Session {
         }
     }
 
-    /// Restarts this compressed stream of deltas, so that the receiver can decode the next message without any earlier
-    /// ones.
+    /// Restarts the session, so that the receiver can decode the next message without any earlier ones.
     ///
     /// Call it on the sender when the receiver has rejected a message or may have missed one.
     pub fn reset(&mut self) {
@@ -138,7 +143,7 @@ impl Session {
         }
     }
 
-    /// Encodes a delta as the next message of this compressed stream between two replicas.
+    /// Encodes a delta as the next message of the session.
     ///
     /// You must send the message or reset the session. The session resets itself when the delta's sender or epoch
     /// changes.
@@ -146,12 +151,13 @@ impl Session {
         self.encode_view(&DeltaView::of(delta))
     }
 
-    /// Encodes the events that `store` has beyond the version vector `since` as the next message of this compressed
-    /// stream of deltas.
+    /// Encodes the events that `store` has beyond the version vector `since` as the next message of the session.
     ///
-    /// The bytes are the same as from [`encode`](Self::encode) on [`delta_since`](Store::delta_since), but skipping the
-    /// copy halves the time. Returns `None` if the tombstones that the delta needs were pruned.
+    /// The bytes are the same as from calling [`delta_since`](Store::delta_since) and then [`encode`](Self::encode).
+    /// This method takes half the time, because it does not copy the events. Returns `None` if the delta would need
+    /// tombstones that were pruned.
     pub fn encode_since(&mut self, store: &Store, since: &VersionVector) -> Option<Vec<u8>> {
+        // A document's collaborative text is not stored as plain events, so it cannot be encoded without copies.
         if !store.texts.is_empty() {
             return Some(self.encode(&store.delta_since(since)?));
         }
@@ -162,8 +168,9 @@ impl Session {
         Some(self.encode_view(&view))
     }
 
-    /// Checks for the fast path: the store is ahead of the last message by exactly one live event, which left no
-    /// tombstone. Returns the number of the event's replica, and the event.
+    /// Checks whether the next message is a *follow-up*, which has a fast path. A follow-up holds exactly one live
+    /// event beyond the last message, and no tombstone. If so, returns the session's number for the event's replica,
+    /// and the event.
     fn as_follow_up<'a>(&self, store: &'a Store, since: &VersionVector) -> Option<(u64, Live<'a>)> {
         let (sender, epoch) = (store.replica(), store.epoch());
         let continues = self.next > 0 && (sender, epoch) == (self.base.sender, self.base.epoch);
@@ -199,8 +206,7 @@ impl Session {
         }
     }
 
-    /// Decodes the next message of this compressed stream between two replicas into a delta. A restart with a newer
-    /// generation is accepted at any time.
+    /// Decodes the next message of the session into a delta. A restart with a newer generation is accepted at any time.
     ///
     /// # Errors
     ///
@@ -211,8 +217,8 @@ impl Session {
         Ok(delta)
     }
 
-    /// Decodes the next message of this compressed stream into an existing delta, reusing its buffers if the message is
-    /// a single add.
+    /// Decodes the next message of the session into an existing delta. If the message holds one event and no tombstone,
+    /// the delta's buffers are usually reused.
     ///
     /// # Errors
     ///
@@ -276,7 +282,8 @@ impl Session {
         let (live, records) = (&view.live, &view.records);
         let table = table_of_message(view);
         let has_own_since = *view.since != self.base.upto;
-        // The replicas of the previous `upto` already have numbers, so `since` matters only if it differs.
+        // Find the replicas that need a number. If `since` equals the previous `upto`, all its replicas already have
+        // one.
         let since = view.since.iter().filter(|_| has_own_since);
         let mentioned = table.replicas().iter().copied();
         let mentioned = mentioned.chain(since.map(|(replica, _)| replica));
@@ -316,7 +323,8 @@ impl Session {
         bytes
     }
 
-    /// Decodes a message after the first. It may number new replicas before it fails, which the caller must undo.
+    /// Decodes a message after the first. If it fails, the caller must remove any replicas that it added to the
+    /// numbering.
     fn decode_next(&mut self, mut reader: Reader<'_>, hash: u64) -> Result<Delta, SessionError> {
         let numbered_before = self.base.numbering.replicas.len();
         let offset = reader.offset();

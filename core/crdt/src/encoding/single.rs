@@ -1,7 +1,10 @@
-//! A fast path for a single live event, which is what most messages hold.
+//! A fast path for a list of one live event, which is what most messages hold.
 //!
-//! It produces the same bytes as the column encoder, but does not set up the columns, each of which reserves room for a
-//! whole block of values.
+//! The bytes are the same as from the general column encoder. That encoder is slower to set up, because each of its
+//! columns reserves room for a whole block of values.
+//!
+//! The event's dot is written as an index into the message's replica table, and a counter relative to the version
+//! vector `since`, at which the delta starts.
 
 use alloc::vec::Vec;
 
@@ -11,11 +14,11 @@ use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink as _, put_varint};
 use crate::{Dot, Live, LiveEvent, Path, Payload, ReplicaId};
 
-/// A decoded live event whose dot is not yet resolved.
+/// A decoded live event whose dot is still in its encoded form, as `index` and `skipped`.
 pub(super) struct SingleEvent {
     /// The index of the event's replica in the table, or zero if the table has only one replica.
     pub(super) index: u64,
-    /// The number of counters skipped between the replica's entry in `since` and this event.
+    /// The number of counters between the replica's entry in `since` and this event. It is zero for the next event.
     pub(super) skipped: u64,
     at: Micros,
     path: Path,
@@ -64,7 +67,7 @@ impl SingleEvent {
         })
     }
 
-    /// Like [`into_event`](Self::into_event), but returns `None` unless the event directly follows the counter `since_counter`.
+    /// Like [`into_event`](Self::into_event), but returns `None` unless the event's counter is `since_counter + 1`.
     #[inline]
     pub(super) fn into_next_event(
         self,
@@ -74,7 +77,8 @@ impl SingleEvent {
         (self.skipped == 0).then(|| self.into_event(replica, since_counter))?
     }
 
-    /// Resolves the dot, given the event's replica and its counter in `since`. Returns `None` if the counter overflows.
+    /// Builds the event, given its replica and that replica's counter in `since`. Returns `None` if the event's counter
+    /// overflows.
     pub(super) fn into_event(self, replica: ReplicaId, since_counter: u64) -> Option<LiveEvent> {
         let counter = since_counter.checked_add(self.skipped)?.checked_add(1)?;
         Some(LiveEvent {

@@ -1,7 +1,8 @@
-//! The encoding of the messages between replicas.
+//! The encoding of [`SyncMessage`], which the replicas of a cluster send each other.
 //!
-//! A delta or a full state is embedded with its own frame. A program that stores messages can therefore identify their
-//! contents, and the format of updates can change without affecting this one.
+//! A message embeds a delta or a full state as a complete frame, with its own header and checksum. A program that
+//! stores messages can therefore identify their contents, and the format of updates can change without affecting the
+//! format of messages.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;

@@ -1,4 +1,7 @@
-//! Delta encoding of event times, in dot order. One replica's times rarely decrease, so the differences are small.
+//! The encoding of event times as differences. Events are sorted by dot, so each replica's events are adjacent and in
+//! the order of their creation. Consecutive times are therefore usually close.
+//!
+//! A message has up to two *sections* with times: its live events and its tombstones.
 
 use alloc::vec::Vec;
 
@@ -7,7 +10,7 @@ use crate::Micros;
 use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader, put_varint};
 
-/// The base for the first time of the next section (live events or tombstones): the first time of the previous section.
+/// The first time of the previous section, initially zero. The next section's first time is written relative to it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct TimeBase(u64);
 
@@ -27,11 +30,15 @@ impl TimeBase {
 
 /// An encoder for the times of events that are sorted by dot.
 ///
-/// The first time is relative to the [`TimeBase`]. Each later time is relative to the previous time of the same replica
-/// or, if there is none, to the first time.
+/// Each time is written as a difference:
+///
+/// - The section's first time is relative to the [`TimeBase`].
+/// - The first time of every further replica is relative to the section's first time.
+/// - Any other time is relative to the previous time of the same replica.
 #[derive(Debug)]
 pub(super) struct TimesEncoder {
     first: Option<u64>,
+    /// The replica and the time of the previous event.
     previous: (ReplicaId, u64),
     differences: ColumnEncoder,
 }

@@ -1,8 +1,10 @@
-//! The column encoding of tombstones, sorted by dot.
+//! The column encoding of tombstones ([`Record`]), sorted by dot.
+//!
+//! A tombstone has the dot, path and time of the event that left it, and the dots that the event removed (`kills`). The
+//! format is optimized for tombstones that remove exactly one dot, as nearly all do.
 //!
 //! The same few elements tend to be added and removed repeatedly, so each path is written once and referred to by
-//! index. A path that has a live event is not written again. The format is optimized for tombstones that remove exactly
-//! one dot, as nearly all do.
+//! index. A path that already occurs among the message's live events is not written again.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -20,10 +22,11 @@ use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
 use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
 
-/// The earlier parts of a message that the tombstones are encoded against: the live events, whose paths they reuse, and
-/// the version vector that their dots are above.
+/// The earlier parts of a message, which the encoding of the tombstones refers to.
 pub(super) struct Preceding<'a> {
+    /// The live events, whose paths the tombstones reuse.
     pub(super) live: &'a LiveEvents<'a>,
+    /// A version vector below the dots of all tombstones. Their counters are written relative to it.
     pub(super) since: &'a VersionVector,
 }
 
@@ -77,8 +80,10 @@ pub(super) fn read_tombstones(
     })
 }
 
-/// Writes the paths that have no live event. Then writes each tombstone's path as an index into the live paths followed
-/// by those paths.
+/// Writes the tombstones' paths in two parts:
+///
+/// 1. The *new paths*, which are those that `live` lacks.
+/// 2. For each tombstone, an index into the concatenation of `live` and the new paths.
 fn put_tombstone_paths(out: &mut Vec<u8>, live: &[&[u8]], tombstones: &[&Record]) {
     let paths: Vec<&[u8]> = tombstones
         .iter()
@@ -154,7 +159,8 @@ fn have_common_path(paths: &[&[u8]], new_paths: &[&[u8]]) -> bool {
     })
 }
 
-/// Writes the dots of the tombstones as two columns: the increase in replica index, and the number of skipped counters.
+/// Writes the tombstones' own dots as two columns, both relative to the previous tombstone: the increase in replica
+/// index, and the number of skipped counters. A replica's first counter is relative to `since`.
 fn put_sorted_dots(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
@@ -206,8 +212,11 @@ fn read_sorted_dots(
     Ok(dots)
 }
 
-/// Writes the dots that the tombstones remove. First comes their total minus the number of tombstones. Unless that is
-/// zero, each tombstone's count minus one follows. The dots come last.
+/// Writes the dots that the tombstones remove, in three parts:
+///
+/// 1. The *surplus*: the number of removed dots minus the number of tombstones.
+/// 2. For each tombstone, its number of removed dots minus one. This column is omitted if the surplus is zero.
+/// 3. The removed dots, as a column of replica indices and a column of counters minus one.
 fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, tombstones: &[&Record]) {
     let count_minus_one = |tombstone: &&Record| (tombstone.kills.len() as u64).wrapping_sub(1);
     let surplus = tombstones

@@ -1,9 +1,12 @@
 //! Recovery of a counter after two programs have counted under the same replica ID.
 //!
-//! A [row](super::row) is a running total. Two rows with the same ID cannot simply be added, because both include the
-//! total from before the programs diverged. A replica therefore remembers a baseline: its row as it was loaded from
-//! disk, or as another replica last confirmed it. To recover, the replica accepts the other program's row, and writes
-//! the amount counted since the baseline under a new ID.
+//! A [row](super::row) is one replica's running total. The two programs' rows cannot simply be added, because both
+//! include the total from before the programs diverged. A replica therefore remembers a *baseline*: the last version of
+//! its row that another program may also have. The baseline is taken when the counter is loaded, and whenever a sync
+//! shows that a peer has the same state.
+//!
+//! To recover, the replica accepts the other program's row. It then writes the amount that it counted since the
+//! programs diverged to a new row, under a new ID.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -16,12 +19,12 @@ use crate::{
     Write,
 };
 
-/// The baseline: the last version of this replica's row that other programs may also have. It takes 40 bytes of memory
-/// and is not saved.
+/// One version of this replica's row, such as the baseline. It takes 40 bytes of memory and is not saved.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RowSnapshot {
-    /// The counter of the row's dot, or zero if there was no row.
+    /// The sequence number in the dot of the event that wrote this version, or zero if there was no row.
     counter: u64,
+    /// The time of that event.
     at: Micros,
     /// The row's totals, 64 bits each.
     payload: Payload,
@@ -45,9 +48,10 @@ macro_rules! impl_row_counter {
 
             /// Recovers from a reused replica ID and continues under the new ID `replica`.
             ///
-            /// The amount that this replica counted since it was loaded, or since a sync last showed another replica
-            /// with the same state, is written again under the new ID. If that amount can no longer be determined, [the
-            /// error](crate::ReconcileError::Rows) reports the totals of both sides.
+            /// The *baseline* is the point at which this counter was loaded, or at which a sync last showed a peer with
+            /// the same state. The amount that this replica counted after the baseline is written again under the new
+            /// ID. If that amount can no longer be determined, [the error](crate::ReconcileError::Rows) reports the
+            /// totals of both sides.
             fn reconcile(
                 &mut self,
                 now: $crate::Micros,
@@ -61,6 +65,7 @@ macro_rules! impl_row_counter {
                 Ok(())
             }
 
+            /// Takes a new baseline, because a sync has shown that a peer has the same state.
             fn confirmed(&mut self) {
                 self.baseline = RowSnapshot::current(&self.store);
             }
@@ -78,8 +83,10 @@ impl RowSnapshot {
         row.map_or_else(Self::default, |live| Self::from(&live.into()))
     }
 
-    /// Merges another replica's full state. If another program wrote rows under this replica's ID, the store continues
-    /// under the ID `replica`, whose row receives the amount counted here since the last common row.
+    /// Merges the full state `theirs` into `store`. `self` is the baseline.
+    ///
+    /// If another program wrote rows under this replica's ID, the store switches to `new_id`. The row of `new_id`
+    /// receives the amount counted locally since the last row that both programs share.
     pub(super) fn reconcile(
         &self,
         store: &mut Store,
@@ -104,32 +111,40 @@ impl RowSnapshot {
         Ok(())
     }
 
-    /// Returns the last version of this replica's row that both sides share, or `None` if no other program has written
-    /// under this replica's ID.
+    /// Returns the last version of this replica's row that both `store` and `theirs` share. `self` is the baseline.
+    ///
+    /// Returns `None` if no other program has written under this replica's ID. Fails if the two sides have conflicting
+    /// rows, and their last shared version is unknown.
     fn last_common_row(
         &self,
         store: &Store,
         theirs: &FullState,
     ) -> Result<Option<Self>, ReconcileError> {
         let (own_id, mut common) = (store.replica(), self.clone());
+        // `is_superseded` means that an earlier message has already revealed the reuse.
         let mut is_id_reused = store.is_superseded();
         for row in &theirs.live {
             let Dot { replica, counter } = row.dot;
             let is_own = replica == own_id;
+            // This store has not seen the row. If the row has this replica's ID, another program must have written it.
             if counter > store.context().get(replica) {
                 is_id_reused |= is_own;
                 continue;
             }
             let local = store.get(row.dot);
             match store.made_at(row.dot) {
+                // Both sides have the same event under this dot.
                 Some(at) if at == row.at && local.is_none_or(|local| local == row.into()) => {
                     if is_own {
                         common = row.into();
                     }
                 }
+                // The two programs wrote different events under this dot after the baseline.
                 Some(_) if is_own && counter > self.counter => is_id_reused = true,
-                // The other side has an older row whose tombstone was pruned here, so it cannot be compared.
+                // This store has seen this version of the row but no longer has it, so the two sides cannot be
+                // compared. Assume that they agree if the row is another replica's, or is no newer than the baseline.
                 None if !is_own || counter <= self.counter => {}
+                // The rows differ or cannot be compared, and the baseline does not tell where they diverged.
                 _ => return Err(conflicting_rows(store, row)),
             }
         }
@@ -166,6 +181,7 @@ impl RowSnapshot {
         FullState {
             sender: own_id,
             epoch: store.epoch(),
+            // The state has no tombstones (`records`), so its pruning horizon (`floor`) covers every event.
             floor: context.clone(),
             context,
             live,
@@ -173,7 +189,7 @@ impl RowSnapshot {
         }
     }
 
-    /// Returns the amounts by which the totals of `later` exceed those of `self`, encoded as a row.
+    /// Returns the amounts by which the totals of `later` exceed the totals of `self`, encoded as the payload of a row.
     fn totals_since(&self, later: &Self) -> Payload {
         let before = totals(&self.payload).chain(iter::repeat(0));
         let grown = totals(&later.payload).zip(before);

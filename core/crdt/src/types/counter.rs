@@ -1,13 +1,13 @@
 //! The resettable counter that maps use.
 //!
-//! A counter with one [row](super::row) per replica cannot be reset. The reset would remove the rows that it has seen,
-//! but a replica that counts concurrently would write its whole total again in a new event. That would restore
-//! everything from before the reset. Here each increment is a separate event, which holds only its own amount and
-//! supersedes nothing. A reset therefore removes exactly the increments that it has seen.
+//! A counter that keeps one running total per replica (a [row](super::row)) cannot be reset. The reset would remove the
+//! totals that it has seen, but a replica that counts concurrently would write its whole total again, including the
+//! increments from before the reset. In this module's counter, each increment is a separate event, which holds only its
+//! own amount and supersedes nothing. A reset therefore removes exactly the increments that it has seen.
 //!
-//! The cost is one live event per increment until the next reset, so a host that counts often should batch its
-//! increments. The store does not fold increments into one sum, even when every replica has them: a reset from a stale
-//! replica could cover only part of that sum, and there is no verified way to handle this.
+//! The cost is one stored event per increment until the next reset, so an application that counts often should batch
+//! its increments. The store never folds increments into one sum, even when every replica has them. A stale replica
+//! could send a reset that covers only part of that sum, and there is no verified way to apply such a reset.
 
 use alloc::boxed::Box;
 

@@ -17,8 +17,8 @@ pub trait Element: Sized {
     /// Decodes a value, or returns `None` if the bytes are not a valid encoding.
     fn from_bytes(bytes: &[u8]) -> Option<Self>;
 
-    /// Returns whether the bytes are a valid encoding. It is called for all incoming data, so override it if you can
-    /// check the bytes without building a value.
+    /// Returns whether the bytes are a valid encoding. All incoming data passes through this method, so override it if
+    /// you can check the bytes without building a value.
     fn is_element(bytes: &[u8]) -> bool {
         Self::from_bytes(bytes).is_some()
     }

@@ -1,8 +1,8 @@
 //! The enable-wins flag.
 //!
 //! If one replica enables a flag while another disables it, last-writer-wins makes the result depend on their clocks.
-//! Here disabling removes only the enable events that the replica has seen, so a concurrent enable event keeps the flag
-//! enabled.
+//! In this flag, disabling removes only the enable events that the replica has seen, so a concurrent enable event keeps
+//! the flag enabled.
 
 use super::layout::{Layout, is_root};
 use super::standalone::{impl_standalone, store_accessors};
@@ -37,7 +37,8 @@ impl EwFlag {
         Self::from_store(Store::new(replica))
     }
 
-    /// Enables the flag. This wins over a concurrent disabling even if the flag was already enabled.
+    /// Enables the flag. Every call creates an event, even if the flag was already enabled, and that event wins over a
+    /// concurrent disabling.
     ///
     /// # Errors
     ///
@@ -78,6 +79,7 @@ impl Layout for EwFlag {
         is_root(path) && payload.is_empty()
     }
 
+    /// Returns whether an event at `path` may remove other events. A flag has events only at the root.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_root(path)
     }

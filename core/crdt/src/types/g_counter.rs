@@ -1,4 +1,4 @@
-//! The grow-only counter. [`row`](super::row) explains its per-replica entries.
+//! The grow-only counter. Each replica counts in its own entry, called a [row](super::row).
 
 use alloc::boxed::Box;
 
@@ -10,11 +10,12 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 
 /// A grow-only counter.
 ///
-/// Each replica that has counted keeps one entry, about 25 bytes when saved. Only that replica writes to the entry.
-/// If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts are
-/// lost.
+/// Each replica that has counted keeps one entry (its *row*), about 25 bytes when saved. Only that replica writes to
+/// the row. If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts
+/// are lost.
 ///
-/// The counter cannot be reset. The counters in a [`Doc`](crate::doc::Doc) or an [`OrMap`](super::OrMap) can.
+/// This counter cannot be reset. If you need that, use a counter in a [`Doc`](crate::doc::Doc) or an
+/// [`OrMap`](super::OrMap).
 ///
 /// ```
 /// use quorate::crdt::{GCounter, ReplicaId, Replicated};
@@ -31,7 +32,8 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, StoreError, Write};
 #[derive(Clone, Debug)]
 pub struct GCounter {
     store: Store,
-    /// The baseline for recovering from a reused replica ID. It is not part of the replicated state.
+    /// This replica's row when the counter was loaded, or when a peer last had the same state. If the replica ID turns
+    /// out to be reused, `reconcile` needs it to tell how much was counted locally. It is not replicated.
     baseline: RowSnapshot,
 }
 
@@ -62,7 +64,8 @@ impl GCounter {
     ///
     /// # Errors
     ///
-    /// Fails if this replica's total would overflow a `u64`, or if the replica ID is in use elsewhere or exhausted.
+    /// Fails if this replica's total would overflow a `u64`, or if the replica ID is in use elsewhere or has run out of
+    /// event counters.
     pub fn increment(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         increment(&mut self.store, now, &Path::root(), by)
     }
@@ -82,6 +85,7 @@ impl Layout for GCounter {
         is_row(path) && parse(payload).is_some()
     }
 
+    /// Returns whether an event at `path` may supersede other events. A new row supersedes the previous one.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_row(path)
     }

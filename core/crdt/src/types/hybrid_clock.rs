@@ -2,8 +2,8 @@
 //!
 //! Wall-clock timestamps can make a write lose against the write that it replaces: the clock can be set back, can
 //! return the same microsecond twice, or can lag behind a peer's clock. A hybrid logical clock (Kulkarni et al.,
-//! *Logical physical clocks*, 2014) follows the wall clock while that advances, and otherwise increments a logical
-//! counter.
+//! *Logical physical clocks*, 2014) follows the wall clock as long as the wall clock advances, and otherwise increments
+//! a logical counter.
 
 use core::fmt;
 
@@ -11,7 +11,7 @@ use crate::Micros;
 
 /// A hybrid logical timestamp: a wall-clock time and a counter that orders writes with the same time.
 ///
-/// Timestamps are ordered by time, then by counter. Those of different replicas can be equal.
+/// Timestamps are ordered by time, then by counter. Two replicas can issue equal timestamps.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stamp {
@@ -41,8 +41,8 @@ pub struct HybridClock {
 
 /// The error for a clock that has reached the maximum timestamp and cannot issue a later one.
 ///
-/// This takes a peer whose clock is wrong by half a million years. A check for clock skew rejects such a peer's
-/// messages.
+/// This happens only after a message from a peer whose clock is wrong by half a million years. To prevent it, check
+/// messages for clock skew with [`newest_stamp`](super::newest_stamp).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("cannot write: the clock has reached its maximum timestamp")]
 pub struct ClockExhausted;

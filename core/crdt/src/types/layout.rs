@@ -2,15 +2,18 @@
 //!
 //! An encoded store does not record which CRDT type wrote it. Without validation, a saved set could be loaded as a
 //! counter, which would read zero and then write its events into the set's state. A delta sent to the wrong type would
-//! add events that no method ever shows. Each type therefore describes its valid events, and all input is checked
-//! before any of it is merged: saved states by `load` and `decode`, and updates by [`Replicated`](crate::Replicated).
+//! add events that no method ever shows.
+//!
+//! Each type therefore describes its valid events in a [`Layout`], and all input is checked before any of it is merged.
+//! `load` and `decode` check saved states, and [`Replicated`](crate::Replicated) checks updates. Both live events and
+//! tombstones ([`Record`]) are checked.
 
 use crate::{
     Delta, Dot, EncodingError, ForeignEvent, FullState, Live, LiveEvent, Path, PathRef, Record,
     ReplicaId, Store, VersionVector,
 };
 
-/// The value of [`ForeignEvent::expected`] for an event at a path that another replica owns.
+/// The error text ([`ForeignEvent::expected`]) for an event whose author does not [own](Layout::owner) its path.
 pub(crate) const OWN_EVENT: &str = "an event of the entry's owner";
 
 /// The rules for which events are valid for a CRDT type, used to check updates and saved states.
@@ -28,7 +31,8 @@ pub trait Layout {
 
     /// Returns the only replica that may write at this path, or `None` if any replica may.
     ///
-    /// The owner computes each write from its current entry, so it would mistake another replica's write for its own.
+    /// For example, each entry of a counter has an owner, which computes its next total from the entry's current value.
+    /// If another replica could write there, the owner would mistake that value for its own total.
     fn owner(_path: PathRef<'_>) -> Option<ReplicaId> {
         None
     }
@@ -55,7 +59,7 @@ pub trait Layout {
 /// The reason why a saved state could not be loaded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LoadError {
-    /// The bytes are not a valid saved state, or the state already knows the new replica ID.
+    /// The bytes are not a valid saved state, or the new replica ID already occurs in the state.
     #[error(transparent)]
     Encoding(EncodingError),
     /// The bytes are the saved state of a different CRDT type.
@@ -63,7 +67,8 @@ pub enum LoadError {
     Foreign(ForeignEvent),
 }
 
-/// Checks the events and tombstones of `store` that `seen` does not contain, before a merge. O(their number).
+/// Checks the events and tombstones of `store` that the version vector `seen` does not cover, before a merge. The time
+/// is linear in the number of checked entries.
 pub(super) fn check_unseen<T: Layout + ?Sized>(
     store: &Store,
     seen: &VersionVector,
@@ -89,6 +94,7 @@ pub(crate) fn load<T: Layout + ?Sized>(
     check_store::<T>(Store::load(bytes, replica).map_err(LoadError::Encoding)?)
 }
 
+/// Returns the store if all its live events and tombstones are valid for `T`.
 pub(crate) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
     match first_invalid_event::<T>(store.iter_by_dot())
         .or_else(|| first_invalid_tombstone::<T>(store.journal()))
@@ -103,6 +109,7 @@ pub(super) fn is_root(path: PathRef<'_>) -> bool {
     path.as_bytes().is_empty()
 }
 
+/// Checks that the live events and the tombstones (`records`) of an update are valid for `T`.
 pub(crate) fn check<T: Layout + ?Sized>(
     live: &[LiveEvent],
     records: &[Record],
@@ -144,7 +151,8 @@ fn is_owned_by_another<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>) -> bool 
     T::owner(path).is_some_and(|owner| owner != dot.replica)
 }
 
-/// Returns the error for the first tombstone at a path where `T` never removes events, or that another replica owns.
+/// Returns the error for the first invalid tombstone. A tombstone is invalid if `T` never removes events at its path,
+/// or if its author does not own that path.
 pub(crate) fn first_invalid_tombstone<'a, T: Layout + ?Sized>(
     records: impl IntoIterator<Item = &'a Record>,
 ) -> Option<ForeignEvent> {

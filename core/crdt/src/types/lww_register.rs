@@ -5,10 +5,11 @@
 //!
 //! - **Writes are totally ordered.** Concurrent writes are compared by timestamp, then by replica ID, then by value.
 //!   The highest wins, and different writes never tie.
-//! - **A merge reads no clock.** The host checks a whole message for clock skew before it merges any of it.
-//!   [`newest_stamp`] returns the timestamp to check.
-//! - **Losing writes stay live** until a write or a removal has seen them. A removal that saw only the winner must
-//!   expose the loser, because that also happens on a replica that receives the loser after the removal.
+//! - **A merge reads no clock.** The application checks a whole message for clock skew before it merges any part of the
+//!   message. [`newest_stamp`] returns the timestamp to check.
+//! - **Losing writes are kept** until a later write or a removal has seen them. Suppose that a removal saw only the
+//!   winner. A replica that receives the loser after the removal shows the loser. A replica that received the loser
+//!   earlier must show the same value, so it must still have the loser.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -51,7 +52,8 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct LwwRegister<V> {
     store: Store,
-    /// Issues timestamps later than all seen so far. It is not part of the replicated state, and is rebuilt on load.
+    /// The clock for new writes, which has observed every merged timestamp. The clock is not part of the replicated
+    /// state, and is rebuilt on load.
     clock: HybridClock,
     value: PhantomData<V>,
 }
@@ -89,7 +91,8 @@ impl<V: Element> LwwRegister<V> {
     ///
     /// # Errors
     ///
-    /// Fails if the clock has reached its maximum timestamp, or if the replica ID is in use elsewhere or exhausted.
+    /// Fails if the clock has reached its maximum timestamp, or if the replica ID is in use elsewhere or has run out of
+    /// event counters.
     pub fn set(
         &mut self,
         now: Micros,
@@ -151,6 +154,7 @@ impl<V: Element> Layout for LwwRegister<V> {
         is_root(path) && Stamp::split(payload).is_some_and(|(_, value)| V::is_element(value))
     }
 
+    /// Returns whether an event at `path` may supersede other events. A register has events only at the root.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_root(path)
     }
@@ -170,8 +174,8 @@ impl Winner<&[u8]> {
 /// Returns the latest timestamp among the register writes in `live`, with its dot, or `None` if there are none.
 ///
 /// Use it to check for clock skew. If the timestamp is too far ahead of your clock, reject the whole message: neither
-/// merge nor acknowledge any of it. Skipping only that write would lose it forever, because the message's version
-/// vector marks it as seen. Lowering its timestamp would make replicas diverge.
+/// merge nor acknowledge any of it. If you skipped only the offending write, the message's version vector would still
+/// mark that write as seen, so no peer would send it again. Lowering the write's timestamp would make replicas diverge.
 ///
 /// `is_register` selects the paths of registers. For a map, use [`Kind::of_path`](super::Kind::of_path).
 pub fn newest_stamp(
@@ -197,7 +201,7 @@ pub(crate) fn winner<'a>(store: &'a Store, path: &'a Path) -> Option<Winner<&'a 
         .max_by_key(|write| (write.stamp, write.dot.replica, write.value))
 }
 
-/// Writes to the register at `path`, with a timestamp later than those of its live writes.
+/// Writes to the register at `path`, with a timestamp later than that of every write that the register still holds.
 pub(crate) fn write(
     store: &mut Store,
     clock: &mut HybridClock,
@@ -208,6 +212,7 @@ pub(crate) fn write(
     let mut ticked = *clock;
     observe_live_writes(&mut ticked, store, path);
     let mut stamp = ticked.tick(now).map_err(WriteError::Clock)?;
+    // `enforces` is always true, except in mutation tests (feature `mutants`), which inject this bug.
     if !store.enforces(Rule::StampsAreHybrid) {
         stamp = Stamp {
             time: now,
@@ -236,13 +241,15 @@ pub(crate) fn observe_events(
     }
 }
 
+/// Advances the clock to the latest timestamp among the writes that the register at `path` holds.
 fn observe_live_writes(clock: &mut HybridClock, store: &Store, path: &Path) {
     for write in store.live_at(path).filter_map(parse) {
         clock.observe(write.stamp);
     }
 }
 
-/// Splits a live event into a timestamp and a value. Returns `None` if the payload is too short for a timestamp.
+/// Splits a live event into a timestamp and a value. The result is only a candidate for the winner. Returns `None` if
+/// the payload is too short for a timestamp.
 fn parse(live: Live<'_>) -> Option<Winner<&[u8]>> {
     let (stamp, value) = Stamp::split(live.payload)?;
     Some(Winner {

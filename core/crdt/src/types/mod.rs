@@ -1,9 +1,12 @@
 //! The standalone CRDTs: a set, counters, registers, a flag and a map.
 //!
 //! Each type's semantics are implemented once, as functions that read and write events under a [`Path`](super::Path) in
-//! a [`Store`](super::Store). A standalone value uses the root path of its own store, and a map field uses a nested
-//! path. Both therefore share one merge and one version vector. Separate implementations would need two correct merges,
-//! and would have to keep two version vectors consistent.
+//! a [`Store`](super::Store). A standalone value uses the root path of its own store, and a value inside a map uses a
+//! nested path in the map's store. A map and all its values therefore share one merge algorithm and one version vector.
+//! Separate implementations would need two correct merges, and would have to keep two version vectors consistent.
+//!
+//! An event is *live* until another event removes or supersedes it. A *row* is one replica's running total in a
+//! counter.
 //!
 //! | Type | Effect of a write | Value |
 //! |---|---|---|

@@ -1,7 +1,7 @@
 //! The multi-value register.
 //!
-//! Last-writer-wins silently discards one of two concurrent writes. Here a write supersedes only the writes that its
-//! replica has seen. Concurrent writes all remain, so the application can display or merge them.
+//! Last-writer-wins silently discards one of two concurrent writes. In this register, a write supersedes only the
+//! writes that its replica has seen. Concurrent writes all remain, so the application can display or merge them.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -113,6 +113,7 @@ impl<V: Element> Layout for MvRegister<V> {
         is_root(path) && V::is_element(payload)
     }
 
+    /// Returns whether an event at `path` may supersede other events. A register has events only at the root.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_root(path)
     }

@@ -1,8 +1,8 @@
 //! The add-wins set.
 //!
-//! A set that records removals only by element cannot tell whether a removal had seen a given add. Here each add is an
-//! event with a unique dot, and a removal lists the dots of the adds that it has seen. A concurrent add is not in that
-//! list, so it survives.
+//! A set that records removals only by element cannot tell whether a removal had seen a given add. In this set, each
+//! add is an event with a unique ID (a *dot*), and a removal lists the dots of the adds that it has seen. A concurrent
+//! add is not in that list, so it survives.
 
 use alloc::vec::Vec;
 use core::marker::PhantomData;
@@ -72,17 +72,18 @@ use crate::{
 #[derive(Clone, Debug)]
 pub struct OrSet<E> {
     store: Store,
-    /// Whether `store_mut` was ever called. If so, the store may hold events that are not elements, and another set
-    /// must validate them before it merges this one.
+    /// Whether `store_mut` was ever called. If so, the caller may have written events that are not valid elements, so
+    /// `merge` must validate this set's events before it copies them into another set.
     is_store_exposed: bool,
-    /// The tombstone limit and the function that enforces it. The function is a pointer so that a program that sets no
-    /// limit does not link the pruning code.
+    /// The tombstone limit and the function that enforces it. Only `set_auto_prune` names that function, so the linker
+    /// drops the pruning code from a program that never sets a limit.
     auto_prune: Option<(usize, Pruner)>,
     /// The parent path of the elements, which is always the root.
     path: Path,
     element: PhantomData<E>,
 }
 
+/// A function that enforces a tombstone limit on a store, and returns the number of tombstones that it pruned.
 type Pruner = fn(&mut Store, usize) -> usize;
 
 /// A read-only view of a set inside a store.
@@ -111,8 +112,8 @@ macro_rules! read_elements {
             self.store.live_at(&path).next().is_some()
         }
 
-        /// Iterates over the IDs of the live events that added an element. A present element has one, unless it was
-        /// added concurrently.
+        /// Iterates over the IDs of the adds that keep an element in the set. An element in the set has one such ID, or
+        /// several if replicas added it concurrently.
         pub fn dots<Q: AsElement<E> + ?Sized>(
             &self,
             element: &Q,
@@ -137,13 +138,14 @@ impl<E: Element> OrSet<E> {
 
     /// Prunes the oldest tombstones whenever a merge or an edit leaves more than `max_tombstones`.
     ///
-    /// `None`, the default, turns this off. The setting is not saved with the set. A merge reads no clock, so use
-    /// [`prune`](Replicated::prune) to prune by age.
+    /// `None`, the default, turns this off. The setting is not saved with the set. Automatic pruning ignores the age of
+    /// tombstones, because a merge does not know the current time. To prune by age, call [`prune`](Replicated::prune).
     pub fn set_auto_prune(&mut self, max_tombstones: Option<usize>) {
         self.auto_prune = max_tombstones.map(|limit| (limit, prune_above as Pruner));
     }
 
-    /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
+    /// Adds an element. This creates an event even if the element is already in the set, and that event wins over
+    /// concurrent removals.
     ///
     /// # Errors
     ///
@@ -201,8 +203,8 @@ impl<E: Element> OrSet<E> {
         self.len() == 0
     }
 
-    /// Returns the number of tombstones. Removing an element leaves one, and so does adding it again.
-    /// [`prune`](Replicated::prune) discards them.
+    /// Returns the number of tombstones. Removing an element leaves a tombstone, and so does adding an element that is
+    /// already in the set. [`prune`](Replicated::prune) discards tombstones.
     ///
     /// ```
     /// use quorate::crdt::{OrSet, PruneOptions, ReplicaId, Replicated};
@@ -288,7 +290,8 @@ impl<E: Element> Layout for OrSet<E> {
         payload.is_empty() && is_element::<E>(path)
     }
 
-    /// Returns whether the path is an element, which an add or a removal targets, or the root, which `clear` targets.
+    /// Returns whether an event at `path` may remove other events. Adds and removals do so at an element's path, and
+    /// `clear` does so at the root.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_root(path) || is_element::<E>(path)
     }
@@ -328,7 +331,8 @@ impl<'a, E: Element> SetMut<'a, E> {
         }
     }
 
-    /// Adds an element. Adding an existing element is a new event, which wins over concurrent removals.
+    /// Adds an element. This creates an event even if the element is already in the set, and that event wins over
+    /// concurrent removals.
     ///
     /// # Errors
     ///

@@ -1,7 +1,8 @@
-//! The counter with increments and decrements. [`row`](super::row) explains its per-replica entries.
+//! The counter with increments and decrements. Each replica counts in its own entry, called a [row](super::row).
 //!
-//! One signed total per row would be enough, because only its owner writes it. Separate totals of increments and
-//! decrements keep more information: adding ten and subtracting ten differs from never having counted.
+//! One signed total per row would be enough, because only its owner writes it. A row has separate totals of increments
+//! and decrements because they keep more information: they distinguish adding ten and subtracting ten from never having
+//! counted.
 
 use alloc::boxed::Box;
 
@@ -14,11 +15,12 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 
 /// A counter that supports increments and decrements.
 ///
-/// Each replica that has counted keeps one entry, about 25 bytes when saved. Only that replica writes to the entry.
-/// If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts are
-/// lost.
+/// Each replica that has counted keeps one entry (its *row*), about 25 bytes when saved. Only that replica writes to
+/// the row. If a replica loses updates that it has already sent, it must continue under a new [`ReplicaId`], or counts
+/// are lost.
 ///
-/// The counter cannot be reset. The counters in a [`Doc`](crate::doc::Doc) or an [`OrMap`](super::OrMap) can.
+/// This counter cannot be reset. If you need that, use a counter in a [`Doc`](crate::doc::Doc) or an
+/// [`OrMap`](super::OrMap).
 ///
 /// ```
 /// use quorate::crdt::{PnCounter, ReplicaId, Replicated};
@@ -35,7 +37,8 @@ use crate::{Event, Path, PathRef, ReplicaId, Store, Write};
 #[derive(Clone, Debug)]
 pub struct PnCounter {
     store: Store,
-    /// The baseline for recovering from a reused replica ID. It is not part of the replicated state.
+    /// This replica's row when the counter was loaded, or when a peer last had the same state. If the replica ID turns
+    /// out to be reused, `reconcile` needs it to tell how much was counted locally. It is not replicated.
     baseline: RowSnapshot,
 }
 
@@ -57,7 +60,7 @@ impl PnCounter {
     /// # Errors
     ///
     /// Fails if this replica's total of increments would overflow a `u64`, or if the replica ID is in use elsewhere or
-    /// exhausted.
+    /// has run out of event counters.
     pub fn increment(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         increment(&mut self.store, now, &Path::root(), by)
     }
@@ -67,7 +70,7 @@ impl PnCounter {
     /// # Errors
     ///
     /// Fails if this replica's total of decrements would overflow a `u64`, or if the replica ID is in use elsewhere or
-    /// exhausted.
+    /// has run out of event counters.
     pub fn decrement(&mut self, now: Micros, by: u64) -> Result<Option<Event>, CounterError> {
         decrement(&mut self.store, now, &Path::root(), by)
     }
@@ -87,6 +90,7 @@ impl Layout for PnCounter {
         is_row(path) && Row::parse(payload).is_some()
     }
 
+    /// Returns whether an event at `path` may supersede other events. A new row supersedes the previous one.
     fn may_kill(path: PathRef<'_>) -> bool {
         is_row(path)
     }

@@ -5,17 +5,17 @@
 //! row, and the counter's value is the sum of the rows. A row is an ordinary event that supersedes the replica's
 //! previous row, so it needs no special merge rule.
 //!
-//! Only the owner may write a row, and a row with another replica's dot is rejected. A replica that loses rows that it
-//! has already sent must continue under a new [`ReplicaId`], or increments are lost. Its old row stays, because rows
-//! are never combined.
+//! Only a row's owner may write it, so an event from any other replica at the row's path is rejected. If a replica
+//! loses a version of its row that it has already sent, it must continue under a new [`ReplicaId`], or increments are
+//! lost. The row of the old ID stays in the counter, because rows are never combined.
 
 use crate::NodeId;
 use crate::{Path, PathRef, ReplicaId, Store};
 
-/// The length of a row's path segment: a node and an incarnation, eight bytes each.
+/// The length of a row's path segment: the two parts of the owner's [`ReplicaId`], eight bytes each.
 const SEGMENT_LEN: usize = 16;
 
-/// Returns the path of a replica's row in the counter at `counter`.
+/// Returns the path of a replica's row in the counter whose path is `counter`.
 pub(crate) fn row_path(counter: &Path, replica: ReplicaId) -> Path {
     let mut segment = [0; SEGMENT_LEN];
     segment[..8].copy_from_slice(&replica.node.0.to_be_bytes());
@@ -28,7 +28,8 @@ pub(super) fn is_row(path: PathRef<'_>) -> bool {
     owner(path).is_some()
 }
 
-/// Returns the owner of the row at a path relative to its counter, or `None` if it is not the path of a row.
+/// Returns the replica that owns the row at `path`, or `None` if `path` is not a row. `path` is relative to the
+/// counter.
 pub(super) fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
     let segment = path.only()?;
     let (node, incarnation) = segment.split_first_chunk()?;

@@ -10,12 +10,12 @@ macro_rules! impl_standalone {
         impl $(<$element: $crate::Element>)? $type $(<$element>)? {
             /// Loads a state that [`encode`](crate::Replicated::encode) saved, and continues under a new replica ID.
             ///
-            /// Get the ID from [`ReplicaId::fresh`](crate::ReplicaId::fresh).
+            /// Get the new ID from [`ReplicaId::fresh`](crate::ReplicaId::fresh).
             ///
             /// # Errors
             ///
-            /// Fails if the bytes are damaged, in a newer format or of another type, or if the state already knows the
-            /// ID `replica`.
+            /// Fails if the bytes are damaged, in a newer format or of another type. Also fails if the ID `replica`
+            /// already occurs in the saved state.
             pub fn load(
                 bytes: &[u8],
                 replica: $crate::ReplicaId,
@@ -25,8 +25,9 @@ macro_rules! impl_standalone {
 
             /// Loads a state that [`encode`](crate::Replicated::encode) saved, with the replica ID stored in it.
             ///
-            /// **Deprecated for a state that may be opened twice:** use [`load`](Self::load) instead.
-            /// [`Replicated`](crate::Replicated) explains when it is safe to keep the ID.
+            /// **Deprecated for a state that may be opened twice,** because both copies would write under the same ID.
+            /// Use [`load`](Self::load) instead. [`Replicated`](crate::Replicated) explains when it is safe to keep the
+            /// ID.
             ///
             /// # Errors
             ///

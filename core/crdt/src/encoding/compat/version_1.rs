@@ -1,7 +1,7 @@
 //! The decoder for format version 1, which uses rows instead of columns and has no membership table.
 //!
-//! No current code writes this version. It did not store the times of live events, so they are read as zero. Their
-//! dots, paths and payloads are complete.
+//! No current code writes this version. Version 1 did not store the times of live events, so the decoder sets those
+//! times to zero. It did store their dots, paths and payloads.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -28,7 +28,8 @@ pub(in crate::encoding) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, 
     })
 }
 
-/// Reads the part that is the same in an image and in a full state.
+/// Reads the body of a saved store or of a full state, after the replica ID. Both have the same format: the version
+/// vector (`context`), the live events, the pruning horizon (`floor`) and the tombstones (`records`).
 pub(in crate::encoding) fn read_full(
     reader: &mut Reader<'_>,
     sender: ReplicaId,
@@ -48,7 +49,8 @@ pub(in crate::encoding) fn read_full(
 /// The replicas of the version vector, to which dots refer by index.
 struct ReplicaTable(Vec<ReplicaId>);
 
-/// Reads the epoch and the version vector. The epoch must be zero, because membership could not change in version 1.
+/// Reads the membership epoch and the version vector. The epoch must be zero, because membership could not change in
+/// version 1.
 fn read_context(reader: &mut Reader<'_>) -> Result<(Epoch, VersionVector), DecodeError> {
     let offset = reader.offset();
     let epoch = Epoch(reader.varint()?);
@@ -186,11 +188,11 @@ impl ReplicaTable {
     }
 }
 
-/// The total size of the decoded paths. Version 1 does not limit prefix sharing, as later versions do, so a small input
-/// could otherwise expand enormously.
+/// The total size of the paths decoded so far. Later versions limit how many prefix bytes paths may share, but version
+/// 1 does not. Without a limit on this total, a small input could expand enormously.
 struct PathBytesTotal(usize);
 
-/// The limit on that size, in bytes. No version 1 image exceeds it.
+/// The limit on [`PathBytesTotal`], in bytes. No store that was saved in version 1 exceeds it.
 const MAX_PATH_BYTES: usize = 256 << 20;
 
 impl PathBytesTotal {

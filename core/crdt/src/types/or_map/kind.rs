@@ -1,8 +1,9 @@
 //! The field types of a map, and their paths in the store.
 //!
-//! If each key had only one kind, two replicas that create the same key with different kinds would have to agree on
-//! one, and the other's writes would be lost. As in Riak's maps, a field is therefore identified by its key and its
-//! kind. The two writes create two fields, and removing the key removes both.
+//! A value's *kind* is its CRDT type. Two replicas can concurrently create the same key with different kinds. If a key
+//! had only one kind, one replica's writes would be lost. As in Riak's maps, a value is therefore identified by its key
+//! and its kind, which together are called a *field*. The two replicas create two fields, and removing the key removes
+//! both.
 //!
 //! A field's path is one segment for the key and one for the kind, followed by:
 //!
@@ -53,8 +54,8 @@ impl Kind {
         Self::MultiRegister,
     ];
 
-    /// Returns the CRDT type of the innermost map field that an event at this store path belongs to, or `None` if no
-    /// map writes such a path.
+    /// Returns the kind of the field that an event at this store path belongs to. With nested maps, that is the
+    /// innermost field. Returns `None` if no map writes such a path.
     pub fn of_path(path: PathRef<'_>) -> Option<Self> {
         let mut segments = path.segments();
         loop {
@@ -75,9 +76,12 @@ impl Kind {
         let mut segments = path.segments();
         while segments.next().is_some() {
             match segments.next().map(|kind| Self::of_segment(&kind)) {
+                // The path ends at a key.
                 None => return true,
+                // The segment after the key is not a kind.
                 Some(None) => return false,
                 Some(Some(Self::Map)) => {}
+                // At most one segment, the element, may follow.
                 Some(Some(Self::Set)) => return segments.nth(1).is_none(),
                 Some(Some(_)) => return segments.next().is_none(),
             }
@@ -111,7 +115,8 @@ impl Kind {
     }
 }
 
-/// Returns the key and kind of the field that contains `path`, among the direct fields of the map at `map`.
+/// Returns the key and kind of the field that contains `path`, in the map whose path is `map`. For a path inside a
+/// nested map, that is the field that holds the nested map.
 pub(super) fn field_of(path: PathRef<'_>, map: &Path) -> Option<(Vec<u8>, Kind)> {
     Kind::of_path(path.relative_to(map.as_ref())?)?;
     let mut segments = path.relative_to(map.as_ref())?.segments();

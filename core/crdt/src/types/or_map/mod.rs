@@ -1,9 +1,10 @@
 //! The map of replicated values.
 //!
-//! If each key had its own version vector, removing a key would discard it. Recreating the key would restart its event
-//! counters, and two events would get the same dot. Keeping the vectors of removed keys would make the map grow
-//! forever. Here the map and all its nested maps share one store, with one version vector, one journal of tombstones
-//! and one pruning horizon. A key exists only while there are live events under it.
+//! If each key had its own version vector, removing a key would discard that vector. Recreating the key would restart
+//! its event counters, and two events would get the same ID (dot). Keeping the vectors of removed keys would make the
+//! map grow forever. Instead, the map and all its nested maps share one store, with one version vector, one list of
+//! tombstones and one pruning horizon. A key exists only while it has live events, which are those that no other event
+//! has removed or superseded.
 //!
 //! - [`kind`] defines the field types and their paths.
 //! - [`read`] and [`write`] define the handles for reading and editing.
@@ -66,7 +67,8 @@ pub use write::MapMut;
 #[derive(Clone, Debug)]
 pub struct OrMap<K> {
     store: Store,
-    /// Issues timestamps later than all seen so far. It is not part of the replicated state, and is rebuilt on load.
+    /// The clock for register writes, which has observed every merged timestamp. The clock is not part of the
+    /// replicated state, and is rebuilt on load.
     clock: HybridClock,
     key: PhantomData<K>,
 }
@@ -128,8 +130,8 @@ impl<K: Element> Replicated for OrMap<K> {
         observe_events(&mut self.clock, live, is_register);
     }
 
-    /// Recovers from a reused replica ID. Amounts that other replicas counted are not written again, so none counts
-    /// twice.
+    /// Recovers from a reused replica ID, by writing the local values that `theirs` lacks again under the new ID
+    /// `replica`. Counter increments from other replicas are not written again, because they would then count twice.
     fn reconcile(
         &mut self,
         _now: Micros,
@@ -140,7 +142,9 @@ impl<K: Element> Replicated for OrMap<K> {
         let counter_rules = CounterRules {
             is_amount: |path| Kind::of_path(path) == Some(Kind::Counter),
             is_skipped: |_| false,
+            // A tombstone can remove only events under its own path.
             can_remove: |record, live| live.path.is_under(record.path.as_ref()),
+            // An increment that is written again keeps its path.
             under: |path, _| path.to_path(),
             others_delta: self.store.delta_of_other_authors(&theirs.context),
         };
@@ -160,8 +164,8 @@ impl<K: Element> Layout for OrMap<K> {
             && Kind::of_path(path).is_some_and(|kind| kind.fits(payload))
     }
 
-    /// Returns whether the path is the whole map, a key, a field or a set element, which a write or a removal can
-    /// target.
+    /// Returns whether an event at `path` may remove other events. The path must be that of the whole map, a key, a
+    /// field or a set element.
     fn may_kill(path: PathRef<'_>) -> bool {
         let key = path.segments().next();
         key.is_none_or(|key| K::is_element(&key)) && Kind::is_removable_path(path)

@@ -11,7 +11,8 @@ use crate::{Path, Store};
 
 /// A read-only view of a map inside a store.
 ///
-/// A field that was never written reads as its type's initial value: no value, zero, disabled or empty.
+/// A key can hold one value of each CRDT type ([`Kind`]), and each such value is a *field*. A field that was never
+/// written reads as its type's initial value: no value, zero, disabled or empty.
 #[derive(Clone, Debug)]
 pub struct MapRef<'a, K> {
     store: &'a Store,
@@ -29,7 +30,8 @@ impl<'a, K: Element> MapRef<'a, K> {
         }
     }
 
-    /// Returns whether the map contains a key, which means that one of the key's fields has a live event.
+    /// Returns whether the map contains a key, which means that at least one write under the key is still live (neither
+    /// removed nor superseded).
     pub fn contains_key(&self, key: &(impl AsElement<K> + ?Sized)) -> bool {
         self.store
             .is_live_under(&self.path.child(&key.element_bytes()))

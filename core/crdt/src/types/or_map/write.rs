@@ -14,7 +14,8 @@ use crate::{Event, Path, Store, StoreError, Write};
 
 /// A handle for editing a map inside a store, with one timestamp for all edits.
 ///
-/// Writing to a field creates it and its enclosing maps. Every method makes at most one event.
+/// A key can hold one value of each CRDT type ([`Kind`]), and each such value is a *field*. Writing to a field creates
+/// the field and its enclosing maps. Every method makes at most one event.
 #[derive(Debug)]
 pub struct MapMut<'a, K> {
     store: &'a mut Store,
@@ -56,8 +57,8 @@ impl<'a, K: Element> MapMut<'a, K> {
         self.store.record(self.now, &path, Write::Remove)
     }
 
-    /// Removes the value of one CRDT type (a field) under a key and keeps the key's other fields, which for a counter
-    /// resets it. Returns `None` if the field did not exist.
+    /// Removes one field of a key, and keeps the key's other fields. Removing a counter resets it to zero. Returns
+    /// `None` if the field did not exist.
     ///
     /// # Errors
     ///
@@ -82,7 +83,8 @@ impl<'a, K: Element> MapMut<'a, K> {
 
     /// Adds an amount, which may be negative, to the counter under a key. Returns `None` if `by` is zero.
     ///
-    /// Every call leaves a live event until the counter is removed, so sum frequent increments before you write them.
+    /// Every call stores an event that stays until the counter is removed, so sum frequent increments before you write
+    /// them.
     ///
     /// # Errors
     ///
@@ -121,7 +123,8 @@ impl<'a, K: Element> MapMut<'a, K> {
     ///
     /// # Errors
     ///
-    /// Fails if the clock has reached its maximum timestamp, or if the replica ID is in use elsewhere or exhausted.
+    /// Fails if the clock has reached its maximum timestamp, or if the replica ID is in use elsewhere or has run out of
+    /// event counters.
     pub fn write<V: Element>(
         &mut self,
         key: &(impl AsElement<K> + ?Sized),
