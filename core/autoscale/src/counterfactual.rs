@@ -38,7 +38,7 @@ impl CounterfactualSearch<'_> {
             (Strategy::Threshold(threshold), StrategyRecord::Threshold(record)) => {
                 self.for_threshold(threshold, record)
             }
-            _ => self.after_waiting().or_else(|| self.with_other_load()),
+            _ => self.after_waiting().or_else(|| self.after_load_change()),
         }
     }
 
@@ -47,13 +47,13 @@ impl CounterfactualSearch<'_> {
         threshold: &Threshold,
         record: &ThresholdRecord,
     ) -> Option<Counterfactual> {
-        let since = self
+        let since_last_action = self
             .state_before
             .last_action()
             .map(|last| self.now.since(last.at));
         let reading = Reading {
             current: self.evaluation.current,
-            ..Reading::of(&self.evaluation.chain.fleet, since)
+            ..Reading::of(&self.evaluation.chain.fleet, since_last_action)
         };
         let bounds = self.policy.bounds();
         let (change, nodes) = threshold.after_smallest_change(&reading, record, bounds)?;
@@ -91,7 +91,7 @@ impl CounterfactualSearch<'_> {
         });
         later.or_else(|| {
             let (change, policy) = self.relax_guard(reason)?;
-            self.if_target_differs(change, self.target(&policy, self.observation))
+            self.if_target_differs(change, self.target_with(&policy, self.observation))
         })
     }
 
@@ -169,11 +169,11 @@ impl CounterfactualSearch<'_> {
 
     /// Returns the smallest change of load that changes the target. Tries a lower load first for a scale-out, and a
     /// higher load first otherwise.
-    fn with_other_load(&self) -> Option<Counterfactual> {
+    fn after_load_change(&self) -> Option<Counterfactual> {
         let mut copy = self.observation.clone();
         let mut target_under = |permille| {
             copy.scale_load_from(self.observation, permille);
-            self.target(self.policy, &copy)
+            self.target_with(self.policy, &copy)
         };
         let action = Action::between(self.evaluation.current, self.evaluation.target);
         let directions = if action == Action::Out {
@@ -188,7 +188,7 @@ impl CounterfactualSearch<'_> {
         })
     }
 
-    fn target(&self, policy: &Policy, observation: &Observation) -> u32 {
+    fn target_with(&self, policy: &Policy, observation: &Observation) -> u32 {
         let mut state = self.state_before.clone();
         evaluate(policy, &mut state, observation, self.now).target
     }
@@ -207,35 +207,39 @@ impl CounterfactualSearch<'_> {
 }
 
 /// Returns the lowest load above the current one for which `differs` is true, in thousandths of the current load.
-fn smallest_increase(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
+fn smallest_increase(changes_target: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
     const MAX_PERMILLE: u32 = 64_000;
-    let mut same = 1_000;
-    let mut other = 1_001;
-    while !differs(other) {
-        if other == MAX_PERMILLE {
+    let mut unchanged_at = 1_000;
+    let mut changed_at = 1_001;
+    while !changes_target(changed_at) {
+        if changed_at == MAX_PERMILLE {
             return None;
         }
-        same = other;
-        other = (1_000 + (other - 1_000) * 2).min(MAX_PERMILLE);
+        unchanged_at = changed_at;
+        changed_at = (1_000 + (changed_at - 1_000) * 2).min(MAX_PERMILLE);
     }
-    Some(bisect(same, other, differs))
+    Some(bisect(unchanged_at, changed_at, changes_target))
 }
 
 /// Returns the highest load below the current one for which `differs` is true, in thousandths of the current load.
-fn smallest_decrease(differs: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
-    differs(0).then(|| bisect(1_000, 0, differs))
+fn smallest_decrease(changes_target: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
+    changes_target(0).then(|| bisect(1_000, 0, changes_target))
 }
 
 /// Finds by binary search the load nearest to `same` for which `differs` is true. `differs` must be false for `same`
 /// and true for `other`.
-fn bisect(mut same: u32, mut other: u32, differs: &mut dyn FnMut(u32) -> bool) -> u32 {
-    while same.abs_diff(other) > 1 {
-        let middle = same.midpoint(other);
-        if differs(middle) {
-            other = middle;
+fn bisect(
+    mut unchanged_at: u32,
+    mut changed_at: u32,
+    changes_target: &mut dyn FnMut(u32) -> bool,
+) -> u32 {
+    while unchanged_at.abs_diff(changed_at) > 1 {
+        let middle = unchanged_at.midpoint(changed_at);
+        if changes_target(middle) {
+            changed_at = middle;
         } else {
-            same = middle;
+            unchanged_at = middle;
         }
     }
-    other
+    changed_at
 }

@@ -17,12 +17,12 @@ pub fn evaluate(
     observation: &Observation,
     now: Micros,
 ) -> Evaluation {
-    propose(
+    propose_then(
         policy,
         state,
         observation,
         now,
-        |state, input, size, strategy| {
+        |state, input, size, record| {
             let guards = policy.guards.apply(&mut state.guards, input);
             state.record_evaluation(input.current, guards.target(), now);
             Evaluation {
@@ -30,7 +30,7 @@ pub fn evaluate(
                 target: guards.target(),
                 chain: Chain {
                     fleet: *input.fleet,
-                    strategy: size.adjust_record(strategy, policy.bounds()),
+                    strategy: size.adjust_record(record, policy.bounds()),
                     guards,
                 },
             }
@@ -42,7 +42,7 @@ pub fn evaluate(
 ///
 /// Use it to replay long traces, where building the records takes longer than some strategies do.
 pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now: Micros) -> u32 {
-    propose(policy, state, observation, now, |state, input, _, _| {
+    propose_then(policy, state, observation, now, |state, input, _, _| {
         let target = policy.guards.target(&mut state.guards, input);
         state.record_evaluation(input.current, target, now);
         target
@@ -51,20 +51,20 @@ pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now
 
 /// Evaluates the strategy, then calls `guard` with its proposal.
 #[inline]
-fn propose<T>(
+fn propose_then<T>(
     policy: &Policy,
     state: &mut State,
     observation: &Observation,
     now: Micros,
-    guard: impl FnOnce(&mut State, &GuardInput<'_>, CurrentSize, StrategyRecord) -> T,
+    apply_guards: impl FnOnce(&mut State, &GuardInput<'_>, CurrentSize, StrategyRecord) -> T,
 ) -> T {
-    state.correct_early_change(policy, now);
-    let corrected;
+    state.fix_time_unit_of_initial_change(policy, now);
+    let without_future_samples;
     let observation = if observation.has_samples_after(now)
         && policy.rules().enforces(Rule::ReadingsFromTheFutureAreStale)
     {
-        corrected = observation.with_future_samples_stale(now);
-        &corrected
+        without_future_samples = observation.with_future_samples_stale(now);
+        &without_future_samples
     } else {
         observation
     };
@@ -73,7 +73,7 @@ fn propose<T>(
     let size = CurrentSize::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
     let last_action = state.last_action();
-    let strategy = policy.strategy.evaluate(
+    let record = policy.strategy.evaluate(
         &mut state.strategy,
         &Input {
             observation,
@@ -92,8 +92,8 @@ fn propose<T>(
         observation,
         fleet: &fleet,
         current,
-        proposed: size.adjust(strategy.nodes(), policy.bounds()),
+        proposed: size.adjust(record.nodes(), policy.bounds()),
         now,
     };
-    guard(state, &input, size, strategy)
+    apply_guards(state, &input, size, record)
 }

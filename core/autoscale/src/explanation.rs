@@ -21,22 +21,22 @@ use crate::Micros;
 impl Decision {
     /// Returns the steps that led from the samples to the target size, each with a description.
     pub fn steps(&self) -> Vec<Step> {
-        let is_guarded = self.chain.guards.binding().is_some();
-        let plain = |name, (detail, value)| Step {
+        let guard_decided = self.chain.guards.binding().is_some();
+        let non_binding = |name, (detail, value)| Step {
             name,
             detail,
             value,
             binding: false,
         };
         let mut steps = Vec::with_capacity(10);
-        steps.push(plain(StepName::Samples, self.samples_step()));
-        steps.push(plain(StepName::Classified, self.classified_step()));
+        steps.push(non_binding(StepName::Samples, self.samples_step()));
+        steps.push(non_binding(StepName::Classified, self.classified_step()));
         steps.extend(self.chain.strategy.steps().into_iter().map(|step| Step {
-            binding: step.binding && !is_guarded,
+            binding: step.binding && !guard_decided,
             ..step
         }));
         steps.extend(self.chain.guards.steps());
-        steps.push(plain(StepName::Proposed, self.proposed_step()));
+        steps.push(non_binding(StepName::Proposed, self.proposed_step()));
         steps
     }
 
@@ -118,8 +118,8 @@ impl Decision {
             }
         }
         if stale > 0 {
-            let silent = Nodes(u64::from(stale)).to_string();
-            detail.extend(["; no recent report from ", &silent]);
+            let stale_nodes = Nodes(u64::from(stale)).to_string();
+            detail.extend(["; no recent report from ", &stale_nodes]);
         }
         (detail, nodes.to_string())
     }
@@ -144,8 +144,8 @@ impl Decision {
             detail.extend(["; ", &self.current.to_string(), " requested"]);
             return (detail, self.current.to_string());
         }
-        let coming = fleet.size().saturating_sub(fleet.ready);
-        (detail, format!("{} + {coming}", fleet.ready))
+        let not_ready = fleet.size().saturating_sub(fleet.ready);
+        (detail, format!("{} + {not_ready}", fleet.ready))
     }
 
     fn proposed_step(&self) -> (String, String) {
@@ -171,16 +171,19 @@ impl fmt::Display for Decision {
     /// Writes one line with the measurements, the action and, if it is not obvious, the rule that decided:
     /// `CPU is at 91%, above the 80% limit: adding 2 nodes (4 to 6).`
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut evidence = self.chain.strategy.evidence();
-        if let Some(first) = evidence.get_mut(..1) {
+        let mut measurements = self.chain.strategy.evidence();
+        if let Some(first) = measurements.get_mut(..1) {
             first.make_ascii_uppercase();
         }
         let (current, target) = (self.current, self.target);
         let change = Nodes(u64::from(current.abs_diff(target)));
         match self.action {
-            Action::None => write!(f, "{evidence}: keeping {}", Nodes(u64::from(current)))?,
-            Action::Out => write!(f, "{evidence}: adding {change} ({current} to {target})")?,
-            Action::In => write!(f, "{evidence}: removing {change} ({current} to {target})")?,
+            Action::None => write!(f, "{measurements}: keeping {}", Nodes(u64::from(current)))?,
+            Action::Out => write!(f, "{measurements}: adding {change} ({current} to {target})")?,
+            Action::In => write!(
+                f,
+                "{measurements}: removing {change} ({current} to {target})"
+            )?,
         }
         match self.binding {
             BindingRule::Guard(guard) => {
@@ -196,23 +199,23 @@ impl fmt::Display for Decision {
                     return f.write_str(".");
                 };
                 // A limit does not cause a change. It only explains why the change is not larger.
-                let lead = if rule.restrains(self.action) {
+                let limit_phrase = if rule.restrains(self.action) {
                     " and no more"
                 } else {
                     ""
                 };
-                write!(f, "{lead}, because {clause}")?;
+                write!(f, "{limit_phrase}, because {clause}")?;
                 if let Some(preposition) = rule.size_preposition() {
                     write!(f, " {preposition} {}", Nodes(u64::from(target)))?;
                 }
             }
         }
         // Show the remaining time only if a rule or guard is blocking a change.
-        let is_held = current == target || matches!(self.binding, BindingRule::Guard(_));
+        let is_blocked = current == target || matches!(self.binding, BindingRule::Guard(_));
         let wait_time = self
             .counterfactual
-            .and_then(|other| other.change.wait_time());
-        if let Some(left) = wait_time.filter(|_| is_held) {
+            .and_then(|what_if| what_if.change.wait_time());
+        if let Some(left) = wait_time.filter(|_| is_blocked) {
             write!(f, " ({} left)", Span(left))?;
         }
         f.write_str(".")

@@ -104,34 +104,34 @@ impl fmt::Display for Milli {
 /// Displays a fixed-point number, truncated toward zero: `7.41`, or `+7.41` with `{:+}`.
 #[derive(Clone, Copy)]
 pub(crate) struct Decimal {
-    parts: i128,
+    units: i128,
     /// The number of decimal places in `parts`: the value is `parts / 10^places`.
     places: u32,
     /// The number of decimal places to display, from 1 to `places`.
-    shown: u32,
+    shown_places: u32,
 }
 
 impl Decimal {
-    pub(crate) fn new(parts: impl Into<i128>, places: u32, shown: u32) -> Self {
+    pub(crate) fn new(units: impl Into<i128>, places: u32, shown_places: u32) -> Self {
         Self {
-            parts: parts.into(),
+            units: units.into(),
             places,
-            shown,
+            shown_places,
         }
     }
 }
 
 impl fmt::Display for Decimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let sign = match (self.parts < 0, f.sign_plus()) {
+        let sign = match (self.units < 0, f.sign_plus()) {
             (true, _) => "-",
             (false, true) => "+",
             (false, false) => "",
         };
-        let (parts, whole) = (self.parts.unsigned_abs(), 10_u128.pow(self.places));
-        let decimals = parts % whole / 10_u128.pow(self.places - self.shown);
-        let width = self.shown as usize;
-        write!(f, "{sign}{}.{decimals:0width$}", parts / whole)
+        let (units, units_per_one) = (self.units.unsigned_abs(), 10_u128.pow(self.places));
+        let decimals = units % units_per_one / 10_u128.pow(self.places - self.shown_places);
+        let width = self.shown_places as usize;
+        write!(f, "{sign}{}.{decimals:0width$}", units / units_per_one)
     }
 }
 

@@ -66,13 +66,15 @@ impl Ordered {
     }
 
     /// Returns whether the fleet appears to have been resized to its observed count without a report.
-    fn is_outdated(&self, fleet: &Fleet, since: Micros, now: Micros) -> bool {
-        let seen = fleet.size();
+    fn is_outdated(&self, fleet: &Fleet, differs_since: Micros, now: Micros) -> bool {
+        let observed = fleet.size();
         let is_stable = fleet.starting == 0 && fleet.draining == 0;
         // A rolling update can also raise the count to the last target, but only while nodes start or drain. A higher
         // count is therefore accepted only when the fleet is stable.
-        let was_applied = self.asked == Some(seen) && (seen < self.nodes || is_stable);
-        was_applied || seen > self.nodes.saturating_mul(2) || now.since(since) >= SETTLE_TIME
+        let was_applied = self.asked == Some(observed) && (observed < self.nodes || is_stable);
+        was_applied
+            || observed > self.nodes.saturating_mul(2)
+            || now.since(differs_since) >= SETTLE_TIME
     }
 }
 
@@ -82,13 +84,13 @@ pub(super) struct CurrentSize {
     /// The size from which the strategy scales.
     pub(super) current: u32,
     /// The requested number of nodes.
-    ordered: u32,
+    requested: u32,
     /// The observed number of ready, starting and unready nodes.
-    seen: u32,
+    observed: u32,
     /// Whether the last decision to change the size asked for exactly `seen` nodes.
-    is_asked_for: bool,
+    observed_is_last_target: bool,
     /// The way in which `seen` differs from an inferred `ordered`, if it does.
-    doubt: Option<SizeDoubt>,
+    mismatch: Option<SizeDoubt>,
 }
 
 impl CurrentSize {
@@ -100,83 +102,89 @@ impl CurrentSize {
         fleet: &Fleet,
         now: Micros,
     ) -> Self {
-        let seen = fleet.size();
+        let observed = fleet.size();
         if let Some(nodes) = observation.ordered() {
             let asked = state.and_then(|state| state.asked);
             *state = Some(Ordered {
                 asked,
                 ..Ordered::exactly(nodes)
             });
-            return Self::certain(nodes, seen);
+            return Self::without_mismatch(nodes, observed);
         }
-        let state = state.get_or_insert(Ordered::exactly(seen));
-        let since = state.differs_since.unwrap_or(now);
-        if seen == state.nodes || state.is_outdated(fleet, since, now) {
-            state.nodes = seen;
+        let state = state.get_or_insert(Ordered::exactly(observed));
+        let differs_since = state.differs_since.unwrap_or(now);
+        if observed == state.nodes || state.is_outdated(fleet, differs_since, now) {
+            state.nodes = observed;
             state.differs_since = None;
-            return Self::certain(seen, seen);
+            return Self::without_mismatch(observed, observed);
         }
-        state.differs_since = Some(since);
-        let ordered = state.nodes;
-        let is_asked_for = state.asked == Some(seen);
-        let doubt = if seen > ordered {
+        state.differs_since = Some(differs_since);
+        let requested = state.nodes;
+        let observed_is_last_target = state.asked == Some(observed);
+        let mismatch = if observed > requested {
             SizeDoubt::Surplus
-        } else if seen.saturating_add(fleet.draining) >= ordered {
+        } else if observed.saturating_add(fleet.draining) >= requested {
             SizeDoubt::Replaced
         } else {
             SizeDoubt::Missing
         };
-        let current = match doubt {
-            SizeDoubt::Surplus | SizeDoubt::Replaced => ordered,
-            SizeDoubt::Missing => seen,
+        let current = match mismatch {
+            SizeDoubt::Surplus | SizeDoubt::Replaced => requested,
+            SizeDoubt::Missing => observed,
         };
         Self {
             current,
-            ordered,
-            seen,
-            is_asked_for,
-            doubt: Some(doubt),
+            requested,
+            observed,
+            observed_is_last_target,
+            mismatch: Some(mismatch),
         }
     }
 
-    const fn certain(ordered: u32, seen: u32) -> Self {
+    const fn without_mismatch(requested: u32, observed: u32) -> Self {
         Self {
-            current: ordered,
-            ordered,
-            seen,
-            is_asked_for: false,
-            doubt: None,
+            current: requested,
+            requested,
+            observed,
+            observed_is_last_target: false,
+            mismatch: None,
         }
     }
 
     /// Returns the strategy's record, wrapped in a [`SizeRecord`] if [`Self::adjust`] changes its proposal.
-    pub(super) fn adjust_record(&self, proposed: StrategyRecord, bounds: Bounds) -> StrategyRecord {
-        let nodes = self.adjust(proposed.nodes(), bounds);
-        match self.doubt {
-            Some(doubt) if nodes != proposed.nodes() => StrategyRecord::Size(SizeRecord {
-                proposed: proposed.into(),
-                doubt,
-                ordered: self.ordered,
-                seen: self.seen,
+    pub(super) fn adjust_record(&self, record: StrategyRecord, bounds: Bounds) -> StrategyRecord {
+        let nodes = self.adjust(record.nodes(), bounds);
+        match self.mismatch {
+            Some(mismatch) if nodes != record.nodes() => StrategyRecord::Size(SizeRecord {
+                proposed: record.into(),
+                doubt: mismatch,
+                ordered: self.requested,
+                seen: self.observed,
                 nodes,
             }),
-            _ => proposed,
+            _ => record,
         }
     }
 
     /// Adjusts the strategy's proposal so that it is safe whether or not a size mismatch is temporary. The module
     /// documentation lists the cases.
     #[inline]
-    pub(super) fn adjust(&self, wanted: u32, bounds: Bounds) -> u32 {
-        let Self { ordered, seen, .. } = *self;
-        let is_between = |nodes| seen < nodes && nodes < ordered;
-        match self.doubt {
-            Some(SizeDoubt::Surplus) if wanted <= ordered && !self.is_asked_for => ordered,
-            Some(SizeDoubt::Surplus) => wanted.max(seen),
-            Some(SizeDoubt::Replaced) if is_between(wanted) => ordered,
+    pub(super) fn adjust(&self, proposed: u32, bounds: Bounds) -> u32 {
+        let Self {
+            requested,
+            observed,
+            ..
+        } = *self;
+        let is_between = |nodes| observed < nodes && nodes < requested;
+        match self.mismatch {
+            Some(SizeDoubt::Surplus) if proposed <= requested && !self.observed_is_last_target => {
+                requested
+            }
+            Some(SizeDoubt::Surplus) => proposed.max(observed),
+            Some(SizeDoubt::Replaced) if is_between(proposed) => requested,
             // Clamp first, because the bounds make a fleet below `min_nodes` grow whatever the strategy proposes.
-            Some(SizeDoubt::Missing) if is_between(bounds.clamp(wanted)) => ordered,
-            _ => wanted,
+            Some(SizeDoubt::Missing) if is_between(bounds.clamp(proposed)) => requested,
+            _ => proposed,
         }
     }
 }

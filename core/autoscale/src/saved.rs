@@ -94,8 +94,8 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     /// that this version does not recognize.
     pub fn beside(memory: M, tree: Value) -> Self {
         let mut saved = Self::new(memory);
-        let known = saved.tree();
-        saved.collect_unknown(tree, &known, "", &mut Vec::new());
+        let recognized = saved.state_as_json();
+        saved.collect_unknown(tree, &recognized, "", &mut Vec::new());
         saved
     }
 
@@ -108,7 +108,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     ///
     /// An unknown field is dropped if the object that contained it is no longer in the state.
     pub fn write(&self) -> String {
-        let mut tree = self.tree();
+        let mut tree = self.state_as_json();
         for field in &self.unknown {
             if let Some(Value::Object(fields)) = locate(&mut tree, &field.parent) {
                 let value = || field.value.clone();
@@ -118,7 +118,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         tree.to_string()
     }
 
-    fn tree(&self) -> Value {
+    fn state_as_json(&self) -> Value {
         serde_json::to_value(&self.memory).expect("plain data has a JSON form")
     }
 
@@ -126,21 +126,21 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
     fn collect_unknown(
         &mut self,
         tree: Value,
-        known: &Value,
+        recognized: &Value,
         path: &str,
         parent: &mut Vec<PathSegment>,
     ) {
-        match (tree, known) {
-            (Value::Object(fields), Value::Object(known)) => {
+        match (tree, recognized) {
+            (Value::Object(fields), Value::Object(recognized)) => {
                 for (name, value) in fields {
                     let path = match path {
                         "" => name.clone(),
                         path => format!("{path}.{name}"),
                     };
-                    match known.get(&name) {
-                        Some(known) => {
+                    match recognized.get(&name) {
+                        Some(recognized) => {
                             parent.push(PathSegment::Field(name));
-                            self.collect_unknown(value, known, &path, parent);
+                            self.collect_unknown(value, recognized, &path, parent);
                             parent.pop();
                         }
                         // A null may be a known optional field that serialization omits.
@@ -154,10 +154,13 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
                     }
                 }
             }
-            (Value::Array(entries), Value::Array(known)) if entries.len() == known.len() => {
-                for (index, (entry, known)) in entries.into_iter().zip(known).enumerate() {
-                    parent.push(PathSegment::Entry(index, known.clone()));
-                    self.collect_unknown(entry, known, &format!("{path}[{index}]"), parent);
+            (Value::Array(entries), Value::Array(recognized))
+                if entries.len() == recognized.len() =>
+            {
+                for (index, (entry, recognized)) in entries.into_iter().zip(recognized).enumerate()
+                {
+                    parent.push(PathSegment::Entry(index, recognized.clone()));
+                    self.collect_unknown(entry, recognized, &format!("{path}[{index}]"), parent);
                     parent.pop();
                 }
             }
@@ -170,9 +173,9 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
 fn locate<'a>(tree: &'a mut Value, parent: &[PathSegment]) -> Option<&'a mut Value> {
     parent.iter().try_fold(tree, |tree, segment| match segment {
         PathSegment::Field(name) => tree.get_mut(name),
-        PathSegment::Entry(index, known) => {
+        PathSegment::Entry(index, recognized) => {
             let entries = tree.as_array_mut()?;
-            let is_match = |entry: &Value| contains_fields(entry, known);
+            let is_match = |entry: &Value| contains_fields(entry, recognized);
             let index = match entries.get(*index) {
                 Some(entry) if is_match(entry) => *index,
                 _ => entries.iter().position(is_match)?,
@@ -183,12 +186,12 @@ fn locate<'a>(tree: &'a mut Value, parent: &[PathSegment]) -> Option<&'a mut Val
 }
 
 /// Returns whether `entry` has every field of `known` with the same value. It may have other fields too.
-fn contains_fields(entry: &Value, known: &Value) -> bool {
-    match (entry, known) {
-        (Value::Object(entry), Value::Object(known)) => known
+fn contains_fields(entry: &Value, recognized: &Value) -> bool {
+    match (entry, recognized) {
+        (Value::Object(entry), Value::Object(recognized)) => recognized
             .iter()
             .all(|(name, value)| entry.get(name) == Some(value)),
-        _ => entry == known,
+        _ => entry == recognized,
     }
 }
 
@@ -211,12 +214,12 @@ impl SavedError {
         let (line, column) = (error.line(), error.column());
         let message = error.to_string();
         let what = message.rsplit_once(" at line ");
-        let before: usize = json
+        let line_start: usize = json
             .split_inclusive('\n')
             .take(line.saturating_sub(1))
             .map(str::len)
             .sum();
-        let end = before.saturating_add(column).min(json.len());
+        let end = line_start.saturating_add(column).min(json.len());
         Self {
             path: path_at(&json.as_bytes()[..end]),
             line,

@@ -56,20 +56,20 @@ impl State {
     /// neither restarts a cooldown nor charges a budget again.
     pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
         self.ordered = Some(Ordered::exactly(change.to));
-        let corrected = self
+        let replacement_time = self
             .last_evaluation
             .filter(|last| change.at.0 < last.0 / 100);
         // Ignore a repeated report. Otherwise a host that reports its platform's last resize before each decision would
         // keep restarting the cooldown and never scale again.
         let is_repeated = self.last_action.is_some_and(|last| {
             (last.from, last.to) == (change.from, change.to)
-                && (last.at == change.at || corrected.is_some())
+                && (last.at == change.at || replacement_time.is_some())
         });
         if is_repeated {
             return;
         }
         // A time in the wrong unit would make the change so old that its cooldown and budget charge had expired.
-        change.at = corrected.unwrap_or(change.at);
+        change.at = replacement_time.unwrap_or(change.at);
         self.last_action = Some(change);
         policy.strategy.executed(&mut self.strategy, change);
         self.guards.executed(&policy.guards, change);
@@ -88,10 +88,10 @@ impl State {
     /// Returns whether the fleet had nodes, and no decision or reported change has removed them all.
     pub(super) fn expects_nodes(&self) -> bool {
         // The first observation after a scale-up from zero may still show the old size.
-        let is_waking = self
+        let has_just_left_zero = self
             .last_action
             .is_some_and(|change| change.from == 0 && self.last_evaluation <= Some(change.at));
-        !is_waking && self.ordered.is_some_and(|ordered| ordered.expects_nodes())
+        !has_just_left_zero && self.ordered.is_some_and(|ordered| ordered.expects_nodes())
     }
 
     /// Converts the time of a change that was reported before the first evaluation to microseconds, if it appears to be
@@ -100,7 +100,7 @@ impl State {
     /// Using `now` instead would restart the cooldown, so a host that reports its last change at every start would
     /// never scale again.
     #[inline]
-    pub(super) fn correct_early_change(&mut self, policy: &Policy, now: Micros) {
+    pub(super) fn fix_time_unit_of_initial_change(&mut self, policy: &Policy, now: Micros) {
         const YEAR: u64 = 365 * 86_400 * 1_000_000;
         if self.last_evaluation.is_none()
             && let Some(change) = self.last_action
@@ -118,7 +118,7 @@ impl State {
     }
 
     /// Forgets the requested size after a cancelled order, so that the next observation determines it.
-    pub(super) const fn forget_order(&mut self) {
+    pub(super) const fn forget_requested_size(&mut self) {
         self.ordered = None;
     }
 

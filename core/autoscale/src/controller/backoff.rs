@@ -22,7 +22,7 @@ pub(super) struct Backoff {
 impl Backoff {
     /// Records that `order` failed, and sets the time of the next attempt.
     pub(super) fn fail(&mut self, settings: &ControllerSettings, order: OrderId, now: Micros) {
-        let longest = settings.doubled(settings.backoff, self.failures);
+        let longest = settings.exponential_delay(settings.backoff, self.failures);
         self.failures = self.failures.saturating_add(1);
         let jitter = u128::from(longest.0) * u128::from(settings.jitter_permille) / 1_000;
         let shortest = longest - Micros(u64::try_from(jitter).unwrap_or(u64::MAX));

@@ -35,8 +35,8 @@ struct FleetState {
     nodes: BTreeMap<NodeId, Node>,
     /// The highest node ID assigned so far.
     last_id: u64,
-    start_up: Micros,
-    drain: Micros,
+    start_up_time: Micros,
+    drain_time: Micros,
     /// The load of the whole fleet, in thousandths of a node.
     load: i64,
     /// The number of upcoming observations that will fail.
@@ -68,8 +68,8 @@ impl InMemoryFleet {
         Self(Rc::new(RefCell::new(FleetState {
             nodes: (1..=last_id).map(|id| (NodeId(id), ready)).collect(),
             last_id,
-            start_up,
-            drain,
+            start_up_time: start_up,
+            drain_time: drain,
             load: 0,
             observation_failures: 0,
             executor_failures: 0,
@@ -115,13 +115,13 @@ impl MetricProvider for InMemoryFleet {
         };
         let ready = fleet.nodes.values().map(state);
         let ready = ready.filter(|state| *state == NodeState::Ready).count();
-        let share = i64::try_from(ready)
+        let load_per_node = i64::try_from(ready)
             .ok()
             .and_then(|ready| fleet.load.checked_div(ready));
         let samples = fleet.nodes.iter().map(|(&id, node)| {
             let state = state(node);
-            let cpu = match share {
-                Some(share) if state == NodeState::Ready => Metric::Fresh(share.min(1_000)),
+            let cpu = match load_per_node {
+                Some(load) if state == NodeState::Ready => Metric::Fresh(load.min(1_000)),
                 _ => Metric::Absent,
             };
             NodeSample {
@@ -160,7 +160,7 @@ impl ScalingExecutor for InMemoryFleet {
         for node in remove {
             fleet.nodes.remove(node);
         }
-        let ready_at = now + fleet.start_up;
+        let ready_at = now + fleet.start_up_time;
         while fleet.nodes.len() < usize::try_from(to).unwrap_or(usize::MAX) {
             fleet.last_id += 1;
             let id = NodeId(fleet.last_id);
@@ -185,7 +185,7 @@ impl ScalingExecutor for InMemoryFleet {
     ) -> Result<(), ExecutorError> {
         let mut fleet = self.0.borrow_mut();
         fleet.admit(order)?;
-        let drained_at = now + fleet.drain;
+        let drained_at = now + fleet.drain_time;
         for node in nodes {
             if let Some(node) = fleet.nodes.get_mut(node) {
                 // A node that is already draining keeps its finish time, but now belongs to this order.

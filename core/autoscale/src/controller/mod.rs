@@ -119,7 +119,7 @@ pub struct Controller {
     policy: Policy,
     settings: ControllerSettings,
     /// The term in which this controller is the leader, if any. Never below `state.fence`.
-    leads: Option<u64>,
+    leader_term: Option<u64>,
     state: ControllerState,
     history: History,
     effects: Effects,
@@ -154,7 +154,7 @@ impl Controller {
         Ok(Self {
             policy,
             settings,
-            leads: None,
+            leader_term: None,
             state,
             history,
             effects: Effects::default(),
@@ -175,21 +175,21 @@ impl Controller {
     /// Returns [`ControllerError::TermIsOver`] for an [`Input::Lead`] whose term has ended or is older than a term that
     /// this controller has led. A rejected input changes nothing.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&Effects, ControllerError> {
-        self.check(&input)?;
+        self.check_input(&input)?;
         let now = now.max(self.state.clock);
         self.effects.clear();
         self.state.clock = now;
         match input {
             Input::Lead { term } => self.lead(now, term),
             Input::Deposed { term } => self.depose(term),
-            Input::Observed(observation) => self.observed(now, &observation),
+            Input::Observed(observation) => self.handle_observed(now, &observation),
             Input::Unobserved => {
                 self.state.skip_until = now + self.policy.evaluation_interval();
             }
             Input::Tick => {}
-            Input::Drained { order, node } => self.drained(now, order, node),
-            Input::Executed { order } => self.executed(now, order),
-            Input::Failed { order, error } => self.failed(now, order, &error),
+            Input::Drained { order, node } => self.handle_drained(now, order, node),
+            Input::Executed { order } => self.handle_executed(now, order),
+            Input::Failed { order, error } => self.handle_failed(now, order, &error),
         }
         self.handle_timeouts(now);
         Ok(&self.effects)
@@ -200,7 +200,7 @@ impl Controller {
     /// At that time, call [`Controller::step`] with an observation if [`Controller::observation_due`] returns `true`,
     /// and with a tick otherwise.
     pub fn next_deadline(&self) -> Option<Micros> {
-        self.leads?;
+        self.leader_term?;
         let order = self.state.open.as_ref().map(OpenOrder::deadline);
         let evaluation = self.next_evaluation();
         Some(order.map_or(evaluation, |order| order.min(evaluation)))
@@ -208,12 +208,12 @@ impl Controller {
 
     /// Returns `true` if this controller is the leader and an evaluation is due at `now`.
     pub fn observation_due(&self, now: Micros) -> bool {
-        self.leads.is_some() && now.max(self.state.clock) >= self.next_evaluation()
+        self.leader_term.is_some() && now.max(self.state.clock) >= self.next_evaluation()
     }
 
     /// Returns the term in which this controller is the leader, or `None` if it is not the leader.
     pub const fn leads(&self) -> Option<u64> {
-        self.leads
+        self.leader_term
     }
 
     /// Returns the autoscaling policy that this controller evaluates.
@@ -244,7 +244,7 @@ impl Controller {
         }
     }
 
-    fn check(&self, input: &Input) -> Result<(), ControllerError> {
+    fn check_input(&self, input: &Input) -> Result<(), ControllerError> {
         match input {
             Input::Lead { term } if *term < self.state.fence => Err(ControllerError::TermIsOver {
                 term: *term,
@@ -263,10 +263,10 @@ impl Controller {
     /// Becomes the leader of `term`. An open order of the same term is repeated, as after a restart. An open order of
     /// an older term is abandoned.
     fn lead(&mut self, now: Micros, term: u64) {
-        if self.leads == Some(term) {
+        if self.leader_term == Some(term) {
             return;
         }
-        self.leads = Some(term);
+        self.leader_term = Some(term);
         self.state.fence = term;
         self.effects.must_save = true;
         match self.state.open.take() {
@@ -289,11 +289,11 @@ impl Controller {
             self.state.fence = first_possible;
             self.effects.must_save = true;
         }
-        self.leads = self.leads.filter(|leads| *leads >= self.state.fence);
+        self.leader_term = self.leader_term.filter(|term| *term >= self.state.fence);
     }
 
-    fn observed(&mut self, now: Micros, observation: &Observation) {
-        if self.leads.is_none() {
+    fn handle_observed(&mut self, now: Micros, observation: &Observation) {
+        if self.leader_term.is_none() {
             return;
         }
         self.check_settled(now, observation);
@@ -328,13 +328,13 @@ impl Controller {
             .filter(|node| is_gone(observation, *node))
             .collect();
         for node in gone {
-            self.drained(now, id, node);
+            self.handle_drained(now, id, node);
         }
     }
 
     fn evaluate(&mut self, now: Micros, observation: &Observation) {
-        let seen = order::with_pending_size(self.state.open.as_ref(), observation);
-        let decision = decide(&self.policy, &mut self.state.autoscaler, &seen, now);
+        let adjusted = order::with_pending_size(self.state.open.as_ref(), observation);
+        let decision = decide(&self.policy, &mut self.state.autoscaler, &adjusted, now);
         self.effects.must_save = true;
         self.effects.events.push(Event::Evaluated {
             decision: decision.clone(),
@@ -350,9 +350,9 @@ impl Controller {
         if let Some(order) = &self.state.open
             && rules.enforces(Rule::OneOrderAtATime)
         {
-            let is_overtaken = order.is_draining() && decision.target > order.to;
-            if is_overtaken && rules.enforces(Rule::ScaleOutOvertakesDrain) {
-                self.close(|controller, order| {
+            let needs_more_nodes = order.is_draining() && decision.target > order.to;
+            if needs_more_nodes && rules.enforces(Rule::ScaleOutOvertakesDrain) {
+                self.close_order(|controller, order| {
                     controller.cancel(now, order, Failure::Overtaken);
                 });
             }
@@ -367,7 +367,7 @@ impl Controller {
     }
 
     fn issue(&mut self, now: Micros, decision: Decision, observation: &Observation) {
-        let Some(term) = self.leads else {
+        let Some(term) = self.leader_term else {
             return;
         };
         self.state.orders += 1;
@@ -378,11 +378,11 @@ impl Controller {
         let rules = self.policy.rules();
         let order = OpenOrder::new(id, &decision, observation, &self.settings, rules, now);
         self.effects.orders.push(order.request());
-        self.effects.events.push(order.started(decision));
+        self.effects.events.push(order.started_event(decision));
         self.state.open = Some(order);
     }
 
-    fn drained(&mut self, now: Micros, id: OrderId, node: NodeId) {
+    fn handle_drained(&mut self, now: Micros, id: OrderId, node: NodeId) {
         let report_timeout = self.settings.report_timeout;
         let Some(order) = self.reported_order(id) else {
             return;
@@ -401,7 +401,7 @@ impl Controller {
         self.effects.must_save |= changed;
     }
 
-    fn executed(&mut self, now: Micros, id: OrderId) {
+    fn handle_executed(&mut self, now: Micros, id: OrderId) {
         if self
             .reported_order(id)
             .is_none_or(|order| order.is_draining())
@@ -409,7 +409,7 @@ impl Controller {
             return;
         }
         let settle_until = now + self.settings.settle_timeout;
-        self.close(|controller, order| {
+        self.close_order(|controller, order| {
             controller.charge(now, &order);
             controller.state.settling = Some(Settling {
                 size: order.to,
@@ -422,16 +422,16 @@ impl Controller {
             {
                 controller.state.backoff_mut(order.action()).reset();
             }
-            controller.effects.events.push(order.completed());
+            controller.effects.events.push(order.completed_event());
         });
     }
 
-    fn failed(&mut self, now: Micros, id: OrderId, error: &str) {
+    fn handle_failed(&mut self, now: Micros, id: OrderId, error: &str) {
         if self.reported_order(id).is_none() {
             return;
         }
         let failure = Failure::executor(error);
-        self.close(|controller, order| {
+        self.close_order(|controller, order| {
             controller.back_off(now, &order);
             controller.cancel(now, order, failure);
         });
@@ -440,7 +440,7 @@ impl Controller {
     /// Handles the open order's deadline: cancels a drain that has timed out, or repeats a request that the executor
     /// has not reported on.
     fn handle_timeouts(&mut self, now: Micros) {
-        let (Some(_), Some(order)) = (self.leads, &mut self.state.open) else {
+        let (Some(_), Some(order)) = (self.leader_term, &mut self.state.open) else {
             return;
         };
         if now < order.deadline() {
@@ -453,13 +453,13 @@ impl Controller {
             }
             Phase::Draining { waiting, .. } => {
                 let failure = Failure::drain_timed_out(waiting);
-                self.close(|controller, order| {
+                self.close_order(|controller, order| {
                     controller.back_off(now, &order);
                     controller.cancel(now, order, failure);
                 });
             }
             Phase::Asked { .. } => {
-                order.ask_again(now, &self.settings);
+                order.record_resend(now, &self.settings);
                 let request = order.request();
                 self.effects.orders.push(request);
                 self.effects.must_save = true;
@@ -470,16 +470,16 @@ impl Controller {
     /// Returns the open order if it has this `id` and belongs to the term in which this controller leads. This check
     /// keeps a late report on an earlier order from completing or failing the current one.
     fn reported_order(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
-        let leads = self.leads?;
+        let leader_term = self.leader_term?;
         let is_fenced = self.policy.rules().enforces(Rule::ReportsAreFenced);
         self.state
             .open
             .as_mut()
-            .filter(|order| !is_fenced || order.id == id && id.term == leads)
+            .filter(|order| !is_fenced || order.id == id && id.term == leader_term)
     }
 
     /// Removes the open order, if any, and passes it to `end`.
-    fn close(&mut self, end: impl FnOnce(&mut Self, OpenOrder)) {
+    fn close_order(&mut self, end: impl FnOnce(&mut Self, OpenOrder)) {
         if let Some(order) = self.state.open.take() {
             self.effects.must_save = true;
             end(self, order);
@@ -497,7 +497,7 @@ impl Controller {
 
     /// Ends an order as failed, and returns its draining or drained nodes to service.
     fn cancel(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
-        self.state.autoscaler.forget_order();
+        self.state.autoscaler.forget_requested_size();
         if !order.remove.is_empty() {
             self.effects.orders.push(Effect::CancelDrain {
                 order: order.id,
@@ -505,7 +505,9 @@ impl Controller {
             });
         }
         let retry_at = self.state.backoff(order.action()).until.max(now);
-        self.effects.events.push(order.failed(failure, retry_at));
+        self.effects
+            .events
+            .push(order.failed_event(failure, retry_at));
     }
 
     fn back_off(&mut self, now: Micros, order: &OpenOrder) {

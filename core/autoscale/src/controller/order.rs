@@ -123,15 +123,15 @@ impl OpenOrder {
     }
 
     /// Counts a repeated request, and doubles the wait before the next repetition.
-    pub(super) fn ask_again(&mut self, now: Micros, settings: &ControllerSettings) {
+    pub(super) fn record_resend(&mut self, now: Micros, settings: &ControllerSettings) {
         if let Phase::Asked { asks, again_at } = &mut self.phase {
-            let wait = settings.doubled(settings.report_timeout, *asks);
+            let wait = settings.exponential_delay(settings.report_timeout, *asks);
             *asks = asks.saturating_add(1);
             *again_at = now + wait;
         }
     }
 
-    pub(super) fn started(&self, decision: Decision) -> Event {
+    pub(super) fn started_event(&self, decision: Decision) -> Event {
         let order = self.id;
         match self.action() {
             Action::Out | Action::None => Event::ScaleOutStarted { order, decision },
@@ -139,7 +139,7 @@ impl OpenOrder {
         }
     }
 
-    pub(super) fn completed(self) -> Event {
+    pub(super) fn completed_event(self) -> Event {
         let (order, from, to) = (self.id, self.from, self.to);
         match self.action() {
             Action::Out | Action::None => Event::ScaleOutCompleted { order, from, to },
@@ -147,7 +147,7 @@ impl OpenOrder {
         }
     }
 
-    pub(super) fn failed(self, failure: Failure, retry_at: Micros) -> Event {
+    pub(super) fn failed_event(self, failure: Failure, retry_at: Micros) -> Event {
         let (order, from, to) = (self.id, self.from, self.to);
         match self.action() {
             Action::Out | Action::None => Event::ScaleOutFailed {
@@ -174,10 +174,10 @@ pub(super) fn with_pending_size<'a>(
     open: Option<&OpenOrder>,
     observation: &'a Observation,
 ) -> Cow<'a, Observation> {
-    let seen = open
+    let adjusted = open
         .filter(|order| order.is_draining() && observation.ordered().is_some())
         .and_then(|order| observation.clone().with_ordered(order.to).ok());
-    seen.map_or(Cow::Borrowed(observation), Cow::Owned)
+    adjusted.map_or(Cow::Borrowed(observation), Cow::Owned)
 }
 
 /// Chooses `count` nodes to remove: unready nodes first, then starting ones, then ready ones. Within each state, the

@@ -77,7 +77,7 @@ impl ControllerSettings {
     }
 
     /// Returns `wait · 2^times`, limited to `backoff_cap` but never less than `wait`.
-    pub(super) fn doubled(&self, wait: Micros, times: u32) -> Micros {
+    pub(super) fn exponential_delay(&self, wait: Micros, times: u32) -> Micros {
         let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);
         Micros(wait.0.saturating_mul(factor)).min(self.backoff_cap.max(wait))
     }

@@ -43,9 +43,9 @@ impl ChangeLimit {
 
     /// Returns the limit in nodes for a fleet that had `base` nodes at the start of the window, or `None` if there is
     /// no limit.
-    fn allowed_nodes(self, base: u32) -> Option<u32> {
+    fn allowed_nodes(self, size_at_start: u32) -> Option<u32> {
         let share = self.permille.map(|permille| {
-            let nodes = u64::from(base) * u64::from(permille) / 1_000;
+            let nodes = u64::from(size_at_start) * u64::from(permille) / 1_000;
             u32::try_from(nodes).unwrap_or(u32::MAX).max(1)
         });
         match (self.nodes, share) {
@@ -272,11 +272,11 @@ impl ChangeLog {
             removed: change.from.saturating_sub(change.to),
         });
         while self.changes.len() > MAX_CHANGES {
-            let nearest = (1..self.changes.len())
+            let closest_pair_end = (1..self.changes.len())
                 .min_by_key(|&index| self.changes[index].at.since(self.changes[index - 1].at))
                 .expect("there are more than MAX_CHANGES changes, so there is a second");
-            let later = self.changes.remove(nearest);
-            self.changes[nearest - 1] = self.changes[nearest - 1].merge(later);
+            let later = self.changes.remove(closest_pair_end);
+            self.changes[closest_pair_end - 1] = self.changes[closest_pair_end - 1].merge(later);
         }
     }
 
@@ -300,11 +300,13 @@ impl ChangeLog {
         now: Micros,
     ) -> Option<Allowance> {
         let within = self.within(window.window, now, request.rules);
-        let base = match within.first() {
+        let size_at_start = match within.first() {
             Some(change) if request.rules.enforces(Rule::BudgetShareIsOfTheStart) => change.from,
             _ => request.current,
         };
-        let limit = window.limit(request.direction).allowed_nodes(base)?;
+        let limit = window
+            .limit(request.direction)
+            .allowed_nodes(size_at_start)?;
         let used = within.iter().fold(0_u32, |sum, change| {
             sum.saturating_add(change.nodes_changed(request.direction))
         });
@@ -329,10 +331,12 @@ impl ChangeLog {
         });
         for (index, change) in within.iter().enumerate() {
             used -= u64::from(change.nodes_changed(request.direction));
-            let base = within
+            let size_at_start = within
                 .get(index + 1)
                 .map_or(request.current, |next| next.from);
-            let limit = window.limit(request.direction).allowed_nodes(base)?;
+            let limit = window
+                .limit(request.direction)
+                .allowed_nodes(size_at_start)?;
             if u64::from(limit) > used + u64::from(left) {
                 return Some(change.at + window.window);
             }

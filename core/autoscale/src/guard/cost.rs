@@ -115,9 +115,9 @@ impl CostCeiling {
             0
         };
         let after = proposal.target.min(affordable).max(min_nodes);
-        let binds = after != proposal.target;
+        let changes_target = after != proposal.target;
         let reason = match period {
-            _ if !binds => GuardReason::Passed,
+            _ if !changes_target => GuardReason::Passed,
             CostPeriod::Hour => GuardReason::CostPerHour,
             CostPeriod::Day => GuardReason::CostPerDay,
         };
@@ -126,7 +126,7 @@ impl CostCeiling {
             reason,
             before: proposal.target,
             after,
-            frees_at: binds.then(|| calendar.host(period.end(calendar))),
+            frees_at: changes_target.then(|| calendar.host(period.end(calendar))),
             numbers: GuardNumbers::Cost {
                 period,
                 spent: u64::try_from(spent.div_ceil(u128::from(HOUR))).unwrap_or(u64::MAX),
@@ -147,9 +147,9 @@ impl CostCeiling {
         let (draining, draining_next_period) = input.draining_usage(removal_time, remaining);
         let spent = u128::from(input.spending.in_period(period).node_micros) + draining;
 
-        let growing = self.nodes_for(ceiling, spent, remaining);
-        let this_period = if growing >= input.fleet.size() {
-            growing
+        let size_for_rest_of_period = self.nodes_for(ceiling, spent, remaining);
+        let this_period = if size_for_rest_of_period >= input.fleet.size() {
+            size_for_rest_of_period
         } else {
             self.affordable_by_scale_in(
                 ceiling,

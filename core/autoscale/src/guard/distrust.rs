@@ -22,7 +22,7 @@ use crate::rules::Rules;
 use crate::{Metric, MetricName, NodeSample, NodeState, Observation, Resource, Rule};
 
 /// The maximum number of metric pairs. It is limited because each evaluation computes a sum for every pair.
-const MAX_DISAGREEMENTS: usize = 16;
+const MAX_METRIC_PAIRS: usize = 16;
 
 /// The settings of the guard that detects stale, frozen or conflicting metrics.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub struct DistrustSettings {
     /// counts as load. An idle fleet's metrics never count as frozen.
     pub loaded_from: i64,
     /// Pairs of metrics that measure the same quantity and must agree.
-    #[cfg_attr(feature = "schema", schemars(length(max = MAX_DISAGREEMENTS)))]
+    #[cfg_attr(feature = "schema", schemars(length(max = MAX_METRIC_PAIRS)))]
     pub disagreements: Vec<Disagreement>,
 }
 
@@ -144,7 +144,7 @@ impl Distrust {
         {
             return Err(DistrustError::NoDoubt);
         }
-        if pairs.len() > MAX_DISAGREEMENTS {
+        if pairs.len() > MAX_METRIC_PAIRS {
             return Err(DistrustError::Disagreements { given: pairs.len() });
         }
         let shares = pairs.iter().map(|pair| pair.permille);
@@ -168,36 +168,36 @@ impl Distrust {
         proposal: Proposal,
         now: Micros,
     ) -> GuardVerdict {
-        let doubt = self.doubt(readings, observation, now, proposal.rules);
-        let held = match self.settings.hold {
+        let doubt = self.find_problem(readings, observation, now, proposal.rules);
+        let target_if_blocked = match self.settings.hold {
             DistrustHold::Removals => proposal.without_removal(),
             DistrustHold::Both => proposal.current,
         };
         GuardVerdict {
             reason: doubt.map_or(GuardReason::Passed, Doubt::reason),
             before: proposal.target,
-            after: doubt.map_or(proposal.target, |_| held),
+            after: doubt.map_or(proposal.target, |_| target_if_blocked),
             frees_at: None,
             numbers: GuardNumbers::Distrust { doubt },
         }
     }
 
     /// Returns the first problem found, checking for stale, frozen and then disagreeing metrics.
-    fn doubt(
+    fn find_problem(
         &self,
         readings: &Readings,
         observation: &Observation,
         now: Micros,
         rules: Rules,
     ) -> Option<Doubt> {
-        self.stale(observation, rules)
-            .or_else(|| self.frozen(readings, observation, now, rules))
-            .or_else(|| self.disagreeing(observation))
+        self.check_stale(observation, rules)
+            .or_else(|| self.check_frozen(readings, observation, now, rules))
+            .or_else(|| self.check_disagreeing(observation))
     }
 
     /// Checks whether too few ready nodes have fresh metrics. A fleet without ready nodes passes, because it cannot
     /// have any fresh metrics.
-    fn stale(&self, observation: &Observation, rules: Rules) -> Option<Doubt> {
+    fn check_stale(&self, observation: &Observation, rules: Rules) -> Option<Doubt> {
         let permille = self.settings.min_fresh_permille?;
         let (mut ready, mut fresh) = (0_u32, 0_u32);
         for sample in ready_nodes(observation) {
@@ -215,7 +215,7 @@ impl Distrust {
         )
     }
 
-    fn frozen(
+    fn check_frozen(
         &self,
         readings: &Readings,
         observation: &Observation,
@@ -223,7 +223,7 @@ impl Distrust {
         rules: Rules,
     ) -> Option<Doubt> {
         let unchanged_for = now.since(readings.since);
-        let loaded = || {
+        let is_under_load = || {
             ready_nodes(observation).any(|sample| {
                 sample
                     .cpu
@@ -233,11 +233,11 @@ impl Distrust {
             })
         };
         (unchanged_for >= self.settings.frozen_after?
-            && (loaded() || !rules.enforces(Rule::IdleIsNotFrozen)))
+            && (is_under_load() || !rules.enforces(Rule::IdleIsNotFrozen)))
         .then_some(Doubt::Frozen { unchanged_for })
     }
 
-    fn disagreeing(&self, observation: &Observation) -> Option<Doubt> {
+    fn check_disagreeing(&self, observation: &Observation) -> Option<Doubt> {
         (0..)
             .zip(&self.settings.disagreements)
             .find_map(|(pair, each)| {
@@ -263,7 +263,7 @@ fn ready_nodes(observation: &Observation) -> impl Iterator<Item = &NodeSample> {
         .filter(|sample| sample.state == NodeState::Ready)
 }
 
-fn values(sample: &NodeSample) -> impl Iterator<Item = Metric> {
+fn all_metrics(sample: &NodeSample) -> impl Iterator<Item = Metric> {
     Resource::ALL
         .into_iter()
         .map(|resource| sample.metric(resource))
@@ -271,11 +271,11 @@ fn values(sample: &NodeSample) -> impl Iterator<Item = Metric> {
 }
 
 fn has_fresh_values(sample: &NodeSample, rules: Rules) -> bool {
-    let is_silent = !values(sample).any(|value| value.fresh().is_some());
-    if is_silent && rules.enforces(Rule::AbsentIsNotFresh) {
+    let has_no_fresh_value = !all_metrics(sample).any(|value| value.fresh().is_some());
+    if has_no_fresh_value && rules.enforces(Rule::AbsentIsNotFresh) {
         return false;
     }
-    !values(sample).any(|value| matches!(value, Metric::Stale { .. }))
+    !all_metrics(sample).any(|value| matches!(value, Metric::Stale { .. }))
 }
 
 /// Returns the sum of `metric` over the ready nodes with fresh values, or `None` if there are none. The sum of 64-bit
@@ -321,7 +321,7 @@ fn fingerprint(observation: &Observation) -> u64 {
     for sample in ready_nodes(observation) {
         add(sample.node.0);
         add(u64::from(sample.count));
-        for value in values(sample) {
+        for value in all_metrics(sample) {
             add(value
                 .fresh()
                 .map_or(0, |value| value.cast_unsigned() ^ 1 << 63));
@@ -351,7 +351,7 @@ pub enum DistrustError {
     #[error("distrust.frozen_after_micros must not be 0")]
     NoTime,
     /// More than 16 pairs of metrics are listed in `disagreements`.
-    #[error("distrust has {given} disagreements; the limit is {MAX_DISAGREEMENTS}")]
+    #[error("distrust has {given} disagreements; the limit is {MAX_METRIC_PAIRS}")]
     Disagreements {
         /// The number of metric pairs that were given.
         given: usize,

@@ -83,26 +83,28 @@ impl FlapBudget {
 
     /// Blocks a scale-in if it, together with the scale-out that may follow, would exceed the budget.
     pub(super) fn judge(&self, log: &FlapLog, proposal: Proposal, now: Micros) -> GuardVerdict {
-        let removal = proposal.target < proposal.current;
-        let reserve = u32::from(proposal.rules.enforces(Rule::RemovalPaysForTwoFlaps));
-        let held = removal && !self.affords_removal(log, now, reserve);
+        let is_scale_in = proposal.target < proposal.current;
+        let reserved_flaps = u32::from(proposal.rules.enforces(Rule::RemovalPaysForTwoFlaps));
+        let is_blocked = is_scale_in && !self.allows_scale_in(log, now, reserved_flaps);
         GuardVerdict {
-            reason: if held {
+            reason: if is_blocked {
                 GuardReason::FlapBudget
             } else {
                 GuardReason::Passed
             },
             before: proposal.target,
-            after: if held {
+            after: if is_blocked {
                 proposal.current
             } else {
                 proposal.target
             },
-            frees_at: held.then(|| self.frees_at(log, now, reserve)).flatten(),
+            frees_at: is_blocked
+                .then(|| self.frees_at(log, now, reserved_flaps))
+                .flatten(),
             numbers: GuardNumbers::Flaps {
                 flaps: self.flap_count(log, now),
                 max_flaps: self.settings.max_flaps,
-                period: self.period(log, now),
+                period: self.oscillation_period(log, now),
             },
         }
     }
@@ -120,9 +122,9 @@ impl FlapBudget {
     }
 
     /// Returns whether a scale-in at `now`, followed by `reserve` more flaps, stays within the budget.
-    fn affords_removal(&self, log: &FlapLog, now: Micros, reserve: u32) -> bool {
+    fn allows_scale_in(&self, log: &FlapLog, now: Micros, reserved_flaps: u32) -> bool {
         let own_flap = u32::from(self.is_flap(log, Action::In, now));
-        self.flap_count(log, now) + own_flap + reserve <= self.settings.max_flaps
+        self.flap_count(log, now) + own_flap + reserved_flaps <= self.settings.max_flaps
     }
 
     /// Returns whether an action in `direction` at `now` would reverse the last action within `flap_within`.
@@ -133,17 +135,17 @@ impl FlapBudget {
     }
 
     /// Returns the earliest time at which the budget allows a scale-in, assuming no further changes.
-    fn frees_at(&self, log: &FlapLog, now: Micros, reserve: u32) -> Option<Micros> {
+    fn frees_at(&self, log: &FlapLog, now: Micros, reserved_flaps: u32) -> Option<Micros> {
         let flap_expiries = log.flaps.iter().map(|at| *at + self.settings.window);
         let reversal_expiry = log.last.map(|last| last.at + self.settings.flap_within);
         flap_expiries
             .chain(reversal_expiry)
-            .filter(|&moment| moment > now && self.affords_removal(log, moment, reserve))
+            .filter(|&moment| moment > now && self.allows_scale_in(log, moment, reserved_flaps))
             .min()
     }
 
     /// Estimates the period of the oscillation as twice the mean time between flaps, since one cycle has two flaps.
-    fn period(&self, log: &FlapLog, now: Micros) -> Option<Micros> {
+    fn oscillation_period(&self, log: &FlapLog, now: Micros) -> Option<Micros> {
         let within = self.flaps_in_window(log, now);
         let (first, last) = (within.first()?, within.last()?);
         let gaps = u64::try_from(within.len() - 1).ok()?;

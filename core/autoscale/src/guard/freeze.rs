@@ -87,12 +87,12 @@ impl FreezeSchedule {
         } else {
             from <= phase || phase < to
         };
-        let rest = if phase < to {
+        let time_left = if phase < to {
             to - phase
         } else {
             length - phase + to
         };
-        is_active.then_some(utc + Micros(rest))
+        is_active.then_some(utc + Micros(time_left))
     }
 }
 
@@ -162,21 +162,22 @@ pub(super) fn judge(
     } = proposal;
     let action = Action::between(current, target);
     let utc = calendar.utc_now();
-    let both = proposal.rules.enforces(Rule::FreezeHoldsBothDirections);
-    let forbidding =
-        |each: &FreezeWindow| each.direction.forbids(action) && (both || action == Action::In);
-    let frozen = latest_ending(windows, utc, forbidding);
-    let shown = frozen.or_else(|| latest_ending(windows, utc, |_| true));
+    let also_blocks_scale_out = proposal.rules.enforces(Rule::FreezeHoldsBothDirections);
+    let forbids_change = |each: &FreezeWindow| {
+        each.direction.forbids(action) && (also_blocks_scale_out || action == Action::In)
+    };
+    let blocking = latest_ending(windows, utc, forbids_change);
+    let reported = blocking.or_else(|| latest_ending(windows, utc, |_| true));
     GuardVerdict {
-        reason: frozen.map_or(GuardReason::Passed, |_| GuardReason::FreezeWindow),
+        reason: blocking.map_or(GuardReason::Passed, |_| GuardReason::FreezeWindow),
         before: target,
-        after: frozen.map_or(target, |_| current),
-        frees_at: frozen
-            .and_then(|_| end_of_freeze(windows, utc, forbidding))
+        after: blocking.map_or(target, |_| current),
+        frees_at: blocking
+            .and_then(|_| end_of_freeze(windows, utc, forbids_change))
             .map(|end| calendar.host(end)),
         numbers: GuardNumbers::Freeze {
-            window: shown.map(|(index, _)| u32::try_from(index).unwrap_or(u32::MAX)),
-            direction: shown.map(|(index, _)| windows[index].direction),
+            window: reported.map(|(index, _)| u32::try_from(index).unwrap_or(u32::MAX)),
+            direction: reported.map(|(index, _)| windows[index].direction),
         },
     }
 }

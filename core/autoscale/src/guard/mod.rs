@@ -100,7 +100,7 @@ impl Guards {
             && freeze.is_empty()
             && self.rules().enforces(Rule::BoundsHold)
         {
-            state.advance(input.now, self.rules());
+            state.advance_clock(input.now, self.rules());
             return bounds.clamp(input.proposed);
         }
         self.apply(state, input).target()
@@ -116,7 +116,7 @@ impl Guards {
     pub fn apply(&self, state: &mut GuardState, input: &GuardInput<'_>) -> GuardRecord {
         let settings = self.settings();
         let rules = self.rules();
-        let now = state.advance(input.now, rules);
+        let now = state.advance_clock(input.now, rules);
         let calendar = Calendar::new(now, settings.utc_at_zero);
         let mut proposal = Proposal {
             current: input.current,
@@ -124,19 +124,19 @@ impl Guards {
             rules,
         };
 
-        let mut doubts = Vec::new();
+        let mut before_bounds = Vec::new();
         if let Some(distrust) = &settings.distrust {
             state.readings.observe(input.observation, now);
             let verdict = distrust.judge(&state.readings, input.observation, proposal, now);
-            doubts.push(proposal.accept(verdict));
+            before_bounds.push(proposal.accept(verdict));
         }
         if let Some(flaps) = &settings.flaps {
-            doubts.push(proposal.accept(flaps.judge(&state.flaps, proposal, now)));
+            before_bounds.push(proposal.accept(flaps.judge(&state.flaps, proposal, now)));
         }
 
-        let bounded = proposal.accept(proposal.clamp_to(settings.bounds));
+        let bounds_verdict = proposal.accept(proposal.clamp_to(settings.bounds));
 
-        let mut limits = Vec::new();
+        let mut after_bounds = Vec::new();
         if let Some(cost) = &settings.cost {
             state.spending.observe(input.fleet, calendar);
             let cost_input = CostInput {
@@ -146,24 +146,24 @@ impl Guards {
                 calendar,
                 rules,
             };
-            limits.push(proposal.accept(cost.judge(&cost_input, proposal)));
+            after_bounds.push(proposal.accept(cost.judge(&cost_input, proposal)));
         }
         if let Some(ready_share) = &settings.ready_share {
-            limits.push(proposal.accept(ready_share.judge(input, proposal)));
+            after_bounds.push(proposal.accept(ready_share.judge(input, proposal)));
         }
         if !settings.freeze.is_empty() {
-            limits.push(proposal.accept(freeze::judge(&settings.freeze, proposal, calendar)));
+            after_bounds.push(proposal.accept(freeze::judge(&settings.freeze, proposal, calendar)));
         }
         if let Some(budget) = &settings.change_budget {
-            limits.push(proposal.accept(budget.judge(&state.changes, proposal, now)));
+            after_bounds.push(proposal.accept(budget.judge(&state.changes, proposal, now)));
             if !rules.enforces(Rule::OnlyExecutedIsCharged) {
                 state.changes.executed(proposal.as_if_executed(now));
             }
         }
         GuardRecord {
-            doubts,
-            bounded,
-            limits,
+            before_bounds,
+            bounds_verdict,
+            after_bounds,
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::NodeId;
 use crate::{NodeState, Observation, Rule};
 
 /// The maximum number of non-ready nodes that a verdict lists.
-const MAX_NAMED: usize = 8;
+const MAX_LISTED_NODES: usize = 8;
 
 /// A guard that allows a scale-in only if a minimum share of the fleet is ready before and after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,9 +56,9 @@ impl ReadyShare {
                 .without_removal()
                 .min(size.saturating_sub(removable)),
         );
-        let binds = after != proposal.target;
+        let changes_target = after != proposal.target;
         GuardVerdict {
-            reason: if binds {
+            reason: if changes_target {
                 GuardReason::ReadyShare
             } else {
                 GuardReason::Passed
@@ -90,7 +90,7 @@ impl ReadyShare {
     }
 }
 
-/// Returns the IDs of the first [`MAX_NAMED`] nodes that are starting or unready.
+/// Returns the IDs of the first [`MAX_LISTED_NODES`] nodes that are starting or unready.
 fn not_ready(observation: &Observation) -> Vec<NodeId> {
     observation
         .nodes()
@@ -99,7 +99,7 @@ fn not_ready(observation: &Observation) -> Vec<NodeId> {
         .flat_map(|sample| {
             (0..u64::from(sample.count)).map(|index| NodeId(sample.node.0.saturating_add(index)))
         })
-        .take(MAX_NAMED)
+        .take(MAX_LISTED_NODES)
         .collect()
 }
 

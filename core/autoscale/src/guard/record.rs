@@ -21,31 +21,37 @@ use crate::{Step, StepName};
 )]
 pub struct GuardRecord {
     /// The verdicts of the guards that run before the bounds: distrust and flap budget.
-    pub(super) doubts: Vec<GuardVerdict>,
+    pub(super) before_bounds: Vec<GuardVerdict>,
     /// The verdict of the bounds.
-    pub(super) bounded: GuardVerdict,
+    pub(super) bounds_verdict: GuardVerdict,
     /// The verdicts of the guards that run after the bounds: cost ceiling, ready share, freeze windows and change
     /// budget.
-    pub(super) limits: Vec<GuardVerdict>,
+    pub(super) after_bounds: Vec<GuardVerdict>,
 }
 
 impl GuardRecord {
     /// Returns the verdict of each guard, in the order in which the guards were applied. There is at least one.
     pub fn verdicts(&self) -> impl Iterator<Item = &GuardVerdict> {
-        self.doubts
+        self.before_bounds
             .iter()
-            .chain(core::iter::once(&self.bounded))
-            .chain(&self.limits)
+            .chain(core::iter::once(&self.bounds_verdict))
+            .chain(&self.after_bounds)
     }
 
     /// Returns the number of nodes that the strategy proposed.
     pub fn proposed(&self) -> u32 {
-        self.doubts.first().unwrap_or(&self.bounded).before
+        self.before_bounds
+            .first()
+            .unwrap_or(&self.bounds_verdict)
+            .before
     }
 
     /// Returns the target number of nodes after all guards were applied.
     pub fn target(&self) -> u32 {
-        self.limits.last().unwrap_or(&self.bounded).after
+        self.after_bounds
+            .last()
+            .unwrap_or(&self.bounds_verdict)
+            .after
     }
 
     /// Returns the verdict of the last guard that changed the target, or `None` if the final target equals the
@@ -265,16 +271,16 @@ impl TryFrom<VerdictList> for GuardRecord {
     type Error = &'static str;
     fn try_from(list: VerdictList) -> Result<Self, &'static str> {
         let mut verdicts = list.verdicts;
-        let bounds = verdicts
+        let bounds_index = verdicts
             .iter()
             .position(|verdict| matches!(verdict.numbers, GuardNumbers::Bounds(_)))
             .ok_or("the guard verdicts have no entry for the bounds")?;
-        let limits = verdicts.split_off(bounds + 1);
-        let bounded = verdicts.remove(bounds);
+        let after_bounds = verdicts.split_off(bounds_index + 1);
+        let bounds_verdict = verdicts.remove(bounds_index);
         Ok(Self {
-            doubts: verdicts,
-            bounded,
-            limits,
+            before_bounds: verdicts,
+            bounds_verdict,
+            after_bounds,
         })
     }
 }
@@ -282,9 +288,9 @@ impl TryFrom<VerdictList> for GuardRecord {
 #[cfg(feature = "serde")]
 impl From<GuardRecord> for VerdictList {
     fn from(record: GuardRecord) -> Self {
-        let mut verdicts = record.doubts;
-        verdicts.push(record.bounded);
-        verdicts.extend(record.limits);
+        let mut verdicts = record.before_bounds;
+        verdicts.push(record.bounds_verdict);
+        verdicts.extend(record.after_bounds);
         Self { verdicts }
     }
 }

@@ -43,7 +43,7 @@ impl GuardState {
             return;
         }
         let settings = guards.settings();
-        let at = self.advance(change.at, guards.rules());
+        let at = self.advance_clock(change.at, guards.rules());
         let change = Executed { at, ..change };
         if settings.change_budget.is_some() {
             self.changes.executed(change);
@@ -59,7 +59,7 @@ impl GuardState {
 
     /// Advances the guards' clock to `now` and returns it. The clock never goes backwards, because the logs of the
     /// budgets must stay sorted by time.
-    pub(super) fn advance(&mut self, now: Micros, rules: Rules) -> Micros {
+    pub(super) fn advance_clock(&mut self, now: Micros, rules: Rules) -> Micros {
         if !rules.enforces(Rule::GuardClockNeverGoesBack) {
             return now;
         }
