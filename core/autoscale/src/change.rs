@@ -25,16 +25,16 @@ pub enum Change {
         #[cfg_attr(feature = "serde", serde(rename = "remaining_micros"))]
         remaining: Micros,
     },
-    /// Every resource with high usage falls to one unit below its upper threshold.
+    /// Every resource whose usage is too high falls to just below its scale-out threshold (by one unit).
     HighOnesFall,
     /// The usage of `resource` rises to `level`.
     Rises {
         /// The resource whose usage rises.
         resource: Resource,
-        /// The new usage, in the unit of the resource's threshold.
+        /// The new usage: per mille of a node for CPU and memory, and whole requests per node for the queue.
         level: i64,
     },
-    /// Every ready node reports low usage of every resource.
+    /// On every ready node, the usage of every resource falls to its scale-in threshold or below.
     AllLow,
     /// The load changes: every metric is multiplied by `permille / 1000`.
     Load {
@@ -51,6 +51,6 @@ pub enum Change {
     MaxNodes(u32),
     /// The `min_nodes` bound is set to this value.
     MinNodes(u32),
-    /// The guard that reported this reason is disabled.
+    /// The guard that objected with the given [`GuardReason`] is disabled.
     Without(GuardReason),
 }

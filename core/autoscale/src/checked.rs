@@ -1,7 +1,7 @@
 //! Conversions between plain settings and the validated types that wrap them.
 //!
 //! Settings hold the raw values from a configuration file. The `new` function of a strategy or guard validates them.
-//! Serde needs that conversion as `TryFrom`, and the reverse as `From`.
+//! Serde needs this validation as a `TryFrom` implementation, and the conversion back to plain settings as `From`.
 
 /// Implements `TryFrom` and `From` between plain data and its validated type.
 ///

@@ -1,13 +1,15 @@
 //! The search for a counterfactual: a small change that would have led to another target size.
 //!
 //! Operators most often ask "Why is it not scaling?", and a wrong guess is worse than no answer. The search therefore
-//! applies each candidate change to a copy of the state, the settings or the observation, and runs the real rules
-//! again. A [`Counterfactual`] holds the target from that run. Except for the end of a cooldown, a change that leads to
-//! the same target is not reported.
+//! applies each candidate change to a copy of the state, the settings or the observation, and evaluates the policy
+//! again. A [`Counterfactual`] holds the target from that evaluation. A change is reported only if it leads to another
+//! target. The one exception is the end of a cooldown, which is reported even if the target stays the same.
 //!
-//! If a guard determined the target, the search tries waiting until the guard's limit expires, and then relaxing the
-//! guard. If the strategy determined it, the search tries waiting until the strategy acts, and then the smallest change
-//! of load.
+//! A strategy proposes a size, and guards then limit it. The candidate changes depend on which set the target:
+//!
+//! * A guard (called the binding guard): wait until the guard's limit expires, or else relax the guard.
+//! * The threshold strategy: the strategy derives the change from its own thresholds.
+//! * Any other strategy: wait until the strategy acts, or else change the load as little as possible.
 
 use super::ordered::CurrentSize;
 use super::policy::threshold::{Reading, Threshold, ThresholdRecord};
@@ -22,6 +24,7 @@ use crate::Micros;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CounterfactualSearch<'a> {
     pub(super) policy: &'a Policy,
+    /// The autoscaler's state before `evaluation` updated it.
     pub(super) state_before: &'a State,
     pub(super) observation: &'a Observation,
     pub(super) now: Micros,
@@ -42,6 +45,7 @@ impl CounterfactualSearch<'_> {
         }
     }
 
+    /// Asks the threshold strategy for a change that alters its proposal, and applies the guards to the new proposal.
     fn for_threshold(
         &self,
         threshold: &Threshold,
@@ -57,6 +61,7 @@ impl CounterfactualSearch<'_> {
         };
         let bounds = self.policy.bounds();
         let (change, nodes) = threshold.after_smallest_change(&reading, record, bounds)?;
+        // As in a real evaluation, adjust the proposal if the observed node count differs from the requested size.
         let mut ordered = self.state_before.ordered;
         let fleet = &self.evaluation.chain.fleet;
         let size = CurrentSize::of(&mut ordered, self.observation, fleet, self.now);
@@ -95,8 +100,8 @@ impl CounterfactualSearch<'_> {
         })
     }
 
-    /// Returns a copy of the policy in which the binding guard is relaxed or removed, and the change that describes
-    /// this.
+    /// Relaxes or removes the guard that reported `reason`. Returns a description of this change, and the changed
+    /// policy.
     fn relax_guard(&self, reason: GuardReason) -> Option<(Change, Policy)> {
         let bounds = self.policy.bounds();
         let evaluation = self.evaluation;
@@ -128,8 +133,7 @@ impl CounterfactualSearch<'_> {
         Some((change, policy))
     }
 
-    /// Returns the first change of target that the strategy makes if the metrics stay the same. Simulates at most one
-    /// hour.
+    /// Simulates future evaluations with unchanged metrics, for at most one hour. Returns the first new target.
     fn after_waiting(&self) -> Option<Counterfactual> {
         const HORIZON: Micros = Micros::from_secs(3_600);
         let interval = self.policy.evaluation_interval();
@@ -145,8 +149,8 @@ impl CounterfactualSearch<'_> {
                 current, target, ..
             } = evaluate(self.policy, &mut state, &observation, at);
             if current != self.evaluation.current {
-                // The observed node count has been accepted as the requested size. That changes the target, but it is
-                // not a scaling decision.
+                // During the simulated wait, the autoscaler accepted the observed node count as the new requested size.
+                // The target moves with that size, but this is not a scaling decision, so there is nothing to report.
                 return None;
             }
             if target != self.evaluation.target {
@@ -158,8 +162,8 @@ impl CounterfactualSearch<'_> {
         None
     }
 
-    /// Returns how many future evaluations to simulate. Large fleets get fewer, because a search that takes longer than
-    /// the evaluation interval is useless.
+    /// Returns how many future evaluations to simulate. Each one reads every sample, so large fleets get fewer:
+    /// otherwise the search could take longer than the evaluation interval.
     fn max_lookahead_steps(&self) -> u64 {
         const MAX_STEPS: u64 = 240;
         const MAX_SAMPLES: u64 = 1_000_000;
@@ -167,8 +171,8 @@ impl CounterfactualSearch<'_> {
         (MAX_SAMPLES / samples).clamp(4, MAX_STEPS)
     }
 
-    /// Returns the smallest change of load that changes the target. Tries a lower load first for a scale-out, and a
-    /// higher load first otherwise.
+    /// Returns the smallest change of load that changes the target. If the decision was a scale-out, lower loads are
+    /// tried first. Otherwise higher loads are tried first.
     fn after_load_change(&self) -> Option<Counterfactual> {
         let mut copy = self.observation.clone();
         let mut target_under = |permille| {
@@ -193,6 +197,7 @@ impl CounterfactualSearch<'_> {
         evaluate(policy, &mut state, observation, self.now).target
     }
 
+    /// Returns the target of a second evaluation that runs `after` later, with the same metrics.
     fn target_after(&self, after: Micros) -> u32 {
         let mut state = self.state_before.clone();
         let mut observation = self.observation.clone();
@@ -206,7 +211,7 @@ impl CounterfactualSearch<'_> {
     }
 }
 
-/// Returns the lowest load above the current one for which `differs` is true, in thousandths of the current load.
+/// Returns the lowest load above the current one that changes the target, in thousandths of the current load.
 fn smallest_increase(changes_target: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
     const MAX_PERMILLE: u32 = 64_000;
     let mut unchanged_at = 1_000;
@@ -221,13 +226,13 @@ fn smallest_increase(changes_target: &mut dyn FnMut(u32) -> bool) -> Option<u32>
     Some(bisect(unchanged_at, changed_at, changes_target))
 }
 
-/// Returns the highest load below the current one for which `differs` is true, in thousandths of the current load.
+/// Returns the highest load below the current one that changes the target, in thousandths of the current load.
 fn smallest_decrease(changes_target: &mut dyn FnMut(u32) -> bool) -> Option<u32> {
     changes_target(0).then(|| bisect(1_000, 0, changes_target))
 }
 
-/// Finds by binary search the load nearest to `same` for which `differs` is true. `differs` must be false for `same`
-/// and true for `other`.
+/// Finds by binary search the load nearest to `unchanged_at` that changes the target. `changes_target` must be false
+/// for the load `unchanged_at`, and true for the load `changed_at`.
 fn bisect(
     mut unchanged_at: u32,
     mut changed_at: u32,

@@ -42,8 +42,8 @@ pub struct Decision {
     /// The time at which the decision was made.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
-    /// The requested size of the fleet at that time. Unless nodes are being replaced or were lost,
-    /// this is the number of ready, unready and starting nodes.
+    /// The size that the fleet was supposed to have before this decision, like `spec.replicas` in Kubernetes. It equals
+    /// the number of ready, unready and starting nodes, unless nodes are being replaced or were lost.
     pub current: u32,
     /// The size that the fleet should have.
     pub target: u32,
@@ -64,7 +64,7 @@ pub struct Decision {
 pub enum BindingRule {
     /// A rule of the strategy determined the target, and the guards left it unchanged.
     Strategy(StrategyRule),
-    /// A guard determined the target: it was the last guard to change the strategy's proposal.
+    /// A guard determined the target. If several guards changed the strategy's proposal, this is the last of them.
     Guard(GuardReason),
 }
 
@@ -77,8 +77,8 @@ impl fmt::Display for BindingRule {
     }
 }
 
-/// The intermediate results behind a decision: the summarized metrics, the size that the strategy proposed, and how
-/// each guard changed it.
+/// The intermediate results behind a decision, stage by stage: the summarized metrics, the size that the strategy
+/// proposed, and the effect of each guard (a limit on size, cost or rate of change) on that proposal.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Chain {
@@ -105,11 +105,12 @@ impl Chain {
     }
 }
 
-/// The fleet size that an autoscaling policy chose, with its intermediate results: a [`Decision`] without the analysis
-/// of what would have changed it.
+/// The fleet size that an autoscaling policy chose, with the intermediate results.
+///
+/// Unlike a [`Decision`], it has no counterfactual.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Evaluation {
-    /// The requested number of nodes at the time of the evaluation.
+    /// The size that the fleet was supposed to have before this evaluation, as in [`Decision::current`].
     pub current: u32,
     /// The number of nodes that the fleet should have.
     pub target: u32,

@@ -49,7 +49,7 @@ pub fn target(policy: &Policy, state: &mut State, observation: &Observation, now
     })
 }
 
-/// Evaluates the strategy, then calls `guard` with its proposal.
+/// Evaluates the strategy, then passes its proposal to `apply_guards` and returns the result.
 #[inline]
 fn propose_then<T>(
     policy: &Policy,
@@ -59,6 +59,8 @@ fn propose_then<T>(
     apply_guards: impl FnOnce(&mut State, &GuardInput<'_>, CurrentSize, StrategyRecord) -> T,
 ) -> T {
     state.fix_time_unit_of_initial_change(policy, now);
+    // A sample from the future has an unknown age, so it counts as stale. (`enforces` is always true, except in
+    // mutation tests, which turn off one rule to inject a bug.)
     let without_future_samples;
     let observation = if observation.has_samples_after(now)
         && policy.rules().enforces(Rule::ReadingsFromTheFutureAreStale)
@@ -69,6 +71,8 @@ fn propose_then<T>(
         observation
     };
     let fleet = Fleet::of(observation);
+    // `ordered` is the requested fleet size, like `spec.replicas` in Kubernetes. If it is zero although the autoscaler
+    // expects nodes, someone else has stopped the fleet.
     let was_stopped = observation.ordered() == Some(0) && state.expects_nodes();
     let size = CurrentSize::of(&mut state.ordered, observation, &fleet, now);
     let current = size.current;
@@ -86,12 +90,14 @@ fn propose_then<T>(
             was_stopped,
             rules: policy.rules(),
         },
+        // The offset from `now` to UTC, for strategies that scale on a schedule.
         policy.guards.settings().utc_at_zero,
     );
     let input = GuardInput {
         observation,
         fleet: &fleet,
         current,
+        // The proposal is adjusted if the observed node count differs from the requested size.
         proposed: size.adjust(record.nodes(), policy.bounds()),
         now,
     };

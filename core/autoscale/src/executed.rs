@@ -1,8 +1,8 @@
-//! A completed change of the fleet size, as reported by the host.
+//! A completed change of the fleet size, as reported by the application that resized the fleet.
 
 use crate::Micros;
 
-/// A completed change of the fleet size, which you report to the autoscaler so that its cooldowns and budgets count it.
+/// A completed change of the fleet size. Report it to the autoscaler, to start cooldowns and charge budgets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Executed {

@@ -1,4 +1,5 @@
-//! The text that explains a decision: a one-line summary, a list of steps, and a counterfactual.
+//! The text that explains a decision: a one-line summary, a list of steps, and a counterfactual (a change that would
+//! have led to another target size).
 //!
 //! The text is generated only from the decision's record, so it cannot contradict the numbers. It is generated on
 //! demand, so a decision whose explanation is never read allocates no strings.
@@ -21,6 +22,8 @@ use crate::Micros;
 impl Decision {
     /// Returns the steps that led from the samples to the target size, each with a description.
     pub fn steps(&self) -> Vec<Step> {
+        // The step that determined the target is marked as "binding". If a guard overrode the strategy, none of the
+        // strategy's steps is binding.
         let guard_decided = self.chain.guards.binding().is_some();
         let non_binding = |name, (detail, value)| Step {
             name,
@@ -55,8 +58,8 @@ impl Decision {
                 "The cooldown ends in {}. With the same metrics at the next evaluation after that, {outcome}.",
                 Span(remaining)
             ),
-            // The next two sentences say "metrics" instead of "load", because the two differ: CPU usage stops at 100%,
-            // and falls when more nodes become ready.
+            // The messages for `Later` and `Load` say "metrics" instead of "load", because the same load can give
+            // different metrics: CPU usage stops at 100%, and falls when more nodes become ready.
             Change::Later { after } => {
                 format!(
                     "If the nodes and their metrics stayed the same for {}, {outcome}.",
@@ -93,8 +96,8 @@ impl Decision {
 
     /// Returns the detail and the value of the step that describes the samples.
     ///
-    /// The detail names each resource separately, because a node that reports only CPU usage is neither fully fresh nor
-    /// without data.
+    /// The detail says for each resource whether the nodes report it. One count of "nodes with data" would mislead,
+    /// because a node can report CPU usage but not memory usage.
     fn samples_step(&self) -> (String, String) {
         let fleet = &self.chain.fleet;
         let SampleCount {
@@ -124,9 +127,10 @@ impl Decision {
         (detail, nodes.to_string())
     }
 
+    /// Returns the detail and the value of the step that counts the nodes in each lifecycle state.
     fn classified_step(&self) -> (String, String) {
         let fleet = self.chain.fleet;
-        // A node that has crashed keeps its last state until the host reports another.
+        // A node with stale metrics may have crashed and still be listed as ready, so the text says "last known".
         let qualifier = match fleet.samples.stale {
             0 => "",
             _ => " last known to be",
@@ -148,6 +152,7 @@ impl Decision {
         (detail, format!("{} + {not_ready}", fleet.ready))
     }
 
+    /// Returns the detail and the value of the last step, which gives the target size.
     fn proposed_step(&self) -> (String, String) {
         let change = Nodes(u64::from(self.current.abs_diff(self.target)));
         let detail = match self.action {
@@ -198,7 +203,8 @@ impl fmt::Display for Decision {
                 let Some(clause) = rule.clause() else {
                     return f.write_str(".");
                 };
-                // A limit does not cause a change. It only explains why the change is not larger.
+                // If the rule only limited the change, write "adding 2 nodes (4 to 6) and no more, because ...".
+                // Without "and no more", the limit would read as the cause of the change.
                 let limit_phrase = if rule.restrains(self.action) {
                     " and no more"
                 } else {

@@ -1,8 +1,9 @@
 //! Fixed-point numbers: arithmetic that cannot overflow, and decimal text.
 //!
-//! Demand is in micro-nodes and time is in microseconds, so their product overflows 64 bits with only a few thousand
-//! nodes. Wrapping would give a fleet size of the wrong sign, and failing on overflow would stop the autoscaler during
-//! a load spike. Here intermediate products are exact, and results saturate.
+//! Demand is in micro-nodes (millionths of one node's capacity) and time is in microseconds, so their product overflows
+//! 64 bits with only a few thousand nodes. Wrapping would give a fleet size of the wrong sign, and failing on overflow
+//! would stop the autoscaler during a load spike. In this module, intermediate products are exact, and results
+//! saturate.
 
 use core::fmt;
 
@@ -10,13 +11,13 @@ use crate::Micros;
 
 /// Micro-nodes in one milli-node.
 pub(crate) const MICRO_PER_MILLI: i64 = 1_000;
-/// Microseconds in one minute. Trends are measured per minute.
+/// Microseconds in one minute, which is the time unit for rates of change in demand.
 pub(crate) const MICROS_PER_MINUTE: i64 = 60_000_000;
 
 /// Returns `value · numerator / denominator`, truncated toward zero. The intermediate product cannot overflow.
 pub(crate) const fn scaled(value: i64, numerator: i64, denominator: i64) -> i64 {
     if value == 0 || numerator == 0 {
-        // Skip the slow division. This case is common, because backlog, regret and trend are usually zero.
+        // Skip the slow division. Zero is common: for example, a steady fleet has no backlog and no trend in demand.
         return 0;
     }
     if CHECKED_MUL_IS_SLOW && is_small(value) && is_small(numerator) {
@@ -36,8 +37,9 @@ pub(crate) const fn micro(milli: i64) -> i64 {
     milli.saturating_mul(MICRO_PER_MILLI)
 }
 
-/// Whether an overflow-checked multiplication is a library call, as in WebAssembly. If so, it is faster to test first
-/// whether the operands are small. On other targets, the checked multiplication is cheaper than that test.
+/// Whether an overflow-checked multiplication is a slow library call, as in WebAssembly. On such targets, small
+/// operands take an unchecked fast path. Other targets omit that path, because testing the operands would cost more
+/// than the checked multiplication.
 const CHECKED_MUL_IS_SLOW: bool = cfg!(target_family = "wasm");
 
 /// Returns whether `value` is small enough that the product of two such values fits in an `i64`.
@@ -52,8 +54,10 @@ pub(crate) const fn per_mille(value: i64, thousandths: i64) -> i64 {
 
 /// Performs one step of exponential smoothing: moves `average` toward `sample` by `dt / (tau + dt)` of the distance.
 ///
-/// The rational weight is the backward Euler step of a first-order lag: it stays between 0 and 1
-/// however long the step is, and needs no `exp`. `dt` is at least one microsecond.
+/// `tau` is the time constant, and `dt` is the time since the previous step, at least one microsecond.
+///
+/// The weight is the backward Euler approximation of the usual `1 - exp(-dt / tau)`. It needs no floating point, and
+/// stays between 0 and 1 for any `dt`.
 pub(crate) const fn smoothed(average: i64, sample: i64, tau: i64, dt: i64) -> i64 {
     let distance = sample.saturating_sub(average);
     average.saturating_add(scaled(distance, dt, tau.saturating_add(dt)))
@@ -104,8 +108,9 @@ impl fmt::Display for Milli {
 /// Displays a fixed-point number, truncated toward zero: `7.41`, or `+7.41` with `{:+}`.
 #[derive(Clone, Copy)]
 pub(crate) struct Decimal {
+    /// The number as an integer, such as 7412 for 7.412.
     units: i128,
-    /// The number of decimal places in `parts`: the value is `parts / 10^places`.
+    /// The number of decimal places in `units`: the value is `units / 10^places`.
     places: u32,
     /// The number of decimal places to display, from 1 to `places`.
     shown_places: u32,

@@ -1,8 +1,8 @@
 //! A summary of the fleet: the number of nodes in each state, and the load on the ready nodes.
 //!
-//! An average over all nodes would hide an overload, because starting and draining nodes pull it down. This module
-//! averages only the ready nodes that have fresh samples. The result also says whether every ready node contributed,
-//! because a scale-in based on partial data can cause an outage.
+//! An average over all nodes would hide an overload, because starting and draining nodes lower the average. This module
+//! averages only the ready nodes that have fresh (recent enough) values. The result also says whether every ready node
+//! contributed, because a scale-in based on partial data can cause an outage.
 
 use super::fixed::saturated;
 use super::{Metric, NodeSample, NodeState, Observation, Resource};
@@ -15,9 +15,9 @@ pub enum Level {
     /// No ready node has a fresh value.
     #[default]
     Unknown,
-    /// A value computed from only some of the ready nodes. Nodes without a fresh value count as neither idle nor busy.
+    /// A value computed from only some of the ready nodes. Nodes without a fresh value are left out.
     Partial(i64),
-    /// A value computed from all ready nodes, of which there is at least one.
+    /// A value computed from all ready nodes. At least one node is ready.
     Complete(i64),
 }
 
@@ -30,7 +30,7 @@ impl Level {
         }
     }
 
-    /// Applies `change` to the value, and keeps whether it is partial or complete. An unknown level stays unknown.
+    /// Applies `change` to the value. The variant stays the same.
     #[must_use]
     pub fn map(self, change: impl FnOnce(i64) -> i64) -> Self {
         match self {
@@ -67,7 +67,7 @@ pub struct Fleet {
     pub starting: u32,
     /// The number of nodes that are draining before their removal.
     pub draining: u32,
-    /// The number of observed nodes that no longer exist.
+    /// The number of nodes that the observation lists as no longer existing.
     pub gone: u32,
     /// The average CPU usage of the ready nodes with fresh values, in thousandths of a node, rounded down.
     pub cpu: Level,
@@ -100,6 +100,8 @@ impl Fleet {
                 NodeState::Gone => &mut fleet.gone,
             } += sample.count;
         }
+        // One sample can stand for `count` identical nodes. If a single sample covers all ready nodes, there is nothing
+        // to average.
         match last_ready {
             Some(sample) if sample.count == fleet.ready => fleet.copy_levels(sample),
             _ => fleet.average_levels(observation),
@@ -107,8 +109,8 @@ impl Fleet {
         fleet
     }
 
-    /// Copies the levels from the one sample that represents all ready nodes. This fast path, which replays take, needs
-    /// no sum and no division.
+    /// Sets the usage fields from the one sample that represents all ready nodes. This fast path needs no sum and no
+    /// division. Replays of recorded load use it, because they describe all ready nodes with one sample.
     fn copy_levels(&mut self, sample: &NodeSample) {
         let level = |metric: Metric| metric.fresh().map_or(Level::Unknown, Level::Complete);
         let total = |value| saturated(wide_product(value, sample.count));
@@ -181,7 +183,7 @@ impl Sum {
 
     fn average(self) -> i64 {
         let nodes = self.nodes.max(1);
-        // Avoid a 128-bit division if possible: it takes longer than all the rest of a small evaluation.
+        // Avoid a 128-bit division if possible: it is slower than the entire rest of an evaluation for a small fleet.
         match i64::try_from(self.total) {
             Ok(total) => total.div_euclid(i64::from(nodes)),
             Err(_) => saturated(self.total.div_euclid(i128::from(nodes))),

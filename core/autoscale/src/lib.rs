@@ -1,9 +1,9 @@
 //! Autoscaling: decide how many nodes a fleet needs, and explain why.
 //!
-//! You describe the fleet in an [`Observation`] and call [`decide`] with a [`Policy`], the
-//! autoscaler's [`State`] and the current time. The resulting [`Decision`] holds the target size,
-//! every intermediate number, the rule that decided, and a change that would have led to another
-//! target. This module reads no clock and calls no cloud API, so you can replay any decision.
+//! You describe the fleet in an [`Observation`] and call [`decide`] with a [`Policy`], the autoscaler's [`State`] and
+//! the current time. The resulting [`Decision`] holds the target size, every intermediate number and the rule that
+//! decided. It also holds a counterfactual: a small change that would have led to another target. This module reads no
+//! clock and calls no cloud API, so you can replay any decision.
 //!
 //! ```
 //! use quorate::autoscale::{
@@ -52,8 +52,8 @@
 //! queue, 1,000 is one waiting request. Times are [`Micros`]. An [absent](Metric::Absent) or
 //! [stale](Metric::Stale) metric is not treated as zero.
 //!
-//! Strategies that reproduce another autoscaler use floating point where the original does. They
-//! use only operations that give the same result on every platform.
+//! Some strategies reproduce another autoscaler, such as the Kubernetes HPA, and use floating point where the original
+//! does. They use only operations that give the same result on every platform.
 #![no_std]
 #![forbid(unsafe_code)]
 #![deny(clippy::float_arithmetic)]
@@ -126,8 +126,8 @@ use self::counterfactual::CounterfactualSearch;
 /// If the clock goes backwards, a cooldown lasts longer, never shorter. A sample taken after `now`
 /// counts as stale.
 ///
-/// One evaluation takes O(n) time for n samples. Finding the counterfactual repeats it up to a few hundred times; use
-/// [`evaluate`] if you do not need one.
+/// One evaluation takes O(n) time for n samples. Finding the counterfactual takes up to a few hundred more evaluations.
+/// Use [`evaluate`] if you do not need a counterfactual.
 ///
 /// ```
 /// use quorate::Micros;

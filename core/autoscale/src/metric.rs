@@ -3,8 +3,8 @@
 //! If zero stood for "no data", a node whose exporter died would look idle, and the fleet would shrink under full load.
 //! Absent and stale metrics are therefore distinct from zero, and decisions use only fresh values.
 //!
-//! Values are whole thousandths (milli-units) in an `i64`. A float could differ between platforms in its last bit, and
-//! an unsigned integer cannot hold the negative values that some exporters report.
+//! Values are whole thousandths (milli-units) in an `i64`. They are not floats, because a float could differ between
+//! platforms in its last bit. They are signed, because some exporters report negative values.
 
 use alloc::borrow::Borrow;
 use alloc::string::String;
@@ -108,7 +108,8 @@ impl Resource {
         }
     }
 
-    /// Formats `value` in the unit of this resource, such as `91%` or `148`.
+    /// Formats `value` for display. For CPU and memory, `value` is per mille, and 910 displays as `91%`. For the queue,
+    /// `value` is a number of whole requests and displays unchanged.
     pub(super) const fn amount(self, value: i64) -> Amount {
         Amount {
             resource: self,
@@ -123,7 +124,7 @@ impl_display!(Resource {
     Queue => "queue",
 });
 
-/// A value together with the resource that gives it its unit.
+/// A usage value that displays in the unit of its resource.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Amount {
     resource: Resource,
@@ -139,10 +140,10 @@ impl fmt::Display for Amount {
     }
 }
 
-/// The name of a custom metric, such as `requests_per_second` or `served`.
-// Monitoring systems name their metrics in many ways, such as `job:mails_waiting:sum` or
-// `pubsub.googleapis.com|subscription|num_undelivered_messages`, and Kubernetes accepts any name
-// without `/` or `%`. This type also allows `/`.
+/// The name of a custom metric, such as `requests_per_second`.
+// Validation is permissive, because monitoring systems name their metrics in many ways, such as `job:mails_waiting:sum`
+// or `pubsub.googleapis.com|subscription|num_undelivered_messages`. Kubernetes accepts any name without `/` or `%`.
+// This type accepts `/` too.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -4,8 +4,8 @@
 //! code can therefore count nodes without further checks, and the order in which reports arrived cannot influence a
 //! decision.
 //!
-//! One sample can represent several identical nodes. A replay of recorded load has no per-node data, and would
-//! otherwise have to read a million copies of the same sample for a million nodes.
+//! One sample can represent several identical nodes. This speeds up replays of recorded load, which have no per-node
+//! data: a million nodes need one sample instead of a million copies.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -80,13 +80,13 @@ pub struct NodeSample {
     /// The period before `sampled_at` over which CPU usage is averaged.
     #[cfg_attr(feature = "serde", serde(default, rename = "window_micros"))]
     pub window: Micros,
-    /// The node's CPU usage, in thousandths of one node.
+    /// The node's CPU usage, in thousandths: 1,000 is full usage.
     #[cfg_attr(feature = "serde", serde(default))]
     pub cpu: Metric,
-    /// The node's memory usage, in thousandths of one node.
+    /// The node's memory usage, in thousandths: 1,000 is full usage.
     #[cfg_attr(feature = "serde", serde(default))]
     pub memory: Metric,
-    /// The number of requests queued on the node, in thousandths.
+    /// The number of requests queued on the node, in thousandths: 1,000 is one request.
     #[cfg_attr(feature = "serde", serde(default))]
     pub queue: Metric,
     /// The node's custom metrics by name, in thousandths.
@@ -136,7 +136,7 @@ impl NodeSample {
         self.custom.values_mut().for_each(change);
     }
 
-    /// Returns the first node ID after those that this sample represents, or `None` on overflow.
+    /// Returns the exclusive end of this sample's range of node IDs, or `None` on overflow.
     fn end_id(&self) -> Option<u64> {
         self.node.0.checked_add(u64::from(self.count))
     }
@@ -144,9 +144,10 @@ impl NodeSample {
 
 /// A snapshot of the fleet: its nodes, their metrics, and fleet-wide metrics.
 ///
-/// The requested size can differ from the number of nodes, for example during a rolling update. If
-/// you know it, pass it to [`Observation::with_ordered`]. Otherwise decisions start from the last
-/// size that you reported to [`State::executed`](super::State::executed).
+/// The API calls the requested fleet size `ordered`. It corresponds to `spec.replicas` in Kubernetes, and can differ
+/// from the number of nodes, for example during a rolling update. If you know the requested size, pass it to
+/// [`Observation::with_ordered`]. Otherwise decisions start from the last size that you reported to
+/// [`State::executed`](super::State::executed).
 ///
 /// ```
 /// use quorate::NodeId;
@@ -172,7 +173,7 @@ pub struct Observation {
     nodes: Vec<NodeSample>,
     /// The fleet-wide metrics, in thousandths.
     metrics: BTreeMap<MetricName, Metric>,
-    /// The requested number of nodes, if the host provided it. At most [`Observation::MAX_NODES`].
+    /// The requested number of nodes, if the caller provided it. At most [`Observation::MAX_NODES`].
     ordered: Option<u32>,
     /// Whether requests cannot reach the fleet.
     is_unreachable: bool,
@@ -223,8 +224,8 @@ impl Observation {
 
     /// Sets whether requests can reach the fleet.
     ///
-    /// Only the Knative strategy uses this: it scales in an unreachable fleet (a revision without a
-    /// route) without delay.
+    /// Only the Knative strategy reads this flag. That strategy neither delays nor limits the scale-in of an
+    /// unreachable fleet (in Knative's terms, a revision without a route).
     #[must_use]
     pub const fn with_reachable(mut self, reachable: bool) -> Self {
         self.is_unreachable = !reachable;

@@ -1,26 +1,32 @@
-//! Infers the requested fleet size when the host reports only the nodes that exist.
+//! Infers the requested fleet size (`ordered` in the API) when the host application reports only the nodes that exist.
 //!
 //! The node count is not always the requested size. A rolling update starts new nodes before it removes old ones, so
 //! the fleet briefly has a surplus. A strategy that scaled from that count would request the surplus nodes again after
-//! they are gone, and every update would leave a larger fleet. Kubernetes avoids this by scaling from `spec.replicas`,
-//! and so does a decision whose observation has [`Observation::ordered`].
+//! they are gone, and every update would leave a larger fleet. Kubernetes avoids this by scaling from `spec.replicas`.
+//! This crate does the same if the host provides that value as [`Observation::ordered`].
 //!
-//! Without that value, the requested size starts as the first observed node count. It then follows the executed changes
-//! and the last decision, which a host may apply without reporting it. If the observed count differs, the difference is
-//! either temporary (see [`SizeDoubt`]), or someone else resized the fleet. Only later observations can tell which, so
-//! until then the proposal is adjusted to be safe in both cases:
+//! Otherwise the requested size is inferred. It starts as the first observed node count, and is updated whenever the
+//! host reports a resize. A host may also apply a decision without reporting it, so the last target is remembered too.
 //!
-//! | observed nodes | the strategy scales from | the adjusted proposal |
-//! |---|---|---|
-//! | more than requested | the requested size | never scales in; a scale-out reaches at least the observed count |
-//! | fewer, and the rest drain | the requested size | is never between the observed count and the requested size |
-//! | fewer | the observed count | a scale-out reaches at least the requested size |
+//! If the observed count differs from the requested size, either the mismatch is temporary (see [`SizeDoubt`]), or
+//! someone else resized the fleet. Only later observations can tell which. Until then, the size that the strategy
+//! proposes is adjusted to be safe in both cases:
 //!
-//! With more nodes than requested, the proposal also stays at or above the observed count if an earlier decision asked
-//! for exactly that count.
+//! * **More nodes than requested.** The strategy scales from the requested size. A scale-in is blocked, and a
+//!   scale-out is raised to at least the observed count.
+//! * **Fewer nodes, but draining nodes make up the difference.** The strategy scales from the requested size. A
+//!   proposal strictly between the observed count and the requested size is raised to the requested size.
+//! * **Fewer nodes otherwise.** The strategy scales from the observed count. A scale-out is raised to at least the
+//!   requested size.
 //!
-//! The observed count becomes the requested size if it is more than twice that size, or if a difference lasts for
-//! [`SETTLE_TIME`]. A rolling update explains neither.
+//! A surplus has one special case: if the observed count equals the last target, the host may have applied that
+//! decision. The proposal is then raised to at least the observed count, even if it is not a scale-out.
+//!
+//! The observed count becomes the new requested size in any of these cases:
+//!
+//! * It equals the last target. If it is a surplus, no node may be starting or draining.
+//! * It is more than twice the requested size, which is too much for a rolling update.
+//! * The mismatch has lasted for [`SETTLE_TIME`], which is too long for a rolling update.
 
 use super::policy::{SizeDoubt, SizeRecord, StrategyRecord};
 use super::{Bounds, Fleet, Observation};
@@ -35,7 +41,8 @@ const SETTLE_TIME: Micros = Micros::from_secs(900);
 pub(super) struct Ordered {
     /// The requested number of nodes.
     nodes: u32,
-    /// The target of the last decision that changed the size. The host may have applied it without reporting it.
+    /// The last target, meaning the target of the latest decision to change the size. The host may have applied this
+    /// decision without reporting it.
     #[cfg_attr(feature = "serde", serde(default))]
     asked: Option<u32>,
     /// The time since which the observed node count has differed from `nodes`.
@@ -60,17 +67,18 @@ impl Ordered {
         }
     }
 
-    /// Returns whether nodes were requested, and the last decision did not ask to remove them all.
+    /// Returns whether the requested size is above zero and the last target was not zero.
     pub(super) fn expects_nodes(&self) -> bool {
         self.nodes > 0 && self.asked != Some(0)
     }
 
-    /// Returns whether the fleet appears to have been resized to its observed count without a report.
+    /// Returns whether `self.nodes` is out of date, because the fleet appears to have been resized without a report.
     fn is_outdated(&self, fleet: &Fleet, differs_since: Micros, now: Micros) -> bool {
         let observed = fleet.size();
         let is_stable = fleet.starting == 0 && fleet.draining == 0;
-        // A rolling update can also raise the count to the last target, but only while nodes start or drain. A higher
-        // count is therefore accepted only when the fleet is stable.
+        // A count that equals the last target suggests that the host applied that decision. But the surplus of a
+        // rolling update can match the target by coincidence, so a surplus is accepted only if no node is starting or
+        // draining.
         let was_applied = self.asked == Some(observed) && (observed < self.nodes || is_stable);
         was_applied
             || observed > self.nodes.saturating_mul(2)
@@ -87,9 +95,10 @@ pub(super) struct CurrentSize {
     requested: u32,
     /// The observed number of ready, starting and unready nodes.
     observed: u32,
-    /// Whether the last decision to change the size asked for exactly `seen` nodes.
+    /// Whether the latest decision to change the size had `observed` as its target.
     observed_is_last_target: bool,
-    /// The way in which `seen` differs from an inferred `ordered`, if it does.
+    /// The way in which `observed` differs from `requested`. `None` if they are equal, or if the host provided
+    /// `requested`.
     mismatch: Option<SizeDoubt>,
 }
 
@@ -151,7 +160,8 @@ impl CurrentSize {
         }
     }
 
-    /// Returns the strategy's record, wrapped in a [`SizeRecord`] if [`Self::adjust`] changes its proposal.
+    /// Returns the strategy's `record`. If [`Self::adjust`] changes the proposed size, the record is wrapped in a
+    /// [`SizeRecord`] that describes the adjustment.
     pub(super) fn adjust_record(&self, record: StrategyRecord, bounds: Bounds) -> StrategyRecord {
         let nodes = self.adjust(record.nodes(), bounds);
         match self.mismatch {
@@ -182,7 +192,8 @@ impl CurrentSize {
             }
             Some(SizeDoubt::Surplus) => proposed.max(observed),
             Some(SizeDoubt::Replaced) if is_between(proposed) => requested,
-            // Clamp first, because the bounds make a fleet below `min_nodes` grow whatever the strategy proposes.
+            // Test the clamped proposal, because the bounds will later raise a proposal below `min_nodes`. That makes
+            // it a scale-out, which must also reach the requested size.
             Some(SizeDoubt::Missing) if is_between(bounds.clamp(proposed)) => requested,
             _ => proposed,
         }

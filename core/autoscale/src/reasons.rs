@@ -1,6 +1,7 @@
 //! The clause of an explanation that names the rule or guard that decided.
 //!
-//! Each clause follows "because" or "but" in the summary of a [`Decision`](super::Decision).
+//! A strategy's rules propose a fleet size, and guards then limit it. In the one-line summary of a
+//! [`Decision`](super::Decision), a rule's clause follows "because", and a guard's clause follows "but".
 
 use super::application_scaling::ApplicationScalingRule;
 use super::hpa::HpaRule;
@@ -17,6 +18,7 @@ const COOLDOWN: &str = "the cooldown has not ended";
 const MISSING: &str = "metrics are missing";
 const MINIMUM: &str = "the fleet must not be below its minimum size";
 const MAXIMUM: &str = "the fleet must not be above its maximum size";
+// The summary completes the next three clauses with a size, as in "the scale-up rate limits the fleet to 8 nodes".
 const UP_RATE: &str = "the scale-up rate limits the fleet";
 const DOWN_RATE: &str = "the scale-down rate keeps the fleet";
 const RECENT_NEED: &str = "the fleet must still cover a recent peak";
@@ -43,7 +45,8 @@ impl GuardReason {
 }
 
 impl StrategyRule {
-    /// Returns whether the rule limited a change in the direction of `action`, instead of causing it.
+    /// Returns whether the rule made the change `action` smaller, instead of causing the change. For example, a maximum
+    /// size restrains a scale-out, but causes a scale-in.
     pub(super) fn restrains(self, action: Action) -> bool {
         match (self, action) {
             (_, Action::None) => false,
@@ -58,7 +61,7 @@ impl StrategyRule {
     }
 
     /// Returns the preposition that joins the clause to the target size, as in "its minimum size *of* 3 nodes". Returns
-    /// `None` unless the target size is the rule's own limit.
+    /// `None` if the clause does not describe a limit on the size.
     pub(super) fn size_preposition(self) -> Option<&'static str> {
         match self.clause()? {
             MINIMUM | MAXIMUM => Some("of"),

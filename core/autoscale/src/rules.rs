@@ -3,6 +3,9 @@
 //! A test that has never failed may be testing nothing. [`Rule`] therefore names each rule that another autoscaler once
 //! got wrong, or that is easy to omit. With the `mutants` feature, a test can make a policy violate one rule and check
 //! that the bug is detected. Without the feature, [`Rules`] is zero-sized and its checks compile to nothing.
+//!
+//! The doc of each rule starts with the component that must follow the rule. A strategy proposes a fleet size, guards
+//! limit the proposal, and the controller turns the result into an order: a request to resize the fleet.
 
 /// A correctness rule of the autoscaler. A mutation test violates one rule and checks that the bug is detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -10,13 +13,14 @@
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Rule {
-    /// Bounds guard: the target is within the bounds, or no farther from them than the current size is.
+    /// Bounds guard: the target is within the size bounds. If the fleet is already outside the bounds, the target is no
+    /// farther outside.
     BoundsHold,
     /// Change budget: the window slides, so usage does not reset at fixed times.
     BudgetWindowSlides,
     /// Change budget: a percentage limit refers to the fleet size at the start of the window.
     BudgetShareIsOfTheStart,
-    /// Change budget: only executed changes are charged, not decisions that the host discards.
+    /// Change budget: only executed changes use up the budget. A decision that is never applied uses none.
     OnlyExecutedIsCharged,
     /// Cost ceiling: the fleet must be affordable in the next billing period as well as the current one.
     CostCoversTheNextPeriod,
@@ -28,34 +32,36 @@ pub enum Rule {
     FreezeHoldsBothDirections,
     /// Ready-share guard: a scale-in is assumed to remove ready nodes, which is the worst case.
     ReadyShareAssumesTheWorst,
-    /// Distrust guard: a node that reports no metrics does not count as having fresh metrics.
+    /// Guard against unreliable metrics: a node that reports no metrics does not count as having fresh metrics.
     AbsentIsNotFresh,
-    /// Distrust guard: the constant metrics of an idle fleet do not count as frozen.
+    /// Guard against unreliable metrics: an idle fleet's metrics may stay constant without counting as frozen (stuck).
     IdleIsNotFrozen,
-    /// Flap budget: a scale-in reserves one flap for the scale-out that may follow it.
+    /// Flap budget (a limit on quick reversals): a scale-in is allowed only if the budget also covers the scale-out
+    /// that may reverse it.
     RemovalPaysForTwoFlaps,
     /// All guards: if the clock goes backwards, the guards keep using the latest time that they have seen.
     GuardClockNeverGoesBack,
-    /// Controller: at most one scaling order is open at a time.
+    /// Controller: at most one order is open (in progress) at a time.
     OneOrderAtATime,
     /// Controller: after an order completes, the next one waits until an observation shows the new size or the settle
     /// timeout passes.
     OrdersSettle,
-    /// Controller: a report is ignored unless it refers to the open order of the current term.
+    /// Controller: a report of an order's result is ignored unless it refers to the open order of the current
+    /// leadership term.
     ReportsAreFenced,
     /// Controller: nodes are drained before they are removed.
     DrainComesFirst,
     /// Controller: a scale-in is cancelled if its drain times out.
     LateDrainIsCalledOff,
-    /// Controller: a drain is cancelled when more nodes are needed, so that it does not delay a scale-out.
+    /// Controller: a drain is cancelled when more nodes are needed, so that the scale-out need not wait for the drain.
     ScaleOutOvertakesDrain,
     /// Controller: after an order fails, a backoff delays the next order in the same direction.
     FailuresBackOff,
-    /// Controller: a successful order resets the backoff of its direction.
+    /// Controller: a successful order resets the backoff for orders in the same direction.
     SuccessResetsBackoff,
     /// Controller: an open order is repeated with the same ID after a restart.
     OrdersKeepTheirId,
-    /// Controller: an order whose outcome is unknown is charged to the budgets as if it had succeeded.
+    /// Controller: an order whose outcome is unknown counts against the guards' budgets as if it had succeeded.
     UnknownFateIsCharged,
     /// All strategies: a sample whose timestamp is later than the evaluation time counts as stale.
     ReadingsFromTheFutureAreStale,
@@ -91,13 +97,15 @@ pub enum Rule {
     StepWarmUpCounts,
     /// Step scaling: no scaling policy takes effect during the cooldown.
     StepCooldownHolds,
-    /// Quorate strategy: no node is removed while some ready nodes report no load metric.
+    /// Quorate (the default strategy): no node is removed while some ready nodes report no load metric.
     QuorateSilenceRemovesNothing,
     /// Quorate strategy: queued work counts as demand, because CPU usage stops at 100% and hides an overload.
     QuorateQueueIsDemand,
-    /// Quorate strategy: only an executed scale-in can extend the scale-in delay.
+    /// Quorate strategy: a scale-in that proves premature lengthens the delay before later scale-ins, but only if it
+    /// was actually executed.
     QuorateRegretsWhatWasDone,
-    /// Quorate strategy: the seasonal forecast is used only while its recent predictions have been accurate.
+    /// Quorate strategy: the forecast from yesterday's load is used only while its recent predictions have been
+    /// accurate.
     QuorateSeasonEarnsTrust,
 }
 

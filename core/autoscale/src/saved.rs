@@ -1,15 +1,16 @@
 //! Autoscaler state as JSON that older and newer versions can both read and write.
 //!
-//! Saved state outlives the program that wrote it, and an older version may run beside a newer one. If the older
-//! version rejected unknown fields, it would start with empty state and scale immediately. If it dropped them, its next
-//! save would erase the newer version's data. [`Saved`] reads the fields that it knows, lists the others, and writes
-//! them back in place.
+//! Saved state outlives the program that wrote it, and an older version may run alongside a newer one. If the older
+//! version rejected unknown fields, it would start with empty state, forget its cooldowns and scale immediately. If it
+//! dropped unknown fields, its next save would erase the newer version's data. [`Saved`] therefore deserializes the
+//! fields that it recognizes, keeps the others, and writes them back in place.
 //!
 //! ```
 //! use quorate::autoscale::{Saved, State};
 //!
 //! let mut saved = Saved::<State>::read(r#"{"last_evaluation_micros": 5, "weather": "fine"}"#)?;
 //! assert_eq!(saved.unknown().collect::<Vec<_>>(), ["weather"]);
+//! // The field `memory` holds the deserialized state. Replacing it keeps the unknown fields.
 //! saved.memory = State::new();
 //! assert!(saved.write().contains(r#""weather":"fine""#));
 //!
@@ -43,7 +44,7 @@ use serde_json::Value;
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Saved<M> {
-    /// The deserialized state, without the fields that this version does not recognize.
+    /// The autoscaler's state (not its memory usage), without the fields that this version does not recognize.
     pub memory: M,
     /// The fields that this version does not recognize.
     unknown: Vec<UnknownField>,
@@ -65,7 +66,8 @@ struct UnknownField {
 enum PathSegment {
     /// A field of an object, by name.
     Field(String),
-    /// An entry of an array: its index and its known content. If the entry has moved, it is found by its content.
+    /// An entry of an array: its index when the JSON was read, and its value without the unknown fields. The array may
+    /// have changed by the time it is written, so the value serves to find the entry again.
     Entry(usize, Value),
 }
 
@@ -87,13 +89,17 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         let to_error = |error| SavedError::new(json, &error);
         let memory: M = serde_json::from_str(json).map_err(to_error)?;
         let tree: Value = serde_json::from_str(json).map_err(to_error)?;
+        // The typed parse drops unknown fields, so `beside` collects them from the untyped one.
         Ok(Self::beside(memory, tree))
     }
 
-    /// Wraps autoscaler state that you already deserialized from the JSON value `tree`, keeping the fields of `tree`
-    /// that this version does not recognize.
+    /// Like [`Saved::read`], for JSON that you have already parsed.
+    ///
+    /// `tree` is the parsed JSON, and `memory` is the state that you deserialized from it. The unknown fields of `tree`
+    /// are kept beside the state.
     pub fn beside(memory: M, tree: Value) -> Self {
         let mut saved = Self::new(memory);
+        // Serializing the state again yields exactly the fields that this version recognizes.
         let recognized = saved.state_as_json();
         saved.collect_unknown(tree, &recognized, "", &mut Vec::new());
         saved
@@ -122,7 +128,8 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         serde_json::to_value(&self.memory).expect("plain data has a JSON form")
     }
 
-    /// Records the fields of `tree` that are missing from `known`, recursively.
+    /// Adds to `self.unknown` every field that `tree` has and `recognized` lacks, recursively. `path` and `parent` both
+    /// give the position of `tree` in the document: as text, and as segments.
     fn collect_unknown(
         &mut self,
         tree: Value,
@@ -143,7 +150,7 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
                             self.collect_unknown(value, recognized, &path, parent);
                             parent.pop();
                         }
-                        // A null may be a known optional field that serialization omits.
+                        // Skip a null, because it may be a recognized optional field that serialization omits.
                         None if value.is_null() => {}
                         None => self.unknown.push(UnknownField {
                             path,
@@ -185,7 +192,7 @@ fn locate<'a>(tree: &'a mut Value, parent: &[PathSegment]) -> Option<&'a mut Val
     })
 }
 
-/// Returns whether `entry` has every field of `known` with the same value. It may have other fields too.
+/// Returns whether `entry` has every field of `recognized` with the same value. `entry` may have other fields too.
 fn contains_fields(entry: &Value, recognized: &Value) -> bool {
     match (entry, recognized) {
         (Value::Object(entry), Value::Object(recognized)) => recognized

@@ -1,8 +1,8 @@
 //! The state that an autoscaler keeps between decisions.
 //!
-//! The state is plain data, so that a host can store it in a replicated log and pass it to the next leader. A cooldown
-//! kept only in one process would be lost in a crash, and the successor would scale again immediately. The maximum size
-//! of the state depends only on the policy.
+//! The state is plain data, so that the host application can store it in a replicated log and pass it to the next
+//! leader. A cooldown kept only in one process would be lost in a crash, and the successor would scale again
+//! immediately. The maximum size of the state depends only on the policy.
 
 use super::ordered::Ordered;
 use super::policy::StrategyState;
@@ -32,11 +32,13 @@ pub struct State {
     /// The time of the last evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "last_evaluation_micros"))]
     last_evaluation: Option<Micros>,
-    /// The requested fleet size, or `None` before the first evaluation and after a cancelled order.
+    /// The requested fleet size, like `spec.replicas` in Kubernetes. `None` before the first evaluation, and after a
+    /// resize was cancelled.
     pub(super) ordered: Option<Ordered>,
-    /// The strategy's state. If the policy switches to another strategy, the next evaluation resets this state.
+    /// The state of the strategy, which proposes a size. If the policy switches to another strategy, the next
+    /// evaluation resets this field.
     pub(super) strategy: StrategyState,
-    /// The guards' state.
+    /// The state of the guards, which limit the proposed size.
     pub(super) guards: GuardState,
 }
 
@@ -46,21 +48,22 @@ impl State {
         Self::default()
     }
 
-    /// Records that the fleet was resized, whether or not `policy` asked for it. This starts
-    /// cooldowns, charges budgets and makes `change.to` the requested size.
+    /// Records that the fleet was resized, whether or not `policy` asked for the resize. This starts cooldowns, counts
+    /// the change against the guards' budgets, and makes `change.to` the requested size.
     ///
-    /// If `change.at` is less than a hundredth of the last evaluation's time, it is assumed to be in the wrong unit,
-    /// such as milliseconds. The time of that evaluation is used instead.
+    /// `change.at` must be in microseconds. A value below a hundredth of [`State::last_evaluation`] is assumed to be in
+    /// the wrong unit, such as milliseconds, and is replaced with the time of the last evaluation.
     ///
-    /// You may repeat the last report, either with the same time or with a time in the wrong unit. A repeated report
-    /// neither restarts a cooldown nor charges a budget again.
+    /// You may report the same change again. A report counts as a repeat if it has the same `from` and `to` as the last
+    /// one, and its time is either the same or in the wrong unit. A repeat neither restarts a cooldown nor counts
+    /// against a budget.
     pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
         self.ordered = Some(Ordered::exactly(change.to));
         let replacement_time = self
             .last_evaluation
             .filter(|last| change.at.0 < last.0 / 100);
-        // Ignore a repeated report. Otherwise a host that reports its platform's last resize before each decision would
-        // keep restarting the cooldown and never scale again.
+        // Ignore a repeated report. Some hosts report the fleet's last resize before every decision. Counting each
+        // report would keep restarting the cooldown, and the fleet would never scale again.
         let is_repeated = self.last_action.is_some_and(|last| {
             (last.from, last.to) == (change.from, change.to)
                 && (last.at == change.at || replacement_time.is_some())
@@ -68,7 +71,8 @@ impl State {
         if is_repeated {
             return;
         }
-        // A time in the wrong unit would make the change so old that its cooldown and budget charge had expired.
+        // Replace a time in the wrong unit. Otherwise the change would seem so old that it would start no cooldown and
+        // use no budget.
         change.at = replacement_time.unwrap_or(change.at);
         self.last_action = Some(change);
         policy.strategy.executed(&mut self.strategy, change);
@@ -85,20 +89,22 @@ impl State {
         self.last_evaluation
     }
 
-    /// Returns whether the fleet had nodes, and no decision or reported change has removed them all.
+    /// Returns whether the next observation should show a requested size above zero, as far as the autoscaler knows.
     pub(super) fn expects_nodes(&self) -> bool {
-        // The first observation after a scale-up from zero may still show the old size.
+        // Expect no nodes right after a scale-up from zero, because the first observation may still show the old size.
         let has_just_left_zero = self
             .last_action
             .is_some_and(|change| change.from == 0 && self.last_evaluation <= Some(change.at));
         !has_just_left_zero && self.ordered.is_some_and(|ordered| ordered.expects_nodes())
     }
 
-    /// Converts the time of a change that was reported before the first evaluation to microseconds, if it appears to be
-    /// Unix time in milliseconds or seconds.
+    /// Fixes the time unit of a change that was reported before the first evaluation. [`State::executed`] cannot detect
+    /// a wrong unit then, because it has no evaluation time to compare with.
     ///
-    /// Using `now` instead would restart the cooldown, so a host that reports its last change at every start would
-    /// never scale again.
+    /// If the change appears to have a Unix time in milliseconds or seconds, that time is converted to microseconds.
+    ///
+    /// The time is not simply replaced with `now`, because that would restart the cooldown. A host that starts a new
+    /// process for each decision, and reports its last change each time, would then never scale again.
     #[inline]
     pub(super) fn fix_time_unit_of_initial_change(&mut self, policy: &Policy, now: Micros) {
         const YEAR: u64 = 365 * 86_400 * 1_000_000;
@@ -110,14 +116,14 @@ impl State {
                 .map(|factor| Micros(change.at.0.saturating_mul(factor)))
                 .find(|at| at.0.abs_diff(now.0) < YEAR)
         {
-            // Start from empty state. The original report has already counted the nodes, so a second one would charge
-            // their cost since midnight.
+            // Discard the effects of the original report, which started billing the added nodes at the wrong, much
+            // earlier time. Otherwise the cost guard would charge for those nodes since midnight.
             *self = Self::new();
             self.executed(policy, Executed { at, ..change });
         }
     }
 
-    /// Forgets the requested size after a cancelled order, so that the next observation determines it.
+    /// Forgets the requested size after a cancelled resize, so that the next observation determines the size.
     pub(super) const fn forget_requested_size(&mut self) {
         self.ordered = None;
     }

@@ -35,8 +35,9 @@ pub struct Step {
     pub binding: bool,
 }
 
-/// The name of one step in the explanation of a scaling decision, with the variants roughly in the order of evaluation.
-/// Each strategy uses only some of them.
+/// The name of one step in the explanation of a scaling decision.
+///
+/// The variants are roughly in the order of evaluation. Each strategy (scaling algorithm) uses only some of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -46,7 +47,7 @@ pub enum StepName {
     Samples,
     /// The step that counts the nodes in each lifecycle state.
     Classified,
-    /// The step that adjusts the proposal when the observed node count differs from the requested size.
+    /// The step that adjusts the proposed size if the observed node count differs from the requested ("ordered") size.
     Ordered,
     /// The step that measures the current load.
     Demand,
@@ -60,9 +61,9 @@ pub enum StepName {
     Proposals,
     /// The step that derives a single size from the proposals.
     Winner,
-    /// The step that determines the strategy's mode, such as panic mode.
+    /// The step that determines the strategy's mode, such as Knative's panic mode for sudden bursts.
     Mode,
-    /// The step that stabilizes the proposal against a window of recent recommendations.
+    /// The step that compares the proposed size with recent proposals, to prevent flapping.
     Stabilized,
     /// The step that checks whether a cooldown blocks scaling.
     Cooldown,
@@ -70,7 +71,7 @@ pub enum StepName {
     RateLimited,
     /// The step that applies the minimum and maximum fleet size.
     Bounded,
-    /// The step that applies a guard other than the size bounds.
+    /// The step that applies any other guard (a limit that holds for every strategy), such as the cost ceiling.
     Guarded,
     /// The final step, which gives the target size.
     Proposed,
@@ -95,7 +96,8 @@ impl_display!(StepName {
     Proposed => "Proposed",
 });
 
-/// Builds explanation steps from `(name, (detail, value))` pairs, and marks the step named `binding` as binding.
+/// Builds explanation steps from `(name, (detail, value))` pairs. `binding` names the step that determined the target
+/// size.
 pub(super) fn explanation_steps(
     binding: StepName,
     steps: impl IntoIterator<Item = (StepName, (String, String))>,

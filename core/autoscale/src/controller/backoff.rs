@@ -1,13 +1,13 @@
-//! Exponential backoff with jitter after failed orders.
+//! Exponential backoff with jitter after a failed order (a request to resize the fleet).
 //!
-//! A failed request is retried after a delay that doubles up to a cap. Random jitter keeps the clients of a cloud API
-//! from all retrying at the same moment. The jitter is derived from the seed, the order ID and the failure count, so no
-//! random generator has to be saved across restarts.
+//! After a failure, the next order waits for a delay that doubles with each failure, up to a cap. Random jitter keeps
+//! the clients of a cloud API from all retrying at the same moment. The jitter is derived from the configured seed, the
+//! order ID and the failure count, so no random generator has to be saved across restarts.
 
 use super::{ControllerSettings, OrderId};
 use crate::{Micros, Random};
 
-/// The backoff for one scaling direction.
+/// The backoff for one scaling direction: scale-out or scale-in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]

@@ -1,8 +1,9 @@
 //! A synchronous loop that connects a controller to a metric provider and an executor.
 //!
-//! The driver has no threads and no clock. Call [`Driver::turn`] with the current time, no later than
-//! [`Driver::next_deadline`]. The executor is called within the turn, so use executors that return quickly: an
-//! in-memory fleet, or a cloud API that accepts an order and returns.
+//! The controller decides, the provider observes the fleet, and the executor carries out the controller's orders to
+//! resize the fleet. The driver has no threads and no clock. Call [`Driver::turn`] with the current time, no later than
+//! [`Driver::next_deadline`]. That call blocks on the executor, so use an executor that returns quickly: an in-memory
+//! fleet, or a cloud API that accepts an order without waiting for it to finish.
 
 use alloc::collections::VecDeque;
 use alloc::string::ToString;
@@ -93,8 +94,8 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         Ok(events)
     }
 
-    /// Passes `input` to the controller, performs the resulting effects, and feeds their reports back until none is
-    /// left.
+    /// Passes `input` to the controller and performs the resulting effects. The result of an effect becomes another
+    /// input, so this repeats until no input is left.
     fn step(
         &mut self,
         now: Micros,
@@ -111,13 +112,14 @@ impl<P: MetricProvider, E: ScalingExecutor> Driver<P, E> {
         Ok(())
     }
 
-    /// Performs one effect, and returns the report for the controller, if there is one.
+    /// Performs one effect. Returns the input that reports its result to the controller, if the result needs a report.
     fn perform(&mut self, now: Micros, effect: &Effect) -> Option<Input> {
         let (order, outcome) = match effect {
             Effect::ScaleTo {
                 order, to, remove, ..
             } => (*order, self.executor.scale_to(now, *order, *to, remove)),
             Effect::Drain { order, nodes } => {
+                // A drain that starts successfully needs no report. `turn` polls the nodes until they have drained.
                 let failed = self.executor.drain(now, *order, nodes).err()?;
                 (*order, Err(failed))
             }

@@ -1,4 +1,7 @@
 //! The output of a controller step: effects to perform and events to report.
+//!
+//! An order is one request to resize the fleet. It can take several effects, such as a drain followed by the resize.
+//! The executor is your code that performs the effects.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,12 +11,12 @@ use super::order_id::OrderId;
 use crate::Decision;
 use crate::{Micros, NodeId};
 
-/// The output of one controller step: scaling orders for you to execute, and events to log.
+/// The output of one controller step: effects for you to perform, and events to log.
 ///
 /// If `must_save` is set, save the controller's state before you perform the effects.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Effects {
-    /// The effects that the host must perform, in this order.
+    /// The effects that you must perform, first to last.
     pub orders: Vec<Effect>,
     /// The events that occurred in this step, for logs and monitoring.
     pub events: Vec<Event>,
@@ -23,7 +26,7 @@ pub struct Effects {
 }
 
 impl Effects {
-    /// Returns `true` if the step produced no orders, no events and no state to save.
+    /// Returns `true` if the step produced no effects, no events and no state to save.
     pub fn is_empty(&self) -> bool {
         self.orders.is_empty() && self.events.is_empty() && !self.must_save
     }
@@ -35,7 +38,7 @@ impl Effects {
     }
 }
 
-/// An action that the controller asks its host to perform on the fleet.
+/// An action that the controller asks you to perform on the fleet.
 ///
 /// Effects must be idempotent: the controller may repeat an effect with the same order ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,7 +63,8 @@ pub enum Effect {
     /// Resize the fleet. Report the result with [`Input::Executed`](super::Input::Executed) or
     /// [`Input::Failed`](super::Input::Failed).
     ScaleTo {
-        /// The ID of the scaling order. An executor that has seen a later term must reject the order.
+        /// The ID of the scaling order, which includes the leader's term. An executor that has seen a later term must
+        /// reject the order.
         order: OrderId,
         /// The number of nodes when the order was issued.
         from: u32,
@@ -160,7 +164,7 @@ pub enum Failure {
     },
     /// The scale-in was cancelled during its drain because the policy asked for more nodes.
     Overtaken,
-    /// A new leadership term began before the order's result was reported, so its outcome is unknown.
+    /// The order's outcome is unknown, because a new leadership term began before the result was reported.
     Fenced {
         /// The new leadership term.
         by: u64,

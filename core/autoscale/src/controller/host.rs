@@ -1,7 +1,8 @@
 //! The two traits that connect a controller to real infrastructure.
 //!
-//! A [`Driver`](super::Driver) calls them; a [`Controller`](super::Controller) never does. If you perform effects
-//! yourself, for example in an async task, you need neither.
+//! A [`Controller`](super::Controller) does no I/O: it only returns orders to resize the fleet. A
+//! [`Driver`](super::Driver) runs the controller and calls these traits. If you run the controller yourself, for
+//! example in an async task, you need neither trait.
 
 use core::fmt;
 
@@ -24,8 +25,9 @@ pub trait MetricProvider {
 
 /// An interface to the infrastructure that adds, drains and removes nodes.
 ///
-/// Calls must be idempotent: any of them may be repeated with the same [`OrderId`]. Reject an order whose term is older
-/// than a term you have seen, because it comes from a deposed leader.
+/// Calls must be idempotent: any of them may be repeated with the same [`OrderId`]. That ID includes the term of the
+/// leader that issued the order. If you have already seen a later term, reject the order, because it comes from a
+/// deposed leader.
 pub trait ScalingExecutor {
     /// The error returned when a scaling order cannot be executed.
     type Error: fmt::Display;

@@ -1,4 +1,4 @@
-//! A simulated fleet that is both a metric provider and an executor.
+//! A simulated fleet, which both reports metrics and executes a controller's orders to resize it.
 //!
 //! Use it for tests, examples and dry runs. Nodes take time to start and to drain, the ready nodes share the load
 //! evenly, and you can inject failures.
@@ -83,7 +83,7 @@ impl InMemoryFleet {
         self.0.borrow_mut().load = load;
     }
 
-    /// Makes the next `times` observations fail.
+    /// Hides the fleet from its observer: the next `times` calls to [`MetricProvider::observe`] fail.
     pub fn hide(&self, times: u32) {
         self.0.borrow_mut().observation_failures = times;
     }
@@ -154,6 +154,7 @@ impl ScalingExecutor for InMemoryFleet {
     ) -> Result<(), ExecutorError> {
         let mut fleet = self.0.borrow_mut();
         fleet.admit(order)?;
+        // A repeated order has no further effect.
         if fleet.latest == Some(order) {
             return Ok(());
         }
@@ -220,6 +221,7 @@ impl FleetState {
         }
         if self.executor_failures > 0 {
             self.executor_failures -= 1;
+            // The fleet was told to fail, with `InMemoryFleet::fail`.
             return Err(ExecutorError::Told);
         }
         Ok(())

@@ -1,19 +1,22 @@
 //! A control loop that turns decisions into scaling orders.
 //!
-//! [`Controller`] is a state machine that runs on the leader. You pass inputs and the time to
-//! [`Controller::step`] and perform the effects that it returns. It does no I/O itself.
+//! [`Controller`] is a state machine that runs on the leader. You pass inputs and the time to [`Controller::step`] and
+//! perform the effects that it returns. It does no I/O itself.
+//!
+//! An *order* is one request to resize the fleet. The *executor* is your code that carries out orders and reports their
+//! results. An order is *open* until it has succeeded, failed or been cancelled.
 //!
 //! * **One order at a time.** After an order completes, the controller waits until an observation
 //!   shows the new size or [`ControllerSettings::settle_timeout`] passes.
 //! * **Fencing.** Each order carries its leader's term. Reports about orders of other terms are
-//!   ignored, and an executor must reject an order older than one it has seen.
+//!   ignored. An executor that has seen a later term must reject the order.
 //! * **Draining.** A scale-in first asks the chosen nodes to finish their work. If that takes too
 //!   long, or more nodes are needed meanwhile, the drain is cancelled and the nodes serve again.
-//! * **Backoff.** After a failure, the delay doubles up to a cap, with seeded jitter. Each
-//!   direction has its own delay.
+//! * **Backoff.** After a failure, the next order waits. The delay doubles with each failure, up to
+//!   a cap, and has random jitter. Scale-out and scale-in have separate delays.
 //! * **Restarts.** Store [`Controller::save`] before you perform effects (see
 //!   [`Effects::must_save`]). After a restart, an open order is repeated with the same ID. An order
-//!   whose outcome is unknown counts against the budgets as if it had succeeded.
+//!   whose outcome is unknown counts against the policy's budgets as if it had succeeded.
 //!
 //! ```
 //! use quorate::Micros;
@@ -36,8 +39,8 @@
 //!
 //! # Choosing types
 //!
-//! Use [`Controller`] in your own event loop, or let [`Driver`] run it. Implement the two traits of
-//! this module to connect a cloud. [`InMemoryFleet`] implements both for tests.
+//! Use [`Controller`] in your own event loop, or let [`Driver`] run it. To connect a cloud to the driver, implement
+//! [`MetricProvider`] and [`ScalingExecutor`]. [`InMemoryFleet`] implements both for tests.
 
 mod backoff;
 mod driver;
@@ -83,8 +86,8 @@ pub enum Input {
         /// The last leadership term that has ended.
         term: u64,
     },
-    /// A new snapshot of the fleet. The controller evaluates its policy if an evaluation is due. Otherwise it only
-    /// checks whether nodes are gone and orders have taken effect.
+    /// A new snapshot of the fleet. The controller checks whether draining nodes are gone, and whether the last order
+    /// has taken effect. It also evaluates its policy if an evaluation is due.
     Observed(Observation),
     /// The fleet could not be observed. The controller makes no decision for one evaluation interval.
     Unobserved,
@@ -118,7 +121,8 @@ pub enum Input {
 pub struct Controller {
     policy: Policy,
     settings: ControllerSettings,
-    /// The term in which this controller is the leader, if any. Never below `state.fence`.
+    /// The term in which this controller is the leader, if any. Never below `state.fence`, which is the lowest term in
+    /// which the controller may still lead.
     leader_term: Option<u64>,
     state: ControllerState,
     history: History,
@@ -172,8 +176,8 @@ impl Controller {
     ///
     /// # Errors
     ///
-    /// Returns [`ControllerError::TermIsOver`] for an [`Input::Lead`] whose term has ended or is older than a term that
-    /// this controller has led. A rejected input changes nothing.
+    /// Returns [`ControllerError::TermIsOver`] for an [`Input::Lead`] whose term has ended, or if this controller has
+    /// already led a later term. A rejected input changes nothing.
     pub fn step(&mut self, now: Micros, input: Input) -> Result<&Effects, ControllerError> {
         self.check_input(&input)?;
         let now = now.max(self.state.clock);
@@ -271,6 +275,7 @@ impl Controller {
         self.effects.must_save = true;
         match self.state.open.take() {
             Some(mut order) if order.id.term == term => {
+                // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
                 if !self.policy.rules().enforces(Rule::OrdersKeepTheirId) {
                     self.state.orders += 1;
                     order.id.number = self.state.orders;
@@ -303,7 +308,8 @@ impl Controller {
         }
     }
 
-    /// Stops waiting for the last executed order once `observation` shows its size or the settle timeout has passed.
+    /// Stops waiting for the last executed order to take effect ("settle"), once `observation` shows the new size or
+    /// the settle timeout has passed. The new size may appear as the requested size (`ordered`) or as the node count.
     fn check_settled(&mut self, now: Micros, observation: &Observation) {
         let is_over = |settling: &Settling| {
             now >= settling.until
@@ -343,8 +349,9 @@ impl Controller {
         self.act(now, decision, observation);
     }
 
-    /// Issues an order for `decision`, unless another order is open or settling, or a backoff is active. Cancels a
-    /// drain if the decision needs more nodes than the scale-in would leave.
+    /// Issues an order for `decision`, unless another order is open or settling, or a backoff is active. If the open
+    /// order is a scale-in that is still draining, and `decision` needs more nodes than would remain, cancels that
+    /// order.
     fn act(&mut self, now: Micros, decision: Decision, observation: &Observation) {
         let rules = self.policy.rules();
         if let Some(order) = &self.state.open
@@ -467,8 +474,8 @@ impl Controller {
         }
     }
 
-    /// Returns the open order if it has this `id` and belongs to the term in which this controller leads. This check
-    /// keeps a late report on an earlier order from completing or failing the current one.
+    /// Returns the open order if its ID is `id` and this controller leads in the order's term. Without this check, a
+    /// late report on an earlier order could complete or fail the open one.
     fn reported_order(&mut self, id: OrderId) -> Option<&mut OpenOrder> {
         let leader_term = self.leader_term?;
         let is_fenced = self.policy.rules().enforces(Rule::ReportsAreFenced);
@@ -486,8 +493,8 @@ impl Controller {
         }
     }
 
-    /// Abandons an order of an older term. If the executor has received the order, it may have executed it, so the
-    /// order is charged to the budgets.
+    /// Abandons an order of an older term. Unless the order is still draining, the executor may already have resized
+    /// the fleet, so the order is charged to the budgets.
     fn abandon(&mut self, now: Micros, order: OpenOrder, failure: Failure) {
         if !order.is_draining() && self.policy.rules().enforces(Rule::UnknownFateIsCharged) {
             self.charge(now, &order);

@@ -1,4 +1,7 @@
-//! The lifecycle of one scaling order, from the decision to the executor's report.
+//! The lifecycle of one scaling order: a request to resize the fleet.
+//!
+//! A scale-in first drains the nodes to remove, if draining is enabled. The resize request then goes to the executor
+//! (the application's code that changes the fleet), which reports success or failure.
 
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -8,8 +11,8 @@ use crate::rules::Rules;
 use crate::{Action, Decision, NodeState, Observation, Rule};
 use crate::{Micros, NodeId};
 
-/// The maximum number of nodes that one order removes. It is limited because an order lists every node that it removes.
-/// Later orders remove the rest.
+/// The maximum number of nodes that one order removes. An order lists every node that it removes, so this limit bounds
+/// the size of an order. A larger scale-in takes several orders.
 const MAX_REMOVED: u32 = 65_536;
 
 /// A scaling order in progress.
@@ -72,6 +75,7 @@ impl OpenOrder {
         let from = decision.current;
         let to = decision.target.max(from.saturating_sub(MAX_REMOVED));
         let remove = choose_nodes_to_remove(observation, from.saturating_sub(to));
+        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
         let phase = match settings.drain_timeout {
             Some(timeout) if !remove.is_empty() && rules.enforces(Rule::DrainComesFirst) => {
                 Phase::Draining {
@@ -106,7 +110,7 @@ impl OpenOrder {
         }
     }
 
-    /// Returns the effect that the host must perform in the current phase.
+    /// Returns the request that the executor must perform in the current phase.
     pub(super) fn request(&self) -> Effect {
         match &self.phase {
             Phase::Draining { waiting, .. } => Effect::Drain {
@@ -168,8 +172,10 @@ impl OpenOrder {
     }
 }
 
-/// Returns `observation` with its requested size lowered to the target of the `open` order, if that order is draining.
-/// The platform still reports the old size, because it learns of a scale-in only after the drain.
+/// Returns `observation`, adjusted for a scale-in that is still draining.
+///
+/// The platform learns of a scale-in only after the drain, so until then it reports the old requested size (`ordered`,
+/// like `spec.replicas` in Kubernetes). This function replaces that size with the target of the `open` order.
 pub(super) fn with_pending_size<'a>(
     open: Option<&OpenOrder>,
     observation: &'a Observation,

@@ -1,13 +1,13 @@
-//! The ID of a scaling order.
+//! The ID of a scaling order: a controller's request to resize the fleet.
 
 use core::fmt;
 
-/// The ID of a scaling order, which is unique as long as each term has one leader.
+/// The ID of a scaling order. IDs are unique as long as each leadership term has only one leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct OrderId {
-    /// The term of the leader that issued the order. An executor rejects an order whose term is
-    /// older than a term it has seen.
+    /// The term of the leader that issued the order. The code that executes orders must reject this order if it has
+    /// already seen a later term.
     pub term: u64,
     /// The sequence number of the order, which a controller never reuses.
     pub number: u64,

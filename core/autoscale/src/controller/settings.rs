@@ -1,4 +1,4 @@
-//! The settings of a controller.
+//! The settings of a controller, which turns scaling decisions into orders: requests to resize the fleet.
 
 use crate::Micros;
 use crate::history::{History, HistoryError};
@@ -13,11 +13,12 @@ pub struct ControllerSettings {
     /// The time that nodes may take to drain before the scale-in is cancelled. `None` removes nodes without draining.
     #[cfg_attr(feature = "serde", serde(rename = "drain_timeout_micros"))]
     pub drain_timeout: Option<Micros>,
-    /// The time to wait for the executor's report before repeating an order. The wait doubles with
-    /// each repetition, up to `backoff_cap`.
+    /// The time to wait for an order's result before sending the order again. The wait doubles with each repetition, up
+    /// to `backoff_cap`.
     #[cfg_attr(feature = "serde", serde(rename = "report_timeout_micros"))]
     pub report_timeout: Micros,
-    /// The maximum time to wait for an executed order to show in an observation. No new order is issued meanwhile.
+    /// The maximum time to wait, after a successful order, for the new fleet size to be observed. No new order is
+    /// issued meanwhile.
     #[cfg_attr(feature = "serde", serde(rename = "settle_timeout_micros"))]
     pub settle_timeout: Micros,
     /// The retry delay after the first failed order. It doubles with each further failure.
@@ -33,8 +34,8 @@ pub struct ControllerSettings {
 }
 
 impl Default for ControllerSettings {
-    /// Returns the defaults: 1,024 decisions, 10 min to drain, 30 s to report, 1 min to settle, and a backoff from 10 s
-    /// to 10 min with 50% jitter.
+    /// Returns the defaults: a history of 1,024 decisions, and timeouts of 10 min (drain), 30 s (report) and 1 min
+    /// (settle). The backoff grows from 10 s to 10 min, with 50% jitter.
     fn default() -> Self {
         Self {
             history: 1_024,
@@ -76,7 +77,7 @@ impl ControllerSettings {
         Ok(History::new(self.history)?)
     }
 
-    /// Returns `wait · 2^times`, limited to `backoff_cap` but never less than `wait`.
+    /// Returns `wait · 2^times`, limited to `backoff_cap`. If `wait` itself exceeds the cap, returns `wait`.
     pub(super) fn exponential_delay(&self, wait: Micros, times: u32) -> Micros {
         let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);
         Micros(wait.0.saturating_mul(factor)).min(self.backoff_cap.max(wait))

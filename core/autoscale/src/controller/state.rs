@@ -1,7 +1,8 @@
 //! The persistent state of a controller.
 //!
-//! A cooldown or an in-flight order kept only in one process would be lost in a crash, and the successor would scale
-//! again immediately. This state is plain data, so a host can store it in a file or a replicated log.
+//! A controller issues orders: requests to resize the fleet. A cooldown or an open (unfinished) order kept only in one
+//! process would be lost in a crash, and the successor would scale again immediately. This state is plain data, so an
+//! application can store it in a file or a replicated log.
 
 use super::ControllerSettingsError;
 use super::backoff::Backoff;
@@ -19,7 +20,7 @@ pub struct ControllerState {
     /// The latest time that the controller has seen.
     #[cfg_attr(feature = "serde", serde(rename = "clock_micros"))]
     pub(super) clock: Micros,
-    /// The lowest term in which this controller may still lead.
+    /// The lowest leadership term in which this controller may still lead. Earlier terms are fenced off.
     pub(super) fence: u64,
     /// The number of orders issued so far.
     pub(super) orders: u64,
@@ -27,13 +28,13 @@ pub struct ControllerState {
     pub(super) autoscaler: State,
     /// The order in progress, if any.
     pub(super) open: Option<OpenOrder>,
-    /// The last executed order, until an observation shows its result.
+    /// The last executed order, while the controller waits to observe the new fleet size.
     pub(super) settling: Option<Settling>,
     /// The backoff after failed scale-out orders.
     scale_out: Backoff,
     /// The backoff after failed scale-in orders.
     scale_in: Backoff,
-    /// The earliest time of the next evaluation after a failed observation.
+    /// The time until which evaluations are skipped, because the fleet could not be observed.
     #[cfg_attr(feature = "serde", serde(rename = "skip_until_micros"))]
     pub(super) skip_until: Micros,
 }
@@ -53,6 +54,7 @@ impl ControllerState {
     /// Rejects state that no controller could have saved.
     pub(super) fn check(&self) -> Result<(), ControllerSettingsError> {
         let invalid = |problem| Err(ControllerSettingsError::State(problem));
+        // Leave room to increment the count without overflow.
         if self.orders > u64::MAX / 2 {
             return invalid("the order count is out of range");
         }

@@ -1,8 +1,9 @@
 //! The minimum and maximum fleet size.
 //!
-//! The bounds apply to the result of every strategy, so none can bypass them. A strategy that checked the bounds itself
-//! before each step would miss a fleet that is already outside them, because the bounds were edited or nodes died. Here
-//! every proposal is clamped. The later guards decide how fast such a fleet returns within the bounds.
+//! The bounds clamp the size that any strategy (scaling algorithm) proposes, even a proposal to keep the current size.
+//! A fleet can be outside the bounds without any scaling, because the bounds were edited or nodes died. A check that
+//! ran only before adding or removing nodes would never correct such a fleet. The guards (limits) that run after the
+//! bounds decide how fast the fleet returns to the allowed range.
 
 use core::fmt;
 

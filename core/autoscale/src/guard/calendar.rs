@@ -1,12 +1,15 @@
 //! Conversion between the host's clock and UTC.
 //!
-//! The host can use any monotonic clock, typically one that starts with the process. Freeze windows and billing periods
-//! follow UTC. One offset converts between the two: the UTC time at which the host's clock was zero.
+//! The host (the application that runs the autoscaler) can use any monotonic clock, typically one that starts with the
+//! process. Billing periods and freeze windows (scheduled pauses in scaling) follow UTC. The offset `utc_at_zero`
+//! converts between the two clocks: it is the Unix time at which the host's clock read zero.
 
 use crate::Micros;
 use crate::text::impl_display;
 
+/// One hour, in microseconds.
 pub(super) const HOUR: u64 = 3_600_000_000;
+/// One day, in microseconds.
 pub(super) const DAY: u64 = 24 * HOUR;
 
 /// The current time on the host's clock, with the offset that converts it to UTC.
@@ -43,7 +46,7 @@ impl Calendar {
     }
 }
 
-/// The billing period to which a cost ceiling applies, in UTC.
+/// The billing period to which a cost ceiling (spending limit) applies, in UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

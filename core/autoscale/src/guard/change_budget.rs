@@ -1,11 +1,12 @@
 //! The change budget: a limit on the nodes added and removed within a sliding window.
 //!
-//! A budget per fixed clock period would allow twice its limit around the boundary between two periods, so the window
-//! slides. A percentage of the current size would shrink with every scale-in and grow with every scale-out, so a
-//! percentage refers to the fleet size before the first change in the window.
+//! The window slides, because with fixed periods a fleet could use one full budget just before a boundary and another
+//! just after. A percentage limit refers to the fleet size before the first change in the window. If it referred to the
+//! current size, each scale-out would raise the limit, and each scale-in would lower it.
 //!
 //! The log of changes is bounded. When it is full, the two entries that are closest in time are merged. The merged
-//! entry has the later time and the smaller fleet size, so merging never frees budget early.
+//! entry takes the later time, so it leaves the window no sooner. It also takes the smaller fleet size, so it cannot
+//! raise a percentage limit. Merging therefore never frees budget early.
 
 use alloc::vec::Vec;
 
@@ -22,8 +23,8 @@ const MAX_WINDOWS: usize = 8;
 /// The maximum number of entries in the log. Beyond it, entries are merged.
 const MAX_CHANGES: usize = 256;
 
-/// A limit on the nodes that an autoscaler adds or removes within one time window, as a count, a share of the fleet or
-/// both.
+/// A limit on the nodes that an autoscaler adds or removes within one time window. If both fields are set, the stricter
+/// one applies.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -31,8 +32,8 @@ const MAX_CHANGES: usize = 256;
 pub struct ChangeLimit {
     /// The maximum number of nodes per window. Unlimited if absent.
     pub nodes: Option<u32>,
-    /// The maximum share of the fleet per window, per mille of its size before the window's first change. Rounded down,
-    /// but at least one node. Unlimited if absent.
+    /// The maximum number of nodes per window, in thousandths of the fleet size before the window's first change. The
+    /// result is rounded down, but is at least one node. Unlimited if absent.
     pub permille: Option<u32>,
 }
 
@@ -41,8 +42,7 @@ impl ChangeLimit {
         self.nodes.is_some() || self.permille.is_some()
     }
 
-    /// Returns the limit in nodes for a fleet that had `base` nodes at the start of the window, or `None` if there is
-    /// no limit.
+    /// Returns the limit in nodes, given the fleet size at the start of the window, or `None` if there is no limit.
     fn allowed_nodes(self, size_at_start: u32) -> Option<u32> {
         let share = self.permille.map(|permille| {
             let nodes = u64::from(size_at_start) * u64::from(permille) / 1_000;
@@ -62,7 +62,7 @@ impl ChangeLimit {
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct ChangeWindow {
-    /// The length of the window. A change counts while it is younger than this.
+    /// The length of the window. A change counts against the limits until this much time has passed.
     #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub window: Micros,
@@ -167,10 +167,12 @@ impl ChangeBudget {
         }
     }
 
-    /// Returns the earliest time at which every window allows more than `left` nodes, assuming no further changes.
+    /// Returns the earliest time at which the budget grows: that is, at which every window allows more than the `left`
+    /// nodes that are allowed now. Assumes that the fleet size does not change meanwhile.
     ///
-    /// A window that has freed budget can tighten again, because the fleet size at its start changes as it slides. The
-    /// loop therefore checks all windows again at the time when the last of them frees budget.
+    /// While waiting for one window, another can become stricter: as it slides, the fleet size at its start changes,
+    /// and so does its percentage limit. The loop therefore advances to the latest time that any window needs, and then
+    /// checks all windows again.
     fn frees_at(
         &self,
         log: &ChangeLog,
@@ -282,6 +284,7 @@ impl ChangeLog {
 
     /// Returns the changes within the window that ends at `now`.
     fn within(&self, window: Micros, now: Micros, rules: Rules) -> &[Change] {
+        // `enforces` is always true, except in mutation tests. The `else` branch is their injected bug: fixed periods.
         let first = if rules.enforces(Rule::BudgetWindowSlides) {
             self.changes
                 .partition_point(|change| now.since(change.at) >= window)

@@ -1,18 +1,19 @@
 //! The cost ceiling: a limit on the fleet's cost per hour and per day.
 //!
-//! A `max_nodes` bound is a poor cost limit: it forbids a short peak that earlier quiet hours have paid for, and it
-//! ignores what has already been spent. This guard integrates the fleet size over the current hour and day (in UTC, as
-//! clouds bill). It allows the largest fleet that could run until the end of both periods.
+//! A `max_nodes` bound is a poor cost limit: it forbids a short peak even if earlier quiet hours left money for one,
+//! and it ignores what has already been spent. This guard instead adds up the usage (nodes × time) in two billing
+//! periods: the current hour and the current day (in UTC, as clouds bill). It allows the largest fleet that could run
+//! until the end of each period without exceeding that period's ceiling.
 //!
 //! Two more costs count toward a ceiling:
 //!
-//! * A large fleet at the end of a period still runs when the next period begins. It must be affordable there too, for
-//!   as long as a removal takes.
-//! * Nodes cost money until they are gone. This includes draining nodes and those that this decision removes.
+//! * A large fleet at the end of a period still runs when the next period begins. The next period's ceiling must cover
+//!   that fleet for the time that it takes to remove nodes.
+//! * Nodes cost money until they are gone. This includes draining nodes and those that the current decision removes.
 //!
-//! No hour or day then exceeds its ceiling, provided that removals finish within [`CostSettings::removal_takes`] and
-//! only the autoscaler adds nodes. Spending before the first observation is unknown and is not counted. Usage is
-//! computed with integers, in node-microseconds.
+//! With these rules, no hour or day exceeds its ceiling, provided that removals finish within
+//! [`CostSettings::removal_takes`] and only the autoscaler adds nodes. Spending before the first observation of the
+//! fleet is unknown and is not counted. Usage is computed with integers, in node-microseconds.
 
 use super::calendar::{Calendar, CostPeriod, DAY, HOUR};
 use super::proposal::Proposal;
@@ -36,7 +37,8 @@ pub struct CostSettings {
     pub per_hour: Option<u64>,
     /// The spending limit per UTC day. Unlimited if absent.
     pub per_day: Option<u64>,
-    /// The time until an unneeded node stops costing money: the evaluation interval, the drain and the removal.
+    /// The time until an unneeded node stops costing money. Include the wait for the next evaluation, the time to drain
+    /// the node, and the time to remove it.
     #[cfg_attr(feature = "serde", serde(rename = "removal_takes_micros"))]
     pub removal_takes: Micros,
 }
@@ -109,6 +111,7 @@ impl CostCeiling {
             .map(|(period, ceiling)| (self.affordable(input, period, ceiling), period, ceiling))
             .min_by_key(|(nodes, ..)| *nodes)
             .expect("`CostCeiling::new` requires at least one ceiling");
+        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
         let min_nodes = if input.rules.enforces(Rule::CostLeavesMinNodes) {
             input.bounds.min_nodes()
         } else {
@@ -148,6 +151,8 @@ impl CostCeiling {
         let spent = u128::from(input.spending.in_period(period).node_micros) + draining;
 
         let size_for_rest_of_period = self.nodes_for(ceiling, spent, remaining);
+        // If the fleet is already larger than that, the excess nodes keep costing money until they are removed. This
+        // leaves less for the nodes that stay.
         let this_period = if size_for_rest_of_period >= input.fleet.size() {
             size_for_rest_of_period
         } else {
@@ -173,8 +178,9 @@ impl CostCeiling {
         }
     }
 
-    /// Returns the largest affordable size when the current `size` is too expensive for the `remaining` time of the
-    /// period. All `size` nodes keep costing money for `removal_time`.
+    /// Returns the size to which the fleet must shrink, given that its current `size` is too expensive for the
+    /// `remaining` time of the period. All `size` nodes keep costing money for `removal_time`, and only the rest of the
+    /// period is billed at the new size.
     fn affordable_by_scale_in(
         &self,
         ceiling: u64,
@@ -199,7 +205,9 @@ impl CostCeiling {
             .unwrap_or(u32::MAX)
     }
 
-    /// Returns the cost of `node_micros` in thousandths of a currency unit, multiplied by [`HOUR`] to avoid a division.
+    /// Returns the cost of `node_micros` node-microseconds, in thousandths of a currency unit times [`HOUR`]. The price
+    /// is per hour, so the true cost would need a division by `HOUR`. [`scaled_ceiling`] multiplies the ceiling
+    /// instead.
     fn cost(&self, node_micros: u128) -> u128 {
         node_micros.saturating_mul(u128::from(self.settings.price_per_node_hour))
     }
@@ -222,8 +230,9 @@ pub(super) struct CostInput<'a> {
 }
 
 impl CostInput<'_> {
-    /// Returns the future usage of the draining nodes in node-microseconds: in the `remaining` time of this period, and
-    /// in the next period. The nodes are assumed to be gone `removal_time` after the latest drain began.
+    /// Returns the future usage of the draining nodes in node-microseconds, as `(in this period, in the next period)`.
+    /// This period ends after `remaining`. The nodes are assumed to be gone `removal_time` after the latest drain
+    /// began.
     fn draining_usage(&self, removal_time: u64, remaining: u64) -> (u128, u128) {
         if !self.rules.enforces(Rule::DrainingNodesCost) {
             return (0, 0);

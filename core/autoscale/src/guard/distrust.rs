@@ -1,14 +1,14 @@
 //! The distrust guard, which blocks scaling while metrics are unreliable.
 //!
 //! Metrics can be wrong: exporters die, caches serve their last value forever, and two pipelines count the same
-//! requests differently. Each of these faults has emptied a fleet under full load. While the guard detects one of the
-//! following problems, it blocks scale-in, or all scaling if so configured:
+//! requests differently. Each of these faults has caused an autoscaler to empty a fleet under full load. This guard
+//! blocks scale-in (or all scaling, if so configured) while it detects one of these problems:
 //!
-//! * **Stale**: too few of the ready nodes have fresh values.
+//! * **Stale**: too few of the ready nodes have fresh (recent enough) values.
 //! * **Frozen**: no metric of any ready node has changed at all for a long time, although
 //!   the fleet is under load. Real load is never that steady.
-//! * **Disagreeing**: the sum of a quantity over the nodes and the same quantity measured for the
-//!   fleet as a whole differ by more than a share of the larger one.
+//! * **Disagreeing**: two measurements of the same quantity differ too much. For example, the nodes' request rates
+//!   add up to far less than the rate that the load balancer reports.
 
 use alloc::vec::Vec;
 
@@ -32,25 +32,27 @@ const MAX_METRIC_PAIRS: usize = 16;
 pub struct DistrustSettings {
     /// Whether only scale-in, or all scaling, is blocked while metrics are unreliable.
     pub hold: DistrustHold,
-    /// The share of ready nodes, per mille, that must have fresh metrics: at least one fresh value and no stale one.
-    /// `null` disables this check.
+    /// The share of ready nodes, per mille, that must have fresh metrics. A node qualifies if it has at least one fresh
+    /// value and no stale value. `null` disables this check.
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub min_fresh_permille: Option<u32>,
     /// The time after which unchanged metrics under load count as frozen. `null` disables this check.
     #[cfg_attr(feature = "serde", serde(rename = "frozen_after_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub frozen_after: Option<Micros>,
-    /// The CPU usage of a ready node, per mille, from which the fleet counts as under load. A queued request also
-    /// counts as load. An idle fleet's metrics never count as frozen.
+    /// The CPU threshold for "under load", per mille. The fleet is under load if any ready node reaches this CPU usage
+    /// or has a queued request. Otherwise the fleet is idle, and its metrics never count as frozen.
     pub loaded_from: i64,
-    /// Pairs of metrics that measure the same quantity and must agree.
+    /// The checks for disagreeing metrics. Each names a pair of metrics that measure the same quantity.
     #[cfg_attr(feature = "schema", schemars(length(max = MAX_METRIC_PAIRS)))]
     pub disagreements: Vec<Disagreement>,
 }
 
 impl Default for DistrustSettings {
-    /// Returns the defaults, which block removals if fewer than half of the ready nodes have fresh values, or if no
-    /// metric has changed for ten minutes at 5% CPU or more.
+    /// Returns the defaults, which block scale-in in two cases:
+    ///
+    /// * Fewer than half of the ready nodes have fresh values.
+    /// * No metric has changed for ten minutes, although the fleet is under load (at least 5% CPU).
     fn default() -> Self {
         Self {
             hold: DistrustHold::Removals,
@@ -69,7 +71,7 @@ impl Default for DistrustSettings {
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum DistrustHold {
-    /// Block scale-in only, so that a mistake costs only money.
+    /// Block scale-in only. A needless scale-out costs only money, whereas a wrong scale-in can cause an outage.
     #[default]
     Removals,
     /// Block both scale-in and scale-out.
@@ -85,15 +87,14 @@ pub enum DistrustHold {
 pub struct Disagreement {
     /// The per-node metric to sum over the ready nodes with fresh values.
     pub sum_of: SummedMetric,
-    /// The fleet-wide metric to compare the sum with. The check is skipped unless it is fresh.
+    /// The fleet-wide metric to compare the sum with. The check is skipped while this metric is stale or absent.
     pub against: MetricName,
     /// The largest tolerated difference, per mille of the larger value.
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub permille: u32,
 }
 
-/// A per-node metric whose sum over the ready nodes is compared with a fleet-wide metric, to detect conflicting
-/// metrics.
+/// The per-node metric that a consistency check sums over the ready nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -134,14 +135,15 @@ impl Distrust {
     ///
     /// # Errors
     ///
-    /// Fails if every check is disabled, a share is above 1,000, `frozen_after` is zero, or there
-    /// are more than 16 disagreements.
+    /// Fails if every check is disabled, if a per-mille share is above 1,000, if `frozen_after` is zero, or if
+    /// `disagreements` lists more than 16 pairs of metrics.
     pub fn new(settings: DistrustSettings) -> Result<Self, DistrustError> {
         let pairs = &settings.disagreements;
         if settings.min_fresh_permille.is_none()
             && settings.frozen_after.is_none()
             && pairs.is_empty()
         {
+            // Every check is disabled.
             return Err(DistrustError::NoDoubt);
         }
         if pairs.len() > MAX_METRIC_PAIRS {
@@ -155,6 +157,7 @@ impl Distrust {
             .find(|share| *share > 1_000)
         {
             Some(permille) => Err(DistrustError::Share { permille }),
+            // With a zero duration, any metrics under load would count as frozen.
             None if settings.frozen_after == Some(Micros::ZERO) => Err(DistrustError::NoTime),
             None => Ok(Self { settings }),
         }
@@ -195,8 +198,8 @@ impl Distrust {
             .or_else(|| self.check_disagreeing(observation))
     }
 
-    /// Checks whether too few ready nodes have fresh metrics. A fleet without ready nodes passes, because it cannot
-    /// have any fresh metrics.
+    /// Checks whether too few ready nodes have fresh metrics. A fleet without ready nodes passes, because no node could
+    /// report any.
     fn check_stale(&self, observation: &Observation, rules: Rules) -> Option<Doubt> {
         let permille = self.settings.min_fresh_permille?;
         let (mut ready, mut fresh) = (0_u32, 0_u32);
@@ -215,6 +218,7 @@ impl Distrust {
         )
     }
 
+    /// Checks whether the metrics have stayed exactly the same for too long while the fleet is under load.
     fn check_frozen(
         &self,
         readings: &Readings,
@@ -232,11 +236,13 @@ impl Distrust {
                     || sample.queue.fresh().is_some_and(|queue| queue > 0)
             })
         };
+        // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
         (unchanged_for >= self.settings.frozen_after?
             && (is_under_load() || !rules.enforces(Rule::IdleIsNotFrozen)))
         .then_some(Doubt::Frozen { unchanged_for })
     }
 
+    /// Returns the first configured pair of metrics that differ by more than the pair's tolerance.
     fn check_disagreeing(&self, observation: &Observation) -> Option<Doubt> {
         (0..)
             .zip(&self.settings.disagreements)
@@ -278,8 +284,8 @@ fn has_fresh_values(sample: &NodeSample, rules: Rules) -> bool {
     !all_metrics(sample).any(|value| matches!(value, Metric::Stale { .. }))
 }
 
-/// Returns the sum of `metric` over the ready nodes with fresh values, or `None` if there are none. The sum of 64-bit
-/// values times 32-bit counts fits in 128 bits for any number of samples that fits in memory.
+/// Returns the sum of `metric` over the ready nodes with fresh values, or `None` if there are no such nodes. The sum
+/// cannot overflow: each term is a 64-bit value times a 32-bit count, and the counts add up to less than 2^32.
 fn sum(observation: &Observation, metric: &SummedMetric) -> Option<i128> {
     ready_nodes(observation)
         .filter_map(|sample| {
@@ -313,8 +319,10 @@ impl Readings {
     }
 }
 
-/// Hashes the fresh metrics with FNV-1a over 64-bit words. A collision only makes the metrics count as frozen for one
-/// more evaluation.
+/// Hashes the fresh metrics with FNV-1a over 64-bit words. A collision does little harm: it hides a single change, so
+/// the metrics may count as frozen for one more evaluation.
+///
+/// A missing value is hashed as 0. Fresh values have their top bit flipped, so that a fresh zero hashes differently.
 fn fingerprint(observation: &Observation) -> u64 {
     let mut hash = 0xcbf2_9ce4_8422_2325;
     let mut add = |word: u64| hash = (hash ^ word).wrapping_mul(0x0000_0100_0000_01b3);

@@ -11,7 +11,7 @@ use crate::text::Percent;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Doubt {
-    /// Too few ready nodes have fresh metrics.
+    /// Too few ready nodes have fresh (recent enough) metrics.
     Stale {
         /// The number of ready nodes with fresh metrics.
         fresh: u32,
@@ -28,7 +28,8 @@ pub enum Doubt {
     },
     /// The sum of a per-node metric conflicts with the matching fleet-wide metric.
     Disagreeing {
-        /// The index of the failed check in the `disagreements` setting.
+        /// The index of the conflicting pair of metrics in
+        /// [`DistrustSettings::disagreements`](super::DistrustSettings::disagreements).
         pair: u32,
         /// The sum of the per-node metric over the ready nodes, in thousandths.
         sum: i64,

@@ -5,8 +5,9 @@
 //! instead allows a few reversals per window, and after that only scale-out: too many nodes cost money, but too few
 //! cause an outage.
 //!
-//! Because this guard never blocks a scale-out, it allows a scale-in only if a flap is left for the scale-out that may
-//! follow. No window therefore exceeds the budget, whatever the load does.
+//! This guard never blocks a scale-out, and any scale-in may soon be reversed by one. The guard therefore allows a
+//! scale-in only if the budget also has room for that later flap. As a result, no window exceeds the budget, whatever
+//! the load does.
 
 use alloc::vec::Vec;
 
@@ -81,9 +82,11 @@ impl FlapBudget {
         Ok(Self { settings })
     }
 
-    /// Blocks a scale-in if it, together with the scale-out that may follow, would exceed the budget.
+    /// Blocks a scale-in unless the budget covers both the scale-in and a scale-out that reverses it.
     pub(super) fn judge(&self, log: &FlapLog, proposal: Proposal, now: Micros) -> GuardVerdict {
         let is_scale_in = proposal.target < proposal.current;
+        // Reserve one flap for the scale-out. (`enforces` is always true, except in mutation tests, which turn off one
+        // rule to inject a bug.)
         let reserved_flaps = u32::from(proposal.rules.enforces(Rule::RemovalPaysForTwoFlaps));
         let is_blocked = is_scale_in && !self.allows_scale_in(log, now, reserved_flaps);
         GuardVerdict {
@@ -121,7 +124,7 @@ impl FlapBudget {
         &log.flaps[first..]
     }
 
-    /// Returns whether a scale-in at `now`, followed by `reserve` more flaps, stays within the budget.
+    /// Returns whether a scale-in at `now`, followed by `reserved_flaps` more flaps, stays within the budget.
     fn allows_scale_in(&self, log: &FlapLog, now: Micros, reserved_flaps: u32) -> bool {
         let own_flap = u32::from(self.is_flap(log, Action::In, now));
         self.flap_count(log, now) + own_flap + reserved_flaps <= self.settings.max_flaps
@@ -136,6 +139,8 @@ impl FlapBudget {
 
     /// Returns the earliest time at which the budget allows a scale-in, assuming no further changes.
     fn frees_at(&self, log: &FlapLog, now: Micros, reserved_flaps: u32) -> Option<Micros> {
+        // The answer can change only when a past flap leaves the window, or when the last action becomes too old for a
+        // reversal to count as a flap.
         let flap_expiries = log.flaps.iter().map(|at| *at + self.settings.window);
         let reversal_expiry = log.last.map(|last| last.at + self.settings.flap_within);
         flap_expiries

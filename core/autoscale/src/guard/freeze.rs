@@ -1,7 +1,8 @@
 //! Freeze windows: scheduled periods during which scaling is forbidden.
 //!
-//! A manual freeze, such as for a sale, tends to start too late or never be lifted. Freeze windows are therefore part
-//! of the policy. Each occurs once, daily or weekly in UTC, and forbids scale-in, scale-out or both.
+//! A freeze that is started by hand, such as for a big sales event, tends to start too late or never be lifted. Freeze
+//! windows are therefore scheduled in the autoscaling policy. Each occurs once, daily or weekly in UTC, and forbids
+//! scale-in, scale-out or both.
 
 use super::calendar::Calendar;
 use super::freeze_direction::FreezeDirection;
@@ -13,7 +14,7 @@ use crate::{Action, Rule};
 const DAY: u64 = 24 * 3_600_000_000;
 const WEEK: u64 = 7 * DAY;
 
-/// The time from the preceding Monday to the Unix epoch, which was a Thursday.
+/// The time from the start of the Unix epoch's week (Monday 00:00) to the epoch itself (Thursday 00:00).
 const MONDAY_TO_EPOCH: u64 = 3 * DAY;
 
 /// The times at which a freeze window forbids scaling: once, daily or weekly. All times are UTC, in microseconds.
@@ -45,7 +46,7 @@ pub enum FreezeSchedule {
         #[cfg_attr(feature = "schema", schemars(range(max = DAY)))]
         to: Micros,
     },
-    /// A weekly period, with times counted from Monday 00:00. It spans Sunday night if `to` is before `from`.
+    /// A weekly period, with times counted from Monday 00:00. It continues into the next week if `to` is before `from`.
     Weekly {
         /// The start of the freeze, inclusive.
         #[cfg_attr(feature = "serde", serde(rename = "from_micros"))]
@@ -162,11 +163,13 @@ pub(super) fn judge(
     } = proposal;
     let action = Action::between(current, target);
     let utc = calendar.utc_now();
+    // Always true, except in the mutation test that turns off this rule to inject a bug.
     let also_blocks_scale_out = proposal.rules.enforces(Rule::FreezeHoldsBothDirections);
     let forbids_change = |each: &FreezeWindow| {
         each.direction.forbids(action) && (also_blocks_scale_out || action == Action::In)
     };
     let blocking = latest_ending(windows, utc, forbids_change);
+    // If no window blocks the change, the verdict still names an active window, for the explanation.
     let reported = blocking.or_else(|| latest_ending(windows, utc, |_| true));
     GuardVerdict {
         reason: blocking.map_or(GuardReason::Passed, |_| GuardReason::FreezeWindow),
@@ -182,7 +185,8 @@ pub(super) fn judge(
     }
 }
 
-/// Returns the index and end time of the relevant window that is active at `utc` and ends last.
+/// Among the windows that satisfy `is_relevant` and are active at `utc`, finds the one that ends last. Returns its
+/// index and its end time.
 fn latest_ending(
     windows: &[FreezeWindow],
     utc: Micros,
@@ -196,15 +200,15 @@ fn latest_ending(
         .max_by_key(|(index, until)| (*until, core::cmp::Reverse(*index)))
 }
 
-/// Returns the first time from `utc` at which no relevant window is active, or `None` if the windows follow each other
-/// without a gap forever.
+/// Returns the first time at or after `utc` at which no window that satisfies `is_relevant` is active. Returns `None`
+/// if such windows follow each other without a gap for too long.
 fn end_of_freeze(
     windows: &[FreezeWindow],
     utc: Micros,
     is_relevant: impl Fn(&FreezeWindow) -> bool + Copy,
 ) -> Option<Micros> {
-    // Every recurring schedule repeats within eight days. A longer chain of windows either never ends, or ends too late
-    // to be worth waiting for.
+    // Each step skips to the end of one window. Eight steps per window cover a full week, even for daily windows, and
+    // the recurring schedules repeat after a week. A longer freeze either never ends, or ends too late to wait for.
     let max_steps = windows.len() * 8 + 1;
     let mut moment = utc;
     for _ in 0..max_steps {

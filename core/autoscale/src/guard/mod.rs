@@ -1,7 +1,7 @@
 //! Guards: limits on size, cost and rate of change that apply to every strategy.
 //!
-//! A strategy only proposes a size. Every proposal passes through [`Guards::apply`], so a limit means the same for
-//! every strategy, and no strategy can bypass it.
+//! A strategy (scaling algorithm) only proposes a size. Every proposal passes through [`Guards::apply`], so a limit
+//! means the same for every strategy, and no strategy can bypass a limit.
 //!
 //! ```
 //! use quorate::autoscale::guard::{Bounds, GuardSettings, Guards, ReadyShare};
@@ -18,23 +18,24 @@
 //!
 //! # Order and precedence
 //!
-//! 1. **Checks on the strategy** come first: [`Distrust`] checks its metrics, and [`FlapBudget`] its reversals. They
-//!    move the proposal back to the current size. They do not affect bounds and ceilings, which the operator sets
-//!    and which do not depend on metrics.
-//! 2. **Size limits** come next: [`Bounds`], then [`CostCeiling`], which never asks for fewer than `min_nodes`, so
-//!    the two cannot conflict. Only these guards move the target away from the current size.
-//! 3. **Limits on change** come last: [`ReadyShare`], [`FreezeWindow`], and then [`ChangeBudget`], which paces the
-//!    remaining change. They move the target back toward the current size.
+//! 1. **Checks on the strategy** come first: [`Distrust`] detects unreliable metrics, and [`FlapBudget`] limits quick
+//!    reversals. Either can reset the proposal to the current size. They run first so that they cannot override the
+//!    size limits, which the operator sets and which do not depend on metrics.
+//! 2. **Size limits** come next: [`Bounds`], then [`CostCeiling`]. The cost ceiling never lowers the target below
+//!    `min_nodes`, so the two cannot conflict. Only these two guards can move the target away from the current size.
+//! 3. **Limits on change** come last: [`ReadyShare`], [`FreezeWindow`], and then [`ChangeBudget`]. They can only move
+//!    the target back toward the current size.
 //!
-//! If the fleet is within the bounds, so is the target. Otherwise the target is never farther from the bounds than the
-//! fleet is. After you edit the bounds, the fleet moves to them at the pace of the change budget, and not during a
-//! freeze. Limits on change also delay a scale-in that the cost ceiling requires, so the fleet can overspend meanwhile.
+//! If the fleet is within the bounds, so is the target. If the fleet is outside the bounds, the target is no farther
+//! outside. After you edit the bounds, the fleet moves into the new range as fast as the change budget allows, and
+//! pauses during a freeze window. The limits on change can also delay a scale-in that the cost ceiling requires, so the
+//! fleet can overspend meanwhile.
 //!
 //! # Time
 //!
 //! [`GuardState`] keeps the latest time it has seen. If the clock goes backwards, time stands still for the guards, so
-//! no limit ends early. Freeze windows and cost periods use UTC: set [`GuardSettings::utc_at_zero`] to the UTC time at
-//! which your clock was zero.
+//! no limit ends early. Freeze windows and billing periods use UTC. If your clock is not Unix time, set
+//! [`GuardSettings::utc_at_zero`] to the Unix time at which your clock read zero.
 //!
 //! # Choosing types
 //!
@@ -83,7 +84,7 @@ use self::proposal::Proposal;
 use super::Rule;
 
 impl Guards {
-    /// Returns the same target as [`apply`](Self::apply). If the bounds are the only guard, it builds no record.
+    /// Returns the same target as [`apply`](Self::apply), but skips building a record if the bounds are the only guard.
     #[inline]
     pub(super) fn target(&self, state: &mut GuardState, input: &GuardInput<'_>) -> u32 {
         // The pattern names every field, so that this fast path cannot silently skip a guard that is added later.
@@ -98,6 +99,7 @@ impl Guards {
             utc_at_zero: _,
         } = self.settings()
             && freeze.is_empty()
+            // `enforces` is always true, except in mutation tests, which turn off one rule to inject a bug.
             && self.rules().enforces(Rule::BoundsHold)
         {
             state.advance_clock(input.now, self.rules());
@@ -106,13 +108,15 @@ impl Guards {
         self.apply(state, input).target()
     }
 
-    /// Applies every guard to a proposed fleet size, and returns whether and how each one changed it.
+    /// Applies every guard to a proposed fleet size, and returns each guard's verdict: whether and how the guard
+    /// changed the size.
     ///
-    /// This records the time, the fleet size and the metrics in `state`. Only
-    /// [`GuardState::executed`] charges a budget.
+    /// This records the time, the fleet size and the metrics in `state`. It does not use up any budget: a change counts
+    /// only when you report it to [`GuardState::executed`].
     ///
-    /// Takes O(n) time for n samples with a [`Distrust`] or [`ReadyShare`] guard, and otherwise constant time apart
-    /// from the bounded logs. Allocates only if a guard other than the bounds is set.
+    /// With a [`Distrust`] or [`ReadyShare`] guard, this takes O(n) time for n samples. The other guards take constant
+    /// time, because their logs of past changes have a fixed maximum length. Allocates only if a guard other than the
+    /// bounds is set.
     pub fn apply(&self, state: &mut GuardState, input: &GuardInput<'_>) -> GuardRecord {
         let settings = self.settings();
         let rules = self.rules();
@@ -157,6 +161,7 @@ impl Guards {
         if let Some(budget) = &settings.change_budget {
             after_bounds.push(proposal.accept(budget.judge(&state.changes, proposal, now)));
             if !rules.enforces(Rule::OnlyExecutedIsCharged) {
+                // Injected bug: charge the budget for a change that has only been proposed.
                 state.changes.executed(proposal.as_if_executed(now));
             }
         }

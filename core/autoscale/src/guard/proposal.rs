@@ -1,4 +1,6 @@
 //! The input to the guards, and the proposal that passes from one guard to the next.
+//!
+//! A strategy proposes a fleet size. Each guard then applies one limit, and returns the result as a verdict.
 
 use super::{Bounds, GuardNumbers, GuardReason, GuardVerdict};
 use crate::Micros;
@@ -25,6 +27,7 @@ pub struct GuardInput<'a> {
 pub(super) struct Proposal {
     pub(super) current: u32,
     pub(super) target: u32,
+    /// The correctness rules to enforce: all of them, unless a mutation test turns one off to inject a bug.
     pub(super) rules: Rules,
 }
 
@@ -34,8 +37,8 @@ impl Proposal {
         self.target.max(self.current)
     }
 
-    /// Returns the proposal as an executed change. Only the mutant that violates [`Rule::OnlyExecutedIsCharged`] uses
-    /// it.
+    /// Returns the proposal as if it had been executed. Only mutation tests use this, to inject the bug that violates
+    /// [`Rule::OnlyExecutedIsCharged`].
     pub(super) const fn as_if_executed(self, at: Micros) -> Executed {
         Executed {
             from: self.current,

@@ -1,8 +1,8 @@
 //! The ready-share guard, which allows a scale-in only if enough of the fleet is ready.
 //!
-//! A fleet of ten nodes with four starting and two unhealthy has the capacity of four. A rule that counted all ten
-//! could remove the ready nodes that happen to be idle. The host may choose which nodes to remove, so the guard assumes
-//! the worst case: that every removed node is a ready one.
+//! A fleet of ten nodes with four starting and two unhealthy has the capacity of four. An autoscaler that counted all
+//! ten could remove nodes that the fleet needs, just because they are idle at the moment. The guard does not know which
+//! nodes the platform will remove, so it assumes the worst case: that every removed node is a ready one.
 
 use alloc::vec::Vec;
 
@@ -46,11 +46,13 @@ impl ReadyShare {
     /// Limits a scale-in so that enough of the remaining nodes are ready.
     pub(super) fn judge(self, input: &GuardInput<'_>, proposal: Proposal) -> GuardVerdict {
         let (ready, size) = (input.fleet.ready, proposal.current);
+        // `enforces` is always true, except in mutation tests. The `else` branch is their injected bug.
         let removable = if proposal.rules.enforces(Rule::ReadyShareAssumesTheWorst) {
             self.removable(ready, size)
         } else {
             size.saturating_sub(ready)
         };
+        // Keep at least `size - removable` nodes. A scale-out passes unchanged.
         let after = proposal.target.max(
             proposal
                 .without_removal()
@@ -80,10 +82,11 @@ impl ReadyShare {
     /// Returns 0 if too few nodes are ready already.
     fn removable(self, ready: u32, size: u32) -> u32 {
         let permille = u64::from(self.permille);
+        // Solved for `k`, the inequality is `k <= spare / (1000 - permille)`.
         let spare = (u64::from(ready) * 1_000).checked_sub(permille * u64::from(size));
         match (spare, 1_000 - permille) {
             (None, _) => 0,
-            // The required share is 100% and every node is ready, so any remaining nodes are ready too.
+            // The required share is 100% and every node is ready. The share stays at 100% however many are removed.
             (Some(_), 0) => ready,
             (Some(spare), rest) => u32::try_from(spare / rest).unwrap_or(u32::MAX).min(ready),
         }

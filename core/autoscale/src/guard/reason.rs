@@ -1,4 +1,4 @@
-//! The reason why a guard objects to a proposed fleet size.
+//! The reason why a guard objects to a proposed fleet size. A guard is a limit that applies to every scaling algorithm.
 
 use crate::text::impl_display;
 
@@ -28,11 +28,11 @@ pub enum GuardReason {
     CostPerDay,
     /// The scale-in would leave too small a share of the fleet ready.
     ReadyShare,
-    /// An active freeze window forbids the change.
+    /// A freeze window (a scheduled pause in scaling) forbids the change.
     FreezeWindow,
-    /// The scale-out would exceed the change budget for added nodes.
+    /// The scale-out would exceed the number of nodes that may be added per time window.
     AdditionBudget,
-    /// The scale-in would exceed the change budget for removed nodes.
+    /// The scale-in would exceed the number of nodes that may be removed per time window.
     RemovalBudget,
 }
 

@@ -1,4 +1,7 @@
 //! The verdicts of the guards on one proposal, and their display text.
+//!
+//! A strategy proposes a fleet size. Each guard then applies one limit, and its verdict gives the size before and
+//! after.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,7 +15,8 @@ use crate::{Step, StepName};
 
 /// The verdicts of all configured guards on one proposed size, in the order in which the guards were applied.
 ///
-/// In JSON this is one list: `{"verdicts": [...]}`. A record with only the verdict of the bounds needs no allocation.
+/// In JSON this is one list: `{"verdicts": [...]}`. In memory, the verdict of the size bounds is stored apart from the
+/// others, so that a policy with no other guard needs no allocation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -20,9 +24,10 @@ use crate::{Step, StepName};
     serde(try_from = "VerdictList", into = "VerdictList")
 )]
 pub struct GuardRecord {
-    /// The verdicts of the guards that run before the bounds: distrust and flap budget.
+    /// The verdicts of the guards that run before the bounds: the check for unreliable metrics, and the limit on quick
+    /// reversals.
     pub(super) before_bounds: Vec<GuardVerdict>,
-    /// The verdict of the bounds.
+    /// The verdict of the bounds: the minimum and maximum fleet size.
     pub(super) bounds_verdict: GuardVerdict,
     /// The verdicts of the guards that run after the bounds: cost ceiling, ready share, freeze windows and change
     /// budget.
@@ -54,8 +59,8 @@ impl GuardRecord {
             .after
     }
 
-    /// Returns the verdict of the last guard that changed the target, or `None` if the final target equals the
-    /// strategy's proposal.
+    /// Returns the binding verdict, which is the last one that changed the target. Returns `None` if the final target
+    /// equals the strategy's proposal.
     pub fn binding(&self) -> Option<&GuardVerdict> {
         if self.target() == self.proposed() {
             return None;
@@ -126,8 +131,8 @@ pub enum GuardNumbers {
         flaps: u32,
         /// The maximum number of flaps allowed within the window.
         max_flaps: u32,
-        /// The estimated period of the oscillation: twice the mean time between reversals, if
-        /// there were two of them within the window.
+        /// The estimated period of the oscillation: twice the mean time between reversals. `None` if the window has
+        /// fewer than two reversals.
         period: Option<Micros>,
     },
     /// The spending against the most restrictive cost ceiling.
@@ -154,14 +159,16 @@ pub enum GuardNumbers {
         /// Up to eight of the nodes that are not ready.
         not_ready: Vec<NodeId>,
     },
-    /// The active freeze window that ends last, preferring windows that forbid the proposed change.
+    /// The active freeze window (a scheduled pause in scaling), if any. If several are active, those that forbid the
+    /// proposed change take precedence, and then the one that ends last.
     Freeze {
         /// The index of the freeze window in the settings, or `None` if no window is active.
         window: Option<u32>,
         /// The scaling direction that the window forbids, or `None` if no window is active.
         direction: Option<FreezeDirection>,
     },
-    /// The usage of the change budget window that has the least allowance left.
+    /// The usage of the change budget, which limits the nodes added and removed per time window. If the budget has
+    /// several windows, this describes the one that allows the fewest further nodes.
     ChangeBudget {
         /// The length of the window, or `None` if there is no limit in the direction of the proposal.
         #[cfg_attr(feature = "serde", serde(rename = "window_micros"))]

@@ -1,4 +1,6 @@
-//! The guards of a policy, validated individually and then together.
+//! The settings of a policy's guards, which limit the fleet size that a strategy proposes.
+//!
+//! Each guard validates its own settings. [`Guards::new`] checks that the guards are consistent with each other.
 
 use alloc::vec::Vec;
 
@@ -44,7 +46,8 @@ pub struct GuardSettings {
     /// A limit on quick reversals between scale-out and scale-in.
     #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
     pub flaps: Option<FlapBudget>,
-    /// The UTC time at which the host's clock was zero, in microseconds since 1970. Use 0 if the clock is UTC.
+    /// The offset from the autoscaler's clock to UTC: the Unix time, in microseconds, at which that clock read zero.
+    /// Use 0 if the clock is Unix time.
     #[cfg_attr(feature = "serde", serde(rename = "utc_at_zero_micros"))]
     pub utc_at_zero: Micros,
 }
@@ -58,10 +61,11 @@ pub struct GuardSettings {
     serde(try_from = "GuardSettings", into = "GuardSettings")
 )]
 pub struct Guards {
-    /// Validated settings: `min_nodes` nodes stay under the cost ceiling, and there are at most [`MAX_FREEZE_WINDOWS`]
-    /// freeze windows.
+    /// Validated settings: the smallest allowed fleet stays under the cost ceiling, and there are at most
+    /// [`MAX_FREEZE_WINDOWS`] freeze windows.
     settings: GuardSettings,
-    /// The correctness rules that these guards and their policy enforce.
+    /// The correctness rules that the whole policy enforces: all of them, unless a mutation test turns one off to
+    /// inject a bug.
     rules: Rules,
 }
 
@@ -113,8 +117,8 @@ impl Guards {
         })
     }
 
-    /// Returns a copy of these guards without the one that reports `reason`, to find out what the autoscaler would
-    /// decide without it. The bounds are never removed.
+    /// Returns a copy of these guards without the guard that reports `reason`. Use the copy to find out what the
+    /// autoscaler would decide without that guard. The bounds are never removed.
     #[must_use]
     pub fn without(&self, reason: GuardReason) -> Self {
         let mut settings = self.settings.clone();

@@ -1,7 +1,8 @@
 //! The state that the guards keep between evaluations.
 //!
-//! The state is plain data of bounded size, so a host can store it in a replicated log with the rest of the
-//! autoscaler's state. Budgets kept only in one process would reset after a crash, which is when they are needed most.
+//! Guards limit the fleet's size, cost and rate of change, and some of them keep budgets. Their state is plain data of
+//! bounded size, so an application can store it in a replicated log with the rest of the autoscaler's state. A budget
+//! kept only in one process would be reset by a crash, just when limits are needed most.
 
 use super::Guards;
 use super::calendar::Calendar;
@@ -20,13 +21,13 @@ use crate::{Executed, Rule};
 pub struct GuardState {
     /// The latest time that the guards have seen. It never decreases.
     clock: Micros,
-    /// The recent size changes, for the change budget.
+    /// The recent size changes, for the limit on nodes added and removed per time window.
     pub(super) changes: ChangeLog,
-    /// The fleet's usage in the current hour and day, for the cost ceiling.
+    /// The node time used in the current hour and day, for the spending limit.
     pub(super) spending: Spending,
-    /// The time at which the metrics last changed, for the detection of frozen metrics.
+    /// A hash of the metrics and the time at which they last changed, to detect metrics that are stuck.
     pub(super) readings: Readings,
-    /// The last size change and the recent reversals, for the flap budget.
+    /// The last size change and the recent flaps (quick reversals), for the limit on flaps.
     pub(super) flaps: FlapLog,
 }
 
@@ -57,9 +58,10 @@ impl GuardState {
         }
     }
 
-    /// Advances the guards' clock to `now` and returns it. The clock never goes backwards, because the logs of the
-    /// budgets must stay sorted by time.
+    /// Advances the guards' clock to `now` and returns the clock's time. The clock never goes backwards, because
+    /// `changes` and `flaps` must stay sorted by time.
     pub(super) fn advance_clock(&mut self, now: Micros, rules: Rules) -> Micros {
+        // Only a mutation test takes this branch, to inject a bug.
         if !rules.enforces(Rule::GuardClockNeverGoesBack) {
             return now;
         }

@@ -1,8 +1,9 @@
 //! Conversions between integers and doubles.
 //!
-//! Some of the reproduced autoscalers compute with IEEE 754 doubles, and their results depend on the last bit:
-//! 7.000000000000001 rounds up to 8. The strategies round with `libm`, which is exact for every input. The conversions
-//! here saturate, so an infinite or out-of-range value cannot cause an overflow.
+//! Several strategies reproduce other autoscalers, such as the Kubernetes HPA. Some of those compute with IEEE 754
+//! doubles, and their results depend on the last bit: a pod count of 7.000000000000001 is rounded up to 8. The
+//! strategies round with `libm`, which is exact for every input. The conversions in this module saturate, so an
+//! infinite or out-of-range value cannot cause an overflow.
 
 /// Converts `x` to the nearest double. Ties round to even, as in every IEEE 754 conversion.
 #[expect(

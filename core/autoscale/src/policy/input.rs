@@ -13,16 +13,17 @@ pub(crate) struct Input<'a> {
     pub(crate) fleet: &'a Fleet,
     /// The minimum and maximum fleet size.
     pub(crate) bounds: Bounds,
-    /// The requested number of nodes, which can differ from the observed number.
+    /// The size that the fleet is supposed to have now, like `spec.replicas` in Kubernetes. It can differ from the
+    /// observed number of nodes.
     pub(crate) current: u32,
     /// The time of the evaluation.
     pub(crate) now: Micros,
     /// The time between two evaluations.
     pub(crate) interval: Micros,
-    /// The last size change that the host reported.
+    /// The last size change that was reported as executed.
     pub(crate) last_action: Option<Executed>,
     /// Whether something other than the autoscaler has scaled the fleet to zero since the last evaluation.
     pub(crate) was_stopped: bool,
-    /// The correctness rules to enforce. Only mutation tests exclude one.
+    /// The correctness rules to enforce: all of them, unless a mutation test turns one off to inject a bug.
     pub(crate) rules: Rules,
 }

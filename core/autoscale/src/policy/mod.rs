@@ -1,15 +1,20 @@
 //! Autoscaling policies and their strategies.
 //!
-//! A host holds a [`Policy`] and calls [`decide`](super::decide). The [`Strategy`] is an enum instead of a type
-//! parameter, so it can come from a scenario file or a URL, and the host needs no generics. The guards are separate
-//! from the strategy, so that no strategy can omit them.
+//! An application holds a [`Policy`] and calls [`decide`](super::decide). The policy's [`Strategy`] proposes a fleet
+//! size, and its guards limit the proposal. The strategy is an enum instead of a type parameter, so it can be chosen at
+//! run time, for example from a file or a URL. The guards are separate from the strategy, so that no strategy can omit
+//! them.
 //!
-//! Every strategy has a module with the same structure. Its stages are functions that use the terms of the autoscaler
-//! that it reproduces. They take state and time as arguments, so you can run them individually. Its `Settings` type is
-//! validated once, and its `Record` type holds every number of one evaluation.
+//! Most strategies reproduce an existing autoscaler, such as the Kubernetes HPA. Each strategy has a module with the
+//! same structure:
 //!
-//! A host needs only [`Policy`] and [`Strategy`]. [`StrategyRecord`] and the types in it are for tools that explain a
-//! decision.
+//! * A function for each stage of the algorithm, named as in the original autoscaler. These functions take state and
+//!   time as arguments, so you can run them individually.
+//! * A `Settings` type, which is validated once.
+//! * A `Record` type, which holds every number of one evaluation.
+//!
+//! An application needs only [`Policy`] and [`Strategy`]. [`StrategyRecord`] and the types in it are for tools that
+//! explain a decision.
 
 pub mod application_scaling;
 #[allow(clippy::float_arithmetic, reason = "the modelled system uses floats")]
@@ -134,7 +139,8 @@ impl Policy {
 
     /// Returns whether the strategy depends on the date and time, as a KEDA cron trigger does.
     ///
-    /// If so, pass Unix time as `now`, or set [`GuardSettings::utc_at_zero`](crate::guard::GuardSettings::utc_at_zero).
+    /// If so, pass Unix time as `now` to [`decide`](super::decide). If you use another clock, set
+    /// [`GuardSettings::utc_at_zero`](crate::guard::GuardSettings::utc_at_zero) to that clock's offset from Unix time.
     pub fn reads_clock(&self) -> bool {
         matches!(&self.strategy, Strategy::Keda(keda) if !keda.settings().cron.is_empty())
     }
@@ -148,14 +154,14 @@ impl Policy {
         self
     }
 
-    /// Returns the correctness rules that are enforced.
+    /// Returns the correctness rules that are enforced: all of them, unless a mutation test turned one off.
     pub(crate) const fn rules(&self) -> Rules {
         self.guards.rules()
     }
 }
 
 impl Default for Policy {
-    /// Returns the default [`Quorate`] strategy, with the default bounds as its only guard.
+    /// Returns a policy with the default strategy, [`Quorate`]. The only guard is the default bounds on the size.
     fn default() -> Self {
         let strategy = Strategy::Quorate(Quorate::default());
         Self {

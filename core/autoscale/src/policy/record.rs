@@ -1,4 +1,4 @@
-//! One enum over the records that the strategies produce for an evaluation.
+//! The record of one evaluation by any strategy (scaling algorithm): the proposed size and the numbers behind it.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -38,7 +38,8 @@ pub enum StrategyRecord {
     Wpa(WpaRecord),
     /// An evaluation of the Amazon EC2 strategy, [`StepScaling`](super::step_scaling::StepScaling).
     StepScaling(StepScalingRecord),
-    /// An evaluation whose proposal was adjusted because the observed node count differs from the requested size.
+    /// Another strategy's record, wrapped with an adjustment to its proposal. The adjustment is needed when the
+    /// observed node count differs from the requested size.
     Size(SizeRecord),
     /// An evaluation of the [`Keda`](super::keda::Keda) strategy.
     Keda(KedaRecord),
@@ -46,7 +47,7 @@ pub enum StrategyRecord {
     ApplicationScaling(ApplicationScalingRecord),
 }
 
-/// The way in which the observed node count differs from the requested fleet size.
+/// A mismatch between the observed node count and the requested fleet size, which leaves the true size in doubt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -54,27 +55,28 @@ pub enum StrategyRecord {
 pub enum SizeDoubt {
     /// There are more nodes than requested, as when a rolling update starts new nodes before it removes old ones.
     Surplus,
-    /// There are fewer nodes than requested and draining nodes make up the difference, as when a
-    /// rolling update removes old nodes first.
+    /// There are fewer nodes than requested, unless draining nodes are counted too. This happens when a rolling update
+    /// removes old nodes first.
     Replaced,
     /// There are fewer nodes than requested, because some were lost or have not appeared yet.
     Missing,
 }
 
-// Each phrase names the mismatch when it is displayed as the binding rule of a decision.
+// These phrases are displayed when the mismatch determined the target of a decision.
 impl_display!(SizeDoubt {
     Surplus => "surplus nodes that were not requested",
     Replaced => "nodes that are being replaced",
     Missing => "requested nodes that are missing",
 });
 
-/// A record of how a strategy's proposed fleet size was corrected because the observed node count differs from the
-/// requested one, as in a rolling update.
+/// An adjustment to the fleet size that a strategy proposed.
+///
+/// A proposal may be adjusted when the observed node count differs from the requested size, as in a rolling update.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub struct SizeRecord {
-    /// The record of what the strategy proposed before the mismatch in node counts was corrected for.
+    /// The strategy's own record, before the adjustment.
     pub proposed: Box<StrategyRecord>,
     /// The mismatch between observed and requested nodes that caused the adjustment.
     pub doubt: SizeDoubt,
@@ -106,7 +108,8 @@ macro_rules! dispatch {
 }
 
 impl SizeRecord {
-    /// Returns the strategy's steps, followed by the adjustment as the only binding step.
+    /// Returns the strategy's explanation steps, followed by a step for the adjustment. Only that last step is marked
+    /// as binding, which means that it determined the size.
     fn steps(&self) -> Vec<Step> {
         let mut steps = self.proposed.steps();
         for step in &mut steps {
@@ -185,7 +188,8 @@ pub enum StrategyRule {
     StepScaling(StepScalingRule),
     /// The proposal was adjusted because the observed node count differs from the requested size.
     Size(SizeDoubt),
-    /// A rule of the [`Keda`](super::keda::Keda) strategy. Where its HPA decides, the rule is [`Self::Hpa`].
+    /// A rule of the [`Keda`](super::keda::Keda) strategy. KEDA delegates most decisions to a Kubernetes HPA, and those
+    /// decisions have a [`Self::Hpa`] rule instead.
     Keda(KedaRule),
     /// A rule of the AWS strategy [`ApplicationScaling`](super::application_scaling::ApplicationScaling).
     ApplicationScaling(ApplicationScalingRule),

@@ -1,8 +1,8 @@
 //! The metric on which a strategy scales, and how it is read from an observation.
 //!
-//! The reproduced autoscalers scale on the result of an arbitrary query. Such a query can divide by the wrong number of
-//! nodes, or return zero when its source is down. A [`Signal`] instead names one metric. Its value records whether it
-//! covers every ready node, and a missing value is never read as zero.
+//! Autoscalers such as Nomad's scale on the result of an arbitrary query. Such a query can divide by the wrong number
+//! of nodes, or return zero when its source is down. A [`Signal`] instead names one metric. Reading a signal also tells
+//! whether every ready node reported the metric, and a missing value is never read as zero.
 
 use core::fmt;
 
@@ -10,7 +10,7 @@ use super::Input;
 use crate::fixed::saturated;
 use crate::{Fleet, Level, Metric, MetricName, NodeState, Observation, Resource};
 
-/// The name of the fleet-wide metric for served work.
+/// The name of the fleet-wide metric for the work that the fleet is currently serving.
 const SERVED: &str = "served";
 /// The name of the fleet-wide metric for queued work.
 const BACKLOG: &str = "backlog";
@@ -29,8 +29,8 @@ pub enum Signal {
     Memory,
     /// The number of queued requests.
     Queue,
-    /// Served plus queued work, in nodes: the fleet-wide metrics `served` and `backlog`. CPU usage
-    /// replaces `served` if that is not measured.
+    /// The work being served plus the queued work; 1,000 is the capacity of one node. This is the sum of the fleet-wide
+    /// metrics `served` and `backlog`. If `served` has no fresh value, the total CPU usage is used instead.
     Work,
     /// A custom metric that each node reports.
     Node(MetricName),
@@ -39,12 +39,13 @@ pub enum Signal {
 }
 
 impl Signal {
-    /// Returns `true` if only nodes report this metric, so that it is unavailable for an empty fleet.
+    /// Returns `true` if this is a per-node metric, which has no value while the fleet is empty.
     pub const fn needs_a_node(&self) -> bool {
         !matches!(self, Self::Fleet(_) | Self::Work)
     }
 
-    /// Returns whether `observation` has a fleet-wide value for this signal, which can scale the fleet up from zero.
+    /// Returns whether `observation` has a fleet-wide value for this signal. Only such a value exists without nodes, so
+    /// only such a value can scale the fleet up from zero.
     pub(crate) fn can_scale_from_zero(&self, observation: &Observation) -> bool {
         let is_measured = |name| observation.metric(name) != Metric::Absent;
         match self {
@@ -54,8 +55,8 @@ impl Signal {
         }
     }
 
-    /// Returns the value that a query for this signal would give: the total for a custom fleet-wide metric, and
-    /// otherwise the average per ready node.
+    /// Returns the single number that represents this signal in a monitoring query. For a custom fleet-wide metric,
+    /// this is the total. For any other signal, it is the average per ready node.
     pub(crate) const fn query_value(&self, seen: &Seen) -> i64 {
         match self {
             Self::Fleet(_) => seen.total,
@@ -63,8 +64,8 @@ impl Signal {
         }
     }
 
-    /// Reads the signal, or returns `None` if it has no fresh value. Takes O(n) time for a custom per-node metric, and
-    /// O(1) time otherwise.
+    /// Reads the signal, or returns `None` if its value is missing or stale. Takes O(n) time in the number of samples
+    /// for a custom per-node metric, and O(1) time otherwise.
     pub(crate) fn read(&self, input: &Input<'_>) -> Option<Seen> {
         let fleet = input.fleet;
         match self {
@@ -96,7 +97,7 @@ impl fmt::Display for Signal {
     }
 }
 
-/// The observed value of the metric on which an autoscaling strategy scales, as a per-node average and a fleet total.
+/// A reading of a [`Signal`], both as an average per node and as a total for the fleet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Seen {
@@ -108,6 +109,7 @@ pub struct Seen {
     pub is_complete: bool,
 }
 
+/// Builds a reading from `level`, an average over the ready nodes that reported a value.
 fn from_average(level: Level, fleet: &Fleet) -> Option<Seen> {
     let average = level.value()?;
     Some(Seen {

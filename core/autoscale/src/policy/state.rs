@@ -1,4 +1,4 @@
-//! One enum over the states that the strategies keep between evaluations.
+//! The state that a strategy (scaling algorithm) keeps between evaluations, as an enum over all strategies.
 
 use super::application_scaling::ApplicationScalingState;
 use super::hpa::HpaState;
@@ -11,8 +11,9 @@ use super::wpa::WpaState;
 
 /// The state of the active strategy.
 ///
-/// Only programs read its serialized form, so the enum is externally tagged. With an internal tag, a deserializer would
-/// have to find the tag before it could read any other field.
+/// Unlike `Strategy`, which appears in configuration files, this enum is externally tagged in serde, because no person
+/// edits it. An internal tag is easier to write by hand, but a deserializer must find that tag before it can read any
+/// other field.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -31,7 +32,7 @@ pub(crate) enum StrategyState {
 }
 
 /// Defines a method that returns the state of one strategy. If the enum holds the state of another strategy, the method
-/// first replaces it with the default.
+/// discards that state and starts from the default.
 macro_rules! state_accessor {
     ($name:ident, $variant:ident, $state:ident) => {
         pub(super) fn $name(&mut self) -> &mut $state {

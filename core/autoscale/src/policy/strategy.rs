@@ -1,7 +1,7 @@
-//! One enum over the strategies.
+//! The [`Strategy`] enum, which has one variant for each scaling algorithm.
 //!
-//! The enum only dispatches, once per evaluation. Logic that all strategies share lives elsewhere. Their state is in
-//! the `state` module, and their records are in `record`.
+//! The enum only dispatches to the chosen strategy, once per evaluation. It holds no logic that the strategies share.
+//! The matching enums for the strategies' state and results are in the modules `state` and `record`.
 
 use super::application_scaling::ApplicationScaling;
 use super::hpa::Hpa;
@@ -54,7 +54,8 @@ macro_rules! strategies {
 }
 
 strategies! {
-    /// The default strategy, which forecasts demand, sizes headroom from its forecast errors and delays scale-in.
+    /// The default strategy. It forecasts demand, adds spare capacity according to its past forecast errors, and delays
+    /// scale-in.
     Quorate is "quorate",
     /// A strategy with an upper and a lower threshold per resource, and one cooldown.
     Threshold is "threshold",
@@ -75,13 +76,14 @@ strategies! {
 }
 
 impl Strategy {
-    /// The names of the strategies that comparisons include by default. [`Self::ALL_KINDS`] also has those that are
-    /// mainly useful with imported settings.
+    /// The names of the strategies that tools compare by default. This is [`Self::ALL_KINDS`] without `keda` and
+    /// `application_scaling`, which are mainly useful with settings imported from those systems.
     pub const KINDS: [&'static str; 7] = *Self::ALL_KINDS
         .first_chunk()
         .expect("there are at least seven strategies");
 
-    /// Returns the strategy's default evaluation interval, which matches the autoscaler that it reproduces, if any.
+    /// Returns the strategy's default evaluation interval. A strategy that reproduces another autoscaler has the same
+    /// interval as the original.
     pub const fn usual_interval(&self) -> Micros {
         match self {
             Self::Quorate(_) | Self::Threshold(_) | Self::Hpa(_) | Self::Wpa(_) | Self::Keda(_) => {
@@ -110,7 +112,8 @@ impl Strategy {
     pub(crate) fn executed(&self, state: &mut StrategyState, change: Executed) {
         match self {
             Self::Quorate(quorate) => quorate.executed(state.quorate(), change),
-            // The threshold strategy derives its cooldown from `State::last_action`. Knative tracks no past changes.
+            // These two have nothing to record. The threshold strategy derives its cooldown from `State::last_action`,
+            // and Knative's autoscaler (`Kpa`) does not track past changes.
             Self::Threshold(_) | Self::Kpa(_) => {}
             Self::Hpa(hpa) => state.hpa().executed(hpa, change),
             Self::Nomad(nomad) => state.nomad().executed(nomad, change),
@@ -123,7 +126,9 @@ impl Strategy {
         }
     }
 
-    /// Evaluates the strategy. If `state` belongs to another strategy, it is reset first.
+    /// Evaluates the strategy. If `state` belongs to another strategy, `state` is reset first.
+    ///
+    /// `utc_at_zero` is the offset from `input.now` to Unix time, which KEDA's cron triggers need.
     #[inline]
     pub(crate) fn evaluate(
         &self,
