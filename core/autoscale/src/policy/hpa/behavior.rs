@@ -132,12 +132,12 @@ impl ScalingRules {
     /// The result may be below `current`. Do not scale down because of that.
     pub fn scale_up_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
-            let start = events.at_start_of(policy.period, current, now);
+            let replicas_at_start = events.at_start_of(policy.period, current, now);
             match policy.kind {
-                ScalingPolicyKind::Pods => start.saturating_add(policy.value),
+                ScalingPolicyKind::Pods => replicas_at_start.saturating_add(policy.value),
                 // Round up, or a small fleet could never grow.
                 ScalingPolicyKind::Percent => to_i32(ceil(
-                    f64::from(start) * (1.0 + f64::from(policy.value) / 100.0),
+                    f64::from(replicas_at_start) * (1.0 + f64::from(policy.value) / 100.0),
                 )),
             }
         });
@@ -153,11 +153,11 @@ impl ScalingRules {
     /// The result may be above `current`. Do not scale up because of that.
     pub fn scale_down_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
-            let start = events.at_start_of(policy.period, current, now);
+            let replicas_at_start = events.at_start_of(policy.period, current, now);
             match policy.kind {
-                ScalingPolicyKind::Pods => start.saturating_sub(policy.value),
+                ScalingPolicyKind::Pods => replicas_at_start.saturating_sub(policy.value),
                 ScalingPolicyKind::Percent => {
-                    to_i32(f64::from(start) * (1.0 - f64::from(policy.value) / 100.0))
+                    to_i32(f64::from(replicas_at_start) * (1.0 - f64::from(policy.value) / 100.0))
                 }
             }
         });

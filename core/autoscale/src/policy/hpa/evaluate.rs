@@ -23,7 +23,7 @@ use crate::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
 const NODE_REQUEST: i64 = 1_000;
 
 /// A callback that supplies the record of the metric at an index, or returns `None` if that metric should be measured.
-type Supplied<'a> = &'a dyn Fn(usize, &HpaMetric) -> Option<MetricRecord>;
+type RecordSupplier<'a> = &'a dyn Fn(usize, &HpaMetric) -> Option<MetricRecord>;
 
 impl Hpa {
     /// Evaluates the fleet, and records the recommendation in `state`. O(m n + l) for m metrics, n samples and l
@@ -37,7 +37,7 @@ impl Hpa {
         &self,
         state: &mut HpaState,
         input: &Input<'_>,
-        supplied: Option<Supplied<'_>>,
+        supplier: Option<RecordSupplier<'_>>,
     ) -> HpaRecord {
         let target = Target {
             current: to_replicas(input.current),
@@ -52,12 +52,12 @@ impl Hpa {
         }
         let mut metrics = Vec::new();
         let course = decide_without_metrics(state, target, input.now).unwrap_or_else(|| {
-            let all = self.settings().metrics.iter().enumerate();
-            let record = |(index, metric)| {
-                let supplied = supplied.and_then(|supplied| supplied(index, metric));
+            let indexed_metrics = self.settings().metrics.iter().enumerate();
+            let record_of = |(index, metric)| {
+                let supplied = supplier.and_then(|supplier| supplier(index, metric));
                 supplied.unwrap_or_else(|| self.evaluate_metric(metric, input))
             };
-            metrics = all.map(record).collect();
+            metrics = indexed_metrics.map(record_of).collect();
             let keep_failures = input.rules.enforces(Rule::HpaFailedMetricHolds);
             let proposals = metrics
                 .iter()
@@ -130,10 +130,10 @@ impl Hpa {
         mut sums: PodSums,
         resource: Option<ResourceName>,
         input: &Input<'_>,
-        value: impl Fn(&NodeSample) -> Metric,
+        metric_of: impl Fn(&NodeSample) -> Metric,
     ) -> PodSums {
         for node in input.observation.nodes() {
-            let mut value = value(node).fresh();
+            let mut value = metric_of(node).fresh();
             if !input.rules.enforces(Rule::HpaMissingIsNotZero) {
                 value = value.or(Some(0));
             }
@@ -463,7 +463,7 @@ mod tests {
         })
         .unwrap();
         let mut state = HpaState::default();
-        let mut target = |count, at| {
+        let mut evaluate_and_apply = |count, at| {
             let full = nodes(1, count, NodeState::Ready, Metric::Fresh(4_000));
             let record = evaluate(&hpa, &mut state, (vec![full], &[]), at);
             let change = Executed {
@@ -476,10 +476,10 @@ mod tests {
             }
             (record.nodes(), record.rule())
         };
-        assert_eq!(target(4, NOW), (7, HpaRule::ScaleUpLimit));
+        assert_eq!(evaluate_and_apply(4, NOW), (7, HpaRule::ScaleUpLimit));
         let soon = NOW + Micros::from_secs(30);
-        assert_eq!(target(7, soon), (7, HpaRule::ScaleUpLimit));
+        assert_eq!(evaluate_and_apply(7, soon), (7, HpaRule::ScaleUpLimit));
         let later = NOW + Micros::from_secs(60);
-        assert_eq!(target(7, later), (10, HpaRule::ScaleUpLimit));
+        assert_eq!(evaluate_and_apply(7, later), (10, HpaRule::ScaleUpLimit));
     }
 }

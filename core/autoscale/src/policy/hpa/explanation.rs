@@ -161,7 +161,7 @@ impl fmt::Display for MetricRecord {
             | HpaMetric::FleetAverage { name, .. } => write!(f, "metric {name}")?,
         }
         let target = self.metric.target();
-        let (value, scale, unit) = match self.outcome {
+        let (value, to_milli, unit) = match self.outcome {
             Outcome::Failed(error) => return write!(f, " is unavailable ({error})"),
             Outcome::Proposed { usage, .. } => match usage {
                 Usage::Utilization { percent, .. } => (i64::from(percent), 1_000, "%"),
@@ -179,9 +179,9 @@ impl fmt::Display for MetricRecord {
         write!(
             f,
             " is at {}{unit}, {} the target of {}{unit}",
-            Milli(value.saturating_mul(scale)),
+            Milli(value.saturating_mul(to_milli)),
             side(value, target),
-            Milli(target.saturating_mul(scale))
+            Milli(target.saturating_mul(to_milli))
         )?;
         for (nodes, status) in [
             (self.pods.unready, "not ready"),

@@ -9,7 +9,7 @@ use crate::policy::Input;
 
 impl Hpa {
     /// Evaluates a fleet-wide `metric` as if its value were `total`, optionally with another tolerance.
-    pub(crate) fn record_total(
+    pub(crate) fn evaluate_total(
         &self,
         metric: &HpaMetric,
         total: i64,

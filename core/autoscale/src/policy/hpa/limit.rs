@@ -164,7 +164,7 @@ pub fn limit_by_behavior(
     events: &Events,
     now: Micros,
 ) -> Limited {
-    let unlimited = |rate_limit| Limited {
+    let within_range = |rate_limit| Limited {
         replicas: desired,
         reason: LimitReason::DesiredWithinRange,
         rate_limit,
@@ -186,7 +186,7 @@ pub fn limit_by_behavior(
                 rate_limit,
             };
         }
-        return unlimited(rate_limit);
+        return within_range(rate_limit);
     }
     if desired < current {
         let limit = behavior.scale_down.scale_down_limit(current, events, now);
@@ -204,7 +204,7 @@ pub fn limit_by_behavior(
                 rate_limit,
             };
         }
-        return unlimited(rate_limit);
+        return within_range(rate_limit);
     }
-    unlimited(None)
+    within_range(None)
 }

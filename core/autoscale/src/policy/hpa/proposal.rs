@@ -134,7 +134,7 @@ pub fn propose_utilization(
     let measured = Load::measured(sums);
     let (percent, ratio) = ratio_of(measured).ok_or(MetricError::NoSamplesOfKnownPods)?;
     let average = average(sums.ready.usage, sums.ready.pods);
-    let (replicas, basis) = match measured.filled_in(sums, ratio, sums.missing_assumed) {
+    let (replicas, basis) = match measured.filled_in(sums, ratio, sums.assumed_missing_usage) {
         None => replicas_for_ratio(ratio, sums.ready.pods, current, tolerance),
         Some(load) => {
             let filled_ratio = ratio_of(load).map_or(ratio, |(_, ratio)| ratio);
@@ -317,8 +317,8 @@ impl Load {
     /// For a scale-down, the missing pods together use `assumed_usage`. For a scale-up, the missing and the unready
     /// pods use nothing. Returns `None` if there are no pods to fill in.
     fn filled_in(self, sums: &PodSums, ratio: f64, assumed_usage: i128) -> Option<Self> {
-        let up_with_unready = sums.unready.pods > 0 && ratio > 1.0;
-        if !up_with_unready && sums.missing.pods == 0 {
+        let fills_in_unready = sums.unready.pods > 0 && ratio > 1.0;
+        if !fills_in_unready && sums.missing.pods == 0 {
             return None;
         }
         let mut load = self;
@@ -327,7 +327,7 @@ impl Load {
         } else if ratio > 1.0 {
             load.add_pods(sums.missing.pods, 0, sums.missing.request);
         }
-        if up_with_unready {
+        if fills_in_unready {
             load.add_pods(sums.unready.pods, 0, sums.unready.request);
         }
         Some(load)
@@ -376,9 +376,9 @@ fn replicas_for_filled_ratio(
         return (current, Basis::FilledInHolds);
     }
     let replicas = to_i32(ceil(filled_ratio * f64::from(pods)));
-    let contradicts =
+    let count_contradicts_ratio =
         (filled_ratio < 1.0 && replicas > current) || (filled_ratio > 1.0 && replicas < current);
-    if contradicts {
+    if count_contradicts_ratio {
         (current, Basis::FilledInHolds)
     } else {
         (replicas, Basis::FilledIn)

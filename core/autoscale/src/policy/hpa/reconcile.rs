@@ -349,12 +349,12 @@ pub(super) fn decide_without_metrics(
     if current < bounds.min {
         return Some(Course::BelowMinimum { min: bounds.min });
     }
-    let selector = match target.selector {
+    let selector_failure = match target.selector {
         Selector::Valid => return None,
         Selector::Invalid => ScalingActive::InvalidSelector,
         Selector::Ambiguous => ScalingActive::AmbiguousSelector,
     };
-    state.conditions.scaling_active = Some(selector);
+    state.conditions.scaling_active = Some(selector_failure);
     Some(Course::Failed)
 }
 

@@ -290,7 +290,7 @@ checked!(HpaSettings => Hpa, HpaError);
 
 /// Builds the [`Spec`] by applying the defaults of the Kubernetes API and controller to `settings`.
 fn build_spec(settings: &HpaSettings) -> Spec {
-    let tolerance_of = |direction: fn(&BehaviorSettings) -> &DirectionSettings| {
+    let tolerance_for = |direction: fn(&BehaviorSettings) -> &DirectionSettings| {
         settings
             .behavior
             .as_ref()
@@ -306,8 +306,8 @@ fn build_spec(settings: &HpaSettings) -> Spec {
     });
     Spec {
         tolerance: Tolerance::from_millionths(
-            tolerance_of(|behavior| &behavior.scale_down),
-            tolerance_of(|behavior| &behavior.scale_up),
+            tolerance_for(|behavior| &behavior.scale_down),
+            tolerance_for(|behavior| &behavior.scale_up),
         ),
         behavior,
         downscale_stabilization: settings.downscale_stabilization,

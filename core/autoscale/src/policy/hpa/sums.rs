@@ -25,7 +25,7 @@ pub struct PodSums {
     pub(super) foreign: ClassSum,
     /// The total usage assumed for the missing pods when checking a scale-down. Each pod contributes
     /// [`Self::assumed_percent`] of its request, rounded down.
-    pub(super) missing_assumed: i128,
+    pub(super) assumed_missing_usage: i128,
     /// The usage assumed for a missing pod when checking a scale-down, in percent of its request.
     assumed_percent: i32,
 }
@@ -102,7 +102,7 @@ impl PodSums {
                 self.missing.add(pods, 0, request);
                 let assumed = i128::from(request) * i128::from(self.assumed_percent) / 100;
                 let assumed = assumed * i128::from(pods);
-                self.missing_assumed = self.missing_assumed.saturating_add(assumed);
+                self.assumed_missing_usage = self.assumed_missing_usage.saturating_add(assumed);
             }
             (PodClass::Unready, _) => self.unready.add(pods, 0, request),
             (PodClass::Ignored, _) => {}

@@ -24,10 +24,14 @@ pub(super) struct Window {
 impl Window {
     /// Returns whether the window is open at `at`, and the first time at which that may change.
     pub(super) fn state_at(&self, at: i64) -> (bool, i64) {
-        let next = |schedule: &Schedule| schedule.next(at, &self.zone).unwrap_or(at + SEARCH_SPAN);
-        let (start, end) = (next(&self.start), next(&self.end));
+        let next = |schedule: &Schedule| {
+            schedule
+                .next_match(at, &self.zone)
+                .unwrap_or(at + SEARCH_SPAN)
+        };
+        let (next_start, next_end) = (next(&self.start), next(&self.end));
         // KEDA ignores past matches: the window is open unless the next start precedes the next end.
-        (end <= start, start.min(end))
+        (next_end <= next_start, next_start.min(next_end))
     }
 }
 
@@ -48,20 +52,20 @@ impl Schedule {
             return Err("needs five fields: minute, hour, day, month and weekday");
         }
         let mut fields = text.split_whitespace();
-        let mut next = |min, max, names: &[&str], problem| {
+        let mut parse_next = |min, max, names: &[&str], problem| {
             let bits = fields
                 .next()
                 .and_then(|text| parse_field(text, min, max, names));
             bits.ok_or(problem)
         };
         let schedule = Self {
-            minutes: next(0, 59, &[], "needs minutes from 0 to 59")?,
-            hours: next(0, 23, &[], "needs hours from 0 to 23")?,
-            days: next(1, 31, &[], "needs days from 1 to 31")?,
-            months: next(1, 12, &MONTHS, "needs months from 1 to 12")?,
-            weekdays: next(0, 6, &WEEKDAYS, "needs weekdays from 0 (Sunday) to 6")?,
+            minutes: parse_next(0, 59, &[], "needs minutes from 0 to 59")?,
+            hours: parse_next(0, 23, &[], "needs hours from 0 to 23")?,
+            days: parse_next(1, 31, &[], "needs days from 1 to 31")?,
+            months: parse_next(1, 12, &MONTHS, "needs months from 1 to 12")?,
+            weekdays: parse_next(0, 6, &WEEKDAYS, "needs weekdays from 0 (Sunday) to 6")?,
         };
-        match schedule.next(0, &Zone::UTC) {
+        match schedule.next_match(0, &Zone::UTC) {
             Some(_) => Ok(schedule),
             None => Err("matches no date"),
         }
@@ -69,13 +73,13 @@ impl Schedule {
 
     /// Returns the first match after `after`. A local time that daylight saving skips does not match, and one that it
     /// repeats matches twice.
-    fn next(&self, after: i64, zone: &Zone) -> Option<i64> {
+    fn next_match(&self, after: i64, zone: &Zone) -> Option<i64> {
         let limit = after + SEARCH_SPAN;
         let mut from = after + 1;
         while from < limit {
-            let (offset, change) = zone.offset(from);
-            let until = change.min(limit);
-            if let Some(local) = self.first_between(from + offset, until + offset) {
+            let (offset, next_change) = zone.offset_and_next_change(from);
+            let until = next_change.min(limit);
+            if let Some(local) = self.first_local_match(from + offset, until + offset) {
                 return Some(local - offset);
             }
             from = until;
@@ -84,7 +88,7 @@ impl Schedule {
     }
 
     /// Returns the first match in `from..until`, in local time.
-    fn first_between(&self, from: i64, until: i64) -> Option<i64> {
+    fn first_local_match(&self, from: i64, until: i64) -> Option<i64> {
         let mut at = (from + 59).div_euclid(60) * 60;
         while at < until {
             let (day, second) = (at.div_euclid(DAY), at.rem_euclid(DAY));

@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::record::{KedaRecord, KedaRule};
-use super::settings::{Keda, Pause, fleet_metric};
+use super::settings::{Keda, Pause, fleet_metric_name};
 use crate::hpa::{Course, HpaMetric, HpaState, MetricRecord, Tolerance};
 use crate::policy::Input;
 use crate::{Bounds, Executed, Micros};
@@ -75,13 +75,12 @@ impl Keda {
         self.update_windows(&mut state.windows, utc);
         self.count_failures(state, input);
         self.poll(state, input);
-        let (idle_nodes, max_nodes) = (input.bounds.min_nodes(), input.bounds.max_nodes());
+        let (idle_size, max_nodes) = (input.bounds.min_nodes(), input.bounds.max_nodes());
         let min_active = self
             .settings()
             .min_active_nodes
-            .clamp(idle_nodes.max(1), max_nodes);
-        let operator =
-            self.operator_decision(state.activity, input.current, idle_nodes, min_active);
+            .clamp(idle_size.max(1), max_nodes);
+        let operator = self.operator_decision(state.activity, input.current, idle_size, min_active);
         state.by_operator = operator.is_some();
         if let Some((rule, nodes)) = operator {
             return KedaRecord {
@@ -99,20 +98,20 @@ impl Keda {
         };
         let (failures, open) = (&state.failures, state.windows.open);
         let supplied = |index| self.supplied_size(index, failures, open, input.current);
-        let record = |index, metric: &HpaMetric| {
+        let supplied_record = |index, metric: &HpaMetric| {
             Some(self.evaluate_supplied(metric, supplied(index)?, &input))
         };
         let hpa = self
             .hpa
-            .evaluate_with(&mut state.hpa, &input, Some(&record));
-        let winner = match hpa.course {
+            .evaluate_with(&mut state.hpa, &input, Some(&supplied_record));
+        let supplied_winner = match hpa.course {
             Course::ByMetrics { metric, .. } => supplied(metric as usize),
             _ => None,
         };
-        let only_minimum_is_left = idle_nodes < min_active && hpa.nodes == min_active;
-        let rule = match winner {
+        let is_at_active_minimum = idle_size < min_active && hpa.nodes == min_active;
+        let rule = match supplied_winner {
             Some((KedaRule::Fallback, _)) => KedaRule::Fallback,
-            _ if only_minimum_is_left && state.activity == Activity::CoolingDown => {
+            _ if is_at_active_minimum && state.activity == Activity::CoolingDown => {
                 KedaRule::Cooldown
             }
             Some((rule, _)) => rule,
@@ -121,7 +120,7 @@ impl Keda {
         KedaRecord {
             nodes: hpa.nodes,
             rule,
-            supplied_nodes: winner.map(|(_, nodes)| nodes),
+            supplied_nodes: supplied_winner.map(|(_, nodes)| nodes),
             hpa: Some(hpa),
         }
     }
@@ -131,12 +130,12 @@ impl Keda {
         &self,
         activity: Activity,
         current: u32,
-        idle_nodes: u32,
+        idle_size: u32,
         min_active: u32,
     ) -> Option<(KedaRule, u32)> {
         let pause = self.settings().pause;
-        let unless_paused = |paused, rule, nodes| {
-            Some(if pause == Some(paused) {
+        let unless_paused = |blocking_pause, rule, nodes| {
+            Some(if pause == Some(blocking_pause) {
                 (KedaRule::Paused, current)
             } else {
                 (rule, nodes)
@@ -148,13 +147,13 @@ impl Keda {
             (_, Activity::Active) if current < min_active => {
                 unless_paused(Pause::ScaleOut, KedaRule::Activated, min_active)
             }
-            _ if current == 0 && idle_nodes > 0 => Some((KedaRule::Inactive, idle_nodes)),
+            _ if current == 0 && idle_size > 0 => Some((KedaRule::Inactive, idle_size)),
             (_, Activity::Unknown) if current == 0 => Some((KedaRule::FailedTrigger, 0)),
-            _ if current == idle_nodes && idle_nodes < min_active => {
-                Some((KedaRule::Inactive, idle_nodes))
+            _ if current == idle_size && idle_size < min_active => {
+                Some((KedaRule::Inactive, idle_size))
             }
-            (_, Activity::Idle) if idle_nodes < min_active && pause != Some(Pause::ScaleIn) => {
-                Some((KedaRule::Deactivated, idle_nodes))
+            (_, Activity::Idle) if idle_size < min_active && pause != Some(Pause::ScaleIn) => {
+                Some((KedaRule::Deactivated, idle_size))
             }
             _ => None,
         }
@@ -174,7 +173,7 @@ impl Keda {
             settings.force_activation || state.windows.open != 0 || self.hpa.needs_a_node();
         let mut has_failed = false;
         for (index, metric) in settings.metrics.iter().enumerate() {
-            let Some(name) = fleet_metric(metric) else {
+            let Some(name) = fleet_metric_name(metric) else {
                 continue;
             };
             let threshold = settings.activation.get(name).copied().unwrap_or(0);
@@ -212,8 +211,8 @@ impl Keda {
         }
         state.failures.resize(settings.metrics.len(), 0);
         for (metric, failures) in settings.metrics.iter().zip(&mut state.failures) {
-            let value =
-                fleet_metric(metric).map(|name| input.observation.metric(name.as_str()).fresh());
+            let value = fleet_metric_name(metric)
+                .map(|name| input.observation.metric(name.as_str()).fresh());
             *failures = match value {
                 Some(None) => failures.saturating_add(1),
                 _ => 0,
@@ -275,6 +274,6 @@ impl Keda {
         }
         // KEDA documents a cron trigger's size as a minimum, so the tolerance does not apply to it.
         let tolerance = (rule == KedaRule::Cron).then(|| Tolerance::from_millionths(0, 0));
-        self.hpa.record_total(metric, total, tolerance, input)
+        self.hpa.evaluate_total(metric, total, tolerance, input)
     }
 }

@@ -78,9 +78,9 @@ impl KedaRecord {
         if self.rule == KedaRule::Metrics {
             return steps;
         }
-        let binding = matches!(self.binding(), StrategyRule::Keda(_));
+        let keda_decided = matches!(self.binding(), StrategyRule::Keda(_));
         for step in &mut steps {
-            step.binding &= !binding;
+            step.binding &= !keda_decided;
         }
         steps.push(Step {
             name: match self.rule {
@@ -89,7 +89,7 @@ impl KedaRecord {
             },
             detail: self.evidence(),
             value: self.nodes.to_string(),
-            binding,
+            binding: keda_decided,
         });
         steps
     }

@@ -108,9 +108,9 @@ impl CronTrigger {
         }
     }
 
-    fn window(&self, trigger: usize) -> Result<Window, KedaError> {
+    fn parse_window(&self, index: usize) -> Result<Window, KedaError> {
         let invalid = |field, problem| KedaError::Cron {
-            trigger,
+            trigger: index,
             field,
             problem,
         };
@@ -230,7 +230,7 @@ impl Keda {
     /// [`Hpa::new`] refuses the metrics or the behavior.
     pub fn new(settings: KedaSettings) -> Result<Self, KedaError> {
         for name in settings.activation.keys() {
-            let mut names = settings.metrics.iter().filter_map(fleet_metric);
+            let mut names = settings.metrics.iter().filter_map(fleet_metric_name);
             if !names.any(|known| known == name) {
                 return Err(KedaError::UnknownActivation(name.clone()));
             }
@@ -242,7 +242,7 @@ impl Keda {
         };
         let (mut windows, mut cron_hash) = (Vec::new(), 0_u32);
         for (index, trigger) in settings.cron.iter().enumerate() {
-            windows.push(trigger.window(index)?);
+            windows.push(trigger.parse_window(index)?);
             hpa.metrics.push(HpaMetric::FleetAverage {
                 name: MetricName::new(format!("cron-{}", index + 1)).expect("the name is valid"),
                 target: 1_000,
@@ -286,7 +286,7 @@ impl Default for Keda {
 checked!(KedaSettings => Keda, KedaError);
 
 /// Returns the name of `metric` if it is fleet-wide.
-pub(super) const fn fleet_metric(metric: &HpaMetric) -> Option<&MetricName> {
+pub(super) const fn fleet_metric_name(metric: &HpaMetric) -> Option<&MetricName> {
     match metric {
         HpaMetric::FleetValue { name, .. } | HpaMetric::FleetAverage { name, .. } => Some(name),
         _ => None,

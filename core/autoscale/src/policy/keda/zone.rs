@@ -7,7 +7,7 @@ const HOUR: i64 = 3_600;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Zone {
     /// Seconds east of UTC.
-    standard: i64,
+    standard_offset: i64,
     daylight: Option<Daylight>,
 }
 
@@ -30,55 +30,55 @@ struct Transition {
 
 impl Zone {
     pub(super) const UTC: Self = Self {
-        standard: 0,
+        standard_offset: 0,
         daylight: None,
     };
 
     /// Parses a rule such as `CET-1CEST,M3.5.0,M10.5.0/3`.
     pub(super) fn parse(rule: &str) -> Option<Self> {
         let mut parts = rule.split(',');
-        let (west, rest) = parse_leading_time(skip_abbreviation(parts.next()?)?)?;
-        let standard = -west;
+        let (offset_west, rest) = parse_leading_time(skip_abbreviation(parts.next()?)?)?;
+        let standard_offset = -offset_west;
         let daylight = if rest.is_empty() {
             None
         } else {
             Some(Daylight {
                 offset: match skip_abbreviation(rest)? {
-                    "" => standard + HOUR,
-                    west => -parse_time(west)?,
+                    "" => standard_offset + HOUR,
+                    offset_west => -parse_time(offset_west)?,
                 },
                 start: Transition::parse(parts.next()?)?,
                 end: Transition::parse(parts.next()?)?,
             })
         };
-        parts
-            .next()
-            .is_none()
-            .then_some(Self { standard, daylight })
+        parts.next().is_none().then_some(Self {
+            standard_offset,
+            daylight,
+        })
     }
 
     /// Returns the offset at `at`, and the first time after `at` at which it changes.
-    pub(super) fn offset(&self, at: i64) -> (i64, i64) {
+    pub(super) fn offset_and_next_change(&self, at: i64) -> (i64, i64) {
         let Some(Daylight { offset, start, end }) = self.daylight else {
-            return (self.standard, i64::MAX);
+            return (self.standard_offset, i64::MAX);
         };
         let (year, ..) = date(at.div_euclid(DAY));
-        let mut next = (self.standard, i64::MAX);
+        let (mut current_offset, mut next_change) = (self.standard_offset, i64::MAX);
         for year in year - 1..=year + 2 {
-            for (transition, offset_before) in [(start, self.standard), (end, offset)] {
-                let change = transition.local(year) - offset_before;
-                if at < change && change < next.1 {
-                    next = (offset_before, change);
+            for (transition, offset_before) in [(start, self.standard_offset), (end, offset)] {
+                let change = transition.local_time_in(year) - offset_before;
+                if at < change && change < next_change {
+                    (current_offset, next_change) = (offset_before, change);
                 }
             }
         }
-        next
+        (current_offset, next_change)
     }
 }
 
 impl Transition {
     fn parse(text: &str) -> Option<Self> {
-        let (day, clock) = text.split_once('/').unwrap_or((text, "2"));
+        let (day, time_of_day) = text.split_once('/').unwrap_or((text, "2"));
         let mut numbers = day.strip_prefix('M')?.split('.');
         let mut number = |min, max| {
             let number = numbers.next()?.parse().ok()?;
@@ -88,13 +88,13 @@ impl Transition {
             month: number(1, 12)?,
             week: number(1, 5)?,
             weekday: number(0, 6)?,
-            time: parse_time(clock)?,
+            time: parse_time(time_of_day)?,
         };
         numbers.next().is_none().then_some(transition)
     }
 
     /// Returns the local time of the change in `year`.
-    fn local(self, year: i64) -> i64 {
+    fn local_time_in(self, year: i64) -> i64 {
         let first = first_day(year, self.month);
         let mut day = first + (self.weekday - weekday(first)).rem_euclid(7) + 7 * (self.week - 1);
         if date(day).1 != self.month {

@@ -37,10 +37,10 @@ const LARGEST_SAMPLE: f64 = 9_223_372_036_854_775_807.0;
 
 /// The largest share of the exponential weights that may fall outside the window. The weights inside it add up to at
 /// least 0.9999.
-const NEGLECTED_WEIGHT: f64 = 1.0 - 0.9999;
+const MAX_WEIGHT_OUTSIDE_WINDOW: f64 = 1.0 - 0.9999;
 
 /// The minimum weight of the newest bucket. Without it, a long exponential window would approach the plain average.
-const SMALLEST_SHARE: f64 = 0.2;
+const MIN_NEWEST_WEIGHT: f64 = 0.2;
 
 /// A sliding-window average of samples, kept in fixed-width time buckets.
 #[derive(Clone, Debug, PartialEq)]
@@ -62,7 +62,7 @@ pub struct AverageWindow {
     written: Option<(u64, u64)>,
     /// The weight of the newest bucket in the exponential average.
     #[cfg_attr(feature = "serde", serde(skip_serializing))]
-    share: f64,
+    newest_weight: f64,
 }
 
 impl AverageWindow {
@@ -88,7 +88,7 @@ impl AverageWindow {
                 buckets: vec![0.0; length],
                 total: 0.0,
                 written: None,
-                share: newest_share(count),
+                newest_weight: newest_bucket_weight(count),
             }),
             _ => Err(WindowError::TooManyBuckets(count)),
         }
@@ -120,20 +120,20 @@ impl AverageWindow {
         if !value.is_finite() {
             return Err(NotFinite);
         }
-        let bucket = self.bucket(at);
+        let bucket = self.bucket_at(at);
         let Some((first, last)) = self.written else {
             self.restart(bucket);
             self.add(bucket, value);
             return Ok(());
         };
         if bucket > last {
-            if self.span(bucket - last) >= self.window {
+            if self.duration_of(bucket - last) >= self.window {
                 self.restart(bucket);
             } else {
                 self.clear(last, bucket);
                 self.written = Some((first, bucket));
             }
-        } else if self.span(last - bucket) < self.window {
+        } else if self.duration_of(last - bucket) < self.window {
             self.written = Some((first.min(bucket), last));
         } else {
             return Ok(());
@@ -144,8 +144,9 @@ impl AverageWindow {
 
     /// Returns whether no sample was recorded within the window that ends at `now`.
     pub fn is_empty(&self, now: Micros) -> bool {
-        self.written
-            .is_none_or(|(_, last)| self.span(self.bucket(now).saturating_sub(last)) > self.window)
+        self.written.is_none_or(|(_, last)| {
+            self.duration_of(self.bucket_at(now).saturating_sub(last)) > self.window
+        })
     }
 
     /// Returns the average over the window that ends at `now`, or zero if it has no samples.
@@ -153,38 +154,38 @@ impl AverageWindow {
         let Some((first, last)) = self.written else {
             return 0.0;
         };
-        let silent_buckets = self.bucket(now).saturating_sub(last);
+        let buckets_since_last = self.bucket_at(now).saturating_sub(last);
         match self.aggregation {
-            Aggregation::Linear => self.linear(first, last, silent_buckets),
-            Aggregation::WeightedExponential => self.exponential(last, silent_buckets),
+            Aggregation::Linear => self.linear(first, last, buckets_since_last),
+            Aggregation::WeightedExponential => self.exponential(last, buckets_since_last),
         }
     }
 
     /// Returns the mean of the buckets from `first` to `last` that are still inside the window, rounded to six
-    /// decimals. `silent_buckets` is the number of buckets that have started since `last`.
-    fn linear(&self, first: u64, last: u64, silent_buckets: u64) -> f64 {
-        if silent_buckets > 0 && self.span(silent_buckets) >= self.window {
+    /// decimals. `buckets_since_last` is the number of buckets that have started since `last`.
+    fn linear(&self, first: u64, last: u64, buckets_since_last: u64) -> f64 {
+        if buckets_since_last > 0 && self.duration_of(buckets_since_last) >= self.window {
             return 0.0;
         }
-        let outdated = (last + 1..=last + silent_buckets).map(|bucket| self.value(bucket));
+        let outdated = (last + 1..=last + buckets_since_last).map(|bucket| self.sum_in(bucket));
         let total = outdated.fold(self.total, |total, value| total - value);
-        let bucket_count = (self.buckets() - silent_buckets).min(last - first + 1);
+        let bucket_count = (self.buckets() - buckets_since_last).min(last - first + 1);
         let scale = 1_000_000.0;
         round(total / to_double(bucket_count) * scale) / scale
     }
 
     /// Returns the exponentially weighted average. The current bucket has the weight `share`, and each step back in
     /// time multiplies the weight by `1 - share`.
-    fn exponential(&self, last: u64, silent_buckets: u64) -> f64 {
-        if self.span(silent_buckets) > self.window {
+    fn exponential(&self, last: u64, buckets_since_last: u64) -> f64 {
+        if self.duration_of(buckets_since_last) > self.window {
             return 0.0;
         }
-        let mut weight = self.share * power(1.0 - self.share, silent_buckets);
+        let mut weight = self.newest_weight * power(1.0 - self.newest_weight, buckets_since_last);
         let mut average = 0.0;
-        for age in 0..self.buckets().saturating_sub(silent_buckets) {
+        for age in 0..self.buckets().saturating_sub(buckets_since_last) {
             let bucket = (last + self.buckets() - age % self.buckets()) % self.buckets();
-            average += self.value(bucket) * weight;
-            weight *= 1.0 - self.share;
+            average += self.sum_in(bucket) * weight;
+            weight *= 1.0 - self.newest_weight;
         }
         average
     }
@@ -199,42 +200,42 @@ impl AverageWindow {
     /// Empties the slots of the buckets `last + 1..=bucket`, which still hold samples from one window earlier.
     fn clear(&mut self, last: u64, bucket: u64) {
         for outdated in last + 1..=bucket {
-            let index = self.index(outdated);
-            self.total -= self.buckets[index];
-            self.buckets[index] = 0.0;
+            let slot = self.slot_of(outdated);
+            self.total -= self.buckets[slot];
+            self.buckets[slot] = 0.0;
         }
     }
 
     fn add(&mut self, bucket: u64, value: f64) {
         let value = value.clamp(-LARGEST_SAMPLE, LARGEST_SAMPLE);
-        let index = self.index(bucket);
-        self.buckets[index] += value;
+        let slot = self.slot_of(bucket);
+        self.buckets[slot] += value;
         self.total += value;
     }
 
-    fn value(&self, bucket: u64) -> f64 {
-        self.buckets[self.index(bucket)]
+    fn sum_in(&self, bucket: u64) -> f64 {
+        self.buckets[self.slot_of(bucket)]
     }
 
-    fn index(&self, bucket: u64) -> usize {
+    fn slot_of(&self, bucket: u64) -> usize {
         // The remainder is less than the vector's length, so it fits in a `usize`.
         usize::try_from(bucket % self.buckets()).unwrap_or(0)
     }
 
-    fn bucket(&self, at: Micros) -> u64 {
+    fn bucket_at(&self, at: Micros) -> u64 {
         at.0 / self.granularity.0
     }
 
-    fn span(&self, buckets: u64) -> Micros {
+    fn duration_of(&self, buckets: u64) -> Micros {
         self.granularity.times(buckets)
     }
 }
 
-/// Returns the weight of the newest of `count` buckets. It is large enough that at most [`NEGLECTED_WEIGHT`] of the
+/// Returns the weight of the newest of `count` buckets. It is large enough that at most [`MAX_WEIGHT_OUTSIDE_WINDOW`] of the
 /// total weight falls outside the window.
-fn newest_share(count: u64) -> f64 {
-    let decay = root(NEGLECTED_WEIGHT, count);
-    (1.0 - decay).max(SMALLEST_SHARE)
+fn newest_bucket_weight(count: u64) -> f64 {
+    let decay = root(MAX_WEIGHT_OUTSIDE_WINDOW, count);
+    (1.0 - decay).max(MIN_NEWEST_WEIGHT)
 }
 
 /// Returns the `degree`th root of `value`, which must be between 0 and 1. Bisects until the bounds are adjacent
@@ -308,12 +309,12 @@ impl TryFrom<StoredWindow> for AverageWindow {
             stored.aggregation,
         )?;
         let same_length = stored.buckets.len() == window.buckets.len();
-        let latest = window.bucket(Micros::MAX).min(u64::MAX - 1);
-        let is_possible = |(first, last)| first <= last && last <= latest;
-        let ordered = stored.written.is_none_or(is_possible);
+        let latest_bucket = window.bucket_at(Micros::MAX).min(u64::MAX - 1);
+        let is_possible = |(first, last)| first <= last && last <= latest_bucket;
+        let has_valid_range = stored.written.is_none_or(is_possible);
         let is_in_range = |value: &f64| value.abs() <= LARGEST_SAMPLE * to_double(MAX_BUCKETS);
-        let bounded = is_in_range(&stored.total) && stored.buckets.iter().all(is_in_range);
-        if !(same_length && ordered && bounded) {
+        let has_bounded_sums = is_in_range(&stored.total) && stored.buckets.iter().all(is_in_range);
+        if !(same_length && has_valid_range && has_bounded_sums) {
             return Err(WindowError::Inconsistent);
         }
         Ok(Self {

@@ -41,7 +41,11 @@ impl DelayWindow {
     pub fn record(&mut self, now: Micros, pods: u32) -> u32 {
         let newest = self.maxima.back().map_or(0, |&(bucket, _)| bucket);
         let bucket = (now.0 / TICK_INTERVAL.0).max(newest);
-        while self.maxima.back().is_some_and(|&(_, older)| older <= pods) {
+        while self
+            .maxima
+            .back()
+            .is_some_and(|&(_, older_pods)| older_pods <= pods)
+        {
             self.maxima.pop_back();
         }
         while let Some(&(oldest, _)) = self.maxima.front() {

@@ -53,12 +53,12 @@ impl Kpa {
     pub(crate) fn evaluate(&self, state: &mut KpaState, input: &Input<'_>) -> KpaRecord {
         let now = input.now;
         let windows = self.ensure_windows(&mut state.windows, input.interval);
-        let seen = self.settings().signal.read(input);
-        windows.record_sample(seen, now);
+        let sample = self.settings().signal.read(input);
+        windows.record_sample(sample, now);
         let load = windows.load(input.fleet.ready, now);
         let mut record = KpaRecord {
             current: input.current,
-            seen,
+            seen: sample,
             reading: None,
             sleep: None,
             nodes: input.current,
@@ -73,14 +73,14 @@ impl Kpa {
         else {
             return record;
         };
-        let known_pods = if input.rules.enforces(Rule::KpaStartsInPanic) {
+        let initial_pods = if input.rules.enforces(Rule::KpaStartsInPanic) {
             load.ready_pods
         } else {
             0
         };
         let decider_state = state
             .decider
-            .get_or_insert_with(|| State::created(self.decider.spec(), known_pods, now));
+            .get_or_insert_with(|| State::created(self.decider.spec(), initial_pods, now));
         let decider = self
             .decider
             .with_reachable(input.observation.is_reachable());
@@ -109,8 +109,8 @@ impl Kpa {
         interval: Micros,
     ) -> &'a mut Windows {
         let stable_window = self.settings().stable_window;
-        let finest = Micros(stable_window.0.div_ceil(MAX_BUCKETS));
-        let granularity = interval.max(finest);
+        let min_granularity = Micros(stable_window.0.div_ceil(MAX_BUCKETS));
+        let granularity = interval.max(min_granularity);
         let panic_window = self.panic_window();
         let aggregation = self.settings().aggregation;
         if windows.as_ref().is_some_and(|windows| {
@@ -145,8 +145,8 @@ impl Kpa {
         input: &Input<'_>,
     ) -> Option<Sleep> {
         let now = input.now;
-        let before = *activity.get_or_insert(Activity::Active { since: now });
-        *activity = Some(next_activity(before, *nodes, input.fleet.ready, now));
+        let previous = *activity.get_or_insert(Activity::Active { since: now });
+        *activity = Some(next_activity(previous, *nodes, input.fleet.ready, now));
         if *nodes > 0 {
             return None;
         }
@@ -154,8 +154,8 @@ impl Kpa {
         let mut scale_to_zero = settings.scale_to_zero;
         // If the signal is measured only on nodes, an empty fleet would never see the load that should start it again.
         scale_to_zero.enabled &= settings.signal.can_scale_from_zero(input.observation);
-        let current = activity.unwrap_or(before);
-        let decision = scale_to_zero.decide(0, current, settings.stable_window, now);
+        let updated = activity.unwrap_or(previous);
+        let decision = scale_to_zero.decide(0, updated, settings.stable_window, now);
         *nodes = match decision {
             ZeroDecision::Scale(nodes) => nodes,
             ZeroDecision::KeepOne { .. } => 1,
@@ -174,10 +174,10 @@ impl Kpa {
 }
 
 /// Returns the next activity state, given the numbers of `desired` and `ready` nodes.
-const fn next_activity(before: Activity, desired: u32, ready: u32, now: Micros) -> Activity {
-    match (before, desired, ready) {
-        (Activity::Inactive { .. }, 0, _) | (Activity::Activating { .. }, _, 0) => before,
-        (Activity::Active { .. }, ..) if desired == 0 || ready > 0 => before,
+const fn next_activity(previous: Activity, desired: u32, ready: u32, now: Micros) -> Activity {
+    match (previous, desired, ready) {
+        (Activity::Inactive { .. }, 0, _) | (Activity::Activating { .. }, _, 0) => previous,
+        (Activity::Active { .. }, ..) if desired == 0 || ready > 0 => previous,
         (_, _, 0) => Activity::Activating { since: now },
         _ => Activity::Active { since: now },
     }
@@ -185,7 +185,7 @@ const fn next_activity(before: Activity, desired: u32, ready: u32, now: Micros) 
 
 impl Windows {
     /// Records the sample `seen` in every bucket since the previous evaluation.
-    fn record_sample(&mut self, seen: Option<Seen>, now: Micros) {
+    fn record_sample(&mut self, sample: Option<Seen>, now: Micros) {
         let granularity = self.stable.granularity();
         let bucket = |at: Micros| at.0 / granularity.0;
         let last = self.covered.map(bucket);
@@ -193,10 +193,10 @@ impl Windows {
             return;
         }
         self.covered = Some(now);
-        let Some(seen) = seen else {
+        let Some(sample) = sample else {
             return;
         };
-        let value = from_i64(seen.total);
+        let value = from_i64(sample.total);
         // After a long gap, skip the buckets that have already left the stable window.
         let earliest = bucket(now).saturating_sub(self.stable.buckets());
         let first = last.map_or(bucket(now), |last| (last + 1).max(earliest));

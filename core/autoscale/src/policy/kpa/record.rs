@@ -163,24 +163,24 @@ impl Tick {
         if self.desired != self.undelayed {
             return KpaRule::ScaleDownDelay;
         }
-        let (wanted, needed, window) = match self.mode {
+        let (adjusted, needed, window_rule) = match self.mode {
             Mode::Panic if self.panic > self.stable => {
                 (self.panic, self.panic_needed, KpaRule::PanicWindow)
             }
             Mode::Panic | Mode::Stable => (self.stable, self.stable_needed, KpaRule::StableWindow),
         };
         // As in `Decider::tick`, the scale-up limit is applied last, so it wins if the two limits cross.
-        let limited = needed.max(self.max_scale_down).min(self.max_scale_up);
-        if self.undelayed > wanted {
+        let rate_limited = needed.max(self.max_scale_down).min(self.max_scale_up);
+        if self.undelayed > adjusted {
             KpaRule::Panic
-        } else if wanted != limited {
+        } else if adjusted != rate_limited {
             KpaRule::ActivationScale
-        } else if limited < needed {
+        } else if rate_limited < needed {
             KpaRule::MaxScaleUpRate
-        } else if limited > needed {
+        } else if rate_limited > needed {
             KpaRule::MaxScaleDownRate
         } else {
-            window
+            window_rule
         }
     }
 }

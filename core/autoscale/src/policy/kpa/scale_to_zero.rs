@@ -135,13 +135,13 @@ impl ScaleToZero {
 
     /// Waits for the retention and grace periods. `idle` is the time since the workload became inactive, and `buffered`
     /// is the time since requests were first routed through the buffer.
-    fn decide_while_inactive(&self, idle: Micros, buffered: Micros) -> ZeroDecision {
-        if idle >= self.grace_period.max(self.pod_retention) {
+    fn decide_while_inactive(&self, inactive_for: Micros, buffered_for: Micros) -> ZeroDecision {
+        if inactive_for >= self.grace_period.max(self.pod_retention) {
             return ZeroDecision::Scale(0);
         }
-        let retention = self.pod_retention.since(idle);
-        let grace = self.grace_period.since(buffered);
-        match (retention, grace) {
+        let retention_left = self.pod_retention.since(inactive_for);
+        let grace_left = self.grace_period.since(buffered_for);
+        match (retention_left, grace_left) {
             (Micros::ZERO, Micros::ZERO) => ZeroDecision::Scale(0),
             (Micros::ZERO, remaining) | (remaining, _) => ZeroDecision::Wait {
                 remaining: Some(remaining),

@@ -169,14 +169,14 @@ impl Kpa {
 /// Converts `settings` to the decider's parameters. Loads stay in thousandths, so that sums of samples are exact whole
 /// numbers.
 fn decider_spec(settings: &KpaSettings) -> DeciderSpec {
-    let total = from_i64(settings.capacity_per_node);
-    let share = |percentage: u32| from_i64(i64::from(percentage)) / 100.0;
+    let capacity = from_i64(settings.capacity_per_node);
+    let fraction = |percentage: u32| from_i64(i64::from(percentage)) / 100.0;
     let burst = settings.target_burst_capacity;
     DeciderSpec {
-        target: total * share(settings.target_percentage),
-        total_per_pod: total,
+        target: capacity * fraction(settings.target_percentage),
+        total_per_pod: capacity,
         target_burst_capacity: from_i64(burst),
-        panic_threshold: share(settings.panic_threshold_percentage),
+        panic_threshold: fraction(settings.panic_threshold_percentage),
         max_scale_up_rate: from_i64(settings.max_scale_up_rate) / 1_000.0,
         max_scale_down_rate: from_i64(settings.max_scale_down_rate) / 1_000.0,
         stable_window: settings.stable_window,

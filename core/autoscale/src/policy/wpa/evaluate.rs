@@ -82,12 +82,12 @@ impl Wpa {
         };
         let limits = self.limits(input.bounds);
         let patience = &self.settings().patience;
-        let step = reconcile(&limits, patience, &state.status, &scale, regime, input.now);
-        record.nodes = step.desired;
+        let reconciled = reconcile(&limits, patience, &state.status, &scale, regime, input.now);
+        record.nodes = reconciled.desired;
         record.outcome = Outcome::Reconciled {
             proposed,
             regime,
-            step,
+            step: reconciled,
             countdown: patience.countdown(&state.status, input.now),
         };
         record

@@ -83,22 +83,22 @@ impl Limits {
     /// A velocity-limited scale-down is cancelled if it would end above the number of `ready` pods, unless none is
     /// ready. The unready pods are already missing capacity.
     pub fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
-        let (fewest, reason) = self.lower_limit(current, desired, ready);
-        if desired < fewest {
+        let (lowest, reason) = self.lower_limit(current, desired, ready);
+        if desired < lowest {
             return Normalized {
-                replicas: fewest,
+                replicas: lowest,
                 reason,
             };
         }
         let limit = self.scale_up_limit(current);
-        let (most, reason) = if desired > limit {
+        let (highest, reason) = if desired > limit {
             (limit.min(self.max), LimitReason::ScaleUpLimit)
         } else {
             (self.max, LimitReason::TooManyReplicas)
         };
-        if desired > most {
+        if desired > highest {
             return Normalized {
-                replicas: most,
+                replicas: highest,
                 reason,
             };
         }
@@ -117,10 +117,10 @@ impl Limits {
         } else if desired >= limit {
             (self.min, LimitReason::TooFewReplicas)
         } else {
-            let fewest = limit.max(self.min);
-            let is_cancelled = ready < fewest && ready > 0;
-            let fewest = if is_cancelled { current } else { fewest };
-            (fewest, LimitReason::ScaleDownLimit)
+            let lowest = limit.max(self.min);
+            let is_cancelled = ready < lowest && ready > 0;
+            let lowest = if is_cancelled { current } else { lowest };
+            (lowest, LimitReason::ScaleDownLimit)
         }
     }
 }

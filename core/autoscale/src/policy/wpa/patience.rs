@@ -118,10 +118,10 @@ impl Patience {
         let Some(last) = status.last_scale else {
             return Countdown::default();
         };
-        let since = now.since(last);
+        let elapsed = now.since(last);
         Countdown {
-            up: self.upscale_forbidden_window.since(since),
-            down: self.downscale_forbidden_window.since(since),
+            up: self.upscale_forbidden_window.since(elapsed),
+            down: self.downscale_forbidden_window.since(elapsed),
         }
     }
 
@@ -140,22 +140,22 @@ impl Patience {
             return Permission::Granted;
         }
         let countdown = self.countdown(status, now);
-        let (forbidden, delay, outside_since) = match desired.cmp(&current) {
+        let (forbidden_for, delay, outside_since) = match desired.cmp(&current) {
             Ordering::Greater => (countdown.up, self.upscale_delay, status.above_since),
             Ordering::Less => (countdown.down, self.downscale_delay, status.below_since),
             Ordering::Equal => return Permission::NoChange,
         };
         if delay > Micros::ZERO && regime == Regime::Unstable {
             // The elapsed time is rounded down to whole seconds, so 59.9 s counts as 59 s.
-            let outside = outside_since.map(|at| Micros::from_secs(now.since(at).as_secs()));
-            let remaining = outside.map(|outside| delay.since(outside));
+            let outside_for = outside_since.map(|at| Micros::from_secs(now.since(at).as_secs()));
+            let remaining = outside_for.map(|elapsed| delay.since(elapsed));
             if remaining != Some(Micros::ZERO) {
                 return Permission::Delayed { remaining };
             }
         }
-        if forbidden > Micros::ZERO {
+        if forbidden_for > Micros::ZERO {
             return Permission::ForbiddenWindow {
-                remaining: forbidden,
+                remaining: forbidden_for,
             };
         }
         Permission::Granted

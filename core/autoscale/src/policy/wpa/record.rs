@@ -118,13 +118,18 @@ impl WpaRecord {
 
     /// Returns the rule that determined the proposed size.
     pub fn rule(&self) -> WpaRule {
-        let Outcome::Reconciled { regime, step, .. } = &self.outcome else {
+        let Outcome::Reconciled {
+            regime,
+            step: reconciled,
+            ..
+        } = &self.outcome
+        else {
             return match self.outcome {
                 Outcome::NotAvailable(_) => WpaRule::NotAvailable,
                 _ => WpaRule::MissingData,
             };
         };
-        match (step.rule, step.permission) {
+        match (reconciled.rule, reconciled.permission) {
             (ReconcileRule::Disabled | ReconcileRule::FromZero, _) => WpaRule::FromZero,
             (ReconcileRule::AboveMax, _) => WpaRule::MaxReplicas,
             (ReconcileRule::BelowMin, _) => WpaRule::MinReplicas,
@@ -133,13 +138,13 @@ impl WpaRecord {
             }
             (ReconcileRule::Permission, Permission::Delayed { .. }) => WpaRule::Delay,
             (ReconcileRule::Permission | ReconcileRule::Proposal, _) => {
-                self.rule_of_proposal(*regime, step)
+                self.rule_of_proposal(*regime, reconciled)
             }
         }
     }
 
-    fn rule_of_proposal(&self, regime: Regime, step: &Reconciled) -> WpaRule {
-        match step.normalized.reason {
+    fn rule_of_proposal(&self, regime: Regime, reconciled: &Reconciled) -> WpaRule {
+        match reconciled.normalized.reason {
             LimitReason::ScaleUpLimit => WpaRule::ScaleUpLimit,
             LimitReason::ScaleDownLimit => WpaRule::ScaleDownLimit,
             LimitReason::TooFewReplicas => WpaRule::MinReplicas,
@@ -167,13 +172,13 @@ impl WpaRecord {
         steps.push((StepName::Proposals, self.proposals_step()));
         if let Outcome::Reconciled {
             proposed,
-            step,
+            step: reconciled,
             countdown,
             ..
         } = &self.outcome
         {
-            steps.push((StepName::RateLimited, limits_step(*proposed, step)));
-            steps.push((StepName::Cooldown, self.waiting_step(step, countdown)));
+            steps.push((StepName::RateLimited, limits_step(*proposed, reconciled)));
+            steps.push((StepName::Cooldown, self.waiting_step(reconciled, countdown)));
         }
         explanation_steps(binding_step(self.rule()), steps)
     }
@@ -201,8 +206,8 @@ impl WpaRecord {
         )
     }
 
-    fn waiting_step(&self, step: &Reconciled, countdown: &Countdown) -> (String, String) {
-        let detail = match step.permission {
+    fn waiting_step(&self, reconciled: &Reconciled, countdown: &Countdown) -> (String, String) {
+        let detail = match reconciled.permission {
             Permission::Granted => String::from("scaling is allowed"),
             Permission::NoChange => String::from("no change is pending"),
             Permission::ForbiddenWindow { .. } => format!(
@@ -241,15 +246,15 @@ const fn binding_step(rule: WpaRule) -> StepName {
     }
 }
 
-fn limits_step(proposed: u32, step: &Reconciled) -> (String, String) {
-    let detail = match step.normalized.reason {
+fn limits_step(proposed: u32, reconciled: &Reconciled) -> (String, String) {
+    let detail = match reconciled.normalized.reason {
         LimitReason::DesiredWithinRange => format!("{proposed} is within range"),
         LimitReason::ScaleUpLimit => format!("{proposed} exceeds the scale-up limit"),
         LimitReason::ScaleDownLimit => format!("{proposed} exceeds the scale-down limit"),
         LimitReason::TooFewReplicas => format!("{proposed} is below the minimum"),
         LimitReason::TooManyReplicas => format!("{proposed} is above the maximum"),
     };
-    (detail, step.normalized.replicas.to_string())
+    (detail, reconciled.normalized.replicas.to_string())
 }
 
 impl fmt::Display for MetricRecord {

@@ -220,14 +220,24 @@ impl Watermarks {
         match self.converge {
             Converge::No => usage.current,
             Converge::HighWatermark => {
-                let fewest = bounded(ceil(ready_pods(usage) / from_i64(self.high) * compared));
-                let fewer = usage.current.saturating_sub(self.modulo).max(1);
-                if fewer < fewest { usage.current } else { fewer }
+                let lowest_allowed =
+                    bounded(ceil(ready_pods(usage) / from_i64(self.high) * compared));
+                let one_step_down = usage.current.saturating_sub(self.modulo).max(1);
+                if one_step_down < lowest_allowed {
+                    usage.current
+                } else {
+                    one_step_down
+                }
             }
             Converge::LowWatermark => {
-                let most = bounded(floor(ready_pods(usage) / from_i64(self.low) * compared));
-                let more = usage.current.saturating_add(self.modulo);
-                if more > most { usage.current } else { more }
+                let highest_allowed =
+                    bounded(floor(ready_pods(usage) / from_i64(self.low) * compared));
+                let one_step_up = usage.current.saturating_add(self.modulo);
+                if one_step_up > highest_allowed {
+                    usage.current
+                } else {
+                    one_step_up
+                }
             }
         }
     }
