@@ -1,8 +1,8 @@
 //! The `behavior` of an HPA: the rules that limit how fast a fleet may change.
 //!
-//! No single step limit suits every fleet size: either a fleet of two nodes grows too slowly, or a fleet of two hundred
-//! can halve in one step. Each direction therefore has several policies, each a number or percentage of pods per
-//! period, and a rule that selects one of them.
+//! No single limit suits every fleet size. A strict limit makes a fleet of two nodes grow too slowly, and a loose one
+//! lets a fleet of two hundred halve in one step. Each direction therefore has several policies, each a number or
+//! percentage of pods per period. A [`SelectPolicy`] chooses which policy applies.
 //!
 //! Sources: KEP-853, and `calculateScaleUpLimitWithScalingRules` and `calculateScaleDownLimitWithBehaviors` in
 //! Kubernetes' `horizontal.go`.
@@ -50,7 +50,7 @@ pub enum ScalingPolicyKind {
     Percent,
 }
 
-/// Which limit on the scaling rate a Kubernetes HPA applies when several are set for one direction (`selectPolicy`).
+/// The choice among several rate limits for one direction of a Kubernetes HPA (`selectPolicy`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -129,13 +129,14 @@ impl ScalingRules {
 
     /// Returns the largest replica count that the policies allow when scaling up from `current` at `now`.
     ///
-    /// The result may be below `current`. Do not scale down because of that.
+    /// After recent scale-ups, the result may be below `current`. Treat such a result as `current`, not as a reason to
+    /// scale down.
     pub fn scale_up_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
             let replicas_at_start = events.at_start_of(policy.period, current, now);
             match policy.kind {
                 ScalingPolicyKind::Pods => replicas_at_start.saturating_add(policy.value),
-                // Round up, or a small fleet could never grow.
+                // Round up, because otherwise a small fleet could never grow: 10% of 2 pods is less than one pod.
                 ScalingPolicyKind::Percent => to_i32(ceil(
                     f64::from(replicas_at_start) * (1.0 + f64::from(policy.value) / 100.0),
                 )),
@@ -150,7 +151,8 @@ impl ScalingRules {
 
     /// Returns the smallest replica count that the policies allow when scaling down from `current` at `now`.
     ///
-    /// The result may be above `current`. Do not scale up because of that.
+    /// After recent scale-downs, the result may be above `current`. Treat such a result as `current`, not as a reason
+    /// to scale up.
     pub fn scale_down_limit(&self, current: i32, events: &Events, now: Micros) -> i32 {
         let limits = self.policies.iter().map(|policy| {
             let replicas_at_start = events.at_start_of(policy.period, current, now);
@@ -162,6 +164,7 @@ impl ScalingRules {
             }
         });
         match self.select {
+            // `Max` selects the largest change, which for a scale-down is the lowest count.
             SelectPolicy::Max => limits.min().unwrap_or(i32::MAX),
             SelectPolicy::Min => limits.max().unwrap_or(i32::MIN),
             SelectPolicy::Disabled => current,
@@ -172,7 +175,8 @@ impl ScalingRules {
 impl EventLog {
     /// Records that `change` replicas were added or removed at `now`.
     ///
-    /// Does nothing if `rules` is `None`, because no rate limit reads the log then. O(n).
+    /// `rules` is `None` for an HPA without a `behavior`. Such an HPA never reads the log, so nothing is recorded.
+    /// O(n).
     pub fn store(&mut self, rules: Option<&ScalingRules>, change: i32, now: Micros) {
         if let Some(rules) = rules {
             self.record(rules.longest_period(), change, now);

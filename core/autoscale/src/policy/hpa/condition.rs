@@ -1,8 +1,8 @@
 //! The three status conditions of an HPA, with their reasons and messages.
 //!
-//! As in the status of the Kubernetes object, conditions persist between reconciles. A reconcile that fails early does
-//! not change the conditions of its later steps. A condition stores no strings: its message is formatted on demand from
-//! the reason and its values.
+//! As in the status of the Kubernetes object, conditions persist from one reconcile (evaluation) to the next. If a
+//! reconcile fails early, the conditions that its later steps would set keep their old values. A condition stores no
+//! strings: its message is formatted on demand.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -28,8 +28,10 @@ pub struct Conditions {
     pub scaling_limited: Option<ScalingLimited>,
 }
 
-/// The reason in the `AbleToScale` condition, which says whether the replica count could be read and updated, and
-/// whether stabilization held it back.
+/// The reason in the `AbleToScale` condition.
+///
+/// The condition says whether the replica count could be read and updated, and whether stabilization restricted the
+/// change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -3,6 +3,8 @@
 //! Each node is treated as a pod that requests the node's whole capacity, 1,000 thousandths of CPU and of memory.
 //! Utilization is therefore the share of the node that is in use. A starting node maps to a pending pod, and a draining
 //! node to a pod that is being deleted. An absent or stale sample counts as missing, not as zero.
+//!
+//! `rules.enforces(..)` is always true, except in mutation tests, which turn off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -22,17 +24,19 @@ use crate::{Executed, Metric, MetricName, NodeSample, NodeState, Rule};
 /// The CPU and memory request of every node: its whole capacity, in thousandths.
 const NODE_REQUEST: i64 = 1_000;
 
-/// A callback that supplies the record of the metric at an index, or returns `None` if that metric should be measured.
+/// A callback with which KEDA replaces the evaluation of a metric. It takes the metric's index and settings, and
+/// returns a record to use instead, or `None` to have the metric measured as usual.
 type RecordSupplier<'a> = &'a dyn Fn(usize, &HpaMetric) -> Option<MetricRecord>;
 
 impl Hpa {
-    /// Evaluates the fleet, and records the recommendation in `state`. O(m n + l) for m metrics, n samples and l
-    /// entries in the logs.
+    /// Evaluates the fleet, and logs the recommended size in `state` for later stabilization.
+    ///
+    /// O(m n + l) for m metrics, n node samples, and l logged recommendations and scale events.
     pub(crate) fn evaluate(&self, state: &mut HpaState, input: &Input<'_>) -> HpaRecord {
         self.evaluate_with(state, input, None)
     }
 
-    /// Evaluates like [`Self::evaluate`], but lets `supplied` replace the record of a metric.
+    /// Evaluates like [`Self::evaluate`], but first asks `supplier` for the record of each metric.
     pub(crate) fn evaluate_with(
         &self,
         state: &mut HpaState,
@@ -47,6 +51,7 @@ impl Hpa {
             },
             selector: Selector::Valid,
         };
+        // As in Kubernetes, autoscaling turns off when someone else scales the fleet to zero.
         if input.was_stopped {
             state.conditions.scaling_active = Some(ScalingActive::ScalingDisabled);
         }
@@ -83,6 +88,7 @@ impl Hpa {
         MetricRecord::new(metric, pods, proposal)
     }
 
+    /// Returns the number of nodes in each pod class, and the size that `metric` proposes.
     fn propose(
         &self,
         metric: &HpaMetric,
@@ -124,7 +130,7 @@ impl Hpa {
         }
     }
 
-    /// Classifies every observed node and adds it to `sums`. `value` selects the node's metric.
+    /// Classifies every observed node and adds it to `sums`. `metric_of` reads the metric from a node's sample.
     fn add_nodes(
         &self,
         mut sums: PodSums,
@@ -157,7 +163,7 @@ impl HpaState {
     }
 }
 
-/// Returns the pod class of the nodes that the sample `node` describes.
+/// Returns the pod class of `node`, whose fresh metric value, if any, is `value`.
 ///
 /// If the start time is unknown, a ready node is assumed to have been ready for a long time, and an unready node is
 /// assumed never to have been ready.

@@ -1,10 +1,11 @@
 //! Logs of recent scale events, used to enforce rate limits such as "4 pods per minute".
 //!
-//! A limit on each evaluation would make the scaling rate depend on the evaluation interval. Each change is therefore
-//! logged when it is executed, and each rate limit sums the changes within its own period.
+//! If a limit applied to each evaluation separately, more frequent evaluations would scale faster. Each change is
+//! therefore logged when it is executed. A rate limit has a period, such as one minute, and counts all the changes
+//! within that period. An event whose age equals the period no longer counts.
 //!
-//! As in Kubernetes' `horizontal.go`, an event that is older than every policy period is marked as outdated, and a new
-//! event reuses the last outdated slot. An event whose age equals a period is outside that period.
+//! As in Kubernetes' `horizontal.go`, old events are overwritten instead of removed. An event that is too old for every
+//! rate limit is marked as outdated, and a new event takes the last outdated slot of the log.
 
 use alloc::vec::Vec;
 
@@ -19,7 +20,7 @@ pub struct ScaleEvent {
     /// The time of the change.
     #[cfg_attr(feature = "serde", serde(rename = "at_micros"))]
     pub at: Micros,
-    /// Whether the event is older than every policy period, so that its slot may be reused.
+    /// Whether the event is too old for every rate limit, so that a new event may overwrite it.
     pub outdated: bool,
 }
 
@@ -51,7 +52,8 @@ impl EventLog {
         &self.entries
     }
 
-    /// Returns the total replica change of the events younger than `period`. The sum saturates. O(n).
+    /// Returns the total number of replicas added or removed by the events younger than `period`. The sum saturates.
+    /// O(n).
     pub fn change_within(&self, period: Micros, now: Micros) -> i32 {
         self.entries
             .iter()
@@ -61,7 +63,8 @@ impl EventLog {
 
     /// Records that `change` replicas were added or removed at `now`.
     ///
-    /// No rate limit reads events older than `longest_period`, so their slots are reused. O(n).
+    /// `longest_period` is the longest period of this direction's rate limits. The new event may overwrite an event
+    /// that is at least that old. O(n).
     pub(super) fn record(&mut self, longest_period: Micros, change: i32, now: Micros) {
         self.mark_outdated(longest_period, now);
         let event = ScaleEvent {
@@ -117,7 +120,7 @@ pub struct Events {
 }
 
 impl Events {
-    /// Returns the replica count `period` before `now`, given that it is `current` now.
+    /// Returns the replica count at the time `now - period`, by undoing the later events on the `current` count.
     pub fn at_start_of(&self, period: Micros, current: i32, now: Micros) -> i32 {
         let added = i64::from(self.up.change_within(period, now));
         let removed = i64::from(self.down.change_within(period, now));

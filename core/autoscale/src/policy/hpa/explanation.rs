@@ -1,4 +1,7 @@
 //! Formats an [`HpaRecord`] as a human-readable explanation.
+//!
+//! An explanation is a list of steps, one for each stage of the evaluation. Each `*_step` function that returns a pair
+//! of strings gives the step's description and its resulting size.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -36,7 +39,7 @@ impl HpaRecord {
         explanation_steps(self.binding_step(), steps)
     }
 
-    /// Returns a description of the metric that determined the size, or of why no metric did.
+    /// Describes the metric that determined the size. If no metric did, describes the reason.
     pub fn evidence(&self) -> String {
         match self.course {
             Course::ByMetrics { metric, .. } => self
@@ -56,7 +59,7 @@ impl HpaRecord {
         }
     }
 
-    /// Returns the step that determined the size.
+    /// Returns the name of the binding step, which is the step that determined the size.
     fn binding_step(&self) -> StepName {
         match self.rule() {
             HpaRule::ScaleUpWindow | HpaRule::ScaleDownWindow => StepName::Stabilized,
@@ -161,6 +164,7 @@ impl fmt::Display for MetricRecord {
             | HpaMetric::FleetAverage { name, .. } => write!(f, "metric {name}")?,
         }
         let target = self.metric.target();
+        // `Milli` displays thousandths as a decimal number, so a percentage must first be multiplied by 1,000.
         let (value, to_milli, unit) = match self.outcome {
             Outcome::Failed(error) => return write!(f, " is unavailable ({error})"),
             Outcome::Proposed { usage, .. } => match usage {

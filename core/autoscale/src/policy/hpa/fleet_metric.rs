@@ -1,4 +1,6 @@
-//! The proposal of a fleet-wide metric, whose value is either measured or supplied by KEDA.
+//! Proposes a size from a fleet-wide metric, which has one total instead of a value per node.
+//!
+//! The total is usually measured. The KEDA strategy, which runs an HPA internally, can supply its own total instead.
 
 use super::limit::to_replicas;
 use super::proposal::{MetricError, Proposal, Usage, propose_average_of_total, propose_total};
@@ -8,7 +10,8 @@ use super::tolerance::Tolerance;
 use crate::policy::Input;
 
 impl Hpa {
-    /// Evaluates a fleet-wide `metric` as if its value were `total`, optionally with another tolerance.
+    /// Evaluates a fleet-wide `metric` as if its value were `total`. If `tolerance` is `None`, the HPA's own tolerance
+    /// applies.
     pub(crate) fn evaluate_total(
         &self,
         metric: &HpaMetric,
@@ -26,6 +29,10 @@ impl Hpa {
     }
 }
 
+/// Returns the size that a fleet-wide `metric` proposes when its value is `total`.
+///
+/// The target of a `FleetValue` metric applies to the total. The target of a `FleetAverage` metric applies to the total
+/// per node.
 pub(super) fn propose_for_fleet(
     metric: &HpaMetric,
     total: i64,
@@ -40,7 +47,7 @@ pub(super) fn propose_for_fleet(
     }
     let mut proposal = propose_average_of_total(total, target, current, tolerance)?;
     if current == 0 {
-        // An empty fleet has no average.
+        // An empty fleet has no average per node, so report the total instead.
         proposal.usage = Usage::Total(total);
     }
     Ok(proposal)

@@ -1,11 +1,11 @@
 //! The last step of an evaluation: applies the replica bounds and the rate limits.
 //!
-//! With bounds alone, one bad sample could scale the fleet to its maximum, so the size of each step is limited too.
-//! With a `behavior`, its policies set the limit. Without one, the fleet grows to at most twice its size or four
-//! replicas, whichever is larger.
+//! With bounds alone, one bad sample could scale the fleet to its maximum, so the size of each change is limited too.
+//! If the HPA has a `behavior` (Kubernetes' setting for scaling rates), the behavior's policies set the limit.
+//! Otherwise one scale-up may reach at most `max(2 * current, 4)` replicas.
 //!
-//! A rate limit never reverses a change. If the fleet has already changed by more than a limit allows, it keeps its
-//! size.
+//! A rate limit never reverses a change. If the fleet has already changed by more than a limit allows, the fleet keeps
+//! its size.
 
 use core::fmt;
 
@@ -37,7 +37,7 @@ pub struct Limited {
     pub replicas: i32,
     /// The limit that applied, if any.
     pub reason: LimitReason,
-    /// The furthest replica count that the rate limit allowed, or `None` if no rate limit was checked.
+    /// The replica count at which the rate limit stops the change, or `None` if no rate limit was checked.
     pub rate_limit: Option<i32>,
 }
 
@@ -171,7 +171,8 @@ pub fn limit_by_behavior(
     };
     if desired > current {
         let limit = behavior.scale_up.scale_up_limit(current, events, now);
-        // Earlier scale-ups may already exceed the limit. That must not cause a scale-down.
+        // After earlier scale-ups, the fleet may already be above the limit. Raise the limit to `current`, because
+        // otherwise this scale-up would shrink the fleet.
         let limit = limit.max(current);
         let (replicas, reason) = if bounds.max > limit {
             (limit, LimitReason::ScaleUpLimit)
@@ -190,6 +191,7 @@ pub fn limit_by_behavior(
     }
     if desired < current {
         let limit = behavior.scale_down.scale_down_limit(current, events, now);
+        // Likewise, lower the limit to `current`, because otherwise this scale-down could grow the fleet.
         let limit = limit.min(current);
         let (replicas, reason) = if bounds.min < limit {
             (limit, LimitReason::ScaleDownLimit)

@@ -1,10 +1,11 @@
 //! The algorithm of Kubernetes' Horizontal Pod Autoscaler (`autoscaling/v2`).
 //!
 //! Each metric proposes a size in proportion to its distance from the target. The largest proposal wins, recent
-//! recommendations delay a scale-down, and rate limits restrict the change. The edge cases follow Kubernetes too: which
-//! pods count for a metric, how missing samples are treated in each direction, where ratios are rounded, and when log
-//! slots are reused. Each step is a separate function that takes its state and the time as arguments, so you can check
-//! it against Kubernetes' test tables.
+//! recommendations delay a scale-down, and rate limits restrict the change. The edge cases, such as missing samples and
+//! rounding, follow Kubernetes too.
+//!
+//! Each step is a separate function that takes its state and the time as arguments, so you can check the step against
+//! Kubernetes' test tables.
 //!
 //! | step | API |
 //! |---|---|
@@ -32,8 +33,8 @@
 //! [`Hpa`] combines these steps for a fleet of nodes, and [`HpaRecord`] holds the intermediate values.
 //!
 //! Replica counts are `i32`, as in the Kubernetes API, and saturate instead of overflowing. Metric values are in
-//! milli-units. Ratios are IEEE doubles, as in Kubernetes. They use only `+ - * /`, comparisons and exact rounding, so
-//! the results are the same on every platform. Targets must be above zero, so no ratio is infinite or NaN.
+//! milli-units. Ratios are IEEE doubles, as in Kubernetes. The calculations use only `+ - * /`, comparisons and exact
+//! rounding, so the results are the same on every platform. Targets must be above zero, so no ratio is infinite or NaN.
 //!
 //! # Choosing types
 //!

@@ -1,9 +1,9 @@
 //! Pods, and their classification by whether their metric samples are usable.
 //!
-//! A plain average of the reported samples is misleading. A starting pod uses CPU for its own initialization, which
-//! would add more pods, which would use more CPU. A pod that never reported would look idle, or would not count at all.
-//! Each pod is therefore first assigned one of four classes. The proposal then treats each class according to the
-//! direction of scaling.
+//! A plain average of the reported samples is misleading. A starting pod uses CPU for its own initialization, so the
+//! autoscaler would add more pods, whose start-up would use yet more CPU. A pod that never reported would look idle, or
+//! would not count at all. Each pod is therefore first assigned one of four classes. The `proposal` module then treats
+//! each class according to the direction of scaling.
 //!
 //! The rules follow `groupPods` in Kubernetes (`pkg/controller/podautoscaler/replica_calculator.go`), including its
 //! strict comparisons of times.
@@ -46,8 +46,10 @@ pub enum ConditionStatus {
 pub struct Readiness {
     /// Whether the pod is ready.
     pub status: ConditionStatus,
-    /// The time when the status last changed. The kubelet reports the first status when the pod starts, so for a pod
-    /// that was never ready, this is close to its start time.
+    /// The time when the status last changed.
+    ///
+    /// The kubelet reports the first status when the pod starts. For a pod that was never ready, `changed_at` is
+    /// therefore close to the pod's start time.
     #[cfg_attr(feature = "serde", serde(rename = "changed_at_micros"))]
     pub changed_at: Micros,
 }
@@ -75,10 +77,10 @@ pub struct Pod {
     pub phase: Phase,
     /// Whether the pod is being deleted (`deletionTimestamp` is set).
     pub deleting: bool,
-    /// The time when the kubelet first saw the pod, or `None` if it has not yet.
+    /// The time when the kubelet first saw the pod, or `None` if the kubelet has not seen the pod yet.
     #[cfg_attr(feature = "serde", serde(rename = "started_at_micros"))]
     pub started_at: Option<Micros>,
-    /// The pod's `Ready` condition, or `None` if it has none yet.
+    /// The pod's `Ready` condition, or `None` if no such condition has been reported yet.
     pub readiness: Option<Readiness>,
     /// The pod's resource request in milli-units. Only utilization metrics use it.
     pub request: Option<i64>,
@@ -89,7 +91,7 @@ pub struct Pod {
 impl Pod {
     /// Returns whether the pod is running and its `Ready` condition is true.
     ///
-    /// Metrics that are totals are spread over these pods.
+    /// [`propose_total`](super::propose_total) scales in proportion to the number of pods for which this is true.
     pub fn is_ready(&self) -> bool {
         self.phase == Phase::Running
             && self
@@ -142,12 +144,14 @@ pub enum PodClass {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct StartUp {
-    /// The time after a pod starts during which only CPU samples taken while it was ready are used
-    /// (`--horizontal-pod-autoscaler-cpu-initialization-period`).
+    /// The length of a pod's start-up period (`--horizontal-pod-autoscaler-cpu-initialization-period`).
+    ///
+    /// During this period, a CPU sample is used only if the pod was ready for the whole measurement window.
     #[cfg_attr(feature = "serde", serde(rename = "cpu_initialization_period_micros"))]
     pub cpu_initialization_period: Micros,
-    /// The time after a pod starts within which turning unready counts as never having been ready
-    /// (`--horizontal-pod-autoscaler-initial-readiness-delay`).
+    /// The time allowed for a new pod's first readiness report (`--horizontal-pod-autoscaler-initial-readiness-delay`).
+    ///
+    /// An unready pod counts as never having been ready if its readiness last changed within this time of its start.
     #[cfg_attr(feature = "serde", serde(rename = "initial_readiness_delay_micros"))]
     pub initial_readiness_delay: Micros,
 }
@@ -182,6 +186,7 @@ impl StartUp {
             // The sample is usable only if the pod was ready for the whole measurement window.
             is_unready || sample.at < readiness.changed_at + sample.window
         } else {
+            // After the start-up period, the sample is discarded only if the pod has never been ready.
             let never_ready = started_at + self.initial_readiness_delay > readiness.changed_at;
             is_unready && never_ready
         }
@@ -213,7 +218,7 @@ pub struct Grouping {
 
 /// Groups `pods` into ready, unready, missing and ignored for a metric of `resource` at `now`.
 ///
-/// Pass `None` as the resource of a custom metric. O(n).
+/// For a custom metric, pass `None` as `resource`. O(n).
 ///
 /// If you only need a proposal, use [`PodSums`](super::PodSums), which allocates no lists.
 pub fn classify(

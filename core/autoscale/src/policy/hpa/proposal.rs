@@ -26,9 +26,9 @@ pub struct Proposal {
     pub replicas: i32,
     /// The measured usage.
     pub usage: Usage,
-    /// The ratio of usage to target, before values are assumed for missing and unready pods.
+    /// The ratio of usage to target, before missing and unready pods are filled in.
     ///
-    /// It is zero if the metric is a total with a per-pod target and there are no pods.
+    /// [`propose_average_of_total`] reports zero if there are no pods.
     pub ratio: f64,
     /// The rule by which `replicas` was computed.
     pub basis: Basis,
@@ -52,8 +52,7 @@ pub enum Usage {
     Total(i64),
 }
 
-/// The rule that turned one metric into a proposed replica count, such as scaling proportionally or staying within the
-/// tolerance.
+/// The rule that turned one metric into a proposed replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -64,9 +63,14 @@ pub enum Basis {
     Proportional,
     /// The proposal is proportional to the usage ratio after assuming cautious values for missing and unready pods.
     FilledIn,
-    /// The replica count is unchanged because assuming cautious values for missing and unready pods cancels the change.
+    /// The replica count is unchanged, because assuming cautious values for missing and unready pods cancels the
+    /// change.
     ///
-    /// The adjusted ratio is within the tolerance, points the other way, or gives a count that contradicts it.
+    /// This happens in three cases:
+    ///
+    /// - The adjusted ratio is within the tolerance.
+    /// - The adjusted ratio and the measured ratio are on opposite sides of 1.
+    /// - The adjusted ratio asks for a scale-up but yields fewer replicas than the current count, or vice versa.
     FilledInHolds,
     /// The proposal is the total divided by the target, regardless of the current replica count.
     Total,
@@ -92,7 +96,8 @@ pub enum MetricError {
     /// All samples came from pods that are starting or terminating.
     #[error("did not receive metrics for targeted pods (pods might be unready)")]
     NoUsableSamples,
-    /// The samples belong to unknown pods, or to pods whose requests add up to zero.
+    /// All usable samples come from pods that are not in the workload's pod list, or the requests of the ready pods add
+    /// up to zero.
     #[error("no metrics returned matched known pods")]
     NoSamplesOfKnownPods,
     /// A pod has no resource request, so its utilization cannot be computed.
@@ -172,8 +177,10 @@ pub fn propose_average(
         (usage, from_i64(usage) / from_i64(target))
     };
     let mut measured = Load::measured(sums);
+    // Unlike a utilization, an average includes the usage of foreign pods, which are not in the workload's pod list.
     measured.usage = measured.usage.saturating_add(sums.foreign.usage);
     let (usage, ratio) = ratio_of(measured);
+    // When checking a scale-down, assume that each missing pod is exactly at the target.
     let assumed_usage = i128::from(sums.missing.pods) * i128::from(target);
     let (replicas, basis) = match measured.filled_in(sums, ratio, assumed_usage) {
         None => replicas_for_ratio(ratio, sums.ready.pods, current, tolerance),
@@ -192,15 +199,18 @@ pub fn propose_average(
 
 /// Proposes a replica count by multiplying the number of ready pods by `total / target`.
 ///
-/// `total` is an object metric or the sum of external values. Both it and `target` are in milli-units.
+/// `total` is the value of an `Object` metric, or the sum of an `External` metric's values. `total` and `target` are in
+/// milli-units.
 ///
-/// Pass `None` as `ready_pods` if there are no pods at all. If `current` is zero, the proposal is the ratio itself,
-/// rounded up, and the tolerance does not apply. Otherwise an empty fleet could never scale up.
+/// Pass `None` as `ready_pods` if there are no pods at all.
+///
+/// If `current` is zero, the proposal is `total / target`, rounded up, and the tolerance does not apply. Multiplying by
+/// zero pods would keep an empty fleet from ever scaling up.
 ///
 /// # Errors
 ///
-/// Fails if the target is not positive, or if `ready_pods` is `None` while `current` is not zero and the ratio is
-/// outside the tolerance.
+/// Fails if the target is not positive. Also fails if `ready_pods` is `None` but is needed, that is, when `current` is
+/// not zero and the ratio is outside the tolerance.
 pub fn propose_total(
     total: i64,
     target: i64,
@@ -230,8 +240,8 @@ pub fn propose_total(
 
 /// Proposes a replica count by dividing `total` by the per-pod `target`, both in milli-units.
 ///
-/// `status_replicas` is the number of pods that exist, not the number requested. It affects the replica count only
-/// through the tolerance check.
+/// `status_replicas` is the number of pods that exist, not the number requested. If the total per existing pod is
+/// within the tolerance of `target`, the proposal is `status_replicas`.
 ///
 /// # Errors
 ///
@@ -245,7 +255,8 @@ pub fn propose_average_of_total(
     if target <= 0 {
         return Err(MetricError::TargetNotPositive);
     }
-    // Without pods, Kubernetes divides by zero. The result, infinity or NaN, is never within the tolerance.
+    // Without pods, Kubernetes divides by zero and gets infinity or NaN, which is never within the tolerance. This code
+    // reports a ratio of zero instead, and skips the tolerance check to get the same replica count.
     let ratio = if status_replicas == 0 {
         0.0
     } else {
@@ -302,8 +313,10 @@ struct Load {
 }
 
 impl Load {
-    /// Returns the load of the ready pods. A sample from a pod that is not in the pod list adds to the pod count, but
-    /// not to the usage.
+    /// Returns the load of the ready pods.
+    ///
+    /// A foreign pod, which sent a sample but is not in the workload's pod list, adds to the pod count but not to the
+    /// usage.
     fn measured(sums: &PodSums) -> Self {
         Self {
             usage: sums.ready.usage,
@@ -391,8 +404,9 @@ fn percent_of(usage: i128, request: i128) -> Option<i32> {
     Some(i32::try_from(percent).unwrap_or(if percent > 0 { i32::MAX } else { i32::MIN }))
 }
 
-/// Returns `total` per pod in milli-units, rounded up. A saturated total gives `i64::MAX`, and any other total gives
-/// zero if there are no pods.
+/// Returns `total` per pod in milli-units, rounded up.
+///
+/// If `total` has saturated at `i64::MAX`, so does the result. Otherwise the result is zero if there are no pods.
 fn per_pod(total: i64, status_replicas: i32) -> i64 {
     if from_i64(total) >= from_i64(i64::MAX) {
         i64::MAX
@@ -410,7 +424,7 @@ fn average(usage: i128, pods: u32) -> i64 {
 
 /// Returns `dividend / divisor` rounded towards zero, or `None` on division by zero or overflow.
 ///
-/// Nearly all sums fit in 64 bits, and a 64-bit division takes a tenth of the time of a 128-bit one.
+/// Uses a 64-bit division when both operands fit, as nearly all do, because a 128-bit division takes ten times as long.
 fn quotient(dividend: i128, divisor: i128) -> Option<i128> {
     match (i64::try_from(dividend), i64::try_from(divisor)) {
         (Ok(dividend), Ok(divisor)) if divisor > 0 => Some(i128::from(dividend / divisor)),

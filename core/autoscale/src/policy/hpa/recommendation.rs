@@ -5,9 +5,11 @@
 //! window uses past recommendations instead. The fleet shrinks no further than the highest recommendation in the
 //! scale-down window, and grows no further than the lowest one in the scale-up window.
 //!
-//! The log works as in Kubernetes' `horizontal.go`: a new recommendation replaces the last expired entry, or is
-//! appended if no entry has expired. An entry whose age equals the length of a window is outside that window. This
-//! matches Kubernetes, which reads its clock again for each comparison.
+//! The log works as in Kubernetes' `horizontal.go`. A new recommendation replaces the last expired entry, or is
+//! appended if no entry has expired.
+//!
+//! An entry whose age equals the length of a window is outside that window. Kubernetes gets the same result, because it
+//! reads its clock again for each comparison, and by then the entry is slightly older.
 
 use alloc::vec::Vec;
 
@@ -55,8 +57,10 @@ impl RecommendationLog {
         &self.entries
     }
 
-    /// Records the replica count `desired`, and returns the highest count recommended within the last `window`,
-    /// including `desired`, so that a brief dip causes no scale-down. O(n).
+    /// Records `desired`, and returns the highest replica count recommended within the last `window`, including
+    /// `desired`. O(n).
+    ///
+    /// A brief dip in the recommendations therefore causes no scale-down.
     pub fn stabilize(&mut self, desired: i32, window: Micros, now: Micros) -> i32 {
         let mut highest = desired;
         let mut reusable = None;
@@ -101,8 +105,10 @@ impl RecommendationLog {
         current.max(lowest).min(highest)
     }
 
-    /// Stores a recommendation in the `reusable` slot. Without one, appends it, or replaces the oldest if the log is
-    /// full.
+    /// Stores a recommendation in the `reusable` slot, which holds an expired entry.
+    ///
+    /// If there is no such slot, the recommendation is appended. If the log is also full, the recommendation replaces
+    /// the oldest entry.
     fn record(&mut self, replicas: i32, reusable: Option<usize>, now: Micros) {
         let entry = Recommendation { replicas, at: now };
         match reusable.or_else(|| self.oldest_if_full()) {

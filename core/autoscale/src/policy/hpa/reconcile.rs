@@ -1,4 +1,4 @@
-//! One complete HPA evaluation, from the metrics to the new replica count.
+//! One complete HPA evaluation, which Kubernetes calls a reconcile: from the metrics to the new replica count.
 //!
 //! The order of the steps matters:
 //!
@@ -8,7 +8,7 @@
 //! 3. Stabilization is applied to the winning proposal, before any limit.
 //! 4. The bounds and rate limits are applied to the stabilized count.
 //!
-//! [`reconcile`] only decides. The host applies the change and reports it with [`HpaState::written`]. Only then does
+//! [`reconcile`] only decides. The caller applies the change and reports it with [`HpaState::written`]. Only then does
 //! the change count towards the rate limits.
 //!
 //! Source: `reconcileAutoscaler` and `computeReplicasForMetrics` in Kubernetes' `horizontal.go`.
@@ -85,8 +85,7 @@ impl MetricReading {
     ///
     /// # Errors
     ///
-    /// Fails if the metric could not be fetched, its target is not positive, or it lacks the pods, usable samples or
-    /// requests that its kind needs.
+    /// Fails if the metric could not be fetched, or if the `propose_*` function for its [`MetricValue`] fails.
     pub fn propose(&self, current: i32, tolerance: Tolerance) -> Result<Proposal, MetricError> {
         match self.value {
             MetricValue::Utilization {
@@ -125,7 +124,7 @@ pub struct Spec {
     pub scale_up_limit: ScaleUpLimit,
 }
 
-/// The workload that an HPA scales, as seen at the start of a reconcile.
+/// The workload that an HPA scales (Kubernetes' scale target), as seen at the start of a reconcile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Target {
     /// The workload's current replica setting (`spec.replicas`).
@@ -165,12 +164,13 @@ pub struct HpaState {
 }
 
 impl HpaState {
-    /// Records that the replica count was changed from `from` to `to` at `now`.
+    /// Records that the caller changed the replica count from `from` to `to` at `now`, so that the change counts
+    /// towards the rate limits of `behavior`.
     pub fn written(&mut self, behavior: Option<&Behavior>, from: i32, to: i32, now: Micros) {
         self.conditions.able_to_scale = Some(AbleToScale::SucceededRescale { to });
         if self.is_disabled() {
-            // The HPA may observe its own scale to zero before this call, and mistake it for a manual one. Enable
-            // scaling again.
+            // If the HPA itself scaled to zero, a reconcile before this call may have mistaken that for a manual change
+            // and disabled scaling. Enable scaling again, because otherwise the workload would stay at zero.
             self.conditions.scaling_active = None;
         }
         if to > from {
@@ -204,7 +204,7 @@ pub struct Reconciliation {
     pub current: i32,
     /// The replica count to set. Equal to `current` if there is no change.
     pub replicas: i32,
-    /// The path by which the reconcile arrived at `replicas`.
+    /// The case that decided `replicas`: the metrics, a bound, a failure, or autoscaling being off.
     pub course: Course,
     /// Each metric's proposal, in the order of the metrics. Empty if the metrics were not evaluated.
     pub proposals: Vec<Result<Proposal, MetricError>>,
@@ -219,8 +219,7 @@ impl Reconciliation {
     }
 }
 
-/// The case that decided the replica count in one evaluation, such as autoscaling being disabled or the workload being
-/// above its maximum.
+/// The case that decided the replica count in one evaluation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -338,7 +337,9 @@ pub(super) fn decide_without_metrics(
             at: now,
         }])
     });
-    // Kubernetes does not scale up a workload that someone else scaled to zero (KEP-2021).
+    // Kubernetes does not scale up a workload that someone else scaled to zero (KEP-2021). If the minimum is above
+    // zero, the HPA cannot have chosen zero itself. If the minimum is zero, the `ScalingDisabled` condition records
+    // that someone else chose it.
     if current == 0 && (bounds.min != 0 || state.is_disabled()) {
         state.conditions.scaling_active = Some(ScalingActive::ScalingDisabled);
         return Some(Course::Disabled);
@@ -384,8 +385,8 @@ pub(super) fn decide_from_proposals(
     }
 }
 
-/// Returns the metric index and replica count of the largest proposal, or the condition that explains why no proposal
-/// can be used.
+/// Returns the metric index and replica count of the largest proposal. If no proposal can be used, returns the
+/// `ScalingActive` condition that says why.
 fn largest_proposal(
     current: i32,
     proposals: impl Iterator<Item = (MetricSource, Result<i32, MetricError>)>,

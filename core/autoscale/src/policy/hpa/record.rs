@@ -1,4 +1,6 @@
 //! The record of one HPA evaluation: its result and intermediate values.
+//!
+//! Each node of the fleet counts as one Kubernetes pod, or replica.
 
 use alloc::vec::Vec;
 
@@ -20,7 +22,7 @@ pub struct HpaRecord {
     pub current: u32,
     /// The fleet size that the strategy proposes.
     pub nodes: u32,
-    /// The path by which the evaluation arrived at `nodes`.
+    /// The case that decided `nodes`: the metrics, a size bound, a failure, or autoscaling being off.
     pub course: Course,
     /// Each metric's proposal. Empty if the metrics were not evaluated.
     pub metrics: Vec<MetricRecord>,
@@ -29,7 +31,7 @@ pub struct HpaRecord {
 }
 
 impl HpaRecord {
-    /// Returns the fleet size that this evaluation proposed, before guards are applied.
+    /// Returns the fleet size that this evaluation proposed, before the policy's guards (safety limits) are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -50,6 +52,7 @@ impl HpaRecord {
                 Course::Failed | Course::ByMetrics { .. } => HpaRule::FailedMetric,
             };
         };
+        // An evaluation proposes, stabilizes and then limits. Report the last of these stages that changed the count.
         if limited.replicas != stabilized {
             return match limited.reason {
                 LimitReason::TooFewReplicas => HpaRule::Minimum,
@@ -73,7 +76,7 @@ impl HpaRecord {
         }
     }
 
-    /// Returns the rule behind the proposal of the metric at index `metric`, or `None` if it made no proposal.
+    /// Returns how the metric at index `metric` computed its proposal, or `None` if that metric made no proposal.
     pub(super) fn basis(&self, metric: u32) -> Option<Basis> {
         match self.metric(metric)?.outcome {
             Outcome::Proposed { basis, .. } => Some(basis),
@@ -81,6 +84,7 @@ impl HpaRecord {
         }
     }
 
+    /// Returns the record of the metric at index `metric`.
     pub(super) fn metric(&self, metric: u32) -> Option<&MetricRecord> {
         self.metrics.get(usize::try_from(metric).ok()?)
     }
@@ -92,9 +96,10 @@ impl HpaRecord {
 pub struct MetricRecord {
     /// The metric and its target.
     pub metric: HpaMetric,
-    /// The number of nodes in each class. All zero for a fleet-wide metric.
+    /// The numbers of ready, unready, missing and ignored nodes. All are zero for a metric that is measured for the
+    /// whole fleet instead of per node.
     pub pods: PodCounts,
-    /// The metric's proposal, or the reason why it failed.
+    /// The metric's proposal, or the reason why the metric failed.
     pub outcome: Outcome,
 }
 
@@ -123,7 +128,7 @@ impl MetricRecord {
 
 /// The result of evaluating one metric: a proposed size or an error.
 ///
-/// The ratio is stored as an integer, because writing an `f64` to JSON and parsing it again can change its value.
+/// `ratio_millionths` is an integer, because an `f64` can change its value when it is written to JSON and parsed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -134,9 +139,9 @@ pub enum Outcome {
         replicas: i32,
         /// The measured usage.
         usage: Usage,
-        /// The ratio of usage to target in millionths, before values are assumed for missing and unready nodes.
+        /// The ratio of usage to target in millionths, rounded towards zero.
         ///
-        /// It is rounded towards zero.
+        /// The ratio does not include the values that are assumed for missing and unready nodes.
         ratio_millionths: i64,
         /// The rule by which `replicas` was computed.
         basis: Basis,
@@ -186,7 +191,7 @@ impl PodCounts {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum HpaRule {
-    /// The target of the metric with the largest proposal determined the size.
+    /// The size brings the winning metric, which is the one with the largest proposal, to its target.
     Target,
     /// The winning metric is within the tolerance of its target.
     Tolerance,

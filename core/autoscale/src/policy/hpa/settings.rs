@@ -21,35 +21,42 @@ use crate::text::impl_display;
 
 /// The unvalidated settings of the Kubernetes HPA strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
-/// guards.
+/// In JSON, every field is optional and times are in microseconds. The minimum and maximum fleet size are not set here,
+/// but in the policy's `guards`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct HpaSettings {
-    /// The metrics and their targets. The largest proposal wins.
+    /// The metrics and their targets. Each metric proposes a fleet size, and the largest proposal wins.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Hpa::MAX_METRICS)))]
     pub metrics: Vec<HpaMetric>,
-    /// The scale-up and scale-down rules. If omitted, the controller's defaults apply.
+    /// The scale-up and scale-down rules. If omitted, the defaults of Kubernetes' controller apply.
     pub behavior: Option<BehaviorSettings>,
-    /// How far a metric may deviate from its target without scaling, in millionths, unless `behavior` overrides it.
+    /// How far a metric may deviate from its target without scaling, in millionths of the target. `behavior` can
+    /// override this tolerance for each direction.
     pub tolerance_millionths: u32,
     /// The scale-down stabilization window, unless `behavior` overrides it.
     #[cfg_attr(feature = "serde", serde(rename = "downscale_stabilization_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = Hpa::MAX_WINDOW.0)))]
     pub downscale_stabilization: Micros,
-    /// The time after a node starts during which only CPU samples taken while it was ready are used.
+    /// The length of a node's start-up period. During this period, a CPU sample is used only if the node was ready for
+    /// the whole measurement.
     #[cfg_attr(feature = "serde", serde(rename = "cpu_initialization_period_micros"))]
     pub cpu_initialization_period: Micros,
-    /// The time after a node starts within which turning unready counts as never having been ready.
+    /// The time allowed for a new node's first readiness report. An unready node counts as never having been ready if
+    /// its readiness last changed within this time of its start.
     #[cfg_attr(feature = "serde", serde(rename = "initial_readiness_delay_micros"))]
     pub initial_readiness_delay: Micros,
 }
 
 impl Default for HpaSettings {
-    /// Returns Kubernetes' defaults: CPU at 80%, no behavior, a tolerance of 0.1, five minutes of stabilization and of
-    /// CPU initialization, and 30 s of initial readiness delay.
+    /// Returns Kubernetes' defaults:
+    ///
+    /// - one metric, CPU at 80%, with a tolerance of 0.1
+    /// - no `behavior`
+    /// - a scale-down stabilization window of five minutes
+    /// - a CPU initialization period of five minutes, and an initial readiness delay of 30 s
     fn default() -> Self {
         let StartUp {
             cpu_initialization_period,
@@ -69,8 +76,8 @@ impl Default for HpaSettings {
     }
 }
 
-/// A metric on which a Kubernetes HPA scales, with the value at which it tries to keep that metric. Targets other than
-/// percentages are in thousandths.
+/// A metric on which a Kubernetes HPA scales, and the target value for that metric. Targets other than percentages are
+/// in thousandths.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -184,7 +191,7 @@ pub struct BehaviorSettings {
 #[cfg_attr(feature = "schema", schemars(rename = "HpaDirection"))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct DirectionSettings {
-    /// How long past recommendations are considered. At most one hour.
+    /// How long a past size recommendation restricts scaling in this direction. At most one hour.
     #[cfg_attr(feature = "serde", serde(rename = "stabilization_window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = Hpa::MAX_WINDOW.0)))]
     pub stabilization_window: Option<Micros>,
@@ -224,6 +231,7 @@ pub struct Hpa {
     settings: HpaSettings,
     /// The settings with all defaults applied.
     pub(super) spec: Spec,
+    /// The periods from `settings` that decide when a new node's CPU samples are used.
     pub(super) start_up: StartUp,
 }
 
@@ -252,8 +260,11 @@ impl Hpa {
     ///
     /// # Errors
     ///
-    /// Fails if a list of metrics or policies is empty or too long, a target, policy value or period is not positive,
-    /// or a period or stabilization window exceeds its maximum.
+    /// Fails in these cases:
+    ///
+    /// - A list of metrics or policies is empty or too long.
+    /// - A target, a policy's value or a policy's period is not positive.
+    /// - A policy's period or a stabilization window exceeds its maximum.
     pub fn new(settings: HpaSettings) -> Result<Self, HpaError> {
         check_metrics(&settings.metrics)?;
         if let Some(behavior) = &settings.behavior {

@@ -1,8 +1,8 @@
 //! Pod counts, usage and requests, summed by pod class.
 //!
-//! A proposal needs only the sums and counts of each class, not the individual pods. One pass over the pods computes
-//! them, and each proposal then costs O(1). This avoids keeping a map from pods to samples, from which unusable samples
-//! would have to be removed and into which assumed ones would have to be inserted.
+//! A [`PodClass`] says whether a pod is ready, unready, missing its sample, or ignored. To propose a replica count, a
+//! metric needs only the sums and counts of each class. One pass over the pods computes them, and each proposal then
+//! costs O(1). No map from pods to samples has to be built or edited.
 //!
 //! The sums have 128 bits, so they are exact for any real fleet and do not depend on the order of the pods.
 
@@ -18,15 +18,18 @@ pub struct PodSums {
     pub(super) samples: u32,
     /// The number of pods, in any class, whose resource request is unknown.
     pub(super) without_request: u32,
+    /// The pods with a usable sample.
     pub(super) ready: ClassSum,
+    /// The pods that are still starting. Their usage is not summed.
     pub(super) unready: ClassSum,
+    /// The pods without a sample.
     pub(super) missing: ClassSum,
-    /// The samples from pods that are not, or no longer, in the pod list.
+    /// The pods that sent a sample but are not in the workload's pod list.
     pub(super) foreign: ClassSum,
-    /// The total usage assumed for the missing pods when checking a scale-down. Each pod contributes
-    /// [`Self::assumed_percent`] of its request, rounded down.
+    /// The total usage that a scale-down assumes for the missing pods. Each pod contributes [`Self::assumed_percent`]
+    /// of its request, rounded down.
     pub(super) assumed_missing_usage: i128,
-    /// The usage assumed for a missing pod when checking a scale-down, in percent of its request.
+    /// The usage that a scale-down assumes for one missing pod, in percent of the pod's request.
     assumed_percent: i32,
 }
 
@@ -48,8 +51,8 @@ impl PodSums {
 
     /// Creates empty sums for a metric with a utilization target of `target_percent`.
     ///
-    /// When checking a scale-down, a missing pod is assumed to use 100% of its request, or `target_percent` if that is
-    /// higher.
+    /// A missing pod must not look idle and cause a scale-down. A scale-down therefore assumes that the pod uses 100%
+    /// of its request, or `target_percent` if that is higher.
     pub fn for_utilization(target_percent: i32) -> Self {
         Self {
             assumed_percent: target_percent.max(100),
@@ -57,8 +60,9 @@ impl PodSums {
         }
     }
 
-    /// Classifies `pods` for a metric of `resource` and adds them to the sums. Pass `None` as the resource of a custom
-    /// metric. O(n).
+    /// Classifies `pods` for a metric of `resource` and adds them to the sums. O(n).
+    ///
+    /// For a custom metric, pass `None` as `resource`.
     #[must_use]
     pub fn with_pods(
         mut self,
@@ -76,7 +80,7 @@ impl PodSums {
 
     /// Adds one pod of `class` to the sums, with its `usage` and its resource `request` in milli-units.
     ///
-    /// A ready pod without usage counts as a missing one.
+    /// If `class` is `Ready` but `usage` is `None`, the pod counts as missing.
     pub fn add(&mut self, class: PodClass, usage: Option<i64>, request: Option<i64>) {
         self.add_alike(1, class, usage, request);
     }
@@ -111,7 +115,8 @@ impl PodSums {
 
     /// Adds a sample, in milli-units, from a pod that is not in the workload's pod list.
     ///
-    /// Kubernetes counts such a pod as a replica, and includes its usage in average values.
+    /// As in Kubernetes, such a pod counts as a replica. Its usage counts towards an average-value target, but not
+    /// towards a utilization target.
     pub fn add_foreign(&mut self, usage: i64) {
         self.samples = self.samples.saturating_add(1);
         self.foreign.add(1, usage, 0);
@@ -138,6 +143,7 @@ impl PodSums {
 }
 
 impl ClassSum {
+    /// Adds `pods` pods that each have this `usage` and `request`.
     fn add(&mut self, pods: u32, usage: i64, request: i64) {
         self.pods = self.pods.saturating_add(pods);
         let times_pods = |each: i64| i128::from(each) * i128::from(pods);

@@ -20,7 +20,8 @@ impl Tolerance {
         (down.is_finite() && up.is_finite()).then_some(Self { down, up })
     }
 
-    /// Creates a tolerance from values in millionths, the unit of the settings. 100,000 gives the same double as 0.1.
+    /// Creates a tolerance from values in millionths, as the settings store them. For example, 100,000 gives exactly
+    /// the `f64` value `0.1`.
     pub fn from_millionths(down: u32, up: u32) -> Self {
         Self {
             down: f64::from(down) / 1e6,

@@ -1,8 +1,12 @@
-//! Cron expressions as KEDA parses them, and the windows that two of them open and close. Times are Unix seconds.
+//! Cron expressions as KEDA parses them, and time windows that one expression opens and another closes.
+//!
+//! Times are Unix seconds.
 
 use super::zone::{DAY, Zone, date, weekday};
 
-/// How far ahead to search for a schedule's next match, in seconds. February 29 occurs at least once in eight years.
+/// How far ahead to search for a schedule's next match, in seconds.
+///
+/// Nine years are enough for any schedule, because even February 29 occurs at least once in eight years.
 const SEARCH_SPAN: i64 = 9 * 366 * DAY;
 
 const MONTHS: [&str; 12] = [
@@ -10,7 +14,7 @@ const MONTHS: [&str; 12] = [
 ];
 const WEEKDAYS: [&str; 7] = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
-/// The bit that marks a field written as `*` or `?`.
+/// A flag in the bit set of a cron field. It marks a field that was written as `*` or `?`.
 const WILDCARD: u64 = 1 << 63;
 
 /// A recurring time window, which opens at each match of `start` and closes at the following match of `end`.
@@ -22,7 +26,7 @@ pub(super) struct Window {
 }
 
 impl Window {
-    /// Returns whether the window is open at `at`, and the first time at which that may change.
+    /// Returns whether the window is open at the time `at`, and the next time at which the window may open or close.
     pub(super) fn state_at(&self, at: i64) -> (bool, i64) {
         let next = |schedule: &Schedule| {
             schedule
@@ -30,12 +34,13 @@ impl Window {
                 .unwrap_or(at + SEARCH_SPAN)
         };
         let (next_start, next_end) = (next(&self.start), next(&self.end));
-        // KEDA ignores past matches: the window is open unless the next start precedes the next end.
+        // Like KEDA, ignore past matches: if the next end comes before the next start, the window must be open now. A
+        // tie also counts as open.
         (next_end <= next_start, next_start.min(next_end))
     }
 }
 
-/// A cron expression with five fields, each as a bit set.
+/// A cron expression with five fields. Each field is a bit set, in which bit `n` is set if the value `n` matches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Schedule {
     minutes: u64,
@@ -46,7 +51,8 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    /// Parses `text`. The error is a phrase to follow the setting's name, such as "matches no date".
+    /// Parses `text`. The error is the end of a message, such as "matches no date". The caller puts the setting's name
+    /// in front.
     pub(super) fn parse(text: &str) -> Result<Self, &'static str> {
         if text.split_whitespace().count() != 5 {
             return Err("needs five fields: minute, hour, day, month and weekday");
@@ -71,11 +77,14 @@ impl Schedule {
         }
     }
 
-    /// Returns the first match after `after`. A local time that daylight saving skips does not match, and one that it
-    /// repeats matches twice.
+    /// Returns the first match after the time `after`.
+    ///
+    /// When daylight saving time starts or ends, a skipped local time does not match, and a repeated local time matches
+    /// twice.
     fn next_match(&self, after: i64, zone: &Zone) -> Option<i64> {
         let limit = after + SEARCH_SPAN;
         let mut from = after + 1;
+        // The UTC offset is constant between two clock changes, so search up to one clock change at a time.
         while from < limit {
             let (offset, next_change) = zone.offset_and_next_change(from);
             let until = next_change.min(limit);
@@ -87,8 +96,9 @@ impl Schedule {
         None
     }
 
-    /// Returns the first match in `from..until`, in local time.
+    /// Returns the first match in `from..until`. The bounds and the result are in local time.
     fn first_local_match(&self, from: i64, until: i64) -> Option<i64> {
+        // Round up to a whole minute. The loop then skips each day, hour or minute that does not match.
         let mut at = (from + 59).div_euclid(60) * 60;
         while at < until {
             let (day, second) = (at.div_euclid(DAY), at.rem_euclid(DAY));
@@ -105,6 +115,7 @@ impl Schedule {
         None
     }
 
+    /// Returns whether `day`, in days since 1970, matches the day, month and weekday fields.
     fn matches_day(&self, day: i64) -> bool {
         let (_, month, day_of_month) = date(day);
         let by_date = has_bit(self.days, day_of_month);
@@ -123,7 +134,9 @@ const fn has_bit(bits: u64, value: i64) -> bool {
     (bits >> value) & 1 == 1
 }
 
-/// Parses a list of values and ranges, each with an optional step, into a bit set.
+/// Parses one cron field, such as `1,10-20/5`, into a bit set. Returns `None` if the field is invalid.
+///
+/// Values must be in `min..=max`. `names` are alternative spellings, such as `jan`, for the values from `min` upwards.
 fn parse_field(text: &str, min: usize, max: usize, names: &[&str]) -> Option<u64> {
     let value = |text: &str| {
         let position = names
@@ -143,6 +156,7 @@ fn parse_field(text: &str, min: usize, max: usize, names: &[&str]) -> Option<u64
                 }
                 (min, max)
             }
+            // A single value with a step, such as `10/5`, runs from that value to `max`.
             None if item.contains('/') => (value(range)?, max),
             None => (value(range)?, value(range)?),
         };

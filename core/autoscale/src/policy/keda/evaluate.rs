@@ -1,4 +1,10 @@
-//! One evaluation of KEDA: the operator starts or stops the fleet, or leaves it to the HPA.
+//! One evaluation of KEDA.
+//!
+//! KEDA's operator polls the triggers, which are metrics and cron schedules. It starts an idle fleet when a trigger is
+//! active, and stops the fleet after a cooldown without active triggers. In all other cases, an HPA sizes the fleet.
+//!
+//! The HPA has one metric per trigger. For a cron trigger, and for a metric that keeps failing, KEDA *supplies* a size
+//! in place of a measurement.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -15,18 +21,22 @@ use crate::{Bounds, Executed, Micros};
 #[cfg_attr(feature = "serde", serde(default))]
 pub(crate) struct KedaState {
     hpa: Box<HpaState>,
-    /// The number of consecutive failures of each metric.
+    /// For each metric in the settings, the number of consecutive evaluations in which it had no fresh value.
     failures: Vec<u32>,
     windows: OpenWindows,
+    /// The time of the first evaluation, at which the initial cooldown starts.
     #[cfg_attr(feature = "serde", serde(rename = "created_micros"))]
     created: Option<Micros>,
+    /// The time when the operator last polled the triggers.
     #[cfg_attr(feature = "serde", serde(rename = "last_poll_micros"))]
     last_poll: Option<Micros>,
+    /// The time of the last poll that found an active trigger, at which the cooldown starts.
     #[cfg_attr(feature = "serde", serde(rename = "last_active_micros"))]
     last_active: Option<Micros>,
     /// The result of the last poll.
     activity: Activity,
-    /// Whether the operator made the last decision. Its changes do not count towards the HPA's rate limits.
+    /// Whether the operator, and not the HPA, made the last decision. The operator's changes do not count towards the
+    /// HPA's rate limits.
     by_operator: bool,
 }
 
@@ -35,11 +45,14 @@ pub(crate) struct KedaState {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 enum Activity {
+    /// At least one trigger is active.
     Active,
-    /// No trigger is active, but one has failed.
+    /// No trigger is active, but the metric of some trigger is unavailable.
     #[default]
     Unknown,
+    /// No trigger is active, and the cooldown is still running.
     CoolingDown,
+    /// No trigger is active, and the cooldown has ended.
     Idle,
 }
 
@@ -48,10 +61,11 @@ enum Activity {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 struct OpenWindows {
+    /// A hash of the cron triggers for which the cache was computed. Different triggers invalidate the cache.
     cron_hash: u32,
     from: i64,
     until: i64,
-    /// One bit per cron trigger.
+    /// Bit `i` is set if the window of cron trigger `i` is open.
     open: u32,
 }
 
@@ -75,6 +89,7 @@ impl Keda {
         self.update_windows(&mut state.windows, utc);
         self.count_failures(state, input);
         self.poll(state, input);
+        // An idle fleet has `idle_size` nodes, often zero. An active fleet has at least `min_active` nodes.
         let (idle_size, max_nodes) = (input.bounds.min_nodes(), input.bounds.max_nodes());
         let min_active = self
             .settings()
@@ -93,6 +108,8 @@ impl Keda {
         let input = Input {
             bounds: Bounds::new(min_active, max_nodes)
                 .expect("the minimum was clamped to the maximum"),
+            // An HPA turns itself off if someone else stops the fleet. Under KEDA, the operator handles a stopped fleet
+            // instead.
             was_stopped: false,
             ..*input
         };
@@ -104,6 +121,7 @@ impl Keda {
         let hpa = self
             .hpa
             .evaluate_with(&mut state.hpa, &input, Some(&supplied_record));
+        // This is `Some` if the largest proposal was a supplied size instead of a measurement.
         let supplied_winner = match hpa.course {
             Course::ByMetrics { metric, .. } => supplied(metric as usize),
             _ => None,
@@ -111,6 +129,7 @@ impl Keda {
         let is_at_active_minimum = idle_size < min_active && hpa.nodes == min_active;
         let rule = match supplied_winner {
             Some((KedaRule::Fallback, _)) => KedaRule::Fallback,
+            // Without the cooldown, the fleet would now shrink to `idle_size`.
             _ if is_at_active_minimum && state.activity == Activity::CoolingDown => {
                 KedaRule::Cooldown
             }
@@ -125,7 +144,7 @@ impl Keda {
         }
     }
 
-    /// Returns the operator's rule and size, or `None` if the HPA decides.
+    /// Returns the rule and size that the operator chooses, or `None` if the operator leaves the decision to the HPA.
     fn operator_decision(
         &self,
         activity: Activity,
@@ -147,8 +166,10 @@ impl Keda {
             (_, Activity::Active) if current < min_active => {
                 unless_paused(Pause::ScaleOut, KedaRule::Activated, min_active)
             }
+            // Even an idle fleet must have `idle_size` nodes.
             _ if current == 0 && idle_size > 0 => Some((KedaRule::Inactive, idle_size)),
             (_, Activity::Unknown) if current == 0 => Some((KedaRule::FailedTrigger, 0)),
+            // The fleet is already idle, and no trigger is active.
             _ if current == idle_size && idle_size < min_active => {
                 Some((KedaRule::Inactive, idle_size))
             }
@@ -168,7 +189,8 @@ impl Keda {
             return;
         }
         state.last_poll = Some(now);
-        // CPU and memory never activate a fleet, so KEDA treats a fleet without other triggers as active.
+        // Per-node metrics such as CPU cannot start an idle fleet. If all triggers are per-node metrics
+        // (`needs_a_node`), KEDA therefore treats the fleet as always active.
         let mut is_active =
             settings.force_activation || state.windows.open != 0 || self.hpa.needs_a_node();
         let mut has_failed = false;
@@ -180,8 +202,10 @@ impl Keda {
             match input.observation.metric(name.as_str()).fresh() {
                 Some(value) => is_active |= value > threshold,
                 None => match self.supplied_size(index, &state.failures, 0, input.current) {
+                    // The metric has failed often enough for the fallback size to apply.
                     Some((_, nodes)) => is_active |= nodes > 0,
                     None => {
+                        // No fallback applies yet. The failure is ignored if the fallback size is zero.
                         has_failed |= settings.fallback.is_none_or(|fallback| fallback.nodes > 0);
                     }
                 },
@@ -242,8 +266,11 @@ impl Keda {
         }
     }
 
-    /// Returns the rule and size that KEDA supplies in place of a measurement for the HPA's metric at `index`, or
-    /// `None` if the metric is measured. `open` has one bit per cron trigger.
+    /// Returns the rule and size that KEDA supplies for the HPA's metric at `index`, or `None` if that metric is
+    /// measured.
+    ///
+    /// The HPA's metrics are the configured metrics, followed by one metric per cron trigger. Bit `i` of `open` is set
+    /// if the window of cron trigger `i` is open.
     fn supplied_size(
         &self,
         index: usize,
@@ -254,6 +281,7 @@ impl Keda {
         let settings = self.settings();
         if let Some(trigger) = index.checked_sub(settings.metrics.len()) {
             let nodes = settings.cron[trigger].desired_nodes;
+            // A closed window asks for zero nodes.
             return Some((KedaRule::Cron, nodes * ((open >> trigger) & 1)));
         }
         let fallback = settings.fallback?;
@@ -270,9 +298,11 @@ impl Keda {
     ) -> MetricRecord {
         let mut total = metric.target().saturating_mul(nodes.into());
         if matches!(metric, HpaMetric::FleetValue { .. }) {
+            // The HPA multiplies this kind of metric by the number of ready nodes, so divide by that number first.
             total /= i64::from(input.fleet.ready.max(1));
         }
-        // KEDA documents a cron trigger's size as a minimum, so the tolerance does not apply to it.
+        // KEDA documents a cron trigger's size as a minimum. Use no tolerance for it, because otherwise the fleet could
+        // stay slightly below that size.
         let tolerance = (rule == KedaRule::Cron).then(|| Tolerance::from_millionths(0, 0));
         self.hpa.evaluate_total(metric, total, tolerance, input)
     }

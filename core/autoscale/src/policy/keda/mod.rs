@@ -1,9 +1,10 @@
-//! KEDA's `ScaledObject`: an operator that starts and stops a workload, and an HPA that sizes it in between.
+//! KEDA's `ScaledObject`: an operator that starts and stops a workload, and an HPA that sizes the running workload.
 //!
-//! The operator polls the triggers. It starts an idle fleet when a trigger is active, and stops the fleet when no
-//! trigger has been active for the cooldown. While the fleet runs, an [`Hpa`](super::hpa::Hpa) scales it on the
-//! triggers' metrics. A cron trigger proposes its size during its window, and a metric that keeps failing proposes the
-//! fallback size.
+//! A trigger is a metric or a cron schedule that can ask for nodes. The operator polls the triggers. It starts an idle
+//! fleet when a trigger is active, and stops the fleet when no trigger has been active for the cooldown.
+//!
+//! While the fleet runs, an [`Hpa`](super::hpa::Hpa) scales the fleet on the triggers' metrics. A cron trigger proposes
+//! a fixed size while its time window is open. A metric that keeps failing proposes the configured fallback size.
 //!
 //! ```
 //! use quorate::Micros;

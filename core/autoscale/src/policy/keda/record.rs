@@ -1,4 +1,7 @@
 //! The record of one KEDA evaluation, and its explanation.
+//!
+//! KEDA has two parts. Its operator starts an idle fleet when a trigger (a metric or a cron schedule) is active, and
+//! stops the fleet after a cooldown without active triggers. Its HPA sizes the running fleet.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -17,7 +20,8 @@ pub struct KedaRecord {
     pub nodes: u32,
     /// The part of KEDA that the proposal comes from.
     pub rule: KedaRule,
-    /// The size that a cron trigger or the fallback asked for, if that was the HPA's largest proposal.
+    /// The size that a cron trigger or the fallback for a failing metric asked for. `None` unless that size was the
+    /// largest proposal in the HPA.
     pub supplied_nodes: Option<u32>,
     /// The HPA's evaluation, or `None` if the operator decided.
     pub hpa: Option<HpaRecord>,
@@ -43,7 +47,7 @@ pub enum KedaRule {
     Cooldown,
     /// The cooldown has ended, so the fleet becomes idle.
     Deactivated,
-    /// A trigger failed, so the empty fleet does not start.
+    /// A trigger's metric is unavailable, so the empty fleet does not start.
     FailedTrigger,
     /// Scaling is paused.
     Paused,
@@ -62,7 +66,10 @@ impl_display!(KedaRule {
 });
 
 impl KedaRecord {
-    /// Returns the rule that determined the size: the HPA's if it limited KEDA's proposal, and otherwise KEDA's own.
+    /// Returns the binding rule, which is the rule that determined the size.
+    ///
+    /// The result is KEDA's own rule in three cases: the cooldown keeps the fleet running, the HPA adopted a cron or
+    /// fallback size unchanged, or the HPA did not run. Otherwise the result is the HPA's rule.
     pub(crate) fn binding(&self) -> StrategyRule {
         match (self.rule, self.hpa.as_ref().map(HpaRecord::rule)) {
             (KedaRule::Cooldown, _)
@@ -72,13 +79,14 @@ impl KedaRecord {
         }
     }
 
-    /// Returns the steps that explain the decision: those of the HPA, followed by the operator's.
+    /// Returns the steps that explain the decision: the HPA's steps, followed by one for KEDA's own rule, if any.
     pub fn steps(&self) -> Vec<Step> {
         let mut steps = self.hpa.as_ref().map(HpaRecord::steps).unwrap_or_default();
         if self.rule == KedaRule::Metrics {
             return steps;
         }
         let keda_decided = matches!(self.binding(), StrategyRule::Keda(_));
+        // Only one step may be marked as binding. If KEDA's own rule decided, unmark the HPA's steps.
         for step in &mut steps {
             step.binding &= !keda_decided;
         }

@@ -1,4 +1,7 @@
 //! The settings of the KEDA strategy, and their validation.
+//!
+//! A trigger is a metric or a cron schedule. While a trigger is active, the fleet is active too, and an HPA sizes it.
+//! After a cooldown without active triggers, the fleet shrinks to its idle size, which is often zero.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -14,49 +17,50 @@ use crate::{MetricName, Micros};
 
 /// The unvalidated settings of the KEDA strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. The minimum size in the guards is the size of an
-/// idle fleet.
+/// In JSON, every field is optional and times are in microseconds. An idle fleet has the minimum size that is set in
+/// the policy's `guards`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 #[non_exhaustive]
 pub struct KedaSettings {
-    /// The metrics of all triggers except cron, with their targets. Only fleet-wide metrics activate the fleet. The
-    /// list may be empty if there is a cron trigger.
+    /// The metrics of all triggers except cron, with their targets. Only a fleet-wide metric, not a per-node one, can
+    /// activate an idle fleet. The list may be empty if there is a cron trigger.
     #[cfg_attr(feature = "schema", schemars(length(max = Hpa::MAX_METRICS)))]
     pub metrics: Vec<HpaMetric>,
     /// The HPA's scale-up and scale-down rules. If omitted, Kubernetes' defaults apply.
     pub behavior: Option<BehaviorSettings>,
-    /// The value above which a fleet-wide metric is active, by name, in thousandths. The default is 0.
+    /// Activation thresholds in thousandths, keyed by the name of a fleet-wide metric. The metric's trigger is active
+    /// while its value is above the threshold. The default threshold is 0.
     #[cfg_attr(feature = "schema", schemars(with = "BTreeMap<String, i64>"))]
     pub activation: BTreeMap<MetricName, i64>,
     /// The cron triggers.
     #[cfg_attr(feature = "schema", schemars(length(max = Hpa::MAX_METRICS)))]
     pub cron: Vec<CronTrigger>,
-    /// The minimum size of an active fleet, if it exceeds that of an idle one (`minReplicaCount` with
-    /// `idleReplicaCount`).
+    /// The minimum size of an active fleet. Set it if an active fleet needs more nodes than an idle fleet
+    /// (`minReplicaCount` with `idleReplicaCount`).
     pub min_active_nodes: u32,
     /// The time between two checks for active triggers (`pollingInterval`).
     #[cfg_attr(feature = "serde", serde(rename = "polling_interval_micros"))]
     pub polling_interval: Micros,
-    /// The time after the last active trigger at which the fleet becomes idle (`cooldownPeriod`).
+    /// How long all triggers must be inactive before the fleet becomes idle (`cooldownPeriod`).
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
-    /// The time after the first evaluation at which a fleet that was never active becomes idle
-    /// (`initialCooldownPeriod`).
+    /// The cooldown of a fleet that has never been active, counted from the first evaluation (`initialCooldownPeriod`).
     #[cfg_attr(feature = "serde", serde(rename = "initial_cooldown_micros"))]
     pub initial_cooldown: Micros,
-    /// The size that a fleet-wide metric proposes while it keeps failing.
+    /// The size that a fleet-wide metric proposes while its value is repeatedly unavailable.
     pub fallback: Option<Fallback>,
-    /// The part of scaling that is paused.
+    /// The scaling actions that are paused, if any.
     pub pause: Option<Pause>,
     /// Whether the fleet is active regardless of its triggers.
     pub force_activation: bool,
 }
 
 impl Default for KedaSettings {
-    /// Returns KEDA's defaults, a poll every 30 s and a cooldown of five minutes, with one trigger: CPU at 80%.
+    /// Returns settings with one trigger, CPU at 80%. The other values are KEDA's defaults: a poll every 30 s and a
+    /// cooldown of five minutes.
     fn default() -> Self {
         Self {
             metrics: HpaSettings::default().metrics,
@@ -108,6 +112,7 @@ impl CronTrigger {
         }
     }
 
+    /// Parses the trigger's schedules and time zone. `index` identifies the trigger in errors.
     fn parse_window(&self, index: usize) -> Result<Window, KedaError> {
         let invalid = |field, problem| KedaError::Cron {
             trigger: index,
@@ -138,7 +143,8 @@ impl CronTrigger {
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 #[non_exhaustive]
 pub struct Fallback {
-    /// The number of consecutive failures that are tolerated. The fallback applies from the next one.
+    /// The number of consecutive failures that are tolerated. For example, with 3, the fallback applies from the fourth
+    /// failure.
     pub failure_threshold: u32,
     /// The fallback size.
     pub nodes: u32,
@@ -157,6 +163,7 @@ impl Fallback {
         }
     }
 
+    /// Returns the size to propose when the fleet has `current` nodes.
     pub(super) fn size(self, current: u32) -> u32 {
         match self.behavior {
             FallbackBehavior::Static => self.nodes,
@@ -180,9 +187,9 @@ pub enum FallbackBehavior {
     Static,
     /// Keep the current size.
     Current,
-    /// Use the larger of the two.
+    /// Use the current size or the fallback size, whichever is larger.
     CurrentIfHigher,
-    /// Use the smaller of the two.
+    /// Use the current size or the fallback size, whichever is smaller.
     CurrentIfLower,
 }
 
@@ -214,10 +221,12 @@ pub enum Pause {
 )]
 pub struct Keda {
     settings: KedaSettings,
-    /// The generated HPA. It has the metrics of the settings, followed by one metric per cron trigger.
+    /// The HPA that sizes an active fleet. Its metrics are `settings.metrics`, followed by one metric per cron trigger.
     pub(super) hpa: Box<Hpa>,
+    /// The parsed time window of each cron trigger.
     pub(super) windows: Vec<Window>,
-    /// A hash of the cron triggers, used to invalidate the saved cache of open windows when the triggers change.
+    /// A hash of the cron triggers. The strategy's state caches which windows are open, and discards that cache when
+    /// this hash changes.
     pub(super) cron_hash: u32,
 }
 
@@ -271,7 +280,7 @@ impl Keda {
         })
     }
 
-    /// Returns whether the fleet must keep a node, because no trigger could start it again.
+    /// Returns whether the fleet must keep a node, because no trigger could start an empty fleet again.
     pub fn needs_a_node(&self) -> bool {
         self.hpa.needs_a_node() && !matches!(self.settings.pause, Some(Pause::Nodes(_)))
     }

@@ -6,13 +6,15 @@ const HOUR: i64 = 3_600;
 /// An offset from UTC, with optional daylight saving time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Zone {
-    /// Seconds east of UTC.
+    /// The offset of standard time, in seconds east of UTC.
     standard_offset: i64,
     daylight: Option<Daylight>,
 }
 
+/// A zone's daylight saving time, and the yearly clock changes that start and end it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Daylight {
+    /// The offset during daylight saving time, in seconds east of UTC.
     offset: i64,
     start: Transition,
     end: Transition,
@@ -24,7 +26,7 @@ struct Transition {
     month: i64,
     week: i64,
     weekday: i64,
-    /// Local seconds after midnight. It may be negative or exceed a day.
+    /// The local time of the change, in seconds after midnight. The value may be negative or exceed a day.
     time: i64,
 }
 
@@ -34,10 +36,14 @@ impl Zone {
         daylight: None,
     };
 
-    /// Parses a rule such as `CET-1CEST,M3.5.0,M10.5.0/3`.
+    /// Parses a rule such as `CET-1CEST,M3.5.0,M10.5.0/3`, or returns `None` if the rule is invalid.
+    ///
+    /// In this example, standard time (`CET`) is one hour east of UTC. Daylight saving time (`CEST`) lasts from the
+    /// last Sunday of March to the last Sunday of October at 03:00.
     pub(super) fn parse(rule: &str) -> Option<Self> {
         let mut parts = rule.split(',');
         let (offset_west, rest) = parse_leading_time(skip_abbreviation(parts.next()?)?)?;
+        // POSIX counts offsets westwards, so the sign is reversed.
         let standard_offset = -offset_west;
         let daylight = if rest.is_empty() {
             None
@@ -57,13 +63,15 @@ impl Zone {
         })
     }
 
-    /// Returns the offset at `at`, and the first time after `at` at which it changes.
+    /// Returns the UTC offset at the time `at`, and the time of the next clock change. A zone without clock changes
+    /// gives `i64::MAX` as that time.
     pub(super) fn offset_and_next_change(&self, at: i64) -> (i64, i64) {
         let Some(Daylight { offset, start, end }) = self.daylight else {
             return (self.standard_offset, i64::MAX);
         };
         let (year, ..) = date(at.div_euclid(DAY));
         let (mut current_offset, mut next_change) = (self.standard_offset, i64::MAX);
+        // Find the earliest clock change after `at`. The offset before that change is the current offset.
         for year in year - 1..=year + 2 {
             for (transition, offset_before) in [(start, self.standard_offset), (end, offset)] {
                 let change = transition.local_time_in(year) - offset_before;
@@ -78,6 +86,7 @@ impl Zone {
 
 impl Transition {
     fn parse(text: &str) -> Option<Self> {
+        // The default time of a clock change is 02:00.
         let (day, time_of_day) = text.split_once('/').unwrap_or((text, "2"));
         let mut numbers = day.strip_prefix('M')?.split('.');
         let mut number = |min, max| {
@@ -97,6 +106,7 @@ impl Transition {
     fn local_time_in(self, year: i64) -> i64 {
         let first = first_day(year, self.month);
         let mut day = first + (self.weekday - weekday(first)).rem_euclid(7) + 7 * (self.week - 1);
+        // If the month has no fifth such weekday, use the fourth.
         if date(day).1 != self.month {
             day -= 7;
         }
@@ -104,7 +114,7 @@ impl Transition {
     }
 }
 
-/// Skips an abbreviation such as `CET` or `<+03>`.
+/// Returns the text after a leading zone abbreviation such as `CET` or `<+03>`, or `None` if there is no abbreviation.
 fn skip_abbreviation(text: &str) -> Option<&str> {
     if text.starts_with('<') {
         return Some(text.split_once('>')?.1);
@@ -113,6 +123,7 @@ fn skip_abbreviation(text: &str) -> Option<&str> {
     (text.len() - rest.len() >= 3).then_some(rest)
 }
 
+/// Parses the time at the start of `text` as seconds, and also returns the remaining text.
 fn parse_leading_time(text: &str) -> Option<(i64, &str)> {
     let end = text.find(|c: char| c == '<' || c.is_ascii_alphabetic());
     let (head, rest) = text.split_at(end.unwrap_or(text.len()));
@@ -132,7 +143,7 @@ fn parse_time(text: &str) -> Option<i64> {
     Some(sign * seconds)
 }
 
-/// Returns the weekday of `day`, which counts days since 1970. Sunday is 0.
+/// Returns the weekday of `day`, where Sunday is 0. `day` is in days since January 1, 1970, which was a Thursday.
 pub(super) const fn weekday(day: i64) -> i64 {
     (day + 4).rem_euclid(7)
 }
@@ -143,12 +154,15 @@ const fn first_day(year: i64, month: i64) -> i64 {
     let months = year * 12 + month - 3;
     let (year, month) = (months.div_euclid(12), months.rem_euclid(12));
     let leap_days = year.div_euclid(4) - year.div_euclid(100) + year.div_euclid(400);
+    // `(153 * month + 2) / 5` is the number of days from March 1 to the start of `month`. 719,468 is the number of days
+    // from March 1 of year 0 to January 1, 1970.
     year * 365 + leap_days + (153 * month + 2) / 5 - 719_468
 }
 
-/// Returns the year, month and day of the month of `day`, which counts days since 1970.
+/// Converts `day`, in days since 1970, to `(year, month, day of the month)`.
 pub(super) const fn date(day: i64) -> (i64, i64, i64) {
-    // 400 years have 4,800 months and 146,097 days. Start one month after the estimate, and walk back.
+    // Estimate the month from the average month length: 400 years have 4,800 months and 146,097 days. The estimate may
+    // be too early, so start one month later and step back to the month that contains `day`.
     let mut months = 1970 * 12 + (day * 4_800).div_euclid(146_097) + 1;
     loop {
         let (year, month) = (months.div_euclid(12), months.rem_euclid(12) + 1);

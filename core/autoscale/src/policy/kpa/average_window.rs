@@ -1,8 +1,10 @@
 //! A sliding-window average of samples that arrive one at a time.
 //!
 //! Dividing by the full length of a 60 s window would make a workload that started 10 s ago look five-sixths idle. The
-//! average therefore covers only the part of the window from the first sample to the last, which also handles a source
-//! that stops reporting. A gap *between* two samples counts as zero.
+//! linear average therefore covers only the time from the first sample to the last. A source that stops reporting does
+//! not look idle either. A gap *between* two samples, however, counts as zero.
+//!
+//! Time is divided into buckets of equal width, which are numbered from time zero.
 //!
 //! Source: `TimedFloat64Buckets` and `WeightedFloat64Buckets` in Knative's `pkg/autoscaler/aggregation`.
 
@@ -25,21 +27,23 @@ pub enum Aggregation {
     /// All buckets weigh the same.
     #[default]
     Linear,
-    /// Newer buckets weigh more: each by a fixed factor more than the previous bucket.
+    /// Newer buckets weigh more. The weight grows by a fixed factor from each bucket to the next.
     WeightedExponential,
 }
 
-/// The maximum number of buckets: enough for the longest stable window, one hour, at one bucket per second.
+/// The maximum number of buckets: enough for Knative's longest window, one hour, at one bucket per second.
 const MAX_BUCKETS: u64 = 3_600;
 
 /// The magnitude to which samples are clamped, so that the sum of 3,600 of them cannot overflow.
 const LARGEST_SAMPLE: f64 = 9_223_372_036_854_775_807.0;
 
-/// The largest share of the exponential weights that may fall outside the window. The weights inside it add up to at
-/// least 0.9999.
+/// The total weight that the exponential average may lose by ignoring buckets older than the window.
+///
+/// The weights of all past buckets would add up to 1, so the weights inside the window add up to at least 0.9999.
 const MAX_WEIGHT_OUTSIDE_WINDOW: f64 = 1.0 - 0.9999;
 
-/// The minimum weight of the newest bucket. Without it, a long exponential window would approach the plain average.
+/// The minimum weight of the newest bucket. Without this minimum, the weights in a long window would be almost equal,
+/// as in the linear average.
 const MIN_NEWEST_WEIGHT: f64 = 0.2;
 
 /// A sliding-window average of samples, kept in fixed-width time buckets.
@@ -54,11 +58,12 @@ pub struct AverageWindow {
     /// The width of a bucket. Never zero.
     #[cfg_attr(feature = "serde", serde(rename = "granularity_micros"))]
     granularity: Micros,
-    /// A ring buffer of the sum in each bucket, indexed by bucket number modulo its length. Never empty.
+    /// A ring buffer that holds the sum of the samples in each bucket. Bucket `n` uses the slot `n % buckets.len()`.
+    /// Never empty.
     buckets: Vec<f64>,
     /// The sum of `buckets`.
     total: f64,
-    /// The numbers of the first and last buckets that were written, counted from time zero.
+    /// The numbers of the first and last buckets that received a sample, or `None` before the first sample.
     written: Option<(u64, u64)>,
     /// The weight of the newest bucket in the exponential average.
     #[cfg_attr(feature = "serde", serde(skip_serializing))]
@@ -161,12 +166,15 @@ impl AverageWindow {
         }
     }
 
-    /// Returns the mean of the buckets from `first` to `last` that are still inside the window, rounded to six
-    /// decimals. `buckets_since_last` is the number of buckets that have started since `last`.
+    /// Returns the mean of the buckets in `first..=last` that are still inside the window, rounded to six decimals.
+    ///
+    /// `buckets_since_last` is the number of buckets that have started after the bucket `last`.
     fn linear(&self, first: u64, last: u64, buckets_since_last: u64) -> f64 {
         if buckets_since_last > 0 && self.duration_of(buckets_since_last) >= self.window {
             return 0.0;
         }
+        // The slots of the buckets after `last` have not been cleared. They still hold samples that have left the
+        // window, so subtract those samples from the total.
         let outdated = (last + 1..=last + buckets_since_last).map(|bucket| self.sum_in(bucket));
         let total = outdated.fold(self.total, |total, value| total - value);
         let bucket_count = (self.buckets() - buckets_since_last).min(last - first + 1);
@@ -174,8 +182,8 @@ impl AverageWindow {
         round(total / to_double(bucket_count) * scale) / scale
     }
 
-    /// Returns the exponentially weighted average. The current bucket has the weight `share`, and each step back in
-    /// time multiplies the weight by `1 - share`.
+    /// Returns the exponentially weighted average. The current bucket has the weight `newest_weight`, and each step
+    /// back in time multiplies the weight by `1 - newest_weight`.
     fn exponential(&self, last: u64, buckets_since_last: u64) -> f64 {
         if self.duration_of(buckets_since_last) > self.window {
             return 0.0;
@@ -197,7 +205,8 @@ impl AverageWindow {
         self.written = Some((bucket, bucket));
     }
 
-    /// Empties the slots of the buckets `last + 1..=bucket`, which still hold samples from one window earlier.
+    /// Empties the slots that the buckets `last + 1..=bucket` will use. These slots still hold samples from one window
+    /// earlier.
     fn clear(&mut self, last: u64, bucket: u64) {
         for outdated in last + 1..=bucket {
             let slot = self.slot_of(outdated);
@@ -231,8 +240,10 @@ impl AverageWindow {
     }
 }
 
-/// Returns the weight of the newest of `count` buckets. It is large enough that at most [`MAX_WEIGHT_OUTSIDE_WINDOW`] of the
-/// total weight falls outside the window.
+/// Returns the weight of the newest bucket in a window of `count` buckets.
+///
+/// The buckets older than the window have a total weight of `(1 - weight)^count`. The result is large enough to keep
+/// that total at or below [`MAX_WEIGHT_OUTSIDE_WINDOW`].
 fn newest_bucket_weight(count: u64) -> f64 {
     let decay = root(MAX_WEIGHT_OUTSIDE_WINDOW, count);
     (1.0 - decay).max(MIN_NEWEST_WEIGHT)
@@ -286,8 +297,9 @@ pub enum WindowError {
     Inconsistent,
 }
 
-/// The serialized form of an [`AverageWindow`], before validation. Any JSON parser restores samples that are whole
-/// numbers exactly.
+/// The serialized form of an [`AverageWindow`], before validation.
+///
+/// The sums are saved as doubles. If the samples are whole numbers, any JSON parser restores the sums exactly.
 #[cfg(feature = "serde")]
 #[derive(serde::Deserialize)]
 struct StoredWindow {

@@ -1,8 +1,16 @@
-//! The decider: computes a pod count from the stable and panic averages. One run of it is called a tick.
+//! The decider: computes a pod count from two averages of the load. One run of the decider is called a tick.
 //!
-//! The order of the steps matters, and follows Knative. The rate limits are applied before the activation scale, which
-//! may exceed them. The panic threshold is compared with the pod count *before* rate limiting, because a low rate limit
-//! would otherwise hide every burst. The burst capacity uses only the panic average.
+//! Normally the average over the long *stable window* decides. If the average over the short *panic window* shows a
+//! burst, the decider enters *panic mode*, in which it removes no pods.
+//!
+//! The order of the steps matters, and follows Knative:
+//!
+//! 1. Each average is converted to the number of pods that it needs.
+//! 2. The rate limits are applied to both counts.
+//! 3. Both counts are raised to the activation scale (the minimum under any load), even beyond the rate limits.
+//! 4. The mode is chosen from the panic window's count in step 1. The limited count is not used, because a low rate
+//!    limit would hide every burst.
+//! 5. The scale-down delay is applied.
 
 use libm::{ceil, floor};
 
@@ -18,7 +26,8 @@ pub struct DeciderSpec {
     pub target: f64,
     /// The maximum load that one pod can handle.
     pub total_per_pod: f64,
-    /// Spare capacity to keep for bursts, in units of load; -1 for unlimited.
+    /// The spare capacity to keep for bursts, in units of load, or -1 for unlimited. It affects only
+    /// [`Tick::excess_burst`], not the pod count.
     pub target_burst_capacity: f64,
     /// The ratio of needed pods to ready pods at which panic mode starts.
     pub panic_threshold: f64,
@@ -30,7 +39,7 @@ pub struct DeciderSpec {
     pub stable_window: Micros,
     /// How long a lower pod count must have been sufficient before scaling down.
     ///
-    /// It is read only when the [`State`] is created.
+    /// The delay is read once, when the [`State`] is created. Later changes have no effect on that state.
     pub scale_down_delay: Micros,
     /// Whether requests can still reach the pods. If `false`, a scale-down is neither limited nor delayed.
     pub reachable: bool,
@@ -72,8 +81,8 @@ pub struct State {
 impl State {
     /// Creates the initial state of an autoscaler that starts at `now` with `ready_pods` ready pods.
     ///
-    /// With more than one pod, the autoscaler starts in panic mode. A restart loses the averages, so no pod may be
-    /// removed until there are new ones.
+    /// With more than one pod, the autoscaler starts in panic mode, which removes no pods. A restart loses the
+    /// averages, and this keeps the fleet from shrinking before there are new averages.
     pub fn created(spec: &DeciderSpec, ready_pods: u32, now: Micros) -> Self {
         Self {
             panic_since: (ready_pods > 1).then_some(now),
@@ -110,8 +119,8 @@ impl State {
         self.max_panic_pods
     }
 
-    /// Enters or extends panic mode if `over_threshold`. Leaves it once the load has been below the threshold for
-    /// strictly longer than `stable_window`.
+    /// Enters or extends panic mode if `over_threshold` is true. Leaves panic mode once the load has been below the
+    /// threshold for strictly longer than `stable_window`.
     fn update_panic_mode(&mut self, over_threshold: bool, stable_window: Micros, now: Micros) {
         if over_threshold {
             self.panic_since = Some(now);
@@ -152,7 +161,7 @@ pub struct Tick {
     pub stable: u32,
     /// The pod count for the panic window after applying the rate limits and the activation scale.
     pub panic: u32,
-    /// Whether `panic_needed` is at least the threshold times the ready pods.
+    /// Whether `panic_needed` is at least the panic threshold times the number of ready pods.
     pub over_panic_threshold: bool,
     /// The mode that this tick was decided in.
     pub mode: Mode,
@@ -160,10 +169,10 @@ pub struct Tick {
     pub undelayed: u32,
     /// The final desired pod count.
     pub desired: u32,
-    /// The capacity left after subtracting the load and the target burst capacity.
+    /// The capacity of the ready pods, minus the panic-window load and the target burst capacity. A negative value
+    /// means that requests should be buffered.
     ///
-    /// A negative value means that requests should be buffered. It is 0 if the target burst capacity is zero, and -1 if
-    /// that is unlimited.
+    /// Two settings give a fixed value: a target burst capacity of zero gives 0, and an unlimited one gives -1.
     pub excess_burst: i32,
 }
 
@@ -172,8 +181,11 @@ impl Decider {
     ///
     /// # Errors
     ///
-    /// Fails if a number is not finite, the target, panic threshold or a rate is not positive, or a capacity is
-    /// negative. The burst capacity may be -1.
+    /// Fails in these cases:
+    ///
+    /// - A number is not finite.
+    /// - The target, the panic threshold or a rate is not positive.
+    /// - A capacity is negative, except for a burst capacity of -1.
     pub fn new(spec: DeciderSpec) -> Result<Self, SpecError> {
         let positive = [
             (SpecField::Target, spec.target),
@@ -218,7 +230,8 @@ impl Decider {
             return Err(NotFinite);
         }
         let spec = &self.spec;
-        // The rate limits multiply the ready count. Use at least one, or an empty fleet could never grow.
+        // The rate limits are multiples of the ready count. Count at least one pod, because otherwise the scale-up
+        // limit of an empty fleet would be zero.
         let ready = from_i64(i64::from(load.ready_pods.max(1)));
         let max_scale_up = ceil(spec.max_scale_up_rate * ready);
         let max_scale_down = if spec.reachable {
@@ -262,7 +275,8 @@ impl Decider {
         })
     }
 
-    /// Raises `limited` to the activation scale if any pods are needed, even if that exceeds the rate limits.
+    /// Raises the rate-limited count `limited` to the activation scale if any pods are `needed`. The result may exceed
+    /// the rate limits.
     fn apply_activation_scale(&self, needed: f64, limited: u32) -> u32 {
         if self.spec.activation_scale > 1 && needed > 0.0 {
             limited.max(self.spec.activation_scale)

@@ -1,8 +1,9 @@
 //! The scale-down delay: a sliding-window maximum of the recent desired pod counts.
 //!
-//! Storing every count and scanning for the maximum on each tick would take quadratic time. A count that is smaller
-//! than a later one can never be the maximum again, so the window keeps only a decreasing sequence, oldest and largest
-//! first (R. Harter's "ascending minima" algorithm). Each tick costs O(1) amortized.
+//! The autoscaler computes a desired count on every tick (evaluation). Scanning all recent counts for the maximum on
+//! each tick would take quadratic time. A count that is smaller than a later count can never be the maximum again, so
+//! the window drops it. The remaining counts decrease from oldest to newest, and the oldest is the maximum (R. Harter's
+//! "ascending minima" algorithm, applied to maxima). Each tick costs O(1) amortized.
 //!
 //! As in Knative's `max.TimeWindow`, time is divided into buckets of one tick (2 s). A count can therefore expire up to
 //! one tick before the delay has passed.
@@ -20,14 +21,15 @@ pub const TICK_INTERVAL: Micros = Micros::from_secs(2);
 pub struct DelayWindow {
     /// The number of buckets in the window. At least one.
     buckets: u64,
-    /// Pairs of bucket number and pod count, at most one per bucket. Bucket numbers ascend and pod counts descend.
+    /// The counts that can still become the maximum, as `(bucket number, pod count)`, at most one per bucket. Bucket
+    /// numbers ascend and pod counts descend.
     maxima: VecDeque<(u64, u32)>,
 }
 
 impl DelayWindow {
     /// Creates a window that postpones scale-downs by `delay`, or returns `None` if `delay` is zero.
     ///
-    /// A one-bucket window differs from no window: of two counts in the same bucket, it returns the larger.
+    /// Even the shortest delay above zero has an effect: a count cannot fall below an earlier count in the same bucket.
     pub fn new(delay: Micros) -> Option<Self> {
         (delay > Micros::ZERO).then(|| Self {
             buckets: delay.0.div_ceil(TICK_INTERVAL.0),
@@ -54,6 +56,7 @@ impl DelayWindow {
             }
             self.maxima.pop_front();
         }
+        // If this bucket still has an entry, that entry's count is larger than `pods`, so keep it.
         if self.maxima.back().is_none_or(|&(last, _)| last != bucket) {
             self.maxima.push_back((bucket, pods));
         }

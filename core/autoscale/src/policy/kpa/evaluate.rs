@@ -1,8 +1,10 @@
-//! Evaluates a fleet: samples its load, runs one tick of the decider, and handles scaling to zero.
+//! Evaluates a fleet: samples its load, runs Knative's scaling calculation (the decider), and handles scaling to zero.
 //!
-//! Knative scrapes its pods every second and sums the samples in buckets. Here the fleet is sampled once per
-//! evaluation, so a bucket is as wide as the evaluation interval. Each sample covers the time since the previous
+//! Knative scrapes its pods every second and sums the samples in time buckets. This strategy samples the fleet once per
+//! evaluation, so a bucket is as wide as the evaluation interval. Each sample fills all buckets since the previous
 //! evaluation, so a late or repeated evaluation does not distort the average.
+//!
+//! `rules.enforces(..)` is always true, except in mutation tests, which turn off one rule to inject a bug.
 
 use libm::floor;
 
@@ -24,32 +26,34 @@ const MAX_BUCKETS: u64 = 3_600;
 pub struct KpaState {
     /// The decider's state, or `None` before the first evaluation with load data.
     decider: Option<State>,
+    /// The averaging windows, or `None` before the first evaluation.
     windows: Option<Windows>,
-    /// The scale-to-zero state, or `None` until an evaluation has load data and bounds that allow zero nodes.
+    /// The progress of scaling to or from zero. `None` until the first evaluation that has both load data and a minimum
+    /// fleet size of zero.
     activity: Option<Activity>,
 }
 
-/// The stable and panic averaging windows.
+/// The two windows over which the load is averaged: the long stable window and the short panic window.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Windows {
     stable: AverageWindow,
     panic: AverageWindow,
-    /// The time up to which all buckets have been processed, whether or not they received a sample.
+    /// The time up to which buckets have been filled. A bucket also counts as filled if its evaluation had no sample.
     #[cfg_attr(feature = "serde", serde(rename = "covered_micros"))]
     covered: Option<Micros>,
 }
 
 impl KpaState {
-    /// Returns the decider's panic mode and scale-down delay state, or `None` before the first evaluation with load
-    /// data.
+    /// Returns the decider's state, which tracks panic mode and the scale-down delay. Returns `None` before the first
+    /// evaluation with load data.
     pub const fn decider(&self) -> Option<&State> {
         self.decider.as_ref()
     }
 }
 
 impl Kpa {
-    /// Records a load sample and runs one tick of the decider. O(buckets since the last evaluation).
+    /// Records a load sample and runs the decider once. O(buckets since the last evaluation).
     pub(crate) fn evaluate(&self, state: &mut KpaState, input: &Input<'_>) -> KpaRecord {
         let now = input.now;
         let windows = self.ensure_windows(&mut state.windows, input.interval);
@@ -68,11 +72,14 @@ impl Kpa {
             stable: 0.0,
             panic: 0.0,
         };
+        // Without load data, the fleet keeps its size. Only a mutation test uses `zero_load` instead.
         let Some(load) =
             load.or((!input.rules.enforces(Rule::KpaSilenceHolds)).then_some(zero_load))
         else {
             return record;
         };
+        // A decider that starts with several pods begins in panic mode, so it removes no pods until it has new
+        // averages.
         let initial_pods = if input.rules.enforces(Rule::KpaStartsInPanic) {
             load.ready_pods
         } else {
@@ -94,15 +101,16 @@ impl Kpa {
             panic: to_i64(floor(load.panic)),
             tick,
         });
-        // If the minimum is above zero, the guards keep the last node.
+        // With a minimum above zero, no scale-to-zero procedure is needed: the policy later raises the proposed size to
+        // that minimum.
         if input.bounds.min_nodes() == 0 {
             record.sleep = self.apply_scale_to_zero(&mut state.activity, &mut record.nodes, input);
         }
         record
     }
 
-    /// Returns the averaging windows. Creates empty ones if there are none, or if the settings or `interval` no longer
-    /// match them.
+    /// Returns the averaging windows. Creates empty windows on the first call, and whenever the settings or `interval`
+    /// have changed the windows' parameters.
     fn ensure_windows<'a>(
         &self,
         windows: &'a mut Option<Windows>,
@@ -152,7 +160,8 @@ impl Kpa {
         }
         let settings = self.settings();
         let mut scale_to_zero = settings.scale_to_zero;
-        // If the signal is measured only on nodes, an empty fleet would never see the load that should start it again.
+        // Keep the last node if the load is measured only on nodes, because an empty fleet would never see new load and
+        // could not start again.
         scale_to_zero.enabled &= settings.signal.can_scale_from_zero(input.observation);
         let updated = activity.unwrap_or(previous);
         let decision = scale_to_zero.decide(0, updated, settings.stable_window, now);
@@ -160,7 +169,8 @@ impl Kpa {
             ZeroDecision::Scale(nodes) => nodes,
             ZeroDecision::KeepOne { .. } => 1,
             ZeroDecision::Deactivate => {
-                // This decision itself tells the request buffer to take over, so buffering starts now.
+                // Knative waits for confirmation that requests are routed through its request buffer. This strategy
+                // gets no confirmation: the `Deactivate` decision is the signal to buffer, so buffering starts now.
                 *activity = Some(Activity::Inactive {
                     since: now,
                     buffered_since: Some(now),
@@ -176,7 +186,9 @@ impl Kpa {
 /// Returns the next activity state, given the numbers of `desired` and `ready` nodes.
 const fn next_activity(previous: Activity, desired: u32, ready: u32, now: Micros) -> Activity {
     match (previous, desired, ready) {
+        // An inactive fleet stays inactive until nodes are desired. An activating fleet waits for a ready node.
         (Activity::Inactive { .. }, 0, _) | (Activity::Activating { .. }, _, 0) => previous,
+        // An active fleet stays active, unless nodes are desired and none is ready.
         (Activity::Active { .. }, ..) if desired == 0 || ready > 0 => previous,
         (_, _, 0) => Activity::Activating { since: now },
         _ => Activity::Active { since: now },
@@ -184,7 +196,8 @@ const fn next_activity(previous: Activity, desired: u32, ready: u32, now: Micros
 }
 
 impl Windows {
-    /// Records the sample `seen` in every bucket since the previous evaluation.
+    /// Records `sample` in every bucket since the previous evaluation. Does nothing if the bucket of `now` is already
+    /// filled.
     fn record_sample(&mut self, sample: Option<Seen>, now: Micros) {
         let granularity = self.stable.granularity();
         let bucket = |at: Micros| at.0 / granularity.0;

@@ -1,6 +1,6 @@
 //! The algorithm of the Knative Pod Autoscaler, with a stable window and a panic window.
 //!
-//! The fleet's total load is averaged over a stable window (60 s) and over a panic window (a tenth of that). The stable
+//! The fleet's total load is averaged over a stable window (60 s by default) and over a panic window (6 s). The stable
 //! average alone would react late to every burst, and the panic average alone would follow every dip. The stable
 //! average therefore decides until the panic average needs twice as many pods as are ready. The autoscaler then enters
 //! *panic mode*: it uses the larger of the two averages, and removes no pods until the burst has been over for a whole

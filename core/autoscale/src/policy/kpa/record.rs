@@ -1,4 +1,7 @@
-//! The record of one KPA evaluation, and its explanation.
+//! The record of one evaluation of the Knative Pod Autoscaler (KPA), and its explanation.
+//!
+//! The KPA averages the load over a long *stable window* and a short *panic window*. One run of its decider, called a
+//! *tick*, turns the two averages into a pod count. Each node of the fleet counts as one pod.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -20,9 +23,10 @@ pub struct KpaRecord {
     pub current: u32,
     /// The current load sample, or `None` if it is missing.
     pub seen: Option<Seen>,
-    /// The load averages and the decider's result, or `None` if the stable window has no samples.
+    /// The load averages and the pod count computed from them, or `None` if the stable window has no samples.
     pub reading: Option<Reading>,
-    /// The scale-to-zero decision, present if no nodes are needed and the bounds allow zero.
+    /// The decision on whether to scale to zero yet. `None` unless no nodes are needed and the minimum fleet size is
+    /// zero.
     pub sleep: Option<Sleep>,
     /// The fleet size that the strategy proposes.
     pub nodes: u32,
@@ -40,7 +44,7 @@ pub struct Reading {
     pub tick: Tick,
 }
 
-/// The decision on whether the fleet may scale to zero yet, recorded when an evaluation finds that no nodes are needed.
+/// The decision on whether a fleet that needs no nodes may scale to zero yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sleep {
@@ -57,7 +61,7 @@ pub enum KpaRule {
     StableWindow,
     /// The average load over the panic window needed more nodes and determined the size.
     PanicWindow,
-    /// Panic mode prevented a scale-down.
+    /// Panic mode, which a burst of load starts, prevented a scale-down.
     Panic,
     /// The maximum scale-up rate limited the size.
     MaxScaleUpRate,
@@ -65,7 +69,7 @@ pub enum KpaRule {
     MaxScaleDownRate,
     /// The size was raised to the activation scale, the minimum for a fleet with any load.
     ActivationScale,
-    /// More nodes were needed within the scale-down delay, so they are kept.
+    /// The fleet keeps a larger size that it needed recently, because the scale-down delay has not passed.
     ScaleDownDelay,
     /// The scale-to-zero procedure determined the size.
     ScaleToZero,
@@ -86,7 +90,7 @@ impl_display!(KpaRule {
 });
 
 impl KpaRecord {
-    /// Returns the fleet size that this evaluation proposed, before guards are applied.
+    /// Returns the fleet size that this evaluation proposed, before the policy's guards (safety limits) are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -137,6 +141,8 @@ impl KpaRecord {
         }
     }
 
+    /// Returns the description and the value of the explanation step for the load. The other functions that return a
+    /// pair of strings do the same for their steps.
     fn demand_step(&self) -> (String, String) {
         let now = match self.seen {
             None => String::from("no current sample"),
@@ -160,16 +166,19 @@ impl KpaRecord {
 impl Tick {
     /// Returns the rule that determined the desired pod count in this tick.
     pub fn rule(&self) -> KpaRule {
+        // Check the stages from last to first, and report the last stage that changed the count.
         if self.desired != self.undelayed {
             return KpaRule::ScaleDownDelay;
         }
+        // `needed` is the count that the deciding window's load needs. `adjusted` is that count after the rate limits
+        // and the activation scale.
         let (adjusted, needed, window_rule) = match self.mode {
             Mode::Panic if self.panic > self.stable => {
                 (self.panic, self.panic_needed, KpaRule::PanicWindow)
             }
             Mode::Panic | Mode::Stable => (self.stable, self.stable_needed, KpaRule::StableWindow),
         };
-        // As in `Decider::tick`, the scale-up limit is applied last, so it wins if the two limits cross.
+        // As in `Decider::tick`, the scale-up limit is applied last, so it wins if it is below the scale-down limit.
         let rate_limited = needed.max(self.max_scale_down).min(self.max_scale_up);
         if self.undelayed > adjusted {
             KpaRule::Panic
@@ -185,6 +194,7 @@ impl Tick {
     }
 }
 
+/// Returns the explanation step to mark as binding (decisive) when `rule` determined the size.
 const fn binding_step(rule: KpaRule) -> StepName {
     match rule {
         KpaRule::StableWindow | KpaRule::PanicWindow => StepName::Proposals,

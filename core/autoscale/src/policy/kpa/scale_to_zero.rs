@@ -17,7 +17,8 @@ use crate::Micros;
 pub struct ScaleToZero {
     /// Whether the fleet may scale to zero. If `false`, one pod stays.
     pub enabled: bool,
-    /// How long requests must have been routed through the request buffer before the last pod is removed.
+    /// How long requests must have been routed through the request buffer (Knative's activator) before the last pod is
+    /// removed.
     #[cfg_attr(feature = "serde", serde(rename = "grace_period_micros"))]
     pub grace_period: Micros,
     /// The minimum time that the last pod is kept after the load is gone.
@@ -59,7 +60,8 @@ pub enum Activity {
     Inactive {
         /// The time when the workload became inactive.
         since: Micros,
-        /// The time since which requests are routed through the buffer, or `None` until that is confirmed.
+        /// The time since which requests have been routed through the buffer, or `None` until the new route is
+        /// confirmed.
         buffered_since: Option<Micros>,
     },
 }
@@ -76,7 +78,7 @@ pub enum ZeroDecision {
         /// The time for which the last pod must still be kept.
         remaining: Micros,
     },
-    /// Route requests through the buffer from now on, and keep the pods for now.
+    /// Start routing requests through the buffer, but do not remove any pod yet.
     Deactivate,
     /// Keep the current pod count and wait.
     Wait {
@@ -104,6 +106,7 @@ impl ScaleToZero {
         match activity {
             Activity::Activating { since } => self.decide_while_activating(now.since(since)),
             Activity::Active { since } => {
+                // `a.since(b)` is `a - b`, saturating at zero.
                 let remaining = stable_window.since(now.since(since));
                 if remaining == Micros::ZERO {
                     ZeroDecision::Deactivate
@@ -122,7 +125,8 @@ impl ScaleToZero {
         }
     }
 
-    /// Waits for an activation that began `age` ago. After the timeout, treats it as failed and scales to zero.
+    /// Waits for an activation that began `age` ago. After the timeout, the activation counts as failed, and the
+    /// workload scales to zero.
     fn decide_while_activating(&self, age: Micros) -> ZeroDecision {
         if age >= self.activation_timeout {
             ZeroDecision::Scale(0)
@@ -133,14 +137,19 @@ impl ScaleToZero {
         }
     }
 
-    /// Waits for the retention and grace periods. `idle` is the time since the workload became inactive, and `buffered`
-    /// is the time since requests were first routed through the buffer.
+    /// Waits for the retention period and the grace period, and then scales to zero.
+    ///
+    /// `inactive_for` is the time since the workload became inactive. `buffered_for` is the time since requests were
+    /// first routed through the buffer.
     fn decide_while_inactive(&self, inactive_for: Micros, buffered_for: Micros) -> ZeroDecision {
+        // Once the workload has been inactive for the longer of the two periods, it scales to zero, even if buffering
+        // began late.
         if inactive_for >= self.grace_period.max(self.pod_retention) {
             return ZeroDecision::Scale(0);
         }
         let retention_left = self.pod_retention.since(inactive_for);
         let grace_left = self.grace_period.since(buffered_for);
+        // Wait for the retention period first, and then for the rest of the grace period.
         match (retention_left, grace_left) {
             (Micros::ZERO, Micros::ZERO) => ZeroDecision::Scale(0),
             (Micros::ZERO, remaining) | (remaining, _) => ZeroDecision::Wait {
@@ -152,7 +161,7 @@ impl ScaleToZero {
 
 /// Clamps `pods` to Knative's bounds, where a `max_pods` of zero means no upper limit.
 ///
-/// If the bounds are crossed, `min_pods` is checked first.
+/// `min_pods` is checked first, which matters only if `min_pods` is above `max_pods`.
 pub const fn apply_bounds(min_pods: u32, max_pods: u32, pods: u32) -> u32 {
     if pods < min_pods {
         min_pods

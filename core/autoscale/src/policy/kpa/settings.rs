@@ -12,13 +12,13 @@ use crate::text::impl_display;
 
 /// The unvalidated settings of the Knative Pod Autoscaler strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Loads are in thousandths of the signal's unit.
+/// In JSON, every field is optional and times are in microseconds. Loads are in thousandths of the unit of `signal`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct KpaSettings {
-    /// The signal that measures the load.
+    /// The metric that measures the load.
     pub signal: Signal,
     /// The load that one node can carry (`container-concurrency-target-default`).
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
@@ -26,21 +26,24 @@ pub struct KpaSettings {
     /// The target load per node, in percent of its capacity (`container-concurrency-target-percentage`).
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 100)))]
     pub target_percentage: u32,
-    /// The spare capacity to keep for bursts, or -1 for unlimited (`target-burst-capacity`). It determines whether
-    /// requests should be buffered, and does not affect the node count.
+    /// The spare capacity to keep for bursts, or -1 for unlimited (`target-burst-capacity`). With less spare capacity
+    /// than this, the strategy reports that requests should be buffered. The node count is not affected.
     #[cfg_attr(feature = "schema", schemars(range(min = -1)))]
     pub target_burst_capacity: i64,
-    /// The length of the stable averaging window, from 6 s to one hour. Knative uses whole seconds.
+    /// The length of the stable window, over which the load is normally averaged, from 6 s to one hour. Knative uses
+    /// whole seconds.
     #[cfg_attr(feature = "serde", serde(rename = "stable_window_micros"))]
     #[cfg_attr(
         feature = "schema",
         schemars(range(min = 6_000_000, max = 3_600_000_000_u64))
     )]
     pub stable_window: Micros,
-    /// The length of the panic window in percent of the stable window, from 1 to 100.
+    /// The length of the panic window, a shorter average that detects bursts. In percent of the stable window, from 1
+    /// to 100.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 100)))]
     pub panic_window_percentage: u32,
-    /// The ratio of needed nodes to ready nodes at which panic mode starts, in percent, from 110 to 1,000.
+    /// The ratio of needed nodes to ready nodes at which panic mode starts, in percent, from 110 to 1,000. In panic
+    /// mode, the fleet follows the larger of the two averages and does not shrink.
     #[cfg_attr(feature = "schema", schemars(range(min = 110, max = 1_000)))]
     pub panic_threshold_percentage: u32,
     /// The largest factor by which the fleet may grow in one step, in thousandths. Must be above 1,000.
@@ -64,8 +67,10 @@ pub struct KpaSettings {
 impl Default for KpaSettings {
     /// Returns Knative's defaults.
     ///
-    /// These are a target of 70%, a stable window of 60 s, a panic window of 6 s, panic at 200%, scaling up by at most
-    /// a factor of 1,000 and down by at most half, a burst of 2.11 nodes (211 requests at 100 per pod), and no delay.
+    /// - The target is 70% of a node's capacity.
+    /// - The stable window is 60 s, and the panic window is 6 s. Panic mode starts at 200%.
+    /// - One step may multiply the fleet size by 1,000, or halve it. There is no scale-down delay.
+    /// - The burst capacity is 2.11 nodes, which corresponds to Knative's 211 requests at 100 requests per pod.
     fn default() -> Self {
         Self {
             signal: Signal::Work,
@@ -96,7 +101,7 @@ impl Default for KpaSettings {
 pub struct Kpa {
     /// The validated settings. The windows and percentages are within Knative's ranges.
     settings: KpaSettings,
-    /// The decider built from `settings`.
+    /// The scaling calculation, configured from `settings`.
     pub(super) decider: Decider,
 }
 

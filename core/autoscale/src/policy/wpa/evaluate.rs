@@ -1,4 +1,9 @@
-//! Evaluates a fleet: computes each metric's proposal and reconciles the largest one.
+//! Evaluates a fleet with the Watermark Pod Autoscaler.
+//!
+//! Each metric is compared with its low and high thresholds (watermarks), and proposes a size. `reconcile` then
+//! applies the size limits and waiting times to the largest proposal.
+//!
+//! `rules.enforces(..)` is always true, except in mutation tests, which turn off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -24,7 +29,8 @@ impl WpaState {
         &self.status
     }
 
-    /// Records an executed change. A change in either direction starts both forbidden windows.
+    /// Records an executed change. A change in either direction starts the cooldowns (forbidden windows) of both
+    /// directions.
     pub(crate) const fn executed(&mut self, change: Executed) {
         self.status.last_scale = Some(change.at);
     }
@@ -41,6 +47,7 @@ impl Wpa {
             current: input.current,
         };
         let available = availability.check(self.settings().min_available_replica_percentage);
+        // If too few nodes are ready, count none as ready, so that no metric makes a proposal.
         let ready = available.unwrap_or(if input.rules.enforces(Rule::WpaWaitsForReadiness) {
             0
         } else {
@@ -69,12 +76,14 @@ impl Wpa {
             return record;
         };
         state.status.observe(outside, input.now);
+        // The default `Outside` means that no metric is beyond a watermark.
         let regime = if outside == Outside::default() {
             Regime::Stable
         } else {
             Regime::Unstable
         };
         let scale = Scale {
+            // This strategy uses the requested size both as the requested (`ordered`) and as the existing pod count.
             ordered: input.current,
             current: input.current,
             ready,
@@ -95,10 +104,13 @@ impl Wpa {
 }
 
 impl WpaMetric {
+    /// Reads the metric and computes its proposal. There is no proposal if the metric is missing or `ready` is zero.
     fn evaluate(&self, ready: u32, input: &Input<'_>) -> MetricRecord {
         let seen = self.signal.read(input);
         let sum = seen.as_ref().map(|seen| match self.watermarks.algorithm {
+            // The value is compared as it is: a per-node average, or the total of a fleet-wide metric.
             super::Algorithm::Absolute => self.signal.query_value(seen),
+            // `propose` divides this total by the number of ready nodes.
             super::Algorithm::Average => seen.total,
         });
         let proposal = sum.filter(|_| ready > 0).map(|sum| {

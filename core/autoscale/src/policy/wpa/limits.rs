@@ -1,4 +1,4 @@
-//! The replica bounds, and the velocity limits on the size of one scaling step.
+//! The replica bounds, and the velocity limits: Datadog's term for limits on the size of one scaling step.
 
 use libm::floor;
 
@@ -9,22 +9,27 @@ use crate::text::impl_display;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Limits {
-    /// The minimum replica count. If it is zero, a scale-down has no velocity limit, but one pod stays.
+    /// The minimum replica count.
+    ///
+    /// Zero is a special case: the scale-down velocity limit does not apply, and the effective minimum is one pod.
     pub min: u32,
     /// The maximum replica count.
     pub max: u32,
     /// The largest scale-up step, in thousandths of a percent of the current count.
     ///
-    /// A step of one pod is always allowed, except that zero forbids scaling up.
+    /// For example, 50,000 allows 50%. Any factor above zero allows at least one pod. A factor of zero forbids scaling
+    /// up.
     pub scale_up_factor: i64,
     /// The largest scale-down step, in thousandths of a percent of the current count.
     ///
-    /// A step of one pod is always allowed, except that zero forbids scaling down.
+    /// For example, 20,000 allows 20%. Any factor above zero allows at least one pod. A factor of zero forbids scaling
+    /// down.
     pub scale_down_factor: i64,
 }
 
-/// The bound or rate limit, if any, that changed the proposed replica count, named as in Datadog's `ScalingLimited`
-/// condition.
+/// The bound or velocity limit, if any, that changed the proposed replica count.
+///
+/// The variants are named after the reasons in Datadog's `ScalingLimited` condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -80,8 +85,9 @@ impl Limits {
 
     /// Clamps `desired` to the velocity limits and then to the replica bounds.
     ///
-    /// A velocity-limited scale-down is cancelled if it would end above the number of `ready` pods, unless none is
-    /// ready. The unready pods are already missing capacity.
+    /// A scale-down that exceeds the velocity limit normally stops at that limit. It is cancelled instead if fewer pods
+    /// are `ready` than the limited count, because the unready pods have already reduced the capacity by more than the
+    /// limit allows. This exception does not apply if no pod is ready.
     pub fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
         let (lowest, reason) = self.lower_limit(current, desired, ready);
         if desired < lowest {
@@ -112,7 +118,8 @@ impl Limits {
     fn lower_limit(&self, current: u32, desired: u32, ready: u32) -> (u32, LimitReason) {
         let limit = self.scale_down_limit(current);
         if self.min == 0 {
-            // Datadog's controller has no named reason for this case.
+            // A minimum of zero still keeps one pod. Datadog's controller names no reason for this, so report
+            // `TooFewReplicas`.
             (1, LimitReason::TooFewReplicas)
         } else if desired >= limit {
             (self.min, LimitReason::TooFewReplicas)

@@ -2,9 +2,12 @@
 //! between two watermarks.
 //!
 //! Between the two watermarks, nothing happens by default, so small deviations cause no scaling. Outside them, the
-//! count changes to bring the metric back *to the watermark that was crossed*. Each step is limited to a percentage of
-//! the current count (the velocity limit). A step also waits until the cooldown after the last change (the forbidden
-//! window) has ended, and until the metric has been outside the watermarks for long enough (the delay).
+//! replica count changes to bring the metric back *to the watermark that was crossed*. Three rules restrict each
+//! change:
+//!
+//! - The *velocity limit* caps the change at a percentage of the current count.
+//! - The *forbidden window* is a cooldown after the last change.
+//! - The *delay* is the time for which the metric must first stay outside the watermarks.
 //!
 //! | stage | file |
 //! |---|---|

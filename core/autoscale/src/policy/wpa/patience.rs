@@ -1,8 +1,11 @@
 //! Waiting times before scaling: cooldowns (forbidden windows) after a change, and delays after a watermark is crossed.
 //!
-//! With one cooldown for both directions, a scale-down would block an urgent scale-up. Each direction therefore has its
-//! own forbidden window, and a change in either direction starts both. Each direction also has its own delay, during
-//! which a metric must stay beyond the watermark without interruption.
+//! A watermark is a low or high threshold for a metric. A metric beyond a watermark causes scaling.
+//!
+//! With one cooldown length for both directions, the long wait that suits a scale-down would also block an urgent
+//! scale-up. Each direction therefore has its own forbidden window, and a change in either direction starts both
+//! windows. Each direction also has its own delay, during which a metric must stay beyond the watermark without
+//! interruption.
 
 use core::cmp::Ordering;
 
@@ -49,7 +52,7 @@ impl Default for Patience {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Status {
-    /// When the count was last changed.
+    /// The time when the replica count last changed, or `None` if it has never changed.
     #[cfg_attr(feature = "serde", serde(rename = "last_scale_micros"))]
     pub last_scale: Option<Micros>,
     /// The time since which some metric has been above its high watermark, or `None` if none is.
@@ -63,7 +66,8 @@ pub struct Status {
 impl Status {
     /// Records whether any metric is beyond its high or low watermark at `now`, to time the delays.
     ///
-    /// A direction's timer resets when no metric is beyond that watermark.
+    /// `above_since` resets when no metric is above its high watermark. `below_since` resets when no metric is below
+    /// its low watermark.
     pub fn observe(&mut self, outside: Outside, now: Micros) {
         self.above_since = outside.above.then(|| self.above_since.unwrap_or(now));
         self.below_since = outside.below.then(|| self.below_since.unwrap_or(now));
@@ -75,7 +79,8 @@ impl Status {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Regime {
-    /// All metrics are within their watermarks. A change only converges towards a watermark and is not delayed.
+    /// All metrics are within their watermarks. The delays do not apply to a change in this regime, such as a step that
+    /// [converges](super::Converge) on a watermark.
     Stable,
     /// At least one metric is outside its watermarks.
     Unstable,

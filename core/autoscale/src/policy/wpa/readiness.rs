@@ -8,7 +8,7 @@
 pub struct Availability {
     /// The number of ready pods.
     pub ready: u32,
-    /// The total number of pods considered.
+    /// The total number of pods, ready or not.
     pub pods: u32,
     /// The requested replica count.
     pub current: u32,
@@ -17,10 +17,11 @@ pub struct Availability {
 impl Availability {
     /// Checks that enough pods are ready, and returns the ready count to use in calculations.
     ///
-    /// The result is at most `current`, because some ready pods may belong to another workload.
+    /// The result is capped at `current`, because any ready pods beyond the requested count may belong to another
+    /// workload.
     ///
-    /// `min_percentage` is the smallest share of ready pods, in whole percent; the share is
-    /// rounded down before it is compared.
+    /// `min_percentage` is the required share of ready pods. The actual share is rounded down to a whole percent before
+    /// the comparison.
     ///
     /// # Errors
     ///

@@ -1,6 +1,9 @@
-//! Applies the limits and waiting times to the metrics' proposal.
+//! Applies the size limits and waiting times to the replica count that the metrics propose.
 //!
-//! A replica count outside the bounds is corrected immediately, regardless of forbidden windows and delays. It means
+//! The size limits are the replica bounds and the velocity limits, which cap one change. The waiting times are the
+//! forbidden windows (cooldowns after a change) and the delays (how long a metric must stay beyond its threshold).
+//!
+//! A replica count outside the bounds is corrected immediately, regardless of the waiting times. Such a count means
 //! that a person has changed the bounds, so there is no reason to wait.
 
 use super::{Limits, Normalized, Patience, Permission, Regime, Status};
@@ -9,7 +12,7 @@ use crate::Micros;
 /// The requested, existing, ready and proposed pod counts that [`reconcile`] takes as input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scale {
-    /// The most recently requested replica count. Zero disables the autoscaler.
+    /// The most recently requested replica count. Only zero matters: it disables the autoscaler.
     pub ordered: u32,
     /// The number of pods that exist.
     pub current: u32,
@@ -26,7 +29,8 @@ pub struct Scale {
 pub enum ReconcileRule {
     /// The metrics' proposal was applied, within the limits.
     Proposal,
-    /// The count is unchanged because a forbidden window or delay is active, or no change is needed.
+    /// The count is unchanged, because permission to scale was not granted. Either a waiting time is still running, or
+    /// no change is needed.
     Permission,
     /// Autoscaling is disabled because the requested replica count is zero.
     Disabled,

@@ -1,4 +1,7 @@
-//! The record of one WPA evaluation, and its explanation.
+//! The record of one evaluation of Datadog's Watermark Pod Autoscaler (WPA), and its explanation.
+//!
+//! The WPA keeps each metric between a low and a high threshold, called watermarks. Velocity limits cap the size of one
+//! change, and a forbidden window is a cooldown after a change. Each node of the fleet counts as one replica.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -23,7 +26,7 @@ pub struct WpaRecord {
     pub ready: u32,
     /// Each metric's value and proposal, in the order of the metrics.
     pub metrics: Vec<MetricRecord>,
-    /// The reconcile result, or the reason why no size could be computed.
+    /// The result of applying the limits and waiting times, or the reason why no size could be computed.
     pub outcome: Outcome,
     /// The fleet size that the strategy proposes.
     pub nodes: u32,
@@ -33,7 +36,8 @@ pub struct WpaRecord {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MetricRecord {
-    /// The metric's total or average value in thousandths, or `None` if it is missing.
+    /// The metric's value in thousandths, or `None` if the value is missing. Despite the name, the value can be a
+    /// per-node average as well as a total.
     pub sum: Option<i64>,
     /// The metric's proposal, or `None` if there is no data or too few nodes are ready.
     pub proposal: Option<Proposal>,
@@ -70,7 +74,8 @@ pub enum WpaRule {
     HighWatermark,
     /// A metric below its low watermark determined the size.
     LowWatermark,
-    /// The metrics are within their watermarks, and the size moves one step to converge on a watermark.
+    /// The metrics are within their watermarks, but the `converge` option changed the size by one step to move a metric
+    /// closer to a watermark.
     Convergence,
     /// All metrics are within their watermarks.
     WithinWatermarks,
@@ -111,7 +116,7 @@ impl_display!(WpaRule {
 });
 
 impl WpaRecord {
-    /// Returns the fleet size that this evaluation proposed, before guards are applied.
+    /// Returns the fleet size that this evaluation proposed, before the policy's guards (safety limits) are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -143,6 +148,8 @@ impl WpaRecord {
         }
     }
 
+    /// Returns the rule that determined the size when no waiting time blocked the change: a limit if one applied, and
+    /// otherwise the winning metric's position.
     fn rule_of_proposal(&self, regime: Regime, reconciled: &Reconciled) -> WpaRule {
         match reconciled.normalized.reason {
             LimitReason::ScaleUpLimit => WpaRule::ScaleUpLimit,
@@ -183,7 +190,7 @@ impl WpaRecord {
         explanation_steps(binding_step(self.rule()), steps)
     }
 
-    /// Returns a description of each metric relative to its watermarks, or of why too few nodes are available.
+    /// Describes each metric relative to its watermarks. If too few nodes are ready, describes that shortage instead.
     pub fn evidence(&self) -> String {
         match self.outcome {
             Outcome::NotAvailable(reason) => reason.to_string(),
@@ -193,6 +200,8 @@ impl WpaRecord {
         }
     }
 
+    /// Returns the description and the value of the explanation step for the proposals. `waiting_step` and
+    /// `limits_step` do the same for their steps.
     fn proposals_step(&self) -> (String, String) {
         let proposed = |metric: &MetricRecord| {
             metric.proposal.map_or_else(
@@ -229,6 +238,7 @@ impl WpaRecord {
     }
 }
 
+/// Returns the explanation step to mark as binding (decisive) when `rule` determined the size.
 const fn binding_step(rule: WpaRule) -> StepName {
     match rule {
         WpaRule::HighWatermark

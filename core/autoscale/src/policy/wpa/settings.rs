@@ -11,34 +11,42 @@ use crate::policy::signal::Signal;
 
 /// The unvalidated settings of the Watermark Pod Autoscaler strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
-/// guards.
+/// In JSON, every field is optional and times are in microseconds. The minimum and maximum fleet size are not set here,
+/// but in the policy's `guards`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct WpaSettings {
-    /// The metrics and their watermarks. The largest proposal wins. There must be 1 to 64.
+    /// The metrics (1 to 64), each with its low and high thresholds (watermarks). Each metric proposes a fleet size,
+    /// and the largest proposal wins.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Wpa::MAX_METRICS)))]
     pub metrics: Vec<WpaMetric>,
-    /// The largest scale-up step in thousandths of a percent, but at least one node. Zero forbids scaling up.
+    /// The largest scale-up step, in thousandths of a percent of the fleet size: 50,000 allows 50%. Any value above
+    /// zero allows at least one node. Zero forbids scaling up.
     #[cfg_attr(feature = "schema", schemars(range(min = 0)))]
     pub scale_up_limit_factor: i64,
-    /// The largest scale-down step in thousandths of a percent, below 100,000. Zero forbids scaling down.
+    /// The largest scale-down step, in thousandths of a percent of the fleet size: 20,000 allows 20%. The value must be
+    /// below 100,000. Zero forbids scaling down.
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 99_999)))]
     pub scale_down_limit_factor: i64,
     /// The minimum share of ready nodes required for scaling, in percent.
     #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub min_available_replica_percentage: u32,
-    /// The waiting times before scaling: forbidden windows and delays.
+    /// The waiting times before scaling: cooldowns after a change (forbidden windows), and delays after a metric
+    /// crosses a watermark.
     pub patience: Patience,
 }
 
 impl Default for WpaSettings {
     /// Returns CPU watermarks of 50% and 80%, with Datadog's defaults for the other settings.
     ///
-    /// These are a 10% tolerance, steps of at most 50% up and 20% down, forbidden windows of one minute up and five
-    /// minutes down, and no delays.
+    /// Datadog's defaults are:
+    ///
+    /// - a tolerance of 10%
+    /// - steps of at most 50% up and 20% down
+    /// - forbidden windows of one minute for scaling up and five minutes for scaling down
+    /// - no delays
     fn default() -> Self {
         Self {
             metrics: vec![WpaMetric {
@@ -53,17 +61,19 @@ impl Default for WpaSettings {
     }
 }
 
-/// A metric, and the low and high thresholds (watermarks) between which the Watermark Pod Autoscaler keeps it.
+/// A metric, and the low and high thresholds (watermarks) between which the autoscaler keeps that metric.
 ///
-/// The `absolute` algorithm compares the watermarks with the value per ready node, or with a fleet-wide value as it is.
-/// The `average` algorithm divides the total by the number of ready nodes.
+/// `watermarks.algorithm` selects the value that is compared with the watermarks:
+///
+/// - `absolute` uses the average of a per-node metric, or the total of a fleet-wide metric.
+/// - `average` uses the total divided by the number of ready nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct WpaMetric {
-    /// The signal to measure.
+    /// The quantity to measure, such as CPU usage.
     pub signal: Signal,
     /// The low and high watermarks for the signal.
     pub watermarks: Watermarks,
@@ -107,8 +117,11 @@ impl Wpa {
     ///
     /// # Errors
     ///
-    /// Fails if there are no metrics or more than [`Self::MAX_METRICS`], a metric's watermarks are invalid, or a limit
-    /// factor or the minimum ready percentage is out of range.
+    /// Fails in these cases:
+    ///
+    /// - There are no metrics, or more than [`Self::MAX_METRICS`].
+    /// - A metric's watermarks are invalid.
+    /// - A limit factor or `min_available_replica_percentage` is out of range.
     pub fn new(settings: WpaSettings) -> Result<Self, WpaError> {
         let count = settings.metrics.len();
         if count == 0 || count > Self::MAX_METRICS {

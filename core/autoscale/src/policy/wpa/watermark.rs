@@ -49,21 +49,22 @@ pub struct Watermarks {
     /// The high watermark, in thousandths. A value above it causes a scale-up.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub high: i64,
-    /// How far beyond a watermark still counts as inside, in thousandths of the watermark.
+    /// How far a value may lie beyond a watermark without causing scaling, in thousandths of that watermark.
     #[cfg_attr(feature = "serde", serde(default = "default_tolerance"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 1_000)))]
     pub tolerance: i64,
     /// Whether the metric is compared directly or per ready pod.
     #[cfg_attr(feature = "serde", serde(default))]
     pub algorithm: Algorithm,
-    /// The number that proposed counts are rounded up to a multiple of (`replicaScalingAbsoluteModulo`).
+    /// Proposed counts are rounded up to a multiple of this number (`replicaScalingAbsoluteModulo`).
     #[cfg_attr(feature = "serde", serde(default = "default_modulo"))]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub modulo: u32,
     /// The scaling behavior while the metric is between the watermarks.
     #[cfg_attr(feature = "serde", serde(default))]
     pub converge: Converge,
-    /// Whether a value of exactly zero is treated as valid. If not, the metric proposes the number of ready pods.
+    /// Whether a value of exactly zero is treated as valid. If `false`, a zero is not compared with the watermarks, and
+    /// the metric proposes the number of ready pods.
     #[cfg_attr(feature = "serde", serde(default))]
     pub tolerate_zero: bool,
 }
@@ -77,9 +78,9 @@ pub struct Usage {
     pub ready: u32,
     /// The requested replica count.
     pub current: u32,
-    /// The minimum replica count, which limits convergence towards a watermark.
+    /// The minimum replica count. Only [`Converge`] uses it, to limit changes between the watermarks.
     pub min: u32,
-    /// The maximum replica count, which limits convergence towards a watermark.
+    /// The maximum replica count. Only [`Converge`] uses it, to limit changes between the watermarks.
     pub max: u32,
 }
 
@@ -101,7 +102,7 @@ pub enum Position {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Proposal {
-    /// The value compared with the watermarks, in whole thousandths. The comparison itself uses the unrounded value.
+    /// The value that was compared with the watermarks, truncated to whole thousandths after the comparison.
     pub utilization: i64,
     /// The low watermark minus the tolerance, in thousandths.
     pub low: i64,
@@ -113,7 +114,8 @@ pub struct Proposal {
     pub exact: u32,
     /// The proposed replica count.
     ///
-    /// It is never below the current count if the metric is too high, nor above it if the metric is too low.
+    /// A metric above its high watermark never proposes a scale-down, and a metric below its low watermark never
+    /// proposes a scale-up.
     pub replicas: u32,
 }
 
@@ -213,8 +215,10 @@ impl Watermarks {
         to_pods(floor(ready_pods(usage) * compared / from_i64(self.low))).max(1)
     }
 
-    /// Returns the count for a metric between its watermarks: the current count, or one step in the direction that
-    /// [`Converge`] selects.
+    /// Returns the count for a metric between its watermarks.
+    ///
+    /// If [`Converge`] selects a watermark, the count moves by one step of `modulo` pods. The current count is kept if
+    /// that step would push the metric past the watermark, or the count past its bound.
     fn converged_count(&self, usage: &Usage, compared: f64) -> u32 {
         let bounded = |count: f64| clamp(to_pods(count), usage.min.max(1), usage.max);
         match self.converge {
