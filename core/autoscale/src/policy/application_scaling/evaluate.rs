@@ -49,24 +49,24 @@ impl ApplicationScalingState {
             return;
         }
         scaling.resize_state(self);
-        let asked = |policy: &PolicyState| {
+        let proposed_this_direction = |policy: &PolicyState| {
             policy
                 .proposed
                 .is_some_and(|nodes| nodes.cmp(&from) == to.cmp(&from))
         };
-        let is_attributed = self.policies.iter().any(asked);
+        let any_proposed_it = self.policies.iter().any(proposed_this_direction);
         for (index, policy) in self.policies.iter_mut().enumerate() {
-            let acted = if is_attributed {
-                asked(policy)
+            let starts_cooldown = if any_proposed_it {
+                proposed_this_direction(policy)
             } else {
                 to > from || scaling.can_scale_in(index)
             };
             if to < from {
                 (policy.scaled_out, policy.added) = (None, 0);
-                policy.scaled_in = acted.then_some(at).max(policy.scaled_in);
+                policy.scaled_in = starts_cooldown.then_some(at).max(policy.scaled_in);
             } else {
                 policy.scaled_in = None;
-                if acted {
+                if starts_cooldown {
                     policy.scaled_out = Some(at);
                     policy.added = policy.added.saturating_add(to - from);
                 }
@@ -83,14 +83,14 @@ impl ApplicationScaling {
     ) -> ApplicationScalingRecord {
         let (settings, current) = (self.settings(), input.current);
         self.resize_state(state);
-        let (tracking, stepping) = state.policies.split_at_mut(settings.targets.len());
-        let mut alarms = Vec::with_capacity(tracking.len() + stepping.len());
-        let mut cooldown = Micros::ZERO;
-        let mut all_are_low = true;
-        for (policy, state) in settings.targets.iter().zip(tracking.iter_mut()) {
+        let (target_states, step_states) = state.policies.split_at_mut(settings.targets.len());
+        let mut alarms = Vec::with_capacity(target_states.len() + step_states.len());
+        let mut scale_in_wait = Micros::ZERO;
+        let mut targets_allow_scale_in = true;
+        for (policy, state) in settings.targets.iter().zip(target_states.iter_mut()) {
             let record = policy.evaluate(state, input);
-            all_are_low &= policy.disable_scale_in || record.wanted.is_some();
-            cooldown = cooldown.max(remaining_cooldown(
+            targets_allow_scale_in &= policy.disable_scale_in || record.wanted.is_some();
+            scale_in_wait = scale_in_wait.max(remaining_cooldown(
                 state.scaled_in,
                 policy.scale_in_cooldown,
                 input,
@@ -98,20 +98,21 @@ impl ApplicationScaling {
             alarms.push(record);
         }
         let mut is_vetoed = false;
-        for (record, state) in alarms.iter_mut().zip(tracking) {
-            if !all_are_low && record.nodes.is_some_and(|nodes| nodes < current) {
+        for (record, state) in alarms.iter_mut().zip(target_states) {
+            if !targets_allow_scale_in && record.nodes.is_some_and(|nodes| nodes < current) {
                 (record.nodes, is_vetoed) = (None, true);
             }
             state.proposed = record.nodes;
         }
-        for (policy, state) in settings.steps.iter().zip(stepping) {
+        for (policy, state) in settings.steps.iter().zip(step_states) {
             policy.evaluate(state, input, &mut alarms);
-            cooldown = cooldown.max(remaining_cooldown(state.scaled_in, policy.cooldown, input));
+            scale_in_wait =
+                scale_in_wait.max(remaining_cooldown(state.scaled_in, policy.cooldown, input));
         }
         let firing = (0..alarms.len()).filter(|&index| alarms[index].nodes.is_some());
         let winner = firing.rev().max_by_key(|&index| alarms[index].nodes);
         let (rule, nodes) = match winner {
-            Some(index) => self.limit(&alarms[index], current, cooldown),
+            Some(index) => self.limit(&alarms[index], current, scale_in_wait),
             None if is_vetoed => (Rule::OtherTarget, current),
             None if alarms.iter().all(|alarm| alarm.value.is_none()) => {
                 (Rule::MissingData, current)
@@ -127,14 +128,14 @@ impl ApplicationScaling {
     }
 
     /// Applies the suspensions and the remaining scale-in cooldown to the largest proposal.
-    fn limit(&self, winner: &AlarmRecord, current: u32, cooldown: Micros) -> (Rule, u32) {
+    fn limit(&self, winner: &AlarmRecord, current: u32, scale_in_wait: Micros) -> (Rule, u32) {
         let settings = self.settings();
         let nodes = winner.nodes.unwrap_or(current);
         if (nodes > current && settings.suspend_scale_out)
             || (nodes < current && settings.suspend_scale_in)
         {
             (Rule::Suspended, current)
-        } else if nodes < current && cooldown > Micros::ZERO {
+        } else if nodes < current && scale_in_wait > Micros::ZERO {
             (Rule::ScaleInCooldown, current)
         } else if winner.wanted == winner.nodes {
             (Rule::Alarm, nodes)
@@ -150,18 +151,18 @@ impl ApplicationScaling {
 
     fn can_scale_in(&self, index: usize) -> bool {
         let settings = self.settings();
-        let Some(steps) = index.checked_sub(settings.targets.len()) else {
+        let Some(step_index) = index.checked_sub(settings.targets.len()) else {
             return !settings.targets[index].disable_scale_in;
         };
         // A step policy can scale in if it has an alarm on low values. `i64::MIN` breaches such an alarm.
-        let mut alarms = settings.steps[steps].alarms.iter();
+        let mut alarms = settings.steps[step_index].alarms.iter();
         alarms.any(|policy| policy.alarm.is_breached_by(i64::MIN))
     }
 }
 
 impl TargetTracking {
     fn evaluate(&self, state: &mut PolicyState, input: &Input<'_>) -> AlarmRecord {
-        let base = state.base(self.scale_out_cooldown, input);
+        let base = state.scale_out_base(self.scale_out_cooldown, input);
         let mut record = AlarmRecord::new(&self.signal, measure(&self.signal, input), self.target);
         let (value, target) = (record.value.map(i128::from), i128::from(self.target));
         let is_high = value.is_some_and(|value| value > target);
@@ -190,14 +191,14 @@ impl TargetTracking {
 
 impl Steps {
     fn evaluate(&self, state: &mut PolicyState, input: &Input<'_>, records: &mut Vec<AlarmRecord>) {
-        let (base, current) = (state.base(self.cooldown, input), input.current);
+        let (base, current) = (state.scale_out_base(self.cooldown, input), input.current);
         state.breaches.resize(self.alarms.len(), None);
         state.proposed = None;
-        for (policy, breach) in self.alarms.iter().zip(&mut state.breaches) {
+        for (policy, start) in self.alarms.iter().zip(&mut state.breaches) {
             let (alarm, value) = (policy.alarm, measure(&policy.signal, input));
             let mut record = AlarmRecord::new(&policy.signal, value, alarm.threshold);
             record.is_breached = value.is_some_and(|value| alarm.is_breached_by(value));
-            if fires(breach, record.is_breached, alarm.evaluation_periods, input)
+            if fires(start, record.is_breached, alarm.evaluation_periods, input)
                 && let Some(band) = value.and_then(|value| policy.bands.find(alarm.breach(value)))
                 && let Some(adjustment) = policy.adjustment(band)
             {
@@ -213,7 +214,7 @@ impl Steps {
 
 impl PolicyState {
     /// Returns the size that a scale-out starts from: the current size minus the nodes added during the cooldown.
-    fn base(&mut self, cooldown: Micros, input: &Input<'_>) -> u32 {
+    fn scale_out_base(&mut self, cooldown: Micros, input: &Input<'_>) -> u32 {
         if remaining_cooldown(self.scaled_out, cooldown, input) == Micros::ZERO {
             (self.scaled_out, self.added) = (None, 0);
         }
@@ -227,10 +228,15 @@ fn measure(signal: &Signal, input: &Input<'_>) -> Option<i64> {
 
 /// Records whether an alarm is breached, and returns whether the breach has lasted for `minutes`. Each measurement
 /// counts for the whole evaluation interval that precedes it.
-fn fires(since: &mut Option<Micros>, is_breached: bool, minutes: u32, input: &Input<'_>) -> bool {
-    *since = is_breached.then(|| since.unwrap_or(input.now));
-    since.is_some_and(|since| {
-        input.now.since(since) + input.interval >= MINUTE.times(minutes.into())
+fn fires(
+    breach_start: &mut Option<Micros>,
+    is_breached: bool,
+    minutes: u32,
+    input: &Input<'_>,
+) -> bool {
+    *breach_start = is_breached.then(|| breach_start.unwrap_or(input.now));
+    breach_start.is_some_and(|start| {
+        input.now.since(start) + input.interval >= MINUTE.times(minutes.into())
     })
 }
 

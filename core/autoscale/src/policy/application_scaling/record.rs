@@ -135,14 +135,14 @@ impl AlarmRecord {
             Signal::Cpu | Signal::Memory => Percent(value).to_string(),
             _ => Milli(value).to_string(),
         };
-        let waits = if self.is_breached && self.wanted.is_none() {
+        let pending_note = if self.is_breached && self.wanted.is_none() {
             ", but its alarm does not fire yet"
         } else {
             ""
         };
         let side = side(value, self.threshold);
         format!(
-            "{name} is at {}, {side} {}{waits}",
+            "{name} is at {}, {side} {}{pending_note}",
             amount(value),
             amount(self.threshold)
         )

@@ -89,10 +89,10 @@ impl Nomad {
 
     /// Returns the index of the first check that has no samples and is configured to abort the evaluation.
     fn first_failure(&self, records: &[CheckRecord]) -> Option<usize> {
-        let policy = Some(self.settings().on_check_error);
+        let policy_setting = Some(self.settings().on_check_error);
         let mut checks = self.settings().checks.iter().zip(records);
         checks.position(|(check, record)| {
-            record.action.is_none() && on_error(check.on_error, policy) == OnError::Fail
+            record.action.is_none() && on_error(check.on_error, policy_setting) == OnError::Fail
         })
     }
 }
@@ -105,9 +105,11 @@ impl NomadCheck {
         interval: Option<Micros>,
         input: &Input<'_>,
     ) -> CheckRecord {
-        let seen = self.signal.read(input);
-        let value = seen.as_ref().map(|seen| self.signal.query_value(seen));
-        let resampled = match self.strategy {
+        let measured = self.signal.read(input);
+        let value = measured
+            .as_ref()
+            .map(|measured| self.signal.query_value(measured));
+        let resampling = match self.strategy {
             Check::Threshold(tier) => interval.map(|interval| (tier, interval)),
             _ => None,
         };
@@ -117,15 +119,15 @@ impl NomadCheck {
         }
         let lacks_samples =
             series.values.is_empty() && !matches!(self.strategy, Check::FixedValue(_));
-        let mut samples = series.values.len() as u64;
+        let mut sample_count = series.values.len() as u64;
         let action = (!lacks_samples).then(|| {
             let count = i64::from(input.current);
-            let mut action = match resampled {
+            let mut action = match resampling {
                 None => self.strategy.run(count, &series.values),
                 Some((tier, interval)) => {
-                    series.merge_last(&tier);
-                    samples = (self.query_window.0 / interval.0).saturating_add(1);
-                    let within = series.count_within(&tier, input.now, interval, samples);
+                    series.merge_last_two(&tier);
+                    sample_count = (self.query_window.0 / interval.0).saturating_add(1);
+                    let within = series.count_within(&tier, input.now, interval, sample_count);
                     if within < tier.within_bounds_trigger.into() {
                         Action::NONE
                     } else {
@@ -143,7 +145,7 @@ impl NomadCheck {
         });
         CheckRecord {
             value,
-            samples: u32::try_from(samples).unwrap_or(u32::MAX),
+            samples: u32::try_from(sample_count).unwrap_or(u32::MAX),
             action,
         }
     }
@@ -171,7 +173,7 @@ impl Series {
 
     /// Drops the second-newest value if it and the newest are both inside or both outside the tier's bounds. This lets
     /// a long query window fit into [`MAX_SAMPLES`] entries.
-    fn merge_last(&mut self, tier: &Tier) {
+    fn merge_last_two(&mut self, tier: &Tier) {
         if let [.., previous, last] = self.values[..]
             && tier.contains(previous) == tier.contains(last)
             && self.at.len() == self.values.len()
@@ -186,14 +188,14 @@ impl Series {
     /// lie within the tier's bounds.
     ///
     /// Each stored value covers the time since the previous one. The oldest value covers the rest of the window.
-    fn count_within(&self, tier: &Tier, now: Micros, interval: Micros, total: u64) -> u64 {
-        let (mut within, mut remaining) = (0, total);
+    fn count_within(&self, tier: &Tier, now: Micros, interval: Micros, points: u64) -> u64 {
+        let (mut within, mut points_left) = (0, points);
         for (&at, &value) in self.at.iter().zip(&self.values) {
-            let later = (now - at).0.div_ceil(interval.0).min(remaining);
+            let points_after = (now - at).0.div_ceil(interval.0).min(points_left);
             if tier.contains(value) {
-                within += remaining - later;
+                within += points_left - points_after;
             }
-            remaining = later;
+            points_left = points_after;
         }
         within
     }

@@ -168,7 +168,7 @@ impl TargetValue {
 
     /// Returns the action that scales `count` by the ratio of the newest finite sample to the target.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
-        let Some(metric) = newest(samples) else {
+        let Some(metric) = newest_finite(samples) else {
             return Action::NONE;
         };
         let factor = self.factor(metric);
@@ -240,8 +240,8 @@ impl Tier {
     /// Returns the action that applies the change to `count`, if enough `samples` lie within the bounds.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
         let within = samples.iter().filter(|sample| self.contains(**sample));
-        let enough = usize::try_from(self.within_bounds_trigger).unwrap_or(usize::MAX);
-        if samples.is_empty() || within.count() < enough {
+        let required = usize::try_from(self.within_bounds_trigger).unwrap_or(usize::MAX);
+        if samples.is_empty() || within.count() < required {
             return Action::NONE;
         }
         self.step(count)
@@ -290,7 +290,7 @@ impl FixedValue {
 impl PassThrough {
     /// Returns the action that changes `count` to the newest finite sample, within the step limits.
     pub fn run(&self, count: i64, samples: &[f64]) -> Action {
-        let Some(sample) = newest(samples) else {
+        let Some(sample) = newest_finite(samples) else {
             return Action::NONE;
         };
         // The direction uses the exact sample, but the new count is truncated. With a count of 2, a sample of 2.5 gives
@@ -329,7 +329,7 @@ fn limit_step(
     }
 }
 
-fn newest(samples: &[f64]) -> Option<f64> {
+fn newest_finite(samples: &[f64]) -> Option<f64> {
     samples
         .iter()
         .rev()

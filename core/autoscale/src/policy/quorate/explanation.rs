@@ -29,7 +29,7 @@ impl QuorateRecord {
                 push(StepName::Season, season_step(season));
             }
             push(StepName::Headroom, self.headroom_step());
-            push(StepName::Mode, self.mode_step());
+            push(StepName::Mode, self.panic_and_backlog_step());
             push(StepName::Winner, self.need_step());
             push(StepName::Stabilized, self.hold_step());
         }
@@ -41,7 +41,7 @@ impl QuorateRecord {
         if self.sight == Sight::Nothing {
             return String::from("no ready node reports its load");
         }
-        let held = match self.held.filter(|held| held.nodes > self.need) {
+        let recent_peak = match self.held.filter(|held| held.nodes > self.need) {
             Some(held) => format!(
                 "; {} were needed {} ago",
                 Nodes(u64::from(held.nodes)),
@@ -57,7 +57,7 @@ impl QuorateRecord {
         };
         format!(
             "{demand} {} nodes, or {} with forecast and headroom, which needs {} at {}% \
-             utilization{held}",
+             utilization{recent_peak}",
             in_nodes(self.demand),
             in_nodes(self.work),
             Nodes(u64::from(self.need)),
@@ -94,7 +94,7 @@ impl QuorateRecord {
 
     fn forecast_step(&self) -> (String, String) {
         let forecast = &self.forecast;
-        let scored = match forecast.expected {
+        let accuracy = match forecast.expected {
             Some(expected) => format!(
                 "forecast {}, actual {}; ",
                 in_nodes(expected),
@@ -103,7 +103,7 @@ impl QuorateRecord {
             None => String::new(),
         };
         let detail = format!(
-            "{scored}typical error {}; level {}, trend {:+} per minute, looking {} ahead",
+            "{accuracy}typical error {}; level {}, trend {:+} per minute, looking {} ahead",
             in_nodes(forecast.usual_error),
             in_nodes(forecast.level),
             in_nodes(forecast.trend),
@@ -123,7 +123,7 @@ impl QuorateRecord {
         (detail, format!("{:+}", in_nodes(larger)))
     }
 
-    fn mode_step(&self) -> (String, String) {
+    fn panic_and_backlog_step(&self) -> (String, String) {
         let panic = if self.panic_left.0 == 0 {
             String::from("the service level is met")
         } else {
@@ -155,7 +155,7 @@ impl QuorateRecord {
 
     fn hold_step(&self) -> (String, String) {
         let window = Span(self.hold);
-        let regrets = match self.penalty {
+        let extension = match self.penalty {
             0 => String::new(),
             penalty => format!(
                 " (extended by {} premature scale-ins)",
@@ -171,7 +171,7 @@ impl QuorateRecord {
             None => String::from("no recent need was larger"),
         };
         let detail = format!(
-            "scale-in looks back {window}{regrets}: {largest}; {} needed with the scale-in \
+            "scale-in looks back {window}{extension}: {largest}; {} needed with the scale-in \
              margin",
             self.roomy
         );
@@ -190,7 +190,7 @@ fn season_step(season: Season) -> (String, String) {
         Season::Distrusted(seasonal) => (seasonal, false),
         Season::Trusted(seasonal) => (seasonal, true),
     };
-    let scored = match seasonal.error {
+    let accuracy = match seasonal.error {
         Some(error) => format!("{}% error over the last 4 h", percent(error)),
         None => String::from("less than 4 h of accuracy data"),
     };
@@ -201,7 +201,7 @@ fn season_step(season: Season) -> (String, String) {
     };
     let detail = format!(
         "this time yesterday peaked at {}, and today runs at {}% of yesterday; \
-         {scored}{verdict}",
+         {accuracy}{verdict}",
         in_nodes(seasonal.yesterday),
         percent(seasonal.ratio),
     );

@@ -69,23 +69,23 @@ impl Forecaster {
         let horizon = horizon(settings.start_up, interval);
         let expected = self.take_due(interval, now);
         if let Some(expected) = expected {
-            self.score(
+            self.record_error(
                 settings,
                 demand.abs_diff(expected),
-                interval.max(spacing(horizon)),
+                interval.max(min_spacing(horizon)),
             );
         }
         let dt = signed(interval);
-        let before = self.level.unwrap_or(demand);
-        let predicted = before
+        let previous_level = self.level.unwrap_or(demand);
+        let extrapolated_level = previous_level
             .saturating_add(scaled(self.trend, dt, MICROS_PER_MINUTE))
             .max(0);
-        let level = smoothed(predicted, demand, signed(settings.level_time), dt);
-        let slope = scaled(level.saturating_sub(before), MICROS_PER_MINUTE, dt);
+        let level = smoothed(extrapolated_level, demand, signed(settings.level_time), dt);
+        let slope = scaled(level.saturating_sub(previous_level), MICROS_PER_MINUTE, dt);
         self.trend = smoothed(self.trend, slope, signed(settings.trend_time), dt);
         self.level = Some(level);
         let forecast = level.saturating_add(extrapolated_rise(self.trend, horizon));
-        self.keep_for_scoring(forecast, horizon, now);
+        self.store_until_due(forecast, horizon, now);
         Forecast {
             level,
             trend: self.trend,
@@ -109,7 +109,7 @@ impl Forecaster {
     }
 
     /// Adds the absolute `error` of one forecast to the smoothed mean error.
-    fn score(&mut self, settings: &QuorateSettings, error: u64, interval: Micros) {
+    fn record_error(&mut self, settings: &QuorateSettings, error: u64, interval: Micros) {
         let error = i64::try_from(error).unwrap_or(i64::MAX);
         self.usual_error = smoothed(
             self.usual_error,
@@ -120,12 +120,12 @@ impl Forecaster {
     }
 
     /// Stores a forecast that is due at `now + horizon`, unless the previous one is due at almost the same time.
-    fn keep_for_scoring(&mut self, demand: i64, horizon: Micros, now: Micros) {
+    fn store_until_due(&mut self, demand: i64, horizon: Micros, now: Micros) {
         let due = now + horizon;
         let is_far_enough = self
             .outstanding
             .back()
-            .is_none_or(|last| due > last.due && due.since(last.due) >= spacing(horizon));
+            .is_none_or(|last| due > last.due && due.since(last.due) >= min_spacing(horizon));
         if !is_far_enough {
             return;
         }
@@ -145,7 +145,7 @@ fn horizon(start_up: Micros, interval: Micros) -> Micros {
 
 /// Returns the minimum time between two stored forecasts. It exceeds the evaluation interval only if the horizon spans
 /// more than [`MAX_OUTSTANDING`] intervals.
-const fn spacing(horizon: Micros) -> Micros {
+const fn min_spacing(horizon: Micros) -> Micros {
     Micros(horizon.0.div_ceil(MAX_OUTSTANDING))
 }
 

@@ -16,7 +16,7 @@ const MAX_NEEDS: u64 = 240;
 /// The minimum length of a time bucket. Needs in the same bucket are merged into one entry.
 const MIN_BUCKET: Micros = Micros::from_secs(15);
 /// The amount that one premature scale-in adds to the penalty.
-const REGRET: i64 = 1_000;
+const PENALTY_STEP: i64 = 1_000;
 
 /// The recent needs, stored for sliding-window maximum queries.
 ///
@@ -42,17 +42,19 @@ pub struct Need {
 
 impl Needs {
     /// Records that `nodes` are needed at `now`, and drops the needs that are older than `limit`. Amortized O(1).
-    pub(super) fn push(&mut self, nodes: u32, now: Micros, limit: Micros) {
+    pub(super) fn push(&mut self, nodes: u32, now: Micros, hold_limit: Micros) {
         while self.needs.back().is_some_and(|last| last.nodes <= nodes) {
             self.needs.pop_back();
         }
-        let bucket = Micros(limit.0.div_ceil(MAX_NEEDS)).max(MIN_BUCKET);
+        let bucket_length = Micros(hold_limit.0.div_ceil(MAX_NEEDS)).max(MIN_BUCKET);
         match self.needs.back_mut() {
             // This bucket already has a larger need. Keep that one, but let it expire as late as the new one.
-            Some(last) if now.0 / bucket.0 <= last.at.0 / bucket.0 => last.at = last.at.max(now),
+            Some(last) if now.0 / bucket_length.0 <= last.at.0 / bucket_length.0 => {
+                last.at = last.at.max(now)
+            }
             _ => self.needs.push_back(Need { at: now, nodes }),
         }
-        while self.should_drop_oldest(now, limit) {
+        while self.should_drop_oldest(now, hold_limit) {
             self.needs.pop_front();
         }
     }
@@ -67,20 +69,20 @@ impl Needs {
             .copied()
     }
 
-    fn should_drop_oldest(&self, now: Micros, limit: Micros) -> bool {
+    fn should_drop_oldest(&self, now: Micros, hold_limit: Micros) -> bool {
         let is_too_many = self.needs.len() as u64 > MAX_NEEDS + 1;
         is_too_many
             || self
                 .needs
                 .front()
-                .is_some_and(|first| now.since(first.at) >= limit)
+                .is_some_and(|first| now.since(first.at) >= hold_limit)
     }
 }
 
 /// Returns the current scale-in delay: the base delay extended by `penalty`, up to `hold_limit`.
 ///
 /// The extension is counted in whole seconds.
-pub(super) fn hold(settings: &QuorateSettings, penalty: i64) -> Micros {
+pub(super) fn scale_in_delay(settings: &QuorateSettings, penalty: i64) -> Micros {
     let base = i64::try_from(settings.hold.as_secs()).unwrap_or(i64::MAX);
     let extension = per_mille(per_mille(base, penalty), i64::from(settings.damping));
     let extension = Micros::from_secs(u64::try_from(extension).unwrap_or(0));
@@ -99,7 +101,7 @@ pub(super) fn decayed_penalty(settings: &QuorateSettings, penalty: i64, interval
 
 /// Returns the penalty after one more premature scale-in.
 pub(super) const fn raised_penalty(penalty: i64) -> i64 {
-    penalty.saturating_add(REGRET)
+    penalty.saturating_add(PENALTY_STEP)
 }
 
 #[cfg(test)]
@@ -135,13 +137,13 @@ mod tests {
 
     #[test]
     fn the_number_of_needs_is_bounded_for_any_interval_and_limit() {
-        for (step, limit) in [(1, HOUR), (1_000_000, Micros::from_secs(366 * 86_400))] {
+        for (step, hold_limit) in [(1, HOUR), (1_000_000, Micros::from_secs(366 * 86_400))] {
             let mut needs = Needs::default();
             for tick in 0..200_000_u32 {
                 needs.push(
                     u32::MAX - tick,
                     Micros::from_millis(u64::from(tick) * step),
-                    limit,
+                    hold_limit,
                 );
                 assert!(needs.needs.len() as u64 <= MAX_NEEDS + 2);
             }

@@ -142,9 +142,9 @@ impl Quorate {
             let season = Season::observe(season, &mut state.day, demand, timing);
             self.cover_season(rules, &mut record, season);
         }
-        record.panic = self.panic(state, tick, forecast.demand, now);
+        record.panic = self.panic_capacity(state, tick, forecast.demand, now);
         record.panic_left = state.panic_until.since(now);
-        record.backlog = self.backlog(tick, interval);
+        record.backlog = self.backlog_capacity(tick, interval);
         record.work = record
             .covered
             .saturating_add(record.panic)
@@ -153,7 +153,7 @@ impl Quorate {
         record.need = self.nodes_for(record.work).max(1);
         state.penalty = hold::decayed_penalty(settings, state.penalty, interval);
         record.penalty = state.penalty;
-        record.hold = hold::hold(settings, state.penalty);
+        record.hold = hold::scale_in_delay(settings, state.penalty);
         state.needs.push(record.need, now, settings.hold_limit);
         record.held = state.needs.largest(record.hold, now);
         record.roomy = self.nodes_for(self.with_hysteresis(record.work));
@@ -207,9 +207,15 @@ impl Quorate {
     ///
     /// A miss is detected from the measured utilization and not from the forecast, because a miss means that the
     /// forecast failed in a way that its error estimate did not predict.
-    fn panic(&self, state: &mut QuorateState, tick: &Tick, forecast: i64, now: Micros) -> i64 {
-        let limit = i64::from(self.settings.slo_utilization) * i64::from(tick.ready);
-        if tick.served_milli >= limit {
+    fn panic_capacity(
+        &self,
+        state: &mut QuorateState,
+        tick: &Tick,
+        forecast: i64,
+        now: Micros,
+    ) -> i64 {
+        let served_limit = i64::from(self.settings.slo_utilization) * i64::from(tick.ready);
+        if tick.served_milli >= served_limit {
             state.panic_until = now + self.settings.panic_time;
         }
         if now < state.panic_until {
@@ -220,7 +226,7 @@ impl Quorate {
     }
 
     /// Step 8: returns the part of the queued work to do in each interval to clear the queue within `drain_time`.
-    fn backlog(&self, tick: &Tick, interval: Micros) -> i64 {
+    fn backlog_capacity(&self, tick: &Tick, interval: Micros) -> i64 {
         let queued = tick.queue_milli.unwrap_or(0).max(0);
         let dt = signed(interval);
         let drain = signed(self.settings.drain_time);

@@ -140,18 +140,21 @@ impl QuorateSettings {
                 limit: self.hold_limit,
             });
         }
-        let long = self.times().into_iter().find(|(_, time)| *time > MAX_TIME);
-        if let Some((setting, time)) = long {
+        let too_long = self
+            .duration_settings()
+            .into_iter()
+            .find(|(_, time)| *time > MAX_TIME);
+        if let Some((setting, time)) = too_long {
             return Some(QuorateError::TooLong { setting, time });
         }
-        let large = self
-            .shares()
+        let too_large = self
+            .per_mille_settings()
             .into_iter()
             .find(|(_, share)| *share > MAX_SHARE);
-        large.map(|(setting, share)| QuorateError::TooLarge { setting, share })
+        too_large.map(|(setting, share)| QuorateError::TooLarge { setting, share })
     }
 
-    const fn times(&self) -> [(&'static str, Micros); 10] {
+    const fn duration_settings(&self) -> [(&'static str, Micros); 10] {
         [
             ("start_up_micros", self.start_up),
             ("level_time_micros", self.level_time),
@@ -166,7 +169,7 @@ impl QuorateSettings {
         ]
     }
 
-    fn shares(&self) -> [(&'static str, u32); 8] {
+    fn per_mille_settings(&self) -> [(&'static str, u32); 8] {
         let season_error = self.season.map_or(0, |season| season.error_limit);
         [
             ("base_headroom", self.base_headroom),

@@ -64,8 +64,8 @@ impl QuorateState {
         let served = tick.served_milli.max(0);
         let queue = tick.queue_milli.map(|queue| queue.max(0));
         let arrived = match (queue, self.queue) {
-            (Some(queue), Some(before)) => {
-                served.saturating_add(queue.saturating_sub(before)).max(0)
+            (Some(queue), Some(previous)) => {
+                served.saturating_add(queue.saturating_sub(previous)).max(0)
             }
             (None, _) if is_saturated(served, tick.ready) => scaled(served, 3, 2),
             (Some(_) | None, _) => served,
@@ -78,11 +78,11 @@ impl QuorateState {
     pub(super) fn executed(&mut self, settings: &QuorateSettings, change: Executed) {
         let Executed { from, to, at } = change;
         if to > from {
-            let is_regretted = matches!(
+            let was_scale_in_premature = matches!(
                 self.last_action,
-                Some(LastAction::In(before)) if at.since(before) <= settings.regret_window
+                Some(LastAction::In(scaled_in_at)) if at.since(scaled_in_at) <= settings.regret_window
             );
-            if is_regretted {
+            if was_scale_in_premature {
                 self.penalty = hold::raised_penalty(self.penalty);
             }
             self.last_action = Some(LastAction::Out(at));

@@ -98,17 +98,17 @@ impl Bands {
     ///
     /// If two bands meet exactly at the threshold, a breach of zero selects the upper one.
     pub fn find(&self, breach: i64) -> Option<usize> {
-        let above = |band: &StepAdjustment| {
+        let contains_from_lower = |band: &StepAdjustment| {
             band.lower_bound.is_none_or(|lower| breach >= lower)
                 && band.upper_bound.is_none_or(|upper| breach < upper)
         };
-        let below = |band: &StepAdjustment| {
+        let contains_up_to_upper = |band: &StepAdjustment| {
             band.lower_bound.is_none_or(|lower| breach > lower)
                 && band.upper_bound.is_none_or(|upper| breach <= upper)
         };
-        let found = (breach >= 0).then(|| self.bands.iter().position(above));
+        let found = (breach >= 0).then(|| self.bands.iter().position(contains_from_lower));
         match found.flatten() {
-            None if breach <= 0 => self.bands.iter().position(below),
+            None if breach <= 0 => self.bands.iter().position(contains_up_to_upper),
             found => found,
         }
     }

@@ -50,20 +50,21 @@ impl StepScaling {
             .policies
             .iter()
             .zip(&mut state.alarms)
-            .map(|(policy, alarm)| policy.record(alarm, &capacity, input))
+            .map(|(policy, alarm)| policy.evaluate(alarm, &capacity, input))
             .collect();
-        let cooldown = state.last_change.map_or(Micros::ZERO, |at| {
+        let cooldown_left = state.last_change.map_or(Micros::ZERO, |at| {
             settings.cooldown.since(input.now.since(at))
         });
         let mut record = StepScalingRecord {
             current: input.current,
             warming: capacity.warming,
-            winner: largest(&policies),
+            winner: index_of_largest(&policies),
             policies,
-            cooldown,
+            cooldown: cooldown_left,
             nodes: input.current,
         };
-        let may_scale = cooldown == Micros::ZERO || !input.rules.enforces(Rule::StepCooldownHolds);
+        let may_scale =
+            cooldown_left == Micros::ZERO || !input.rules.enforces(Rule::StepCooldownHolds);
         if let Some(step) = record.winning_step().filter(|_| may_scale) {
             record.nodes = step.desired;
         }
@@ -72,14 +73,16 @@ impl StepScaling {
 }
 
 impl StepPolicy {
-    fn record(
+    fn evaluate(
         &self,
         alarm: &mut AlarmState,
         capacity: &Capacity,
         input: &Input<'_>,
     ) -> PolicyRecord {
-        let seen = self.signal.read(input);
-        let value = seen.as_ref().map(|seen| self.signal.query_value(seen));
+        let measured = self.signal.read(input);
+        let value = measured
+            .as_ref()
+            .map(|measured| self.signal.query_value(measured));
         let is_firing = self.alarm.observe(alarm, value);
         let group = Group {
             min_size: input.bounds.min_nodes(),
@@ -103,7 +106,7 @@ impl StepPolicy {
 }
 
 /// Returns the index of the policy with the largest desired capacity. A tie goes to the first.
-fn largest(policies: &[PolicyRecord]) -> Option<usize> {
+fn index_of_largest(policies: &[PolicyRecord]) -> Option<usize> {
     let mut winner: Option<(usize, u32)> = None;
     for (index, policy) in policies.iter().enumerate() {
         if let Some(step) = &policy.step

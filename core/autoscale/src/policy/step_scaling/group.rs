@@ -84,20 +84,20 @@ impl Group {
     ///
     /// O(1).
     pub fn step(self, adjustment: &Adjustment, capacity: &Capacity) -> GroupStep {
-        let running = capacity.in_service;
-        let scale_out = adjustment.apply(running);
-        if scale_out.capacity > running {
-            return self.bounded(
-                running,
+        let in_service = capacity.in_service;
+        let scale_out = adjustment.apply(in_service);
+        if scale_out.capacity > in_service {
+            return self.clamped_step(
+                in_service,
                 scale_out,
                 capacity,
                 scale_out.capacity.max(capacity.desired),
             );
         }
-        let base = running.saturating_add(capacity.terminating);
+        let base = in_service.saturating_add(capacity.terminating);
         let scale_in = adjustment.apply(base);
         if scale_in.capacity == base {
-            return self.bounded(base, scale_in, capacity, capacity.desired);
+            return self.clamped_step(base, scale_in, capacity, capacity.desired);
         }
         if capacity.warming > 0 {
             return GroupStep {
@@ -107,7 +107,7 @@ impl Group {
                 rule: GroupRule::WarmingUp,
             };
         }
-        self.bounded(
+        self.clamped_step(
             base,
             scale_in,
             capacity,
@@ -116,7 +116,13 @@ impl Group {
     }
 
     /// Clamps `wanted` to the group's size limits. If `min_size` exceeds `max_size`, `min_size` wins.
-    fn bounded(self, base: u32, adjusted: Adjusted, capacity: &Capacity, wanted: u32) -> GroupStep {
+    fn clamped_step(
+        self,
+        base: u32,
+        adjusted: Adjusted,
+        capacity: &Capacity,
+        wanted: u32,
+    ) -> GroupStep {
         let desired = wanted.min(self.max_size).max(self.min_size);
         let rule = if desired < wanted {
             GroupRule::MaxSize

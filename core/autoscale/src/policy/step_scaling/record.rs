@@ -161,12 +161,12 @@ impl StepScalingRecord {
 
     /// Describes one alarm: `the metric of alarm 1 is at 0.72, 0.12 above its threshold (in band 2)`.
     fn describe_alarm(&self, index: usize) -> String {
-        let name = index + 1;
+        let number = index + 1;
         let Some(policy) = self.policies.get(index) else {
             return String::new();
         };
         let Some((value, breach)) = policy.value.zip(policy.breach) else {
-            return format!("alarm {name} has too little data");
+            return format!("alarm {number} has too little data");
         };
         let (distance, side) = if breach < 0 {
             (breach.saturating_neg(), "below")
@@ -179,7 +179,7 @@ impl StepScalingRecord {
             None => String::from("not firing"),
         };
         format!(
-            "the metric of alarm {name} is at {}, {} {side} its threshold ({band})",
+            "the metric of alarm {number} is at {}, {} {side} its threshold ({band})",
             Milli(value),
             Milli(distance)
         )

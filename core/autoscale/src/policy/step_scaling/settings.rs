@@ -71,8 +71,8 @@ impl Default for StepScalingSettings {
     fn default() -> Self {
         Self {
             policies: vec![
-                percent_of_capacity(Comparison::AtOrAbove, 600, [(0, 100, 10), (100, 0, 30)]),
-                percent_of_capacity(Comparison::AtOrBelow, 400, [(-100, 0, -10), (0, -100, -30)]),
+                cpu_policy(Comparison::AtOrAbove, 600, [(0, 100, 10), (100, 0, 30)]),
+                cpu_policy(Comparison::AtOrBelow, 400, [(-100, 0, -10), (0, -100, -30)]),
             ],
             instance_warmup: Micros::from_secs(300),
             cooldown: Micros::ZERO,
@@ -82,7 +82,7 @@ impl Default for StepScalingSettings {
 
 /// Creates a CPU policy with two percentage bands, each given as `(lower bound, upper bound, percent)`. In `far`, a
 /// bound of zero means unbounded.
-fn percent_of_capacity(
+fn cpu_policy(
     comparison: Comparison,
     threshold: i64,
     [near, far]: [(i64, i64, i64); 2],

@@ -65,7 +65,7 @@ impl Threshold {
 /// Chooses the change to test, based on the rule that decided `record` and on the room that `bounds` leave.
 fn smallest_change(current: u32, record: &ThresholdRecord, bounds: Bounds) -> Option<Change> {
     let proposals = &record.proposals;
-    let scale_out = (current < bounds.max_nodes())
+    let rise_that_scales_out = (current < bounds.max_nodes())
         .then(|| raise_to_upper_threshold(proposals))
         .flatten();
     match record.rule {
@@ -73,11 +73,11 @@ fn smallest_change(current: u32, record: &ThresholdRecord, bounds: Bounds) -> Op
             remaining: record.cooldown.remaining(),
         }),
         ThresholdRule::UpThreshold(_) => Some(Change::HighOnesFall),
-        ThresholdRule::DownThresholds if current <= bounds.min_nodes() => scale_out,
+        ThresholdRule::DownThresholds if current <= bounds.min_nodes() => rise_that_scales_out,
         ThresholdRule::DownThresholds => raise_above_lower_threshold(proposals),
         ThresholdRule::MissingData if current > bounds.min_nodes() => Some(Change::AllLow),
-        ThresholdRule::MissingData => scale_out,
-        ThresholdRule::WithinRange => scale_out.or(Some(Change::AllLow)),
+        ThresholdRule::MissingData => rise_that_scales_out,
+        ThresholdRule::WithinRange => rise_that_scales_out.or(Some(Change::AllLow)),
     }
 }
 
@@ -95,27 +95,30 @@ fn set_level(reading: &mut Reading, resource: Resource, level: Level) {
 
 /// Picks the resource that is relatively closest to its upper threshold, and raises it to that threshold.
 fn raise_to_upper_threshold(proposals: &[Proposal]) -> Option<Change> {
-    let nearest = nearest(proposals, |each| each.up)?;
+    let closest = closest_to_threshold(proposals, |each| each.up)?;
     Some(Change::Rises {
-        resource: nearest.resource,
-        level: nearest.up,
+        resource: closest.resource,
+        level: closest.up,
     })
 }
 
 /// Picks the resource that is relatively closest to its lower threshold, and raises it just above that threshold.
 fn raise_above_lower_threshold(proposals: &[Proposal]) -> Option<Change> {
-    let nearest = nearest(proposals, |each| each.down)?;
+    let closest = closest_to_threshold(proposals, |each| each.down)?;
     Some(Change::Rises {
-        resource: nearest.resource,
-        level: nearest.down + 1,
+        resource: closest.resource,
+        level: closest.down + 1,
     })
 }
 
 /// Returns the proposal with the highest ratio of level to `threshold`. A tie goes to the first.
-fn nearest(proposals: &[Proposal], threshold: impl Fn(&Proposal) -> i64) -> Option<&Proposal> {
-    let share = |each: &Proposal| {
+fn closest_to_threshold(
+    proposals: &[Proposal],
+    threshold: impl Fn(&Proposal) -> i64,
+) -> Option<&Proposal> {
+    let ratio = |each: &Proposal| {
         let level = i128::from(each.level.value().unwrap_or(0));
         level.saturating_mul(1_000) / i128::from(threshold(each).max(1))
     };
-    proposals.iter().rev().max_by_key(|each| share(each))
+    proposals.iter().rev().max_by_key(|each| ratio(each))
 }

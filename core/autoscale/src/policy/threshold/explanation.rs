@@ -22,13 +22,16 @@ impl ThresholdRecord {
 
     /// Returns a description of the resource levels that support the winning rule.
     pub fn evidence(&self) -> String {
-        let wanted = match self.winner.rule {
+        let supporting_verdict = match self.winner.rule {
             ThresholdRule::UpThreshold(_) => Verdict::High,
             ThresholdRule::DownThresholds => Verdict::Low,
             ThresholdRule::MissingData => Verdict::Unproven,
             ThresholdRule::WithinRange | ThresholdRule::Cooldown => Verdict::Between,
         };
-        let supporting = self.proposals.iter().filter(|each| each.verdict == wanted);
+        let supporting = self
+            .proposals
+            .iter()
+            .filter(|each| each.verdict == supporting_verdict);
         join(supporting.map(ToString::to_string), "; ")
     }
 

@@ -167,7 +167,7 @@ impl Cooldown {
     /// Returns the remaining cooldown time, which is zero once the full length has elapsed.
     pub fn remaining(self) -> Micros {
         self.since_last_action
-            .map_or(Micros::ZERO, |since| self.length.since(since))
+            .map_or(Micros::ZERO, |elapsed| self.length.since(elapsed))
     }
 
     /// Returns whether the cooldown still blocks scaling.
@@ -266,7 +266,7 @@ fn grown_by_half(current: u32, rules: Rules) -> u32 {
 
 /// Combines the proposals. One high resource is enough to scale out, but all resources must be low to scale in.
 fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
-    let has = |verdict| proposals.iter().any(|proposal| proposal.verdict == verdict);
+    let any_verdict_is = |verdict| proposals.iter().any(|proposal| proposal.verdict == verdict);
     let is_high = |proposal: &&Proposal| proposal.verdict == Verdict::High;
     let may_scale_out =
         rules.enforces(Rule::AnyHighResourceAdds) || proposals.iter().all(|each| is_high(&each));
@@ -275,14 +275,14 @@ fn winner(proposals: &[Proposal], current: u32, rules: Rules) -> Winner {
             nodes: high.nodes,
             rule: ThresholdRule::UpThreshold(high.resource),
         }
-    } else if has(Verdict::Low) && !rules.enforces(Rule::AllMustBeLowToRemove) {
+    } else if any_verdict_is(Verdict::Low) && !rules.enforces(Rule::AllMustBeLowToRemove) {
         remove_one(current)
-    } else if has(Verdict::Between) {
+    } else if any_verdict_is(Verdict::Between) {
         Winner {
             nodes: current,
             rule: ThresholdRule::WithinRange,
         }
-    } else if has(Verdict::Unproven) && rules.enforces(Rule::MissingDataRemovesNothing) {
+    } else if any_verdict_is(Verdict::Unproven) && rules.enforces(Rule::MissingDataRemovesNothing) {
         Winner {
             nodes: current,
             rule: ThresholdRule::MissingData,

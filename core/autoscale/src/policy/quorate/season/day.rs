@@ -79,16 +79,16 @@ impl Day {
         if bucket_index(now) != self.newest {
             return None;
         }
-        let buckets = bucket_index(now + horizon) - self.newest;
-        let buckets = usize::try_from(buckets).unwrap_or(usize::MAX);
+        let buckets_ahead = bucket_index(now + horizon) - self.newest;
+        let buckets_ahead = usize::try_from(buckets_ahead).unwrap_or(usize::MAX);
         // Yesterday's bucket for `now` has been evicted, but today's bucket keeps its peak in `before`.
-        let current = self.buckets.back().and_then(|bucket| (*bucket)?.before);
+        let peak_a_day_ago = self.buckets.back().and_then(|bucket| (*bucket)?.before);
         let is_full = self.buckets.len() == BUCKETS;
-        let later = self.buckets.iter().take(buckets.min(BUCKETS - 1));
-        let later = later.filter(|_| is_full).flatten();
-        current
+        let following = self.buckets.iter().take(buckets_ahead.min(BUCKETS - 1));
+        let following = following.filter(|_| is_full).flatten();
+        peak_a_day_ago
             .into_iter()
-            .chain(later.map(|bucket| bucket.maximum))
+            .chain(following.map(|bucket| bucket.maximum))
             .max()
     }
 
@@ -101,14 +101,14 @@ impl Day {
     /// Returns the forecast error over the last four hours, per mille of the actual demand. Returns `None` if a bucket
     /// in that period lacks a measurement or a prediction, or if there was no demand.
     pub(super) fn error(&self) -> Option<u32> {
-        let (mut error_sum, mut demand_sum, mut scored) = (0_i128, 0_i128, 0);
+        let (mut error_sum, mut demand_sum, mut bucket_count) = (0_i128, 0_i128, 0);
         for bucket in self.closed().take(ERROR_BUCKETS) {
             let bucket = bucket?;
             error_sum += i128::from(bucket.expected?.abs_diff(bucket.maximum));
             demand_sum += i128::from(bucket.maximum);
-            scored += 1;
+            bucket_count += 1;
         }
-        if scored < ERROR_BUCKETS || demand_sum <= 0 {
+        if bucket_count < ERROR_BUCKETS || demand_sum <= 0 {
             return None;
         }
         Some(u32::try_from(error_sum * 1_000 / demand_sum).unwrap_or(u32::MAX))
@@ -126,18 +126,18 @@ impl Day {
                 self.push(None);
             }
         }
-        let before = match self.buckets.front() {
+        let yesterdays_maximum = match self.buckets.front() {
             Some(first) if self.buckets.len() == BUCKETS => first.map(|first| first.maximum),
             _ => None,
         };
         // The newest bucket has just closed and its successor is not added yet, so every stored bucket counts.
         let ratio = ratio(self.buckets.iter().rev().copied());
-        let expected = before
+        let expected = yesterdays_maximum
             .zip(ratio)
-            .map(|(before, ratio)| per_mille(before, i64::from(ratio)));
+            .map(|(peak, ratio)| per_mille(peak, i64::from(ratio)));
         self.push(Some(Bucket {
             maximum: demand,
-            before,
+            before: yesterdays_maximum,
             expected,
         }));
         self.newest = index;
