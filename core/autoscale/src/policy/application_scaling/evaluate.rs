@@ -1,4 +1,7 @@
 //! One evaluation of Application Auto Scaling: alarms propose sizes, and cooldowns limit them.
+//!
+//! There are two kinds of policy: target tracking ([`TargetTracking`]) and step scaling ([`Steps`]). An alarm is
+//! *breached* while its metric is past the threshold, and *fires* once the breach has lasted long enough.
 
 use alloc::vec::Vec;
 
@@ -19,7 +22,7 @@ const LOW_MINUTES: u32 = 15;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(crate) struct ApplicationScalingState {
-    /// The target tracking policies, followed by the step policies.
+    /// The state of each target tracking policy, followed by the state of each step policy.
     policies: Vec<PolicyState>,
 }
 
@@ -27,22 +30,29 @@ pub(crate) struct ApplicationScalingState {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 struct PolicyState {
-    /// The start of each alarm's current breach.
+    /// For each alarm of the policy, the time at which its current breach began, or `None` if it is not breached.
+    ///
+    /// Target tracking has two alarms: index 0 for a high metric, and index 1 for a low metric.
     #[cfg_attr(feature = "serde", serde(rename = "breaches_micros"))]
     breaches: Vec<Option<Micros>>,
-    /// The size that the policy last proposed. It identifies the policy that caused an executed change.
+    /// The size that the policy proposed in the last evaluation. When a change is executed, these proposals show which
+    /// policies asked for it.
     proposed: Option<u32>,
+    /// The start of the policy's scale-out cooldown, if any.
     #[cfg_attr(feature = "serde", serde(rename = "scaled_out_micros"))]
     scaled_out: Option<Micros>,
-    /// The nodes added during the current scale-out cooldown.
+    /// The number of nodes that the policy has added during its current scale-out cooldown.
     added: u32,
+    /// The start of the policy's scale-in cooldown, if any.
     #[cfg_attr(feature = "serde", serde(rename = "scaled_in_micros"))]
     scaled_in: Option<Micros>,
 }
 
 impl ApplicationScalingState {
-    /// Starts the cooldown of each policy that proposed a change in the direction of `change`. If none did, starts the
-    /// cooldown of every policy that is able to scale in that direction.
+    /// Records an executed change, and starts the cooldown of each policy that proposed a change in the same direction.
+    /// If no policy did, starts the cooldown of every policy that is able to scale in that direction.
+    ///
+    /// A scale-in also ends all scale-out cooldowns, and a scale-out ends all scale-in cooldowns.
     pub(crate) fn executed(&mut self, scaling: &ApplicationScaling, change: Executed) {
         let Executed { from, to, at } = change;
         if from == to {
@@ -76,6 +86,7 @@ impl ApplicationScalingState {
 }
 
 impl ApplicationScaling {
+    /// Evaluates all policies, and proposes the largest size that a firing alarm asks for.
     pub(crate) fn evaluate(
         &self,
         state: &mut ApplicationScalingState,
@@ -85,10 +96,13 @@ impl ApplicationScaling {
         self.resize_state(state);
         let (target_states, step_states) = state.policies.split_at_mut(settings.targets.len());
         let mut alarms = Vec::with_capacity(target_states.len() + step_states.len());
+        // The longest remaining scale-in cooldown of any policy.
         let mut scale_in_wait = Micros::ZERO;
         let mut targets_allow_scale_in = true;
         for (policy, state) in settings.targets.iter().zip(target_states.iter_mut()) {
             let record = policy.evaluate(state, input);
+            // A policy whose alarms do not fire vetoes a scale-in by the other target tracking policies, unless its own
+            // scale-in is disabled.
             targets_allow_scale_in &= policy.disable_scale_in || record.wanted.is_some();
             scale_in_wait = scale_in_wait.max(remaining_cooldown(
                 state.scaled_in,
@@ -127,7 +141,8 @@ impl ApplicationScaling {
         }
     }
 
-    /// Applies the suspensions and the remaining scale-in cooldown to the largest proposal.
+    /// Returns the deciding rule and the final size for the largest proposal, `winner`. The size stays at `current` if
+    /// the settings suspend that direction, or if a scale-in cooldown still has `scale_in_wait` to run.
     fn limit(&self, winner: &AlarmRecord, current: u32, scale_in_wait: Micros) -> (Rule, u32) {
         let settings = self.settings();
         let nodes = winner.nodes.unwrap_or(current);
@@ -149,18 +164,22 @@ impl ApplicationScaling {
         state.policies.resize_with(count, PolicyState::default);
     }
 
+    /// Returns whether the policy at `index` of [`ApplicationScalingState::policies`] is able to remove nodes.
     fn can_scale_in(&self, index: usize) -> bool {
         let settings = self.settings();
         let Some(step_index) = index.checked_sub(settings.targets.len()) else {
             return !settings.targets[index].disable_scale_in;
         };
-        // A step policy can scale in if it has an alarm on low values. `i64::MIN` breaches such an alarm.
+        // A step policy can scale in if one of its alarms fires on low values. Only such an alarm is breached by
+        // `i64::MIN`.
         let mut alarms = settings.steps[step_index].alarms.iter();
         alarms.any(|policy| policy.alarm.is_breached_by(i64::MIN))
     }
 }
 
 impl TargetTracking {
+    /// Updates the policy's two alarms. In the result, `wanted` is the size that brings the metric to the target, and
+    /// `nodes` is that size after the scale-out cooldown is applied.
     fn evaluate(&self, state: &mut PolicyState, input: &Input<'_>) -> AlarmRecord {
         let base = state.scale_out_base(self.scale_out_cooldown, input);
         let mut record = AlarmRecord::new(&self.signal, measure(&self.signal, input), self.target);
@@ -171,13 +190,15 @@ impl TargetTracking {
         state.breaches.resize(2, None);
         let scales_out = fires(&mut state.breaches[0], is_high, HIGH_MINUTES, input);
         let scales_in = fires(&mut state.breaches[1], is_low, LOW_MINUTES, input);
+        // The size that brings the metric to the target, if `nodes` nodes carry the measured load.
         let needed = |nodes: u32| {
             let load = value.unwrap_or(0).max(0) * i128::from(nodes.max(1));
             u32::try_from((load + target - 1) / target).unwrap_or(u32::MAX)
         };
         let current = input.current;
         if scales_out {
-            // Nodes that are still starting carry none of the measured load.
+            // Scale from the ready nodes only. Starting nodes carry none of the measured load, so counting them would
+            // overestimate the total load.
             let ready = input.fleet.ready.min(current);
             record.wanted = Some(needed(ready).max(current));
             record.nodes = Some(needed(ready.min(base)).max(current));
@@ -190,6 +211,7 @@ impl TargetTracking {
 }
 
 impl Steps {
+    /// Updates the policy's alarms, and appends one record for each alarm to `records`.
     fn evaluate(&self, state: &mut PolicyState, input: &Input<'_>, records: &mut Vec<AlarmRecord>) {
         let (base, current) = (state.scale_out_base(self.cooldown, input), input.current);
         state.breaches.resize(self.alarms.len(), None);
@@ -204,6 +226,8 @@ impl Steps {
             {
                 let wanted = adjustment.apply(current).capacity;
                 record.wanted = Some(wanted);
+                // A scale-out is applied to `base`, so that nodes added during the cooldown count towards it. A
+                // scale-in is not affected.
                 record.nodes = Some(wanted.min(adjustment.apply(base).capacity.max(current)));
             }
             state.proposed = state.proposed.max(record.nodes);
@@ -213,7 +237,8 @@ impl Steps {
 }
 
 impl PolicyState {
-    /// Returns the size that a scale-out starts from: the current size minus the nodes added during the cooldown.
+    /// Returns the size that a scale-out starts from: the current size minus the nodes added during the scale-out
+    /// cooldown. Clears that cooldown if it has ended.
     fn scale_out_base(&mut self, cooldown: Micros, input: &Input<'_>) -> u32 {
         if remaining_cooldown(self.scaled_out, cooldown, input) == Micros::ZERO {
             (self.scaled_out, self.added) = (None, 0);
@@ -226,7 +251,7 @@ fn measure(signal: &Signal, input: &Input<'_>) -> Option<i64> {
     signal.read(input).map(|seen| signal.query_value(&seen))
 }
 
-/// Records whether an alarm is breached, and returns whether the breach has lasted for `minutes`. Each measurement
+/// Updates `breach_start`, and returns whether the alarm has been breached for at least `minutes`. Each measurement
 /// counts for the whole evaluation interval that precedes it.
 fn fires(
     breach_start: &mut Option<Micros>,
@@ -240,7 +265,10 @@ fn fires(
     })
 }
 
-/// Returns the remaining time of a cooldown. A policy acts at most once a minute, even if it is evaluated more often.
+/// Returns the remaining time of a cooldown that began at `start`.
+///
+/// An AWS alarm invokes its policy only once a minute. If evaluations are more frequent, the cooldown is raised to at
+/// least a minute, because otherwise the policy could act at every evaluation.
 fn remaining_cooldown(start: Option<Micros>, cooldown: Micros, input: &Input<'_>) -> Micros {
     let cooldown = if input.interval < MINUTE {
         cooldown.max(MINUTE)

@@ -2,12 +2,13 @@
 //!
 //! It has the alarms and steps of [`step_scaling`](super::step_scaling), but cooldowns replace the instance warm-up:
 //!
-//! - During a policy's scale-out cooldown, the nodes that it added count towards its next scale-out. Only a larger
-//!   scale-out adds more.
+//! - During a policy's scale-out cooldown, the nodes that the policy has added count towards its next scale-out. For
+//!   example, if it has added 2 nodes and now asks for 3, only 1 more is added.
 //! - During the scale-in cooldown of the policy that last removed nodes, no nodes are removed. A scale-out is still
 //!   possible, and ends that cooldown.
 //!
-//! If several policies propose a size, the largest wins. Target tracking scales in only if all of its policies agree.
+//! If several policies propose a size, the largest wins. A target tracking policy scales in only if the other target
+//! tracking policies agree.
 //!
 //! ```
 //! use quorate::Micros;
@@ -23,8 +24,9 @@
 //! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
-//! Source: the Application Auto Scaling User Guide. AWS does not publish the algorithm of target tracking. The model
-//! uses the alarms that it creates for ECS: 3 minutes above the target, or 15 minutes below 90% of it.
+//! Source: the Application Auto Scaling User Guide. AWS does not publish the algorithm of target tracking, so this
+//! implementation uses the two alarms that AWS creates for an ECS service. One fires after 3 minutes above the target,
+//! and the other after 15 minutes below 90% of the target.
 
 mod evaluate;
 mod record;

@@ -37,9 +37,11 @@ pub struct AlarmRecord {
     pub threshold: i64,
     /// Whether the value breaches the alarm. The alarm fires once the breach has lasted long enough.
     pub is_breached: bool,
-    /// The size that the firing alarm asks for, before cooldowns.
+    /// The size that the alarm asks for before cooldowns are applied, or `None` if it asks for none.
     pub wanted: Option<u32>,
-    /// The size that the alarm proposes after the scale-out cooldown, or `None` if it does not fire or is overruled.
+    /// The size that the alarm proposes: `wanted`, reduced to account for nodes added during the scale-out cooldown.
+    ///
+    /// It is `None` if `wanted` is `None`, or if another target tracking policy vetoed this scale-in.
     pub nodes: Option<u32>,
 }
 
@@ -51,13 +53,13 @@ pub struct AlarmRecord {
 pub enum ApplicationScalingRule {
     /// The firing alarm with the largest proposal determined the size.
     Alarm,
-    /// Nodes that were added during the scale-out cooldown count towards this scale-out.
+    /// The scale-out was reduced, because nodes that were added during the scale-out cooldown count towards it.
     ScaleOutCooldown,
     /// The scale-in cooldown has not ended.
     ScaleInCooldown,
     /// A target tracking policy would scale in, but another one would not.
     OtherTarget,
-    /// Scaling in this direction is suspended.
+    /// The settings suspend scaling in the proposed direction.
     Suspended,
     /// No alarm is firing.
     NoAlarm,
@@ -76,7 +78,7 @@ impl_display!(ApplicationScalingRule {
 });
 
 impl ApplicationScalingRecord {
-    /// Returns the steps that explain the decision: the alarms, and the rule that limited their proposal.
+    /// Returns the steps that explain the decision: the alarms' proposals, and the rule that determined the size.
     pub fn steps(&self) -> Vec<Step> {
         let wanted = |alarm: &AlarmRecord| {
             alarm

@@ -9,15 +9,15 @@ use crate::{Micros, Signal};
 
 /// The unvalidated settings of the AWS Application Auto Scaling strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
-/// guards.
+/// In JSON, every field is optional and times are in microseconds. The minimum and maximum fleet size are not set here,
+/// but in the `guards` that accompany the strategy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 #[non_exhaustive]
 pub struct ApplicationScalingSettings {
-    /// The target tracking policies. Set this to an empty list to use only steps.
+    /// The target tracking policies. Set this to an empty list to use only step scaling policies.
     #[cfg_attr(feature = "schema", schemars(length(max = ApplicationScaling::MAX_POLICIES)))]
     pub targets: Vec<TargetTracking>,
     /// The step scaling policies.
@@ -49,12 +49,14 @@ impl Default for ApplicationScalingSettings {
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 #[non_exhaustive]
 pub struct TargetTracking {
-    /// The metric to track. A fleet-wide metric is compared with the target as it is.
+    /// The metric to track. A metric that nodes report is averaged over the ready nodes. A custom fleet-wide metric is
+    /// not divided by the number of nodes.
     pub signal: Signal,
-    /// The target, in thousandths.
+    /// The target value of the metric, in thousandths: 700 is 70% CPU.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub target: i64,
-    /// The time after a scale-out during which only a larger one adds nodes.
+    /// The time after a scale-out during which the added nodes count towards the next scale-out. In that time, only a
+    /// larger scale-out adds more nodes.
     #[cfg_attr(
         feature = "serde",
         serde(rename = "scale_out_cooldown_micros", default = "default_cooldown")
@@ -92,7 +94,8 @@ impl TargetTracking {
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 #[non_exhaustive]
 pub struct Steps {
-    /// The alarms that invoke the policy, each with its steps. An evaluation period is one minute.
+    /// The alarms that invoke the policy, each with its capacity adjustments. An alarm's `evaluation_periods` is a
+    /// number of minutes.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = StepScaling::MAX_POLICIES)))]
     pub alarms: Vec<StepPolicy>,
     /// The cooldown after this policy has added or removed nodes.
@@ -104,7 +107,7 @@ pub struct Steps {
 }
 
 impl Steps {
-    /// Creates a step scaling policy that `alarms` invoke.
+    /// Creates a step scaling policy with the given alarms and cooldown.
     pub const fn new(alarms: Vec<StepPolicy>, cooldown: Micros) -> Self {
         Self { alarms, cooldown }
     }
@@ -137,8 +140,11 @@ impl ApplicationScaling {
     ///
     /// # Errors
     ///
-    /// Fails if there are no policies or more than [`Self::MAX_POLICIES`], a target is not positive, or
-    /// [`StepScaling::new`] refuses the alarms of a step policy.
+    /// Fails in these cases:
+    ///
+    /// - There are no policies, or more than [`Self::MAX_POLICIES`].
+    /// - The target of a target tracking policy is not positive.
+    /// - [`StepScaling::new`] rejects the alarms of a step policy.
     pub fn new(settings: ApplicationScalingSettings) -> Result<Self, ApplicationScalingError> {
         let count = settings.targets.len() + settings.steps.len();
         if count == 0 || count > Self::MAX_POLICIES {
@@ -166,7 +172,7 @@ impl ApplicationScaling {
         Ok(Self { settings })
     }
 
-    /// Returns the metric of each target and of each alarm.
+    /// Returns the metric of each target tracking policy, followed by the metric of each alarm of the step policies.
     pub fn signals(&self) -> impl Iterator<Item = &Signal> {
         let alarms = self.settings.steps.iter().flat_map(|steps| &steps.alarms);
         let targets = self.settings.targets.iter().map(|policy| &policy.signal);

@@ -1,4 +1,6 @@
-//! The scaling action that a check proposes, its reason, and how it is capped to the limits.
+//! The scaling action that a check proposes, and the reason for that action.
+//!
+//! A *check* is one rule of a Nomad policy: a metric, and a strategy that turns the metric into a *count* of nodes.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -42,7 +44,7 @@ impl_display!(Direction {
     Up => "up",
 });
 
-/// The reason for an action's count, such as the ratio of a metric to its target. It displays with Nomad's wording.
+/// The reason for an action's count, such as the ratio of a metric to its target. `Display` uses Nomad's wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -53,7 +55,7 @@ pub enum Reason {
         direction: Direction,
         /// The metric divided by its target, in millionths (the precision that Nomad prints).
         ///
-        /// If the target is zero, this is the metric itself.
+        /// If the target is zero, the factor is the metric itself.
         factor_micro: i64,
     },
     /// Enough samples lie within the bounds of a threshold check.
@@ -128,7 +130,7 @@ pub struct Meta {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct Action {
-    /// The desired count. It is meaningless if the direction is `None`, and [`DRY_RUN_COUNT`] in a dry run.
+    /// The desired node count. Ignore it if `direction` is [`Direction::None`]. In a dry run, it is [`DRY_RUN_COUNT`].
     pub count: i64,
     /// The scaling direction, relative to the current count.
     pub direction: Direction,
@@ -168,10 +170,10 @@ impl Action {
 
     /// Clamps the count to `min..=max`. If that changes the count, the previous reason moves to the reason history.
     ///
-    /// The direction is unchanged, so a check that wants to grow a fleet at its maximum still votes for scaling up. A
-    /// dry run is not capped.
+    /// The direction never changes. If the fleet is already at `max`, an action that asked for more nodes therefore
+    /// keeps the direction `Up`, although it adds none. A dry run is not capped.
     ///
-    /// If `min` exceeds `max`, `min` is checked first.
+    /// If `min` exceeds `max`, a count below `min` becomes `min`, and any other count becomes `max`.
     pub fn cap(&mut self, min: i64, max: i64) {
         let capped = if self.count < min {
             min

@@ -1,4 +1,9 @@
 //! One Nomad evaluation: samples the fleet, runs each check and merges the votes.
+//!
+//! A *check* is a metric and a strategy, and its *vote* is the scaling action that it proposes. A [`Tier`] is the
+//! strategy of a `threshold` check, which acts when enough samples lie within its bounds.
+//!
+//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -20,6 +25,7 @@ const MAX_SAMPLES: usize = 64;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct NomadState {
+    /// The state machine that queues actions and enforces the cooldown.
     handler: Handler,
     /// The samples of each check, in the order of the checks.
     series: Vec<Series>,
@@ -32,7 +38,7 @@ pub struct NomadState {
 struct Series {
     /// The time of each entry in `values`, in ascending order.
     at: Vec<Micros>,
-    /// The sampled values, in the unit of the signal.
+    /// The sampled values, in the unit of the metric: 70% CPU is 0.7.
     values: Vec<f64>,
 }
 
@@ -45,6 +51,7 @@ impl NomadState {
     /// Records that `change` was executed, and starts the cooldown.
     pub(crate) fn executed(&mut self, nomad: &Nomad, change: Executed) {
         let direction = Direction::between(i64::from(change.from), i64::from(change.to));
+        // The change is already complete, so the handler starts the waiting action and finishes it at once.
         self.handler.granted();
         self.handler
             .succeeded(direction, nomad.cooldowns(), change.at);
@@ -79,6 +86,7 @@ impl Nomad {
         if let Some(action) = record.winning_action().cloned() {
             let count = u32::try_from(action.count.max(0)).unwrap_or(u32::MAX);
             record.offer = state.handler.offer(action, input.now);
+            // With either response, the handler has queued the action: no cooldown or running action blocks it.
             let is_allowed = matches!(record.offer, Offer::RequestSlot | Offer::Waiting);
             if is_allowed || !input.rules.enforces(Rule::NomadCooldownHolds) {
                 record.nodes = count;
@@ -109,6 +117,8 @@ impl NomadCheck {
         let value = measured
             .as_ref()
             .map(|measured| self.signal.query_value(measured));
+        // With a sample interval, a `threshold` check counts one sample per interval of its query window. Otherwise,
+        // each evaluation is one sample.
         let resampling = match self.strategy {
             Check::Threshold(tier) => interval.map(|interval| (tier, interval)),
             _ => None,
@@ -158,8 +168,8 @@ impl Series {
         self.drop_oldest(outdated);
     }
 
-    /// Appends a sample. It replaces any stored samples from `now` or later, which exist if the clock has stood still
-    /// or gone backwards.
+    /// Appends a sample, after dropping any stored samples from `now` or later. Such samples exist if the clock has
+    /// stood still or gone backwards.
     fn push(&mut self, now: Micros, value: f64) {
         let kept = self.at.iter().take_while(|at| **at < now).count();
         self.at.truncate(kept);
@@ -171,8 +181,10 @@ impl Series {
         self.values.push(value);
     }
 
-    /// Drops the second-newest value if it and the newest are both inside or both outside the tier's bounds. This lets
-    /// a long query window fit into [`MAX_SAMPLES`] entries.
+    /// Drops the second-newest value if the last two values are both inside or both outside the tier's bounds.
+    ///
+    /// The newest value then covers the time of both, so [`Self::count_within`] gives the same result. Without merging,
+    /// a long query window would not fit into [`MAX_SAMPLES`] entries.
     fn merge_last_two(&mut self, tier: &Tier) {
         if let [.., previous, last] = self.values[..]
             && tier.contains(previous) == tier.contains(last)
@@ -184,13 +196,14 @@ impl Series {
         }
     }
 
-    /// Resamples the series at `total` points that are `interval` apart and end at `now`, and returns how many of them
-    /// lie within the tier's bounds.
+    /// Resamples the series at `points` instants, which are `interval` apart and end at `now`. Returns the number of
+    /// instants at which the value lies within the tier's bounds.
     ///
-    /// Each stored value covers the time since the previous one. The oldest value covers the rest of the window.
+    /// Each stored value covers the time since the previous value. The oldest value covers all earlier instants.
     fn count_within(&self, tier: &Tier, now: Micros, interval: Micros, points: u64) -> u64 {
         let (mut within, mut points_left) = (0, points);
         for (&at, &value) in self.at.iter().zip(&self.values) {
+            // This value covers the points that are left, except those after `at`.
             let points_after = (now - at).0.div_ceil(interval.0).min(points_left);
             if tier.contains(value) {
                 within += points_left - points_after;

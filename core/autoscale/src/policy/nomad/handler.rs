@@ -5,8 +5,9 @@
 //!                     └──timeout──▶ idle  └──error──▶ idle
 //! ```
 //!
-//! Checks are evaluated in every state. When the policy's turn comes, it therefore executes its newest action, and not
-//! the one that it queued first.
+//! In Nomad, a policy with an action to execute first waits for its turn, which is called a *slot*. The policy keeps
+//! evaluating its metrics while it waits, and each new action replaces the waiting one. When the slot is granted, the
+//! newest action is executed.
 
 use super::{Action, Direction};
 use crate::Micros;
@@ -108,7 +109,7 @@ pub enum Offer {
     Waiting,
     /// Another action is currently being executed.
     Scaling,
-    /// The action is accepted and now waits for its turn to execute.
+    /// The action is queued. The caller should request a slot, and call [`Handler::granted`] once it has one.
     RequestSlot,
 }
 
@@ -125,8 +126,8 @@ pub struct Handler {
 impl Handler {
     /// Creates a handler for a fleet that was last scaled at `last_event`.
     ///
-    /// The direction of that event is unknown, so the shorter cooldown applies from then on. A restart therefore does
-    /// not skip the cooldown.
+    /// The handler starts in a cooldown that is counted from `last_event`, so that a restart does not skip the
+    /// cooldown. It uses the shorter of the two cooldowns, because the direction of that event is unknown.
     pub fn created(cooldowns: Cooldowns, last_event: Option<Micros>, now: Micros) -> Self {
         let shorter = cooldowns.cooldown.min(cooldowns.cooldown_on_scale_up);
         let state = match last_event.map(|at| at + shorter) {
@@ -141,14 +142,15 @@ impl Handler {
         self.state
     }
 
-    /// Returns the most recently submitted action, or `None` if there was none since the last success.
+    /// Returns the most recently submitted action that scales up or down. [`Handler::succeeded`] resets it to `None`.
     pub const fn next_action(&self) -> Option<&Action> {
         self.next.as_ref()
     }
 
-    /// Submits the winning action, and returns whether it is queued, blocked or unnecessary.
+    /// Submits an action for execution, and returns whether the action is queued, blocked or unnecessary.
     ///
-    /// A cooldown includes its last instant. The handler leaves it only when a later action needs a change.
+    /// A cooldown still blocks an action at exactly `until`. After that time, the state remains `Cooldown` until an
+    /// action that scales up or down is submitted.
     pub fn offer(&mut self, action: Action, now: Micros) -> Offer {
         if action.direction == Direction::None {
             return Offer::NotNeeded;
@@ -167,7 +169,7 @@ impl Handler {
         }
     }
 
-    /// Starts executing the newest queued action and returns it, or returns `None` if no action is waiting.
+    /// Records that the slot was granted, and returns the action to execute. Returns `None` if no action is waiting.
     pub fn granted(&mut self) -> Option<&Action> {
         if self.state != HandlerState::WaitingTurn {
             return None;

@@ -1,7 +1,7 @@
 //! Chooses the safest of the actions that the checks propose.
 //!
-//! If votes were summed or averaged, two idle metrics could outvote an overloaded one. Instead, the most cautious check
-//! wins.
+//! A *check* is a metric and a strategy, and its *vote* is the action that it proposes. If votes were summed or
+//! averaged, two idle metrics could outvote an overloaded one. Instead, the vote that keeps the most capacity wins.
 
 use super::{Action, Direction};
 
@@ -19,7 +19,8 @@ pub enum OnError {
     Fail,
 }
 
-/// Returns how to handle a failed check: by the check's setting, otherwise the policy's, otherwise `Ignore`.
+/// Returns how to handle a failed check. The check's own setting takes precedence over the policy's. If neither is set,
+/// the result is `Ignore`.
 pub fn on_error(check: Option<OnError>, policy: Option<OnError>) -> OnError {
     check.or(policy).unwrap_or_default()
 }
@@ -46,13 +47,13 @@ pub fn preempt<'a>(first: &'a Action, second: &'a Action) -> &'a Action {
 
 /// Returns the index of the vote with the safest action, or `None` if no vote has an action.
 ///
-/// Within a named group, votes for no change count only if the whole group votes that way. A tie goes to the earliest
-/// vote. O(n²) for n votes.
+/// Within a named group, votes for no change count only if the whole group votes for no change. One check can therefore
+/// scale down although the rest of its group wants no change. A tie goes to the earliest vote. O(n²) for n votes.
 pub fn merge(votes: &[Vote<'_>]) -> Option<usize> {
     winner(votes.len(), |index| votes[index])
 }
 
-/// Like [`merge()`], but reads the `count` votes through the function `vote`, so that they need not be in a slice.
+/// Like [`merge()`], but the votes need not be in a slice: `vote(index)` returns the vote for each index in `0..count`.
 pub(super) fn winner<'a>(count: usize, vote: impl Fn(usize) -> Vote<'a>) -> Option<usize> {
     let safer = |winner: usize, other: usize| match (vote(winner).action, vote(other).action) {
         (Some(first), Some(second)) if !second_is_safer(first, second) => winner,
@@ -68,6 +69,8 @@ pub(super) fn winner<'a>(count: usize, vote: impl Fn(usize) -> Vote<'a>) -> Opti
 }
 
 /// Returns the index of the winning vote in the group whose first member has the index `first`.
+///
+/// The votes without a group name are treated as one group, in which votes for no change always count.
 fn winner_of_group<'a>(
     first: usize,
     count: usize,

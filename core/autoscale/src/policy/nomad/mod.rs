@@ -1,9 +1,11 @@
 //! The algorithm of the Nomad Autoscaler: each check proposes a size, and the safest one wins.
 //!
-//! Each check has one metric and one strategy, and proposes its own count, so you can see which metric asked for what.
-//! The proposals are capped to the limits one by one and then merged: scaling up beats no change, no change beats
-//! scaling down, and the larger of two counts in the same direction wins. Related checks can form a group, in which
-//! votes for no change count only if there is no other vote.
+//! A *check* has one metric and one strategy, and proposes its own node count, so you can trace each proposal to its
+//! metric. Each proposal is capped to the minimum and maximum fleet size. Then the safest proposal wins:
+//!
+//! - Scaling up beats no change, and no change beats scaling down.
+//! - Of two proposals in the same direction, the larger count wins.
+//! - Related checks can form a group. A group proposes no change only if all of its checks do.
 //!
 //! | stage | file |
 //! |---|---|
@@ -14,9 +16,9 @@
 //!
 //! [`Nomad`] combines these stages for a fleet of nodes, and [`NomadRecord`] holds the intermediate values.
 //!
-//! Nomad computes counts in IEEE doubles, including their rounding errors: 100 plus 10% is 111, because `100 * 1.1` is
-//! slightly more than 110 and is rounded up. This implementation does the same. It follows `plugins/builtin/strategy`,
-//! `sdk/strategy.go` and `policy/handler.go` in `hashicorp/nomad-autoscaler` (MPL-2.0).
+//! Nomad computes counts in IEEE doubles, and this implementation reproduces the rounding errors. For example, 100 plus
+//! 10% is 111, because `100 * 1.1` is slightly more than 110 and is rounded up. The code follows
+//! `plugins/builtin/strategy`, `sdk/strategy.go` and `policy/handler.go` in `hashicorp/nomad-autoscaler` (MPL-2.0).
 //!
 //! # Choosing types
 //!

@@ -1,4 +1,9 @@
 //! The record of one Nomad evaluation, and its explanation.
+//!
+//! A *check* is a metric and a strategy that proposes a node count. The safest proposal wins, which is the one that
+//! keeps the most capacity.
+//!
+//! Each `*_step` function returns a `(detail, value)` pair: the description of one [`Step`] and its short result.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -21,7 +26,7 @@ pub struct NomadRecord {
     pub failed: Option<usize>,
     /// The index of the winning check, or `None` if no check had a result or the evaluation was aborted.
     pub winner: Option<usize>,
-    /// The handler's response to the winning action.
+    /// Whether the winning action was queued for execution, blocked (for example by a cooldown) or unnecessary.
     pub offer: Offer,
     /// The fleet size that the strategy proposes.
     pub nodes: u32,
@@ -31,11 +36,11 @@ pub struct NomadRecord {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct CheckRecord {
-    /// The signal's current value in thousandths, or `None` if it is missing.
+    /// The current value of the check's metric in thousandths, or `None` if the value is missing.
     pub value: Option<i64>,
-    /// The number of samples within the query window.
+    /// The number of samples within the check's query window, the period for which samples are kept.
     pub samples: u32,
-    /// The action that the check proposes, or `None` if it needs samples and has none.
+    /// The action that the check proposes, or `None` if the check needs samples and has none.
     pub action: Option<Action>,
 }
 
@@ -77,7 +82,7 @@ impl_display!(NomadRule {
 });
 
 impl NomadRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the proposed fleet size, before the policy's guards (safety limits such as a change budget) are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }
@@ -108,7 +113,7 @@ impl NomadRecord {
         }
     }
 
-    /// Returns the steps that explain the decision: votes, winning check and cooldown.
+    /// Returns the steps that explain the decision: the checks' proposals, the winning check and the cooldown.
     pub fn steps(&self) -> Vec<Step> {
         let binding = match self.rule() {
             NomadRule::FailedCheck | NomadRule::MissingData => StepName::Proposals,
@@ -123,7 +128,7 @@ impl NomadRecord {
         explanation_steps(binding, steps)
     }
 
-    /// Returns a description of the check that failed or won, or of all checks if none did.
+    /// Returns a description of the check that failed or won. If there is no such check, describes all checks.
     pub fn evidence(&self) -> String {
         match self.failed.or(self.winner) {
             Some(index) => self.describe_check(index),

@@ -11,8 +11,8 @@ use crate::policy::signal::Signal;
 
 /// The unvalidated settings of the Nomad Autoscaler strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
-/// guards.
+/// In JSON, every field is optional and times are in microseconds. The minimum and maximum fleet size are not set here,
+/// but in the `guards` that accompany the strategy.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -20,13 +20,13 @@ use crate::policy::signal::Signal;
 #[cfg_attr(feature = "schema", schemars(transform = add_sample_interval))]
 #[cfg_attr(feature = "serde", serde(from = "WrittenSettings"))]
 pub struct NomadSettings {
-    /// The checks, each with a signal and a strategy. There must be 1 to 64.
+    /// The checks, each with a metric and a strategy that proposes a node count. There must be 1 to 64.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = Nomad::MAX_CHECKS)))]
     pub checks: Vec<NomadCheck>,
     /// The cooldown after every action except a scale-up.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
-    /// The cooldown after a scale-up. If omitted, the general cooldown applies.
+    /// The cooldown after a scale-up. If omitted, `cooldown_micros` applies.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_on_scale_up_micros"))]
     #[cfg_attr(feature = "schema", schemars(with = "Option<Micros>"))]
     pub cooldown_on_scale_up: Micros,
@@ -106,7 +106,8 @@ impl TryFrom<WrittenSettings> for Nomad {
     }
 }
 
-/// Adds `sample_interval_micros` to the schema. [`Nomad`] stores that field outside its [`NomadSettings`].
+/// Adds `sample_interval_micros` to the schema. The derived schema lacks that JSON field, because its value is stored
+/// in [`Nomad`] and not in [`NomadSettings`].
 #[cfg(feature = "schema")]
 fn add_sample_interval(schema: &mut schemars::Schema) {
     let field = schemars::json_schema!({
@@ -144,17 +145,18 @@ impl From<WrittenSettings> for NomadSettings {
 }
 
 /// One rule of a Nomad Autoscaler policy: a metric, and the strategy that turns its samples into a node count. Samples
-/// are in the signal's unit: 70% CPU is 0.7.
+/// are in whole units, not thousandths: 70% CPU is 0.7.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct NomadCheck {
-    /// The name of the group of checks that vote together. Empty for no group.
+    /// The name of the check's group, or empty for no group. Within a group, a check that proposes no change does not
+    /// block a scale-down that another check proposes.
     #[cfg_attr(feature = "serde", serde(default))]
     pub group: String,
-    /// The signal that the check measures.
+    /// The metric that the check measures.
     pub signal: Signal,
     /// How long samples are kept for the check.
     #[cfg_attr(
@@ -201,7 +203,8 @@ const fn default_window() -> Micros {
 pub struct Nomad {
     /// Validated: there is at least one check, and every check's strategy is valid.
     settings: NomadSettings,
-    /// The time between the samples that `threshold` checks count. It is never zero.
+    /// The time between the samples that `threshold` checks count, which is never zero. With `None`, each evaluation is
+    /// one sample.
     sample_interval: Option<Micros>,
 }
 
@@ -245,11 +248,14 @@ impl Nomad {
         })
     }
 
-    /// Makes `threshold` checks count one sample per `interval` of their query window, as Nomad does with a source that
-    /// stores time series. Prometheus returns one sample per second. In JSON, this is `sample_interval_micros`.
+    /// Makes `threshold` checks count one sample per `interval` of their query window. In JSON, this setting is
+    /// `sample_interval_micros`.
     ///
-    /// An observed value then stands for the time since the previous one. By default, and with an interval of zero,
-    /// each evaluation is one sample.
+    /// Use it to reproduce Nomad with a metric source that stores time series. For example, Prometheus returns one
+    /// sample per second.
+    ///
+    /// Each observed value is then repeated for all samples since the previous observation. By default, and with an
+    /// interval of zero, each evaluation is one sample.
     #[must_use]
     pub fn with_sample_interval(mut self, interval: Micros) -> Self {
         self.sample_interval = (interval > Micros::ZERO).then_some(interval);
@@ -268,7 +274,7 @@ impl Nomad {
         })
     }
 
-    /// Returns the cooldowns that follow a scale-up and any other action.
+    /// Returns the two cooldowns: one after a scale-up, and one after any other action.
     pub const fn cooldowns(&self) -> Cooldowns {
         Cooldowns {
             cooldown: self.settings.cooldown,

@@ -1,4 +1,4 @@
-//! Nomad's built-in strategies, which compute an action from the current count and the metric samples.
+//! Nomad's built-in strategies, which compute a scaling action from the current node count and the metric samples.
 //!
 //! Samples are ordered oldest first. Infinite and NaN samples are ignored, as Nomad's metric sources ignore them.
 
@@ -9,7 +9,8 @@ use crate::policy::double::{from_i64, to_i64};
 
 /// A Nomad Autoscaler strategy that scales proportionally to keep a metric at a target (`target-value`).
 ///
-/// With a target of zero, the metric itself is the scaling factor. This suits a queue that should be empty.
+/// The new node count is the current count times `metric / target`, rounded up. With a target of zero, the factor is
+/// the metric itself, which suits a queue that should be empty.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -18,7 +19,7 @@ use crate::policy::double::{from_i64, to_i64};
 pub struct TargetValue {
     /// The target value of the metric.
     pub target: f64,
-    /// How far the ratio of metric to target may deviate from 1 without scaling. The default is 0.01.
+    /// The tolerance: no scaling happens while `metric / target` is within this distance of 1. The default is 0.01.
     #[cfg_attr(feature = "serde", serde(default = "default_threshold"))]
     pub threshold: f64,
     /// The maximum number of nodes added in one action.
@@ -31,7 +32,7 @@ pub struct TargetValue {
     pub max_scale_down: Option<i64>,
 }
 
-/// A Nomad Autoscaler strategy that changes the node count when enough metric samples lie within a range (`threshold`).
+/// Nomad's `threshold` strategy, which changes the node count when enough metric samples lie within a range.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -44,7 +45,7 @@ pub struct Tier {
     /// The exclusive upper bound of the range, if any.
     #[cfg_attr(feature = "serde", serde(default))]
     pub upper_bound: Option<f64>,
-    /// The change to apply to the count when the check triggers.
+    /// The change to apply to the node count when enough samples lie within the range.
     pub change: TierChange,
     /// The number of samples that must lie within the range to trigger the change. The default is 5.
     #[cfg_attr(feature = "serde", serde(default = "default_trigger"))]
@@ -115,7 +116,8 @@ impl Check {
     ///
     /// # Errors
     ///
-    /// Fails if a number is not finite, a count or step limit is negative, or a threshold check has no bound.
+    /// Fails if a number is not finite, if a node count, `max_scale_up` or `max_scale_down` is negative, or if a
+    /// `threshold` strategy has no bound.
     pub fn validate(&self) -> Result<(), StrategyError> {
         match self {
             Self::TargetValue(strategy) => strategy.validate(),
@@ -140,7 +142,8 @@ impl Check {
 }
 
 impl TargetValue {
-    /// Creates a strategy that keeps a metric at `target`, with a tolerance (`threshold`) of 0.01 and no step limits.
+    /// Creates a strategy that keeps a metric at `target`, with a tolerance (`threshold`) of 0.01 and no limit on the
+    /// nodes added or removed in one action.
     pub const fn new(target: f64) -> Self {
         Self {
             target,
@@ -200,7 +203,7 @@ impl TargetValue {
     }
 }
 
-/// Returns the scaling direction for `factor`, with no change if it is within `threshold` of 1.
+/// Returns the scaling direction for `factor`. A factor within `threshold` of 1 means no change.
 ///
 /// If `count` is zero, any positive factor means scaling up, and any other factor means no change.
 pub fn direction(count: i64, factor: f64, threshold: f64) -> Direction {

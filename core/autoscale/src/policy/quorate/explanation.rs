@@ -1,4 +1,8 @@
 //! Explains a [`QuorateRecord`] as human-readable text.
+//!
+//! Each `*_step` function returns a `(detail, value)` pair: the description of one [`Step`] and its short result. The
+//! record holds work in micro-nodes (millionths of what one node can do in an evaluation interval), and the text shows
+//! it in nodes.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -10,8 +14,8 @@ use crate::text::{Nodes, Span, impl_display};
 use crate::{Step, StepName};
 
 impl QuorateRecord {
-    /// Returns the evaluation as human-readable steps: demand, forecast, season (if enabled),
-    /// headroom, mode, needed size and scale-in delay.
+    /// Returns the evaluation as human-readable steps: demand, forecast, seasonal forecast (if enabled), headroom,
+    /// extra capacity, needed size and scale-in delay.
     pub fn steps(&self) -> Vec<Step> {
         let mut steps = Vec::with_capacity(7);
         let mut push = |name, (detail, value): (String, String)| {
@@ -23,6 +27,7 @@ impl QuorateRecord {
             });
         };
         push(StepName::Demand, self.demand_step());
+        // If no node reported its load (`Sight::Nothing`), the later steps were not computed.
         if self.sight != Sight::Nothing {
             push(StepName::Forecast, self.forecast_step());
             if let Some(season) = self.season {
@@ -50,6 +55,7 @@ impl QuorateRecord {
             None => String::new(),
         };
         let served = self.served_milli.saturating_mul(1_000);
+        // Without a queue length, demand exceeds the served work only if it was estimated for a saturated fleet.
         let demand = if self.queue_milli.is_none() && self.demand > served {
             "the nodes are full, so demand is estimated at 1.5 times their work. That is"
         } else {
@@ -123,6 +129,8 @@ impl QuorateRecord {
         (detail, format!("{:+}", in_nodes(larger)))
     }
 
+    /// Describes the extra capacity that is added after a missed service level (`panic`) and for queued work
+    /// (`backlog`).
     fn panic_and_backlog_step(&self) -> (String, String) {
         let panic = if self.panic_left.0 == 0 {
             String::from("the service level is met")
@@ -153,8 +161,11 @@ impl QuorateRecord {
         (detail, self.need.to_string())
     }
 
+    /// Describes the two lower limits on a scale-in: the peak need (`held`) within the scale-in delay (`hold`), and the
+    /// need plus the scale-in margin (`roomy`).
     fn hold_step(&self) -> (String, String) {
         let window = Span(self.hold);
+        // Each premature scale-in adds 1,000 to the penalty, so the penalty is shown divided by 1,000.
         let extension = match self.penalty {
             0 => String::new(),
             penalty => format!(
@@ -179,6 +190,7 @@ impl QuorateRecord {
     }
 }
 
+/// Describes the forecast from yesterday's load at the same time of day, and whether that forecast is used.
 fn season_step(season: Season) -> (String, String) {
     let (seasonal, is_trusted) = match season {
         Season::Unknown => {

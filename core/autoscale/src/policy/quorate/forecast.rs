@@ -1,11 +1,14 @@
 //! Forecasts the demand one node start-up time ahead, and tracks the error of those forecasts.
 //!
 //! A node that is requested now serves its first request one start-up time later, so a fleet sized for the current load
-//! lags behind it. A fixed safety margin does not solve this, because each load needs a different margin.
+//! is too small while the load rises. A fixed safety margin does not solve this, because each workload needs a
+//! different margin.
 //!
-//! The forecaster smooths the level and the trend of the demand (Holt 1957, with weights derived from the interval). It
-//! keeps each forecast until it can compare it with the actual demand. The mean absolute error then determines the
-//! headroom for this load.
+//! The forecaster smooths the level and the trend of the demand (Holt 1957, with weights derived from the evaluation
+//! interval). Each forecast is stored until it is *due*, that is, until the time that it predicts. It is then compared
+//! with the actual demand. The mean absolute error of these forecasts determines the headroom (spare capacity).
+//!
+//! Demand is in micro-nodes: millionths of what one node can do in an evaluation interval.
 
 use alloc::collections::VecDeque;
 
@@ -53,7 +56,8 @@ pub struct Forecast {
     pub demand: i64,
     /// The demand that an earlier forecast predicted for now, in millionths of a node, or `None` if none was due.
     pub expected: Option<i64>,
-    /// The smoothed mean absolute error of past forecasts, including `expected`, in millionths of a node.
+    /// The smoothed mean absolute error of past forecasts, in millionths of a node. It includes the error of
+    /// `expected`.
     pub usual_error: i64,
 }
 
@@ -96,9 +100,11 @@ impl Forecaster {
         }
     }
 
-    /// Removes all due forecasts, and returns the newest one if it became due during this interval.
+    /// Removes all due forecasts. Returns the demand that the newest of them predicted, if that forecast became due
+    /// during the interval that ends at `now`.
     ///
-    /// Older ones are discarded: after the autoscaler was paused, there is no measurement to compare them with.
+    /// A forecast that became due earlier, such as while the autoscaler was paused, has no matching measurement and is
+    /// discarded.
     fn take_due(&mut self, interval: Micros, now: Micros) -> Option<i64> {
         let mut newest = None;
         while let Some(first) = self.outstanding.front().filter(|first| first.due <= now) {
@@ -108,7 +114,7 @@ impl Forecaster {
         newest
     }
 
-    /// Adds the absolute `error` of one forecast to the smoothed mean error.
+    /// Adds the absolute `error` of one forecast to `usual_error`. `interval` is the time between two such errors.
     fn record_error(&mut self, settings: &QuorateSettings, error: u64, interval: Micros) {
         let error = i64::try_from(error).unwrap_or(i64::MAX);
         self.usual_error = smoothed(
@@ -119,7 +125,8 @@ impl Forecaster {
         );
     }
 
-    /// Stores a forecast that is due at `now + horizon`, unless the previous one is due at almost the same time.
+    /// Stores a forecast that is due at `now + horizon`. Skips it unless it is due at least [`min_spacing`] after the
+    /// last stored forecast.
     fn store_until_due(&mut self, demand: i64, horizon: Micros, now: Micros) {
         let due = now + horizon;
         let is_far_enough = self
@@ -136,23 +143,25 @@ impl Forecaster {
     }
 }
 
-/// Returns the start-up time, rounded up to at least one whole interval. This is the time until the first evaluation
-/// that can observe a node that is requested now serving requests.
+/// Returns how far the forecast looks ahead: `start_up` rounded up to whole intervals, and at least one interval.
+///
+/// A node that is requested now is first seen serving requests by the evaluation at that time.
 fn horizon(start_up: Micros, interval: Micros) -> Micros {
     let intervals = start_up.0.div_ceil(interval.0).max(1);
     interval.times(intervals)
 }
 
-/// Returns the minimum time between two stored forecasts. It exceeds the evaluation interval only if the horizon spans
-/// more than [`MAX_OUTSTANDING`] intervals.
+/// Returns the minimum time between two stored forecasts, chosen so that [`MAX_OUTSTANDING`] of them span the horizon.
+/// With at most that many intervals in the horizon, every forecast is stored.
 const fn min_spacing(horizon: Micros) -> Micros {
     Micros(horizon.0.div_ceil(MAX_OUTSTANDING))
 }
 
 /// Returns the demand that `trend` adds by the end of the horizon.
 ///
-/// A falling trend is never extrapolated. A forecast below the current level would remove nodes that are needed if the
-/// fall stops, and would save their cost for at most one start-up time.
+/// A falling trend is never extrapolated, because the risk outweighs the gain. A forecast below the current level would
+/// remove nodes that are still needed if the fall stops. Removing them early would save at most one start-up time of
+/// their cost.
 fn extrapolated_rise(trend: i64, horizon: Micros) -> i64 {
     scaled(trend.max(0), signed(horizon), MICROS_PER_MINUTE)
 }

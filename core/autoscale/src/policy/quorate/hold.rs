@@ -1,9 +1,12 @@
-//! The scale-in delay (the *hold*): a scale-in must keep enough nodes for the peak need within a recent window.
+//! The scale-in delay, which the settings call `hold`.
+//!
+//! A *need* is the number of nodes that the load required at one evaluation. The delay is the length of a window that
+//! ends now, and a scale-in never goes below the peak need within that window.
 //!
 //! A cooldown after every action would block the scale-out that a burst needs, so this strategy never delays a
 //! scale-out. A fixed window would be too short for flapping traffic and too long for steady traffic, so the window
-//! adapts. Each premature scale-in, which had to be reversed soon, adds a penalty that lengthens the window. The
-//! penalty decays within hours.
+//! adapts. A scale-in is *premature* if a scale-out soon reverses it. Each premature scale-in adds to a penalty that
+//! lengthens the window. The penalty decays within hours.
 
 use alloc::collections::VecDeque;
 
@@ -11,7 +14,8 @@ use super::QuorateSettings;
 use crate::Micros;
 use crate::fixed::{per_mille, scaled, signed};
 
-/// The number of time buckets into which `hold_limit` is divided at most. It bounds the number of stored needs.
+/// Bounds the number of stored needs. The longest window, `hold_limit`, is divided into at most this many time buckets,
+/// and each bucket stores one need.
 const MAX_NEEDS: u64 = 240;
 /// The minimum length of a time bucket. Needs in the same bucket are merged into one entry.
 const MIN_BUCKET: Micros = Micros::from_secs(15);
@@ -20,8 +24,8 @@ const PENALTY_STEP: i64 = 1_000;
 
 /// The recent needs, stored for sliding-window maximum queries.
 ///
-/// A need can be the maximum of a window that ends now only if it is larger than every later need, so all others are
-/// dropped. The stored needs are therefore strictly descending, and the maximum of any window is its oldest entry.
+/// Every window ends now, so a need cannot be a maximum once a later need is at least as large. Such needs are dropped.
+/// The stored needs are therefore strictly descending, and the maximum of a window is the oldest need in that window.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(transparent))]
@@ -41,14 +45,15 @@ pub struct Need {
 }
 
 impl Needs {
-    /// Records that `nodes` are needed at `now`, and drops the needs that are older than `limit`. Amortized O(1).
+    /// Records that `nodes` are needed at `now`, and drops the needs older than `hold_limit`. Amortized O(1).
     pub(super) fn push(&mut self, nodes: u32, now: Micros, hold_limit: Micros) {
         while self.needs.back().is_some_and(|last| last.nodes <= nodes) {
             self.needs.pop_back();
         }
         let bucket_length = Micros(hold_limit.0.div_ceil(MAX_NEEDS)).max(MIN_BUCKET);
         match self.needs.back_mut() {
-            // This bucket already has a larger need. Keep that one, but let it expire as late as the new one.
+            // The current bucket already stores a larger need, which stands in for the new need. Move its time to
+            // `now`, because otherwise it would leave the window earlier than the new need would.
             Some(last) if now.0 / bucket_length.0 <= last.at.0 / bucket_length.0 => {
                 last.at = last.at.max(now)
             }
@@ -59,7 +64,7 @@ impl Needs {
         }
     }
 
-    /// Returns the largest need that is more recent than `hold`.
+    /// Returns the largest need within the window of length `hold` that ends at `now`.
     pub(super) fn largest(&self, hold: Micros, now: Micros) -> Option<Need> {
         self.needs
             .iter()
@@ -79,9 +84,9 @@ impl Needs {
     }
 }
 
-/// Returns the current scale-in delay: the base delay extended by `penalty`, up to `hold_limit`.
+/// Returns the current scale-in delay: `settings.hold` plus an extension, but at most `settings.hold_limit`.
 ///
-/// The extension is counted in whole seconds.
+/// The extension is `hold * (penalty / 1000) * (damping / 1000)`, rounded down to whole seconds.
 pub(super) fn scale_in_delay(settings: &QuorateSettings, penalty: i64) -> Micros {
     let base = i64::try_from(settings.hold.as_secs()).unwrap_or(i64::MAX);
     let extension = per_mille(per_mille(base, penalty), i64::from(settings.damping));
@@ -91,8 +96,9 @@ pub(super) fn scale_in_delay(settings: &QuorateSettings, penalty: i64) -> Micros
 
 /// Returns the penalty after one interval of exponential decay.
 ///
-/// Integer division rounds the decay of a penalty below `1 + tau / dt` to zero. That remainder never decays, and
-/// permanently adds a few seconds to the delay.
+/// The penalty stops decaying once it is below `1 + damping_time / interval`, because integer division then rounds the
+/// decrease to zero. The rest extends the delay permanently: by 43 seconds with the default settings and an interval of
+/// 15 seconds.
 pub(super) fn decayed_penalty(settings: &QuorateSettings, penalty: i64, interval: Micros) -> i64 {
     let dt = signed(interval);
     let tau = signed(settings.damping_time);

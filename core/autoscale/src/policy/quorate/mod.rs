@@ -2,24 +2,26 @@
 //! scale-in delay to the load.
 //!
 //! Utilization alone hides overload: a saturated node reports 100% whether it receives one node's work or five. A fixed
-//! margin is too small for noisy traffic and wasteful for smooth traffic. This strategy takes these steps instead:
+//! margin is too small for noisy traffic and wasteful for smooth traffic. This strategy takes the steps below instead.
+//! In them, the *service level* is met while utilization stays below [`QuorateSettings::slo_utilization`].
 //!
 //! 1. Measure **demand**: the work that was served plus the growth of the queue.
-//! 2. Score the **old forecast** for this time.
+//! 2. Compare the demand with the **earlier forecast** for this time, to learn the usual forecast error.
 //! 3. Smooth the level and trend of the demand.
 //! 4. **Forecast** the demand at the time when a node requested now will be ready.
-//! 5. Add **headroom**: the larger of a small base and the usual forecast error.
-//! 6. Cover at least the current demand and, if enabled, the [`Season`] forecast for this time of day.
+//! 5. Add **headroom** (spare capacity): the larger of a small base amount and the usual forecast error.
+//! 6. Raise the result to at least the current demand and, if enabled, the [`Season`] forecast for this time of day.
 //! 7. Add extra capacity after the service level was missed (**panic**).
-//! 8. Add capacity to clear the **backlog** in time.
+//! 8. Add capacity to clear the **backlog** (queued work) in time.
 //! 9. Compute the **need**: the number of nodes that handles all this within the service level.
-//! 10. Scale out at once. A scale-in must cover every need within a recent window, the **hold**.
-//! 11. Keep a margin on scale-in (**hysteresis**), so that noise does not reverse it.
-//! 12. Lengthen the hold after a scale-in that had to be reversed soon (**regret**).
+//! 10. Scale out at once, but never scale in below the peak need of a recent window: the scale-in delay, or **hold**.
+//! 11. Keep a margin on scale-in (**hysteresis**), so that noise does not cause a scale-out right afterwards.
+//! 12. Lengthen the scale-in delay after a premature scale-in, which had to be reversed soon (**regret**).
 //!
-//! [`QuorateRecord`] holds the numbers of each step. Inputs are in milli-nodes (1,000 is the work that one node does in
-//! the interval), and computed demands are in micro-nodes. All arithmetic is on integers: division truncates toward
-//! zero, and nothing overflows. The state is plain data of bounded size.
+//! [`QuorateRecord`] holds the numbers of each step. Work is measured in nodes: one node of work is what one node can
+//! do in an evaluation interval. Inputs are in thousandths of that (milli-nodes), and computed demands are in
+//! millionths (micro-nodes). All arithmetic is on integers: division truncates toward zero, and nothing overflows. The
+//! state is plain data of bounded size.
 //!
 //! ```
 //! use quorate::Micros;
@@ -79,8 +81,11 @@ use season::Timing;
     serde(try_from = "QuorateSettings", into = "QuorateSettings")
 )]
 pub struct Quorate {
-    /// Validated: `slo_utilization` is from 1 to 1,000, no duration exceeds a year, no per-mille setting exceeds
-    /// 1,000,000,000, and `hold` does not exceed `hold_limit`.
+    /// The settings have been validated:
+    ///
+    /// - `slo_utilization` is from 1 to 1,000, and no other per-mille setting exceeds 1,000,000,000.
+    /// - No duration exceeds a year.
+    /// - `hold` does not exceed `hold_limit`.
     settings: QuorateSettings,
 }
 
@@ -97,7 +102,7 @@ impl Quorate {
         }
     }
 
-    /// Chooses the fleet size for one interval, and updates `state` as if the fleet had been resized to it at once.
+    /// Chooses the fleet size for one interval, and updates `state` as if the fleet had been resized at once.
     ///
     /// This combines [`Quorate::evaluate`] and [`Quorate::executed`]. Takes amortized O(1) time.
     pub fn tick(&self, state: &mut QuorateState, tick: &Tick, now: Micros) -> QuorateRecord {
@@ -111,12 +116,16 @@ impl Quorate {
         record
     }
 
-    /// Proposes a fleet size for one interval, without applying guards or recording the change as executed.
+    /// Proposes a fleet size for one interval. Unlike [`Quorate::tick`], this does not record the change as executed.
+    ///
+    /// No guards (safety limits such as the minimum and maximum size) are applied.
     pub fn evaluate(&self, state: &mut QuorateState, tick: &Tick, now: Micros) -> QuorateRecord {
         self.evaluate_with_rules(Rules::default(), state, tick, now)
     }
 
-    /// Runs steps 1 to 11 of the module documentation. Mutation tests use `rules` to inject a bug.
+    /// Runs steps 1 to 11 of the module documentation.
+    ///
+    /// `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
     fn evaluate_with_rules(
         &self,
         rules: Rules,
@@ -126,9 +135,11 @@ impl Quorate {
     ) -> QuorateRecord {
         let settings = &self.settings;
         let interval = tick.interval.max(Micros(1));
+        // Steps 1 to 4: measure the demand and forecast it.
         let demand = state.demand(tick);
         let forecast = state.forecaster.observe(settings, demand, interval, now);
         let mut record = QuorateRecord::new(tick, demand, forecast, now);
+        // Steps 5 and 6: `covered` is the demand to provision for, including headroom.
         record.base_headroom = self.base_headroom(forecast.demand);
         record.error_headroom = self.error_headroom(forecast.usual_error);
         let headroom = record.base_headroom.max(record.error_headroom);
@@ -142,6 +153,7 @@ impl Quorate {
             let season = Season::observe(season, &mut state.day, demand, timing);
             self.cover_season(rules, &mut record, season);
         }
+        // Steps 7 to 9: add the extra capacity, and convert the total work to nodes.
         record.panic = self.panic_capacity(state, tick, forecast.demand, now);
         record.panic_left = state.panic_until.since(now);
         record.backlog = self.backlog_capacity(tick, interval);
@@ -151,6 +163,8 @@ impl Quorate {
             .saturating_add(record.backlog);
         record.slo_utilization = settings.slo_utilization;
         record.need = self.nodes_for(record.work).max(1);
+        // Steps 10 and 11: limit a scale-in. `held` is the peak need within the scale-in delay, which `penalty`
+        // lengthens. `roomy` is the number of nodes for the current work plus the scale-in margin.
         state.penalty = hold::decayed_penalty(settings, state.penalty, interval);
         record.penalty = state.penalty;
         record.hold = hold::scale_in_delay(settings, state.penalty);
@@ -163,13 +177,13 @@ impl Quorate {
 
     /// Records a completed change of the fleet size, so that a premature scale-in lengthens the scale-in delay.
     ///
-    /// If you pass proposals through guards, report here the change that was actually made.
+    /// If guards alter the proposed size, pass the change that was actually made, not the proposal.
     pub fn executed(&self, state: &mut QuorateState, change: Executed) {
         state.executed(&self.settings, change);
     }
 
-    /// Step 6: raises the covered demand to the seasonal forecast plus base headroom, if that forecast is trusted. It
-    /// never lowers the covered demand.
+    /// Step 6: raises `record.covered` to at least the seasonal forecast plus base headroom. This happens only if the
+    /// seasonal forecast is trusted, which means that it was accurate recently.
     fn cover_season(&self, rules: Rules, record: &mut QuorateRecord, season: Season) {
         let season = if rules.enforces(Rule::QuorateSeasonEarnsTrust) {
             season
@@ -183,7 +197,7 @@ impl Quorate {
         }
     }
 
-    /// Step 5: returns the minimum headroom, which is a fixed amount plus a share of the forecast.
+    /// Step 5: returns the base headroom, which is a fixed amount plus a share of the forecast.
     fn base_headroom(&self, forecast: i64) -> i64 {
         let relative = per_mille(forecast, i64::from(self.settings.relative_headroom));
         let absolute = i64::from(self.settings.base_headroom) * MICRO_PER_MILLI;
@@ -198,15 +212,15 @@ impl Quorate {
         ))
     }
 
-    /// Multiplies `headroom` by `cover`, the one setting that operators are meant to tune.
+    /// Multiplies `headroom` by the `cover` setting, with which operators scale all headroom at once.
     fn scaled_by_cover(&self, headroom: i64) -> i64 {
         per_mille(headroom, i64::from(self.settings.cover))
     }
 
-    /// Step 7: returns the extra capacity to add for `panic_time` after the service level was missed.
+    /// Step 7: returns the extra capacity to add if the service level was missed within the last `panic_time`.
     ///
-    /// A miss is detected from the measured utilization and not from the forecast, because a miss means that the
-    /// forecast failed in a way that its error estimate did not predict.
+    /// A miss is detected from the measured utilization. The forecast cannot reveal a miss, because a miss occurs when
+    /// the forecast is wrong by more than its usual error.
     fn panic_capacity(
         &self,
         state: &mut QuorateState,
@@ -244,8 +258,11 @@ impl Quorate {
         ceil_nodes(work, per_node)
     }
 
-    /// Returns the rule that explains `record.need`: the part of the work without which fewer nodes would be needed.
-    /// The parts are tested in the reverse of the order in which they were added.
+    /// Returns the rule that explains `record.need`.
+    ///
+    /// The backlog or the panic capacity is the explanation if fewer nodes would be needed without that part of the
+    /// work. The backlog is tested first, because it was added last. Otherwise, the explanation is the value that
+    /// determined `record.covered`.
     fn rule_behind_need(&self, record: &QuorateRecord) -> QuorateRule {
         let raises_need =
             |part: i64| part > 0 && self.nodes_for(record.work.saturating_sub(part)) < record.need;

@@ -1,13 +1,16 @@
-//! Converts an observation of the fleet to a [`Tick`].
+//! Converts an observation of the fleet to a [`Tick`], the input of one evaluation.
 //!
-//! The strategy computes with amounts of work, but a fleet reports utilizations and queue lengths:
+//! The strategy computes with amounts of work, in milli-nodes: thousandths of what one node can do in an evaluation
+//! interval. A fleet usually reports utilizations and queue lengths instead, so each amount has two sources:
 //!
-//! - Served work is the fleet-wide metric `served` if it is measured, and otherwise the sum of the CPU utilizations.
-//! - Queued work is the metric `backlog` if it is measured, and otherwise the total queue length divided by the
+//! - Served work is the fleet-wide metric `served`. Without that metric, it is the sum of the CPU utilizations.
+//! - Queued work is the fleet-wide metric `backlog`. Without that metric, it is the total queue length divided by the
 //!   throughput of one node.
 //!
-//! If neither source of queued work is available, it is reported as unknown. Estimating it from the served work would
-//! invent demand.
+//! If neither source is available for the queued work, the amount is reported as unknown. An estimate based on the
+//! served work could add demand that does not exist.
+//!
+//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use super::{Quorate, QuorateRecord, QuorateState, Tick};
 use crate::Micros;
@@ -17,14 +20,14 @@ use crate::{Executed, Fleet, Level, Observation, Rule};
 
 /// The name of the fleet-wide metric for the average number of busy nodes during the interval, in thousandths.
 ///
-/// Include the time spent on jobs that are still running. A long job that counted only when it ends would look like a
-/// peak of load.
+/// Include the time spent on jobs that are still running. Otherwise all the work of a long job would be reported in the
+/// interval in which the job ends, and would look like a peak of load.
 pub const SERVED: &str = "served";
 /// The name of the fleet-wide metric for queued work, in thousandths of what one node can do in the interval.
 pub const BACKLOG: &str = "backlog";
 
 impl Quorate {
-    /// Runs steps 1 to 11 of the strategy on the observed fleet. Takes O(1) time, given the fleet's totals.
+    /// Evaluates the strategy on the observed fleet. Takes O(1) time, because `input.fleet` already holds the totals.
     pub(crate) fn evaluate_input(
         &self,
         state: &mut QuorateState,
@@ -53,6 +56,7 @@ impl Quorate {
             };
             self.executed(state, change);
         }
+        // Cancel any scale-in, because the nodes that did not report may be overloaded.
         if !served.is_complete && input.rules.enforces(Rule::QuorateSilenceRemovesNothing) {
             record.mark_partial();
         }
@@ -74,6 +78,7 @@ impl Quorate {
         else {
             return None;
         };
+        // The requests that one node serves in the interval, times 1,000,000 because `interval` is in microseconds.
         let per_interval = signed(interval)
             .saturating_mul(i64::from(per_second))
             .max(1);
@@ -89,7 +94,7 @@ struct Served {
     is_complete: bool,
 }
 
-/// Returns the work that the fleet served, or `None` if it was not reported. Ready nodes that did not report are
+/// Returns the work that the fleet served, or `None` if no load was reported. Ready nodes that did not report are
 /// assumed to have the average load of the others.
 fn served(observation: &Observation, fleet: &Fleet) -> Option<Served> {
     if let Some(milli) = observation.metric(SERVED).fresh() {

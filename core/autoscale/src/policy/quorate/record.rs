@@ -5,7 +5,8 @@ use crate::Micros;
 
 /// The intermediate numbers and result of one evaluation of the `Quorate` strategy.
 ///
-/// Work is in micro-nodes (millionths of what one node can do in the interval), and sizes are in nodes.
+/// Sizes are in nodes. Work is measured in nodes too: one node of work is what one node can do in the evaluation
+/// interval. The *service level* is met while utilization stays below `slo_utilization`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct QuorateRecord {
@@ -36,8 +37,11 @@ pub struct QuorateRecord {
     pub base_headroom: i64,
     /// The spare capacity needed to cover the usual forecast error, in millionths of a node.
     pub error_headroom: i64,
-    /// The demand to provision for, in millionths of a node. It is the largest of the forecast plus headroom, the
-    /// current demand, and a trusted seasonal forecast plus base headroom.
+    /// The demand to provision for, in millionths of a node. It is the largest of these values:
+    ///
+    /// - the forecast plus the larger of `base_headroom` and `error_headroom`
+    /// - the current demand
+    /// - the seasonal forecast plus minimum headroom, if that forecast was accurate recently
     pub covered: i64,
     /// The extra capacity added because the service level was missed recently, in millionths of a node.
     pub panic: i64,
@@ -52,14 +56,16 @@ pub struct QuorateRecord {
     pub slo_utilization: u32,
     /// The number of nodes needed to do `work` within the service level, at least 1.
     pub need: u32,
-    /// The penalty that lengthens the scale-in delay: 1,000 for each premature scale-in, decaying over time.
+    /// The penalty that lengthens the scale-in delay. It grows by 1,000 for each scale-in that had to be reversed soon,
+    /// and decays over time.
     pub penalty: i64,
     /// The current scale-in delay: a scale-in must keep enough nodes for the peak need within this period.
     #[cfg_attr(feature = "serde", serde(rename = "hold_micros"))]
     pub hold: Micros,
-    /// The peak number of nodes needed within the scale-in delay, or `None` if the delay is zero.
+    /// The peak `need` within the scale-in delay, or `None` if the delay is zero. A scale-in does not go below it.
     pub held: Option<Need>,
-    /// The number of nodes needed for `work` plus the scale-in margin (`hysteresis`).
+    /// The number of nodes needed for `work` plus the scale-in margin (the `hysteresis` setting). A scale-in does not
+    /// go below this number.
     pub roomy: u32,
     /// The number of nodes that the strategy proposes.
     pub nodes: u32,
@@ -162,16 +168,17 @@ impl QuorateRecord {
         }
     }
 
-    /// Step 5: returns the forecast plus the larger of the two headrooms.
+    /// Returns the forecast plus the larger of `base_headroom` and `error_headroom`.
     pub(super) fn forecast_with_headroom(&self) -> i64 {
         let headroom = self.base_headroom.max(self.error_headroom);
         self.forecast.demand.saturating_add(headroom)
     }
 
-    /// Steps 10 and 11: sets the proposed size and its rule. A scale-out happens at once, but a scale-in goes only as
-    /// far as the hold and the hysteresis allow.
+    /// Sets the proposed size and its rule. A scale-out goes to `need` at once. A scale-in stops at the larger of
+    /// `held` (the recent peak need) and `roomy` (the need plus the scale-in margin).
     ///
-    /// `rule_behind_need` is called only if neither the hold nor the hysteresis determines the size.
+    /// `rule_behind_need` returns the rule that explains `need`. It is called only if neither `held` nor `roomy`
+    /// determines the size.
     pub(super) fn decide(&mut self, rule_behind_need: impl FnOnce(&Self) -> QuorateRule) {
         if self.need >= self.current {
             (self.nodes, self.rule) = (self.need, rule_behind_need(self));
@@ -188,7 +195,8 @@ impl QuorateRecord {
         };
     }
 
-    /// Records that only some ready nodes reported, and cancels a proposed scale-in: the others may be overloaded.
+    /// Records that only some ready nodes reported their load. Cancels a proposed scale-in, because the nodes that did
+    /// not report may be overloaded.
     pub(super) fn mark_partial(&mut self) {
         self.sight = Sight::Partial;
         if self.nodes < self.current {

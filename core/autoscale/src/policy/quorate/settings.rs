@@ -4,15 +4,16 @@ use crate::Micros;
 
 /// The settings of the `Quorate` forecasting strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Shares are per mille.
+/// In JSON, every field is optional and times are in microseconds. Fractions are per mille, so 1,000 means 100%.
 ///
-/// The defaults were tuned on training traces only. `cover` is the only tuning parameter meant for operators.
+/// The defaults were tuned on a training set of load traces only. Of the tuning parameters, operators are meant to
+/// change only `cover`, which scales the headroom (spare capacity).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct QuorateSettings {
-    /// The highest utilization of a node that meets the service level, per mille.
+    /// The highest utilization of a node at which it still meets the service level objective (SLO), per mille.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 1000)))]
     pub slo_utilization: u32,
     /// The time from requesting a node until it serves requests. The forecast looks this far ahead.
@@ -28,10 +29,11 @@ pub struct QuorateSettings {
     /// The headroom for forecast errors, per mille of the mean absolute error.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub error_headroom: u32,
-    /// A multiplier for all three headroom settings, per mille. 500 is lean, and 2,000 is safe.
+    /// A multiplier for `base_headroom`, `relative_headroom` and `error_headroom`, per mille. 500 halves the headroom
+    /// to save cost, and 2,000 doubles it for safety.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub cover: u32,
-    /// The time constant for smoothing the demand level.
+    /// The time constant for the exponential smoothing of the demand.
     #[cfg_attr(feature = "serde", serde(rename = "level_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub level_time: Micros,
@@ -46,11 +48,12 @@ pub struct QuorateSettings {
     /// The scale-in margin: the extra load, per mille, that the smaller fleet must be able to handle.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub hysteresis: u32,
-    /// The base scale-in delay: a scale-in must keep enough nodes for the peak need within this period.
+    /// The base scale-in delay. A scale-in keeps at least the peak number of nodes that were needed within this period.
     #[cfg_attr(feature = "serde", serde(rename = "hold_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub hold: Micros,
-    /// The maximum to which premature scale-ins can extend the scale-in delay.
+    /// The longest scale-in delay. Premature scale-ins (those that are soon reversed) extend the delay up to this
+    /// limit.
     #[cfg_attr(feature = "serde", serde(rename = "hold_limit_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub hold_limit: Micros,
@@ -61,7 +64,7 @@ pub struct QuorateSettings {
     #[cfg_attr(feature = "serde", serde(rename = "damping_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub damping_time: Micros,
-    /// The time after a scale-in within which a scale-out marks that scale-in as premature.
+    /// A scale-in counts as premature if a scale-out follows it within this time.
     #[cfg_attr(feature = "serde", serde(rename = "regret_window_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub regret_window: Micros,
@@ -76,17 +79,18 @@ pub struct QuorateSettings {
     #[cfg_attr(feature = "serde", serde(rename = "drain_time_micros"))]
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_TIME.0)))]
     pub drain_time: Micros,
-    /// The requests per second that one fully used node serves, used to convert queue lengths to work. Without this or
-    /// the `backlog` metric, queued work is unknown.
+    /// The requests per second that one fully used node serves, used to convert queue lengths to work. If this is
+    /// omitted and the fleet reports no `backlog` metric, the queued work is unknown.
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub node_throughput: Option<u32>,
-    /// The settings for forecasting from yesterday's load at the same time. Off if absent.
+    /// The settings of the seasonal forecast, which predicts load from the same time yesterday. If omitted, the
+    /// seasonal forecast is off.
     pub season: Option<SeasonSettings>,
 }
 
 /// The maximum of a duration setting: one year. A longer value is probably in the wrong unit.
 const MAX_TIME: Micros = Micros::from_secs(366 * 86_400);
-/// The maximum of a setting that is given in thousandths: a factor of one million, or one million nodes.
+/// The maximum of a per-mille setting. It equals a factor of one million or, for `base_headroom`, one million nodes.
 const MAX_SHARE: u32 = 1_000_000_000;
 
 impl QuorateSettings {
@@ -198,8 +202,8 @@ impl Default for QuorateSettings {
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct SeasonSettings {
-    /// The forecast error over the last four hours, per mille of actual demand, below which the
-    /// seasonal forecast is used.
+    /// The seasonal forecast is used only while its error over the last four hours is below this limit. The limit is
+    /// per mille of the actual demand.
     #[cfg_attr(feature = "schema", schemars(range(max = MAX_SHARE)))]
     pub error_limit: u32,
 }

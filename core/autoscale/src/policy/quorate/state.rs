@@ -1,4 +1,7 @@
 //! The state that the strategy keeps between evaluations.
+//!
+//! Work is measured in thousandths (milli-nodes) or millionths (micro-nodes) of what one node can do in an evaluation
+//! interval.
 
 use super::QuorateSettings;
 use super::Tick;
@@ -16,13 +19,16 @@ use crate::fixed::{micro, scaled};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct QuorateState {
+    /// The smoothed demand, its trend, and the usual forecast error.
     pub(super) forecaster: Forecaster,
+    /// The numbers of nodes that recent evaluations needed. A scale-in does not go below their recent peak.
     pub(super) needs: Needs,
-    /// The work queued at the end of the previous interval, in milli-nodes, or `None` if it was unknown.
+    /// The work queued at the end of the previous interval, in milli-nodes, or `None` if the amount was unknown.
     queue: Option<i64>,
-    /// The time at which the extra capacity for a missed service level ends.
+    /// Extra capacity is added until this time, because utilization recently reached `slo_utilization`.
     pub(super) panic_until: Micros,
-    /// Lengthens the scale-in delay. Each premature scale-in adds 1,000, and the sum decays. It is never negative.
+    /// A penalty that lengthens the scale-in delay. It grows by 1,000 for each premature scale-in (one that a scale-out
+    /// soon reversed), decays over time, and is never negative.
     pub(super) penalty: i64,
     last_action: Option<LastAction>,
     /// The demand of the last 24 hours. It is empty if seasonal forecasting is off.
@@ -58,8 +64,11 @@ impl QuorateState {
     /// Returns the work that arrived in the interval, in micro-nodes: the served work plus the growth of the queue.
     /// Stores the queue length for the next call.
     ///
-    /// If the queue is unknown and the fleet is saturated, the served work is only a lower bound, so the demand is
-    /// estimated at 1.5 times that work. If only the previous queue length is unknown, the growth counts as zero.
+    /// The growth is unknown if one of the two queue lengths is missing:
+    ///
+    /// - If the current length is missing and the fleet is saturated, more work may have arrived than was served. The
+    ///   demand is then estimated at 1.5 times the served work.
+    /// - In every other such case, the growth counts as zero.
     pub(super) fn demand(&mut self, tick: &Tick) -> i64 {
         let served = tick.served_milli.max(0);
         let queue = tick.queue_milli.map(|queue| queue.max(0));
@@ -74,7 +83,8 @@ impl QuorateState {
         micro(arrived)
     }
 
-    /// Records a change of the fleet size. A scale-out within `regret_window` of a scale-in raises the penalty.
+    /// Records a change of the fleet size. A scale-out within `regret_window` of a scale-in shows that the scale-in was
+    /// premature, and raises the penalty.
     pub(super) fn executed(&mut self, settings: &QuorateSettings, change: Executed) {
         let Executed { from, to, at } = change;
         if to > from {

@@ -1,9 +1,9 @@
-//! Applies a step's adjustment to a capacity.
+//! Applies the adjustment of a scaling step to a capacity, which is a number of instances.
 
 use crate::fixed::saturated;
 
-/// Whether an EC2 step scaling policy changes the instance count by a number, sets it to a number, or changes it by a
-/// percentage.
+/// How an EC2 step scaling policy interprets the value of an adjustment: as a number of instances to add, as the new
+/// instance count, or as a percentage to add.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

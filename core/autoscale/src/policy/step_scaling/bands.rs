@@ -1,8 +1,11 @@
-//! The bands of a step policy, which map the size of a breach to an adjustment.
+//! The bands of a step policy: ranges of metric values, each with a capacity adjustment.
 //!
-//! Bounds are relative to the alarm threshold. Each band includes the bound that is nearer to the threshold: its lower
-//! bound above the threshold, and its upper bound below it. A metric exactly on the boundary between two bands
-//! therefore gets the larger step, and a metric exactly at the threshold gets the smallest.
+//! Bounds are relative to the alarm threshold, so they are compared with the *breach*: the metric minus the threshold.
+//!
+//! - A band above the threshold covers `[lower, upper)`.
+//! - A band below the threshold covers `(lower, upper]`.
+//!
+//! A metric exactly on the boundary between two bands therefore selects the band that is farther from the threshold.
 
 use alloc::vec::Vec;
 
@@ -48,8 +51,13 @@ impl Bands {
     ///
     /// # Errors
     ///
-    /// Fails if there are no bands or more than [`Self::MAX`], a band is empty or has no bound, bands overlap or leave
-    /// a gap, or the outermost band on either side of the threshold is not open-ended.
+    /// Fails in these cases:
+    ///
+    /// - There are no bands, or more than [`Self::MAX`].
+    /// - A band is empty, or has neither bound.
+    /// - Two bands overlap or leave a gap.
+    /// - The lowest band has a negative lower bound, or the highest band has a positive upper bound. Such a band must
+    ///   be unbounded on that side instead.
     pub fn new(mut bands: Vec<StepAdjustment>) -> Result<Self, BandError> {
         if bands.is_empty() {
             return Err(BandError::None);
@@ -76,6 +84,8 @@ impl Bands {
                 });
             }
         }
+        // Bands that extend past the threshold must continue to infinity on that side, because otherwise a large breach
+        // would match no band. `OpenBelow` and `OpenAbove` name the open end that is missing.
         if bands[0].lower_bound.is_some_and(|lower| lower < 0) {
             return Err(BandError::OpenBelow);
         }
@@ -93,15 +103,17 @@ impl Bands {
         &self.bands
     }
 
-    /// Returns the index of the band that contains `breach`, the metric minus the alarm threshold, or `None` if no band
-    /// does. Takes O(bands) time.
+    /// Returns the index of the band that contains `breach`, or `None` if no band does. `breach` is the metric minus
+    /// the alarm threshold. Takes O(bands) time.
     ///
     /// If two bands meet exactly at the threshold, a breach of zero selects the upper one.
     pub fn find(&self, breach: i64) -> Option<usize> {
+        // Tests `[lower, upper)`, for a metric at or above the threshold.
         let contains_from_lower = |band: &StepAdjustment| {
             band.lower_bound.is_none_or(|lower| breach >= lower)
                 && band.upper_bound.is_none_or(|upper| breach < upper)
         };
+        // Tests `(lower, upper]`, for a metric at or below the threshold.
         let contains_up_to_upper = |band: &StepAdjustment| {
             band.lower_bound.is_none_or(|lower| breach > lower)
                 && band.upper_bound.is_none_or(|upper| breach <= upper)
@@ -144,10 +156,10 @@ pub enum BandError {
         /// The lower bound of the next band.
         lower: Option<i64>,
     },
-    /// A band has a negative lower bound, but no band is unbounded below.
+    /// The lowest band must be open below, but is not: it has a negative lower bound instead of none.
     #[error("with a negative lower bound, one band must have no lower bound")]
     OpenBelow,
-    /// A band has a positive upper bound, but no band is unbounded above.
+    /// The highest band must be open above, but is not: it has a positive upper bound instead of none.
     #[error("with a positive upper bound, one band must have no upper bound")]
     OpenAbove,
 }

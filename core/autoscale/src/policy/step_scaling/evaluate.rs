@@ -1,4 +1,8 @@
-//! One step scaling evaluation: checks each alarm against the fleet and picks the winning step.
+//! One step scaling evaluation: checks each policy's alarm against the fleet, and picks the largest resulting capacity.
+//!
+//! A node of the fleet is an *instance* in AWS's terms, and the *capacity* is the number of instances.
+//!
+//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use alloc::vec::Vec;
 
@@ -15,6 +19,7 @@ use crate::{Executed, Rule};
 pub struct StepScalingState {
     /// The state of each policy's alarm, in the order of the policies.
     alarms: Vec<AlarmState>,
+    /// The recently launched instances that are still warming up.
     warm_up: WarmUp,
     /// When the capacity was last changed.
     #[cfg_attr(feature = "serde", serde(rename = "last_change_micros"))]
@@ -52,6 +57,7 @@ impl StepScaling {
             .zip(&mut state.alarms)
             .map(|(policy, alarm)| policy.evaluate(alarm, &capacity, input))
             .collect();
+        // The cooldown minus the time since the last change, or zero if the cooldown has ended.
         let cooldown_left = state.last_change.map_or(Micros::ZERO, |at| {
             settings.cooldown.since(input.now.since(at))
         });
@@ -73,6 +79,8 @@ impl StepScaling {
 }
 
 impl StepPolicy {
+    /// Updates this policy's alarm with the current metric. If the alarm fires, computes the capacity that the policy
+    /// asks for, from the band (range) that contains the metric's distance from the threshold.
     fn evaluate(
         &self,
         alarm: &mut AlarmState,
@@ -118,10 +126,13 @@ fn index_of_largest(policies: &[PolicyRecord]) -> Option<usize> {
     winner.map(|(index, _)| index)
 }
 
-/// Returns the group's instance counts.
+/// Returns the numbers of instances that are desired, in service, warming up and terminating.
 ///
-/// A node counts as warming up until it has started and `instance_warmup` has passed since it was requested. Surplus
-/// nodes that a rolling update starts do not count as capacity.
+/// An instance has warmed up once both conditions hold: it has started, and `instance_warmup` has passed since it was
+/// requested.
+///
+/// The counts are based on the requested size, `input.current`, so the extra instances that a rolling update starts do
+/// not count as capacity.
 fn capacity(warm_up: &mut WarmUp, input: &Input<'_>) -> Capacity {
     let fleet = input.fleet;
     let started = fleet.ready.saturating_add(fleet.unready);

@@ -1,11 +1,12 @@
-//! Applies an adjustment to a group in which some instances are still warming up or terminating.
+//! Applies an adjustment to an Auto Scaling group in which some instances are still warming up or terminating.
 //!
-//! If every alarm adjusted the desired capacity, the same 10% would be added every minute until the first new instance
-//! took load. These rules prevent that:
+//! An alarm keeps firing until the new instances take load. If each firing adjusted the desired capacity, an adjustment
+//! of +10% would be added again every minute. These rules prevent such repeats:
 //!
-//! - A scale-out starts from the instances that have warmed up, and never cancels a launch in progress.
-//! - A scale-in starts from the running instances, including terminating ones, so it does not repeat a scale-in that is
-//!   in progress.
+//! - A scale-out is applied to the number of instances that have warmed up. It never lowers the desired capacity, so it
+//!   cancels no launch in progress.
+//! - A scale-in is applied to the number of instances in service plus those that are terminating. Repeating a scale-in
+//!   that is in progress therefore gives the same result.
 //! - No scale-in happens while any instance is warming up.
 
 use alloc::collections::VecDeque;
@@ -53,9 +54,9 @@ pub struct Group {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum GroupRule {
-    /// The band's adjustment was applied.
+    /// The adjustment was applied in full.
     Step,
-    /// A change in progress already covers the adjustment.
+    /// The desired capacity is unchanged, because a change that is in progress already achieves the adjustment.
     InProgress,
     /// Scaling in is blocked while instances are warming up.
     WarmingUp,
@@ -115,7 +116,8 @@ impl Group {
         )
     }
 
-    /// Clamps `wanted` to the group's size limits. If `min_size` exceeds `max_size`, `min_size` wins.
+    /// Builds the result, with `wanted` clamped to the group's size limits as the desired capacity. If `min_size`
+    /// exceeds `max_size`, `min_size` wins.
     fn clamped_step(
         self,
         base: u32,
@@ -142,18 +144,19 @@ impl Group {
     }
 }
 
-/// A tracker of the instances that are still warming up, for hosts that do not track this themselves.
+/// A tracker of the instances that are still warming up, for programs that do not track warm-up themselves.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub struct WarmUp {
-    /// For each launch, the end of its warm-up and its number of instances, oldest first. There are at most
-    /// [`WarmUp::MAX`] entries.
+    /// One `(end of warm-up, number of instances)` entry per launch, oldest first. There are at most [`WarmUp::MAX`]
+    /// entries.
     until: VecDeque<(Micros, u32)>,
 }
 
 impl WarmUp {
-    /// The maximum number of launches that are tracked separately. Beyond it, the oldest launches are merged.
+    /// The maximum number of launches that are tracked separately. To make room, the oldest launch is merged into the
+    /// second-oldest.
     pub const MAX: usize = 64;
 
     /// Records that `instances` were launched and will finish warming up at `until`.
@@ -167,12 +170,13 @@ impl WarmUp {
         {
             *next = next.saturating_add(oldest);
         }
-        // Keep the queue sorted even if the clock goes backwards, because `warming` expires entries from the front.
+        // A new entry never ends before the previous one, even if the clock goes backwards. The queue must stay sorted,
+        // because `warming` removes expired entries only from the front.
         let last = self.until.back().map_or(Micros::ZERO, |&(at, _)| at);
         self.until.push_back((until.max(last), instances));
     }
 
-    /// Records that `instances` were terminated, removing the newest first.
+    /// Records that `instances` were terminated. The most recently launched instances are assumed to go first.
     pub fn terminated(&mut self, mut instances: u32) {
         while let Some((_, newest)) = self.until.back_mut() {
             if *newest > instances {

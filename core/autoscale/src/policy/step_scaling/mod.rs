@@ -1,7 +1,8 @@
 //! Amazon EC2 step scaling: the step size depends on how far a metric is past an alarm threshold.
 //!
-//! The distance between the metric and its alarm's threshold selects a band, so a larger breach can cause a larger
-//! step. Each band has an adjustment: a number of instances, a percentage of the capacity, or an exact capacity.
+//! The *breach* is the distance between the metric and its alarm's threshold. A policy divides the possible breaches
+//! into ranges, called *bands*, so that a larger breach can cause a larger step. Each band has an adjustment: a number
+//! of instances, a percentage of the capacity, or an exact capacity.
 //!
 //! | stage | file |
 //! |---|---|

@@ -1,4 +1,10 @@
 //! The record of one step scaling evaluation, and its explanation.
+//!
+//! Each step policy has an alarm and *bands*: ranges of the metric's distance from the alarm threshold. When the alarm
+//! fires, the matching band gives the adjustment of the fleet size. The *group* is the fleet, in AWS's terms.
+//!
+//! A [`Step`] is one line of the explanation, whereas a [`GroupStep`] is the result of an adjustment. The private
+//! `*_step` functions return a `(detail, value)` pair: the description of one [`Step`] and its short result.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -20,7 +26,7 @@ pub struct StepScalingRecord {
     pub warming: u32,
     /// Each step policy's result, in the order of the policies.
     pub policies: Vec<PolicyRecord>,
-    /// The index of the winning policy, or `None` if no firing alarm has a matching band.
+    /// The index of the policy that asks for the largest size, or `None` if no firing alarm has a matching band.
     pub winner: Option<usize>,
     /// The remaining cooldown time.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
@@ -52,7 +58,7 @@ pub struct PolicyRecord {
 pub enum StepScalingRule {
     /// The adjustment of the matching band determined the size.
     Band,
-    /// A change in progress already covers the adjustment.
+    /// The size is unchanged, because a scale-out or scale-in that is in progress already achieves the adjustment.
     InProgress,
     /// No node is removed while nodes are warming up.
     WarmingUp,
@@ -80,7 +86,7 @@ impl_display!(StepScalingRule {
 });
 
 impl StepScalingRecord {
-    /// Returns the proposed fleet size, before guards are applied.
+    /// Returns the proposed fleet size, before the policy's guards (safety limits such as a change budget) are applied.
     pub const fn nodes(&self) -> u32 {
         self.nodes
     }

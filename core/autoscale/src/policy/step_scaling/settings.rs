@@ -10,22 +10,22 @@ use crate::policy::signal::Signal;
 
 /// The unvalidated settings of the EC2 step scaling strategy.
 ///
-/// In JSON, every field is optional and times are in microseconds. Set the minimum and maximum fleet size in the
-/// guards.
+/// In JSON, every field is optional and times are in microseconds. The minimum and maximum fleet size are not set here,
+/// but in the `guards` that accompany the strategy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "serde", serde(default, deny_unknown_fields))]
 pub struct StepScalingSettings {
-    /// The step policies, each with an alarm and its bands. If several alarms fire, the largest capacity wins. There
-    /// must be 1 to 50.
+    /// The step policies. There must be 1 to 50. If the alarms of several policies fire, the policy that asks for the
+    /// largest capacity wins.
     #[cfg_attr(feature = "schema", schemars(length(min = 1, max = StepScaling::MAX_POLICIES)))]
     pub policies: Vec<StepPolicy>,
-    /// How long an instance warms up after it was ordered (`EstimatedInstanceWarmup`).
+    /// How long an instance warms up after it was requested (`EstimatedInstanceWarmup`).
     #[cfg_attr(feature = "serde", serde(rename = "instance_warmup_micros"))]
     pub instance_warmup: Micros,
-    /// The time after a change during which no policy is applied. Use zero for step scaling, which has no cooldown.
-    /// Simple scaling defaults to 300 s.
+    /// The time after a change of capacity during which no policy is applied. Use zero to reproduce EC2 step scaling,
+    /// which has no cooldown. Use 300 s to reproduce the default of EC2 simple scaling.
     #[cfg_attr(feature = "serde", serde(rename = "cooldown_micros"))]
     pub cooldown: Micros,
 }
@@ -38,14 +38,14 @@ pub struct StepScalingSettings {
 #[cfg_attr(feature = "schema", schemars(inline))]
 #[cfg_attr(feature = "serde", serde(deny_unknown_fields))]
 pub struct StepPolicy {
-    /// The signal that the alarm monitors.
+    /// The metric that the alarm monitors.
     pub signal: Signal,
     /// The alarm that triggers the policy.
     pub alarm: Alarm,
     /// Whether the adjustments are relative, absolute or percentages.
     #[cfg_attr(feature = "serde", serde(default))]
     pub adjustment_type: AdjustmentType,
-    /// The ranges of breach sizes, each with its capacity adjustment.
+    /// The ranges (bands) of the metric's distance from the alarm threshold, each with its capacity adjustment.
     pub bands: Bands,
     /// The minimum number of instances that a non-zero percentage adds or removes.
     #[cfg_attr(feature = "serde", serde(default))]
@@ -66,8 +66,14 @@ impl StepPolicy {
 impl Default for StepScalingSettings {
     /// Returns the worked example of the EC2 Auto Scaling User Guide, applied to CPU.
     ///
-    /// It adds 10% of the capacity from 60% CPU and 30% from 70%, and removes the same shares at 40% and 30%. The
-    /// warm-up takes five minutes.
+    /// The warm-up takes five minutes, and the capacity changes as follows:
+    ///
+    /// | CPU usage | change |
+    /// |---|---|
+    /// | 70% or more | +30% |
+    /// | at least 60%, below 70% | +10% |
+    /// | above 30%, at most 40% | -10% |
+    /// | 30% or less | -30% |
     fn default() -> Self {
         Self {
             policies: vec![
@@ -80,8 +86,13 @@ impl Default for StepScalingSettings {
     }
 }
 
-/// Creates a CPU policy with two percentage bands, each given as `(lower bound, upper bound, percent)`. In `far`, a
-/// bound of zero means unbounded.
+/// Creates a policy that changes the capacity by a percentage when CPU usage breaches `threshold`.
+///
+/// Each band is given as `(lower bound, upper bound, percent)`, with bounds relative to the threshold:
+///
+/// - `near` is the band next to the threshold.
+/// - `far` is the open-ended band beyond `near`. Its missing bound is written as 0, so `(100, 0, 30)` means "from 100
+///   above the threshold upwards, add 30%".
 fn cpu_policy(
     comparison: Comparison,
     threshold: i64,
@@ -129,7 +140,7 @@ impl StepScaling {
     /// The default interval between alarm evaluations: 60 seconds.
     pub const USUAL_INTERVAL: Micros = Micros::from_secs(60);
 
-    /// The maximum number of step policies in a group.
+    /// The maximum number of step policies.
     pub const MAX_POLICIES: usize = 50;
 
     /// Validates `settings` and creates a scaling strategy that reproduces the step scaling of EC2 Auto Scaling.

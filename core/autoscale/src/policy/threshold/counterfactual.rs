@@ -1,15 +1,21 @@
 //! Counterfactuals: the smallest change that would make the threshold rule propose a different size.
 //!
-//! Operators most often ask "Why is it not scaling?", and a wrong guess is worse than no answer. So each change is
-//! tested: it is applied to a copy of the reading, and the same rule evaluates that copy. The target of a
-//! [`Counterfactual`](crate::Counterfactual) comes from that evaluation. The caller discards a change of the load that
-//! leaves the target the same.
+//! Operators most often ask "Why is it not scaling?", and a wrong guess is worse than no answer. So each answer is
+//! tested:
+//!
+//! 1. Choose a hypothetical [`Change`], such as "CPU rises to 80%".
+//! 2. Apply the change to a copy of the [`Reading`], which is the input of the threshold rule.
+//! 3. Evaluate the copy. The resulting size becomes the target of a [`Counterfactual`](crate::Counterfactual).
+//!
+//! The caller discards a change of the load if the target stays the same.
 
 use super::{Proposal, Reading, Threshold, ThresholdRecord, ThresholdRule, Verdict};
 use crate::{Bounds, Change, Level, Resource};
 
 impl Threshold {
-    /// Returns the smallest change that affects the deciding rule of `record`, and the size proposed after that change.
+    /// Returns a hypothetical change to `reading`, and the fleet size that would be proposed after that change.
+    ///
+    /// `record` is the result of evaluating the unchanged `reading`.
     pub(crate) fn after_smallest_change(
         &self,
         reading: &Reading,
@@ -32,6 +38,7 @@ impl Threshold {
     ) -> Option<u32> {
         match change {
             Change::CooldownOver { .. } => reading.since_last_action = None,
+            // Every high resource falls to just below its upper threshold.
             Change::HighOnesFall => {
                 for high in proposals
                     .iter()
@@ -40,6 +47,7 @@ impl Threshold {
                     set_level(&mut reading, high.resource, high.level.map(|_| high.up - 1));
                 }
             }
+            // One resource rises. Its level stays `Partial` unless every ready node already reported it.
             Change::Rises { resource, level } => {
                 let raised = match reading.level(resource) {
                     Level::Complete(_) => Level::Complete(level),
@@ -47,6 +55,7 @@ impl Threshold {
                 };
                 set_level(&mut reading, resource, raised);
             }
+            // Every ready node reports every resource at or below the lower threshold.
             Change::AllLow => {
                 for each in proposals {
                     let low = each
@@ -62,7 +71,8 @@ impl Threshold {
     }
 }
 
-/// Chooses the change to test, based on the rule that decided `record` and on the room that `bounds` leave.
+/// Chooses the change to test, based on the case that decided `record`. A scale-out is tested only if `current` is
+/// below the maximum of `bounds`.
 fn smallest_change(current: u32, record: &ThresholdRecord, bounds: Bounds) -> Option<Change> {
     let proposals = &record.proposals;
     let rise_that_scales_out = (current < bounds.max_nodes())
@@ -87,13 +97,14 @@ fn set_level(reading: &mut Reading, resource: Resource, level: Level) {
         Resource::Cpu => reading.cpu = level,
         Resource::Memory => reading.memory = level,
         Resource::Queue => {
+            // `queue_total` is in thousandths of a request. With one node, the total equals the level per node.
             reading.queue_total = level.map(|requests| requests.saturating_mul(1_000));
             reading.queue_nodes = 1;
         }
     }
 }
 
-/// Picks the resource that is relatively closest to its upper threshold, and raises it to that threshold.
+/// Returns a change that raises one resource to its upper threshold: the resource closest to that threshold.
 fn raise_to_upper_threshold(proposals: &[Proposal]) -> Option<Change> {
     let closest = closest_to_threshold(proposals, |each| each.up)?;
     Some(Change::Rises {
@@ -102,7 +113,7 @@ fn raise_to_upper_threshold(proposals: &[Proposal]) -> Option<Change> {
     })
 }
 
-/// Picks the resource that is relatively closest to its lower threshold, and raises it just above that threshold.
+/// Returns a change that raises one resource just above its lower threshold: the resource closest to that threshold.
 fn raise_above_lower_threshold(proposals: &[Proposal]) -> Option<Change> {
     let closest = closest_to_threshold(proposals, |each| each.down)?;
     Some(Change::Rises {
@@ -111,7 +122,7 @@ fn raise_above_lower_threshold(proposals: &[Proposal]) -> Option<Change> {
     })
 }
 
-/// Returns the proposal with the highest ratio of level to `threshold`. A tie goes to the first.
+/// Returns the proposal of the resource with the highest ratio of level to `threshold`. A tie goes to the first.
 fn closest_to_threshold(
     proposals: &[Proposal],
     threshold: impl Fn(&Proposal) -> i64,

@@ -1,4 +1,6 @@
 //! Explains a [`ThresholdRecord`] as human-readable text.
+//!
+//! Each `*_step` function returns a `(detail, value)` pair: the description of one [`Step`] and its short result.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -35,7 +37,7 @@ impl ThresholdRecord {
         join(supporting.map(ToString::to_string), "; ")
     }
 
-    /// Describes the levels to which the high resources would have to fall: `CPU below 80% and memory below 85%`.
+    /// Describes how far each high resource would have to fall: `CPU below 80% and memory below 85%`.
     pub(crate) fn describe_high_falling(&self) -> String {
         let high = self
             .proposals
@@ -53,7 +55,7 @@ impl ThresholdRecord {
         )
     }
 
-    /// Describes the levels that the resources that are not yet low would have to reach: `CPU at or below 30%`.
+    /// Describes how far each resource that is not low yet would have to fall: `CPU at or below 30%`.
     pub(crate) fn describe_all_low(&self) -> String {
         let not_low = self
             .proposals
@@ -71,6 +73,7 @@ impl ThresholdRecord {
         )
     }
 
+    /// Returns the name of the step that determined the proposed size.
     const fn binding_step(&self) -> StepName {
         match self.rule {
             ThresholdRule::MissingData => StepName::Proposals,

@@ -1,16 +1,21 @@
 //! A simple strategy with an upper and a lower threshold per resource, and one cooldown.
 //!
-//! One high resource is enough to grow the fleet by half. All resources must be low to remove one node. By default,
-//! nothing happens for a minute after an action. This is the rule of the legacy `ProductionAutoScaler`. It is
-//! predictable and cautious, and keeps two weaknesses for comparison: the step does not depend on how far the threshold
-//! was exceeded, and a scale-in delays the scale-out that a burst needs.
+//! A resource (CPU, memory or queue length) is *high* at or above its upper threshold, and *low* at or below its lower
+//! threshold. One high resource is enough to grow the fleet by half. All resources must be low to remove one node. By
+//! default, nothing happens for a minute after a scaling action.
 //!
-//! Two safeguards surround the rule: only ready nodes are averaged, and missing data never removes a node.
+//! This strategy reproduces the legacy `ProductionAutoScaler`, and is predictable and cautious. It keeps two weaknesses
+//! of that autoscaler, so that other strategies can be compared with it:
+//!
+//! - The number of added nodes does not depend on how far the threshold was exceeded.
+//! - The cooldown after a scale-in delays the scale-out that a burst needs.
+//!
+//! This implementation adds two safeguards: only ready nodes are averaged, and missing data never removes a node.
 //!
 //! # Choosing types
 //!
-//! To run the strategy, you need only [`Threshold`] and its settings. Use the proposals and the winner to explain a
-//! decision.
+//! To run the strategy, you need only [`Threshold`] and its settings. Use [`ThresholdRecord`] and the types in it to
+//! explain a decision.
 
 mod counterfactual;
 mod explanation;
@@ -80,7 +85,7 @@ impl Default for ThresholdSettings {
 struct Band {
     /// A level at or above this value is high.
     up: i64,
-    /// A level at or below this value is low. It is less than `up`.
+    /// A level at or below this value is low. `down` is less than `up`.
     down: i64,
 }
 

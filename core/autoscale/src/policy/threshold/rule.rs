@@ -1,11 +1,16 @@
 //! The threshold rule. It works on plain numbers, reads no clock and does not allocate.
 //!
+//! The *level* of a resource is its measured usage. A resource is *high* at or above its upper threshold, and *low* at
+//! or below its lower threshold.
+//!
 //! The first case that applies decides:
 //!
 //! 1. During the cooldown, the size stays the same.
 //! 2. If any resource is high, `max(1, ceil(current / 2))` nodes are added.
 //! 3. If all resources are low, one node is removed.
 //! 4. Otherwise, the size stays the same.
+//!
+//! `rules.enforces(..)` is always true, except in a mutation test that turns off one rule to inject a bug.
 
 use core::fmt;
 
@@ -28,9 +33,9 @@ pub struct Reading {
     pub queue_total: Level,
     /// The number of nodes that `queue_total` covers.
     ///
-    /// The queue length per node is the quotient of the two, rounded down to whole requests.
+    /// The queue length per node is `queue_total / queue_nodes`, rounded down to whole requests.
     pub queue_nodes: u32,
-    /// The time since an action was last carried out, if there was one.
+    /// The time since the last scaling action, or `None` if there was none yet.
     pub since_last_action: Option<Micros>,
 }
 
@@ -47,7 +52,7 @@ impl Reading {
         }
     }
 
-    /// Returns the level to compare with the thresholds of `resource`. For the queue, that is whole requests per node.
+    /// Returns the level to compare with the thresholds of `resource`. The queue's level is in whole requests per node.
     pub(super) fn level(&self, resource: Resource) -> Level {
         match resource {
             Resource::Cpu => self.cpu,
@@ -83,8 +88,7 @@ pub struct ThresholdRecord {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ThresholdRule {
-    /// This resource reached its upper threshold. If several did, the first in the order of
-    /// [`Resource::ALL`].
+    /// This resource reached its upper threshold. If several did, this is the first of them in [`Resource::ALL`].
     UpThreshold(Resource),
     /// Every resource is at or below its lower threshold.
     DownThresholds,
@@ -114,7 +118,8 @@ impl fmt::Display for ThresholdRule {
 pub struct Proposal {
     /// The resource that makes this proposal.
     pub resource: Resource,
-    /// The measured level, in thousandths of a node's capacity or, for the queue, whole requests per node.
+    /// The measured level. CPU and memory are in thousandths of a node's capacity, and the queue is in whole requests
+    /// per node.
     pub level: Level,
     /// The upper threshold: a level at or above it is high.
     pub up: i64,
@@ -137,7 +142,8 @@ pub enum Verdict {
     Between,
     /// At or below the lower threshold, with every ready node reporting.
     Low,
-    /// Unknown, or low with only some ready nodes reporting, which is not enough to remove a node.
+    /// Not proven to be low, so no node may be removed. Either the level is unknown, or it is low but only some ready
+    /// nodes reported it.
     Unproven,
 }
 
@@ -231,6 +237,7 @@ fn since_last_action(input: &Input<'_>) -> Option<Micros> {
     input.last_action.map(|action| input.now.since(action.at))
 }
 
+/// Compares `level` with the thresholds in `band`, and returns the fleet size that `resource` alone asks for.
 fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Rules) -> Proposal {
     let Band { up, down } = band;
     let verdict = match level {
@@ -254,7 +261,7 @@ fn propose(resource: Resource, level: Level, band: Band, current: u32, rules: Ru
     }
 }
 
-/// Returns `current` plus 50%, rounded up. It adds at least one node.
+/// Returns `current` plus 50%, rounded up. The result is at least `current + 1`.
 fn grown_by_half(current: u32, rules: Rules) -> u32 {
     let half = if rules.enforces(Rule::HalfIsRoundedUp) {
         current.div_ceil(2)

@@ -1,8 +1,11 @@
 //! The peak demand of every five minutes of the last 24 hours.
 //!
-//! Storing every sample of a day would take more space the more often the strategy is evaluated. A ring buffer of 288
-//! buckets has a fixed size. Each bucket holds the three values that the seasonal forecast needs: its peak demand, the
-//! peak at the same time on the previous day, and the peak that was predicted for it.
+//! If every sample of a day were stored, a shorter evaluation interval would need more space. A ring buffer of 288
+//! five-minute buckets has a fixed size instead. The newest bucket is *open*: it still receives samples. All others are
+//! *closed*.
+//!
+//! Each bucket holds the three values that the seasonal forecast needs: today's peak demand, yesterday's peak at the
+//! same time, and the predicted peak.
 
 use alloc::collections::VecDeque;
 
@@ -20,14 +23,16 @@ const ERROR_BUCKETS: usize = 48;
 /// The limits on the ratio of today's demand to yesterday's, per mille.
 const RATIO_RANGE: core::ops::RangeInclusive<i128> = 500..=2_000;
 
-/// The buckets of the last 24 hours. Demand is in micro-nodes.
+/// The buckets of the last 24 hours. Demand is in millionths of one node's capacity.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(default))]
 pub(in crate::policy::quorate) struct Day {
-    /// The index of the newest bucket, which is still open. The bucket that starts at time zero has index 0.
+    /// The index of the open bucket. Indexes count five-minute periods since time zero, and are not positions in
+    /// `buckets`.
     newest: u64,
-    /// Up to [`BUCKETS`] consecutive buckets, oldest first, ending with `newest`. A bucket without samples is `None`.
+    /// Up to [`BUCKETS`] consecutive buckets, oldest first. The last is the open bucket. A bucket without samples is
+    /// `None`.
     buckets: VecDeque<Option<Bucket>>,
 }
 
@@ -37,13 +42,13 @@ pub(in crate::policy::quorate) struct Day {
 struct Bucket {
     /// The peak demand in this period.
     maximum: i64,
-    /// The peak demand in the same period of the previous day.
+    /// Yesterday's peak: the `maximum` of the bucket exactly one day before this one, if that bucket had samples.
     #[cfg_attr(
         feature = "serde",
         serde(default, skip_serializing_if = "Option::is_none")
     )]
     before: Option<i64>,
-    /// The peak demand that was predicted for this period when it began.
+    /// The predicted peak: the value of `maximum` that was forecast when this period began.
     #[cfg_attr(
         feature = "serde",
         serde(default, skip_serializing_if = "Option::is_none")
@@ -60,13 +65,14 @@ impl Day {
 
     /// Records the demand of the interval that ends at `now`.
     ///
-    /// If the clock goes back by less than a day, samples are ignored until it catches up. If it jumps by a day or more
-    /// in either direction, the history is cleared.
+    /// If the clock goes back by less than a day, samples are ignored until the clock reaches the open bucket again. If
+    /// the clock jumps by a day or more in either direction, all buckets are cleared.
     pub(super) fn record(&mut self, demand: i64, interval: Micros, now: Micros) {
         let last = bucket_index(now);
         if self.newest.abs_diff(last) >= BUCKETS as u64 {
             self.buckets.clear();
         }
+        // The demand counts for the bucket of `now`, and for every other bucket that began during the interval.
         let first = bucket_index(now - interval).saturating_add(1).min(last);
         let oldest = last.saturating_sub(BUCKETS as u64 - 1);
         for index in first.max(oldest)..=last {
@@ -81,8 +87,11 @@ impl Day {
         }
         let buckets_ahead = bucket_index(now + horizon) - self.newest;
         let buckets_ahead = usize::try_from(buckets_ahead).unwrap_or(usize::MAX);
-        // Yesterday's bucket for `now` has been evicted, but today's bucket keeps its peak in `before`.
+        // The bucket from exactly one day ago was evicted when the open bucket was added. The open bucket has a copy of
+        // the evicted peak, in the field `before`.
         let peak_a_day_ago = self.buckets.back().and_then(|bucket| (*bucket)?.before);
+        // In a full ring, the oldest buckets are the ones that followed the evicted bucket yesterday. A ring that is
+        // not full does not reach back that far.
         let is_full = self.buckets.len() == BUCKETS;
         let following = self.buckets.iter().take(buckets_ahead.min(BUCKETS - 1));
         let following = following.filter(|_| is_full).flatten();
@@ -92,8 +101,8 @@ impl Day {
             .max()
     }
 
-    /// Returns the ratio of the last hour's demand to that of the same hour yesterday, per mille and clamped to
-    /// [`RATIO_RANGE`]. Returns `None` if no bucket of that hour has data for both days.
+    /// Returns the last hour's demand divided by the demand of the same hour yesterday, per mille and clamped to
+    /// [`RATIO_RANGE`]. Returns `None` if no bucket of the last hour has data for both days.
     pub(super) fn ratio(&self) -> Option<u32> {
         ratio(self.closed())
     }
@@ -114,6 +123,8 @@ impl Day {
         Some(u32::try_from(error_sum * 1_000 / demand_sum).unwrap_or(u32::MAX))
     }
 
+    /// Records `demand` in the bucket with this `index`. A later index than `newest` opens a new bucket, and an earlier
+    /// index is ignored.
     fn record_in_bucket(&mut self, index: u64, demand: i64) {
         if let Some(open) = self.buckets.back_mut() {
             if index <= self.newest {
@@ -126,11 +137,13 @@ impl Day {
                 self.push(None);
             }
         }
+        // In a full ring, the oldest bucket is exactly one day before the new bucket.
         let yesterdays_maximum = match self.buckets.front() {
             Some(first) if self.buckets.len() == BUCKETS => first.map(|first| first.maximum),
             _ => None,
         };
-        // The newest bucket has just closed and its successor is not added yet, so every stored bucket counts.
+        // `self.ratio()` would skip the last stored bucket as open. That bucket has just closed, and the new bucket is
+        // not stored yet, so compute the ratio from all stored buckets.
         let ratio = ratio(self.buckets.iter().rev().copied());
         let expected = yesterdays_maximum
             .zip(ratio)

@@ -1,26 +1,33 @@
 //! The seasonal forecast: predicts demand from the same time yesterday, for load with a daily pattern.
 //!
-//! A trend detects a rise only after it has begun. Most load that people generate repeats daily, so yesterday's load
-//! shows this morning's rise in advance. But yesterday is a bad guide on the first Saturday, on the day of a campaign,
-//! and for load without a daily pattern. The seasonal forecast is therefore optional, can only raise the proposed size,
-//! and is used only while it has been accurate.
+//! The strategy's main forecast extrapolates a trend, so it detects a rise only after the rise has begun. Most load
+//! that people generate repeats daily, so yesterday's load shows this morning's rise in advance. But yesterday is a bad
+//! guide on a Saturday after a working day, on the day of a campaign, and for load without a daily pattern. The
+//! seasonal forecast is therefore optional, can only raise the proposed size, and is used only while it has been
+//! accurate.
 //!
 //! It works as follows:
 //!
 //! 1. Time is divided into five-minute **buckets**, counted from zero on the strategy's clock. Each bucket stores the
-//!    peak demand of its evaluations. An interval that is longer than a bucket counts for every bucket that it fills.
-//! 2. **Yesterday's peak** is the maximum of yesterday's buckets from this time of day until a node requested now would
-//!    be ready, including the bucket that contains the current time.
-//! 3. The **ratio** is the sum of the peaks of the last hour's closed buckets, divided by the same sum a day earlier.
-//!    It is clamped to the range from 0.5 to 2. The forecast is yesterday's peak times this ratio.
-//! 4. The **base headroom** is added to the forecast. The error headroom is not, because it measures the error of the
-//!    trend forecast. The accuracy check below takes its place.
-//! 5. The strategy covers the **largest** of this result, the trend forecast plus headroom, and the current demand.
+//!    peak demand measured in its five minutes, and is *closed* once they have passed. If an evaluation interval spans
+//!    several buckets, its demand counts for each bucket that began during the interval.
+//! 2. **Yesterday's peak** is the maximum of yesterday's buckets from the current time of day to one node start-up time
+//!    later, including the buckets at both ends.
+//! 3. The **ratio** compares today with yesterday: the sum of the peaks of the last hour's closed buckets, divided by
+//!    the same sum a day earlier. The ratio is clamped to `[0.5, 2]`. The seasonal forecast is yesterday's peak times
+//!    this ratio.
+//! 4. The **base headroom** (the minimum spare capacity) is added to the seasonal forecast. The headroom for forecast
+//!    error is not added, because that error belongs to the trend forecast. The accuracy check below protects against a
+//!    wrong seasonal forecast instead.
+//! 5. The strategy provisions for the **largest** of three values: the result of step 4, the trend forecast plus
+//!    headroom, and the current demand.
 //!
-//! The forecast is used only while its **error** is below `error_limit`, which is 10% by default. When a bucket begins,
-//! its predicted peak is stored. The error is the sum of the absolute errors of the last 48 closed buckets (four
-//! hours), divided by the sum of their actual peaks. All 48 need both a measurement and a prediction, so the forecast
-//! is not used in the first 28 hours, or within four hours of a pause.
+//! The seasonal forecast is used only while its **error** is below `error_limit`, which is 10% by default. When a
+//! bucket begins, its predicted peak is stored. The error is the sum of `|predicted peak - actual peak|` over the last
+//! 48 closed buckets (four hours), divided by the sum of the actual peaks.
+//!
+//! All 48 buckets need both a measurement and a prediction, and a prediction needs a day of history. The seasonal
+//! forecast is therefore unused for the first 28 hours, and for four hours after a gap in the measurements.
 
 mod day;
 
@@ -50,19 +57,19 @@ pub enum Season {
 pub struct Seasonal {
     /// The peak demand at this time yesterday, in millionths of a node.
     pub yesterday: i64,
-    /// The ratio of the last hour's demand to the same hour yesterday, per mille, clamped to 500 to 2,000.
+    /// The last hour's demand divided by that of the same hour yesterday, per mille, clamped to `500..=2000`.
     pub ratio: u32,
     /// The predicted demand, in millionths of a node: `yesterday` scaled by `ratio`.
     pub demand: i64,
-    /// The forecast error over the last four hours, per mille of actual demand. `None` if that period had no demand or
-    /// has gaps in its measurements or forecasts.
+    /// The error of the seasonal forecast over the last four hours, per mille of actual demand. It is `None` if those
+    /// hours had no demand, or if a measurement or a prediction is missing.
     pub error: Option<u32>,
 }
 
 impl Season {
     /// Records the demand of the interval that ends at `timing.now`, and forecasts `timing.horizon` ahead.
     ///
-    /// Takes O(1) time, because it reads at most one day of buckets.
+    /// Takes O(1) time, because a day has a fixed number of buckets.
     pub(super) fn observe(
         settings: SeasonSettings,
         day: &mut Day,
@@ -90,7 +97,7 @@ impl Season {
         }
     }
 
-    /// Returns the predicted demand if the forecast is trusted.
+    /// Returns the predicted demand, or `None` unless the forecast is [`Season::Trusted`].
     pub(super) const fn trusted(self) -> Option<i64> {
         match self {
             Self::Trusted(seasonal) => Some(seasonal.demand),
@@ -112,6 +119,7 @@ impl Season {
 pub(super) struct Timing {
     /// The length of the evaluation interval. It is never zero.
     pub(super) interval: Micros,
+    /// How far the forecast looks ahead: the node start-up time, rounded up to whole intervals.
     pub(super) horizon: Micros,
     pub(super) now: Micros,
 }
