@@ -5,7 +5,7 @@ import { checkText, invalid, toJson } from "./values.js";
 
 /** @import { Pool, PoolClient } from "pg" */
 /** @import { Change } from "quorate/tags" */
-/** @typedef {{ replaces: boolean, tags: Map<string, string> }} Patch Each tag has its JSON, which is null to remove it. */
+/** @typedef {{ replaces: boolean, tags: Map<string, string> }} Patch Each tag has its JSON. `null` removes it. */
 
 /** The limit of `quorate-tags`. It also keeps a key within the size of an index entry. */
 const KEY_BYTES = 1_024;
@@ -34,7 +34,11 @@ export async function transaction(pool, work) {
   }
 }
 
-/** @type {(sql: PoolClient, changes: readonly (Change & { key: string })[]) => Promise<void>} Call it in a transaction. */
+/**
+ * Applies changes in order. Call it in a transaction.
+ * @param {PoolClient} sql
+ * @param {readonly (Change & { key: string })[]} changes
+ */
 export async function applyChanges(sql, changes) {
   /** @type {Map<string, Patch>} */
   const patches = new Map();
@@ -45,8 +49,9 @@ export async function applyChanges(sql, changes) {
       throw invalid(`the object ${JSON.stringify(key)}: ${/** @type {Error} */ (error).message}`);
     }
   }
-  const json = objectJson(patches, ({ replaces, tags }) => `{"replaces":${replaces},"tags":${objectJson(tags, String)}}`);
-  const { rows } = await sql.query(UPSERT, [json]);
+  /** @type {(patch: Patch) => string} */
+  const patchJson = ({ replaces, tags }) => `{"replaces":${replaces},"tags":${objectJson(tags, String)}}`;
+  const { rows } = await sql.query(UPSERT, [objectJson(patches, patchJson)]);
   // An object without tags does not exist.
   const empty = rows.filter((row) => row.isEmpty).map((row) => row.key);
   if (empty.length > 0) await sql.query("DELETE FROM objects WHERE key = ANY ($1)", [empty]);

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 
 import { messageOf } from "../sync/failures.js";
-import { CLOSE, FIRST_TOKEN, IDS, READ_ONLY, REFUSED, RENEW, TOKEN } from "../sync/wire.js";
+import { CLOSE, FIRST_TOKEN, IDS, READ_ONLY, REFUSED, RENEW, TOKEN, TOKEN_MS } from "../sync/wire.js";
 import { selects } from "./access.js";
 import { STORAGE_FAILED, closeForProtocol, closeForStorage } from "./closes.js";
 import { NO_COPY, NotCreated, isRequest } from "./creation.js";
@@ -17,7 +17,7 @@ import { ServerLink } from "./server-link.js";
  * @typedef {object} Context
  * @property {import("./rooms.js").Rooms} rooms
  * @property {import("./budget.js").Budget} budget
- * @property {import("./seats.js").Seats} seats
+ * @property {import("./seats.js").Seating} seats
  * @property {{ option: string, check: ReturnType<typeof import("./access.js").authorizerOf> }} authorizer
  * @property {Required<import("./options.js").Limits>} limits
  * @property {import("./metrics.js").Metrics} [metrics]
@@ -29,7 +29,6 @@ import { ServerLink } from "./server-link.js";
 /** @typedef {import("./options.js").ClientInfo} ClientInfo */
 /** @typedef {import("./creation.js").Request} Request */
 
-const TOKEN_MS = 15_000;
 /** A client that sends this many other messages before its sync request is taken to have no copy. */
 const MOST_EARLY = 8;
 /** A longer text cannot be a token, and is ignored without being decoded. */
@@ -70,7 +69,7 @@ export class Client {
   #isGone = false;
 
   /**
-   * @param {import("./socket.js").Socket} socket
+   * @param {import("./socket.js").Transport} socket
    * @param {{ name: string, prefix?: string, address?: string, headers: Headers }} request
    * @param {Context} context
    */

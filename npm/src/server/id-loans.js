@@ -14,7 +14,7 @@ export class IdLoans {
 
   /**
    * @param {import("./storage.js").Store["ids"]} ids
-   * @param {import("./socket.js").Socket} socket
+   * @param {import("./socket.js").Transport} socket
    */
   constructor(ids, socket) {
     this.#ids = ids;

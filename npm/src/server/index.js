@@ -6,6 +6,7 @@ import { createServer as createSecureServer } from "node:https";
 import { WebSocketServer } from "ws";
 
 import { init } from "../node.js";
+import { HEADER_BYTES } from "../sync/channel-records.js";
 import { messageOf, notify } from "../sync/failures.js";
 import { CHUNK_BYTES, REFUSED } from "../sync/wire.js";
 import { authorizerOf } from "./access.js";
@@ -28,6 +29,7 @@ import {
 } from "./options.js";
 import { Rooms } from "./rooms.js";
 import { Seats } from "./seats.js";
+import { SharedSocket } from "./shared-socket.js";
 import { BEAT_MS, Socket } from "./socket.js";
 import { shareUpgrades } from "./upgrades.js";
 
@@ -48,6 +50,9 @@ import { shareUpgrades } from "./upgrades.js";
 /** @typedef {ServeOptions & Required<Pick<ServeOptions, "dir" | "token">>} ServerOptions */
 /** @typedef {{ doc: import("../doc/doc.js").Doc, log: import("../sync/log.js").Log }} Room */
 /** @typedef {DocumentServer} Server */
+
+/** More than the records with which a client opens, syncs and closes a channel. */
+const OPENING_RECORDS = 20;
 
 /**
  * Starts a server for documents.
@@ -89,6 +94,8 @@ class DocumentServer {
   #upgrader;
   /** Every connection, including those that were refused at once. @type {Set<Socket>} */
   #sockets = new Set();
+  /** @type {Set<SharedSocket>} */
+  #sharedSockets = new Set();
   /** @type {Set<Client>} */
   #clients = new Set();
   /** @type {WeakSet<object>} */
@@ -123,11 +130,12 @@ class DocumentServer {
     this.#followers = new Followers(storage.queues, { warn, onCall: metrics?.called });
     this.#endpoints = new Endpoints(storage, rooms, metrics, warn);
     this.#router = new Router(options.basePath);
+    const recordBytes = limits.documentsPerSocket > 1 ? HEADER_BYTES : 0;
     this.#upgrader = new WebSocketServer({
       noServer: true,
       clientTracking: false,
       // Zero means no limit. A chunk has a short header.
-      maxPayload: limits.messageBytes && Math.max(limits.messageBytes, CHUNK_BYTES + 32),
+      maxPayload: limits.messageBytes && Math.max(limits.messageBytes, CHUNK_BYTES + 32) + recordBytes,
       // `Socket.send` depends on this.
       perMessageDeflate: false,
       // `Socket` answers pings, within the client's limits.
@@ -179,14 +187,18 @@ class DocumentServer {
     this.#upgraded.add(socket);
     // After `close`, the upgrader answers with 503.
     this.#upgrader.handleUpgrade(request, socket, head, (webSocket) => {
-      const wrapped = new Socket(webSocket, socket, this.#context.limits.messagesPerSecond);
-      const client = this.#welcome(wrapped, request);
+      const { messagesPerSecond, documentsPerSocket } = this.#context.limits;
+      const url = request.url ?? "";
+      const isShared = documentsPerSocket > 1 && pathOf(url).endsWith("/") && this.#router.matches(url);
+      // Each channel has its own rate limit. That of the socket is their sum, with room for opening them all.
+      const rate = isShared ? (messagesPerSecond + OPENING_RECORDS) * documentsPerSocket : messagesPerSecond;
+      const wrapped = new Socket(webSocket, socket, rate);
+      const ended = isShared ? this.#share(wrapped, request) : this.#welcome(wrapped, url, request, this.#context);
       this.#sockets.add(wrapped);
-      if (client) this.#clients.add(client);
       webSocket.on("close", () => {
         this.#sockets.delete(wrapped);
         // Its last messages may still be waiting for their turn.
-        if (client) wrapped.tasks.run(() => this.#clients.delete(client));
+        wrapped.tasks.run(ended);
       });
     });
   }
@@ -289,7 +301,9 @@ class DocumentServer {
     const http = this.#ownHttp;
     const stopped = http && new Promise((resolve) => http.close(resolve));
     http?.closeAllConnections();
+    if (this.#sharedSockets.size > 0) await Promise.all([...this.#sharedSockets].map((it) => it.stopOpening()));
     await Promise.all([...this.#clients].map((client) => client.finish()));
+    for (const shared of this.#sharedSockets) shared.close();
     const ended = [...this.#sockets].map((socket) => socket.end());
     try {
       await this.#context.rooms.close();
@@ -308,16 +322,38 @@ class DocumentServer {
   /**
    * @param {Socket} socket
    * @param {import("node:http").IncomingMessage} request
+   * @returns {() => void} Forgets the socket.
    */
-  #welcome(socket, { url = "", headers, socket: connection }) {
+  #share(socket, request) {
+    const prefix = pathOf(request.url ?? "");
+    // The router refuses the segments "." and ".." in every spelling, so a channel stays below the socket's path.
+    const shared = new SharedSocket(socket, this.#context, (channel, path, seats) =>
+      this.#welcome(channel, prefix + path, request, { ...this.#context, seats }),
+    );
+    this.#sharedSockets.add(shared);
+    return () => void this.#sharedSockets.delete(shared);
+  }
+
+  /**
+   * @param {import("./socket.js").Transport} socket
+   * @param {string} url
+   * @param {import("node:http").IncomingMessage} request
+   * @param {import("./client.js").Context} context
+   * @returns {() => void} Forgets the client.
+   */
+  #welcome(socket, url, { headers, socket: connection }, context) {
     const address = connection?.remoteAddress;
     const route = this.#router.route(url);
-    if (!("problem" in route)) return new Client(socket, { ...route, headers, address }, this.#context);
+    if (!("problem" in route)) {
+      const client = new Client(socket, { ...route, headers, address }, context);
+      this.#clients.add(client);
+      return () => void this.#clients.delete(client);
+    }
     const path = pathOf(url);
     const reason = `there is no document at ${path.length > 36 ? `${path.slice(0, 33)}...` : path}: ${route.problem}`;
     socket.close(REFUSED, reason);
     this.#context.report({ type: "refused", address, code: REFUSED, reason });
-    return undefined;
+    return () => {};
   }
 
   /** Keeps Vue from wrapping this object in a proxy, which cannot reach its private state. @protected */

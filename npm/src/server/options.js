@@ -13,6 +13,9 @@ import { SHORTEST_TOKEN } from "./access.js";
  *   stays too fast for 30 seconds is disconnected.
  * @property {number} [clients] How many clients with an accepted token may be connected: 1,000 by default.
  * @property {number} [documents] Clients cannot open another document while this many are open: 10,000 by default.
+ * @property {number} [documentsPerSocket] How many documents a client may sync over one `sharedSocket`, which counts as
+ *   one client. The default is 1, which refuses shared sockets. More need `basePath`. A proxy sees only the path of
+ *   the socket, and not those of its documents.
  * @property {number} [documentBytes] Clients cannot make a document larger than this: 64 MiB by default.
  * @property {number} [totalBytes] The size of all documents that have clients, with the transfers in progress: 1 GiB
  *   by default. Beyond it, the clients of the largest are disconnected.
@@ -106,6 +109,7 @@ export const DEFAULT_LIMITS = {
   messagesPerSecond: 500,
   clients: 1_000,
   documents: 10_000,
+  documentsPerSocket: 1,
   documentBytes: 64 << 20,
   totalBytes: 1 << 30,
 };
@@ -138,6 +142,11 @@ export function checkOptions(options) {
     const limit = limits?.[name] ?? 1;
     expect(typeof limit === "number" && limit >= 1, `options.limits.${name} must be a positive number`);
   }
+  const perSocket = limits?.documentsPerSocket ?? 1;
+  const isCount = perSocket >= 1 && (Number.isInteger(perSocket) || perSocket === Infinity);
+  expect(isCount, "options.limits.documentsPerSocket must be a positive integer");
+  // Without it, only the last segment names a document, so a channel could reach one that belongs to another path.
+  expect(perSocket === 1 || basePath, 'options.limits.documentsPerSocket needs options.basePath, such as "/sync"');
 }
 
 /**

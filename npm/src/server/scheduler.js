@@ -76,6 +76,15 @@ export class TaskQueue {
   /** @param {() => void} task */
   run(task) {
     if (!this.#isSuspended && waiting.size === 0 && hasTime()) return this.#perform(task);
+    this.runLater(task);
+  }
+
+  /**
+   * Runs a task in a later turn, after the others.
+   *
+   * @param {() => void} task
+   */
+  runLater(task) {
     this.#tasks.push(task);
     this.#wait();
   }

@@ -3,6 +3,7 @@
 // The others wait in a lobby. When that is full, the oldest makes room: a real client is there only for a moment.
 
 /** @typedef {{ evict: () => void }} Guest */
+/** @typedef {Pick<Seats, "wait" | "check" | "take" | "dismiss" | "leave">} Seating */
 
 /** The lobby has as many places as there are seats, and at least this many. */
 const LEAST_LOBBY = 1_000;

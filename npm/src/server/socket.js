@@ -3,7 +3,7 @@
 
 import { once } from "node:events";
 
-import { CHUNK_BYTES } from "../sync/wire.js";
+import { RateLimit } from "./rate-limit.js";
 import { TaskQueue, hasTime, isOverdueAfter } from "./scheduler.js";
 
 /**
@@ -11,8 +11,15 @@ import { TaskQueue, hasTime, isOverdueAfter } from "./scheduler.js";
  * @property {(message: Buffer, isBinary: boolean) => void} message
  * @property {() => void} drained `isReady` returned `false`, and would now return `true`.
  * @property {() => void} oversized A message was above the limit. The socket is closing.
- * @property {() => void} flooded The client has been over the rate limit for `FLOOD_SECONDS`.
+ * @property {() => void} flooded The client has been over the rate limit for too long.
  * @property {() => void} closed
+ */
+
+/**
+ * What a `Client` uses of its socket, or of its channel on a shared socket.
+ *
+ * @typedef {Pick<Socket, "tasks" | "isOpen" | "listen" | "hold" | "release" | "admit" | "isReady" | "send" | "sendText"
+ *   | "close" | "terminate">} Transport
  */
 
 /** How often `beat` must be called. */
@@ -27,9 +34,7 @@ const BUFFER_BYTES = 256 << 10;
  */
 const PING_BYTES = 64 << 10;
 /** How much a client may send while it is not admitted, which includes its token. */
-const UNADMITTED_BYTES = 256 << 10;
-/** A shorter burst of messages only has to wait. */
-const FLOOD_SECONDS = 30;
+export const UNADMITTED_BYTES = 256 << 10;
 /** How long a server that shuts down waits for the close handshake. */
 const CLOSE_MS = 1_000;
 /** The limit of the WebSocket protocol. */
@@ -44,7 +49,7 @@ export class Socket {
   tasks = new TaskQueue();
   #socket;
   #stream;
-  #messagesPerSecond;
+  #rate;
   /** @type {SocketEvents | undefined} */
   #events;
   #isAdmitted = false;
@@ -57,12 +62,6 @@ export class Socket {
   #isBlocked = false;
   /** Whether it has waited for its turn, and may therefore send one message however late it is. */
   #hasTurn = false;
-  #messagesThisSecond = 0;
-  /** How many seconds in a row have exceeded the rate limit. */
-  #floodSeconds = 0;
-  #secondEndsAt = 0;
-  /** Set only for a client that has reached the limit. @type {ReturnType<typeof setTimeout> | undefined} */
-  #second;
 
   /**
    * @param {import("ws").WebSocket} socket
@@ -72,7 +71,11 @@ export class Socket {
   constructor(socket, stream, messagesPerSecond) {
     this.#socket = socket;
     this.#stream = stream;
-    this.#messagesPerSecond = messagesPerSecond;
+    this.#rate = new RateLimit(messagesPerSecond, {
+      pause: () => this.isOpen && this.#pause("too fast"),
+      resume: () => this.#resume("too fast"),
+      flooded: () => this.#events?.flooded(),
+    });
     reading.add(this);
     stream.on("data", (/** @type {Buffer} */ bytes) => {
       this.#silentBeats = 0;
@@ -104,7 +107,7 @@ export class Socket {
       if (code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH") this.#events?.oversized();
     });
     socket.on("close", () => {
-      clearTimeout(this.#second);
+      this.#rate.stop();
       reading.delete(this);
       this.tasks.run(() => this.#events?.closed());
     });
@@ -112,6 +115,11 @@ export class Socket {
 
   get isOpen() {
     return this.#socket.readyState === this.#socket.OPEN;
+  }
+
+  /** Whether so much is buffered that messages should wait for the event `drained`. */
+  get isBlocked() {
+    return this.#isBlocked;
   }
 
   /** @param {SocketEvents} events */
@@ -133,6 +141,16 @@ export class Socket {
   /** Replaces the limit on a stranger's bytes with the rate limit. */
   admit() {
     this.#isAdmitted = true;
+  }
+
+  /**
+   * Undoes `admit`.
+   *
+   * @param {number} inFlightBytes What the client may have sent before it could know.
+   */
+  dismiss(inFlightBytes) {
+    this.#isAdmitted = false;
+    this.#unadmittedBytes = -inFlightBytes;
   }
 
   /** Whether the socket takes another message now. */
@@ -240,23 +258,8 @@ export class Socket {
 
   /** @param {Buffer} message */
   #limitRate(message) {
-    if (!this.#isAdmitted) return;
-    // A large upload would start over after a disconnect, so its chunks only wait.
-    if (message.length >= CHUNK_BYTES) this.#floodSeconds = 0;
-    const now = performance.now();
-    if (!this.#second && now >= this.#secondEndsAt) [this.#secondEndsAt, this.#messagesThisSecond] = [now + 1_000, 0];
-    if (++this.#messagesThisSecond < this.#messagesPerSecond) return;
-    this.#second ??= setTimeout(this.#endSecond, this.#secondEndsAt - now);
-    if (this.isOpen) this.#pause("too fast");
+    if (this.#isAdmitted) this.#rate.count(message);
   }
-
-  #endSecond = () => {
-    this.#floodSeconds = this.#messagesThisSecond > this.#messagesPerSecond ? this.#floodSeconds + 1 : 0;
-    this.#messagesThisSecond = this.#secondEndsAt = 0;
-    this.#second = this.#floodSeconds > 0 ? setTimeout(this.#endSecond, 1_000) : undefined;
-    if (this.#floodSeconds >= FLOOD_SECONDS) this.#events?.flooded();
-    this.#resume("too fast");
-  };
 }
 
 /** @param {Uint8Array} message Shorter than 64 KiB. */

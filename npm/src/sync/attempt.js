@@ -1,9 +1,9 @@
-// One WebSocket of a client, from fetching the token until it closes.
+// One WebSocket or channel of a client, from fetching the token until it closes.
 
 import { QuorateError } from "../error.js";
 import { causedBy, messageOf } from "./failures.js";
 import { Link } from "./link.js";
-import { CLOSE, FIRST_TOKEN, REFUSED, RENEW, TOKEN } from "./wire.js";
+import { CLOSE, CONNECT_MS, FIRST_TOKEN, REFUSED, RENEW, SILENCE_MS, TOKEN } from "./wire.js";
 
 /**
  * @typedef {object} AttemptEvents
@@ -15,9 +15,6 @@ import { CLOSE, FIRST_TOKEN, REFUSED, RENEW, TOKEN } from "./wire.js";
  *   another attempt would end the same way.
  */
 
-const CONNECT_MS = 30_000;
-/** A server sends a heartbeat every 15 seconds. */
-const SILENCE_MS = 45_000;
 /** Messages wait while the socket buffers this much. A WebSocket has no event for draining, so it is polled. */
 const BUFFER_BYTES = 512 << 10;
 const POLL_MS = 20;
@@ -57,6 +54,9 @@ export class Attempt {
   #poll;
   /** Absent if the token is fixed. @type {(() => string | Promise<string>) | undefined} */
   #newToken;
+  /** @type {import("./shared-socket.js").Share | undefined} */
+  #share;
+  #isChannel = false;
   #isHeard = false;
   #isClosing = false;
   #isOver = false;
@@ -83,9 +83,11 @@ export class Attempt {
   /**
    * @param {any} WebSocket
    * @param {string | (() => string | Promise<string>)} token
+   * @param {import("./shared-socket.js").Share} [share]
    */
-  start(WebSocket, token) {
+  start(WebSocket, token, share) {
     if (this.#isOver) return;
+    this.#share = share;
     this.#giveUpAfter(CONNECT_MS, "the connection did not open");
     if (typeof token !== "function") return this.#dial(WebSocket, token);
     this.#newToken = token;
@@ -117,13 +119,23 @@ export class Attempt {
     if (this.#isOver) return;
     let socket;
     try {
-      socket = new WebSocket(this.#url);
+      const channel = this.#share?.open();
+      this.#isChannel = channel !== undefined;
+      socket = channel ?? new WebSocket(this.#url);
     } catch (cause) {
       const isInvalid = /** @type {Error | undefined} */ (cause)?.name === "SyntaxError";
       const what = `cannot create the WebSocket: ${messageOf(cause)}`;
       return this.#finish(this.#error(isInvalid ? "bad-argument" : "unavailable", what, cause), isInvalid);
     }
     this.#socket = socket;
+    if (this.#isChannel) {
+      // The shared socket has the deadlines of all its channels.
+      clearTimeout(this.#deadline);
+      socket.onrefused = () => {
+        if (!this.#isOver) this.#giveUpAfter(CONNECT_MS, "the connection did not open");
+        this.#dial(WebSocket, token);
+      };
+    }
     socket.binaryType = "arraybuffer";
     socket.onopen = () => this.#guard(() => this.#opened(token));
     socket.onmessage = (/** @type {MessageEvent} */ { data }) => this.#guard(() => this.#receive(data));
@@ -153,7 +165,7 @@ export class Attempt {
     this.#events.opened();
   }
 
-  /** @param {ArrayBuffer | string} data */
+  /** @param {ArrayBuffer | Uint8Array | string} data */
   #receive(data) {
     this.#expectMessage();
     if (!this.link) return;
@@ -210,7 +222,7 @@ export class Attempt {
   }
 
   #expectMessage() {
-    this.#giveUpAfter(SILENCE_MS, "the server sent nothing");
+    if (!this.#isChannel) this.#giveUpAfter(SILENCE_MS, "the server sent nothing");
   }
 
   /**

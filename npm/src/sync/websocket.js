@@ -6,8 +6,9 @@ import { QuorateError } from "../error.js";
 import { Attempt } from "./attempt.js";
 import { Backoff } from "./backoff.js";
 import { handled, notify } from "./failures.js";
+import { shareSocket } from "./shared-socket.js";
 import { UnsavedEdits } from "./unsaved-edits.js";
-import { IDS, LAST_EVENT, READ_ONLY } from "./wire.js";
+import { IDS, LAST_EVENT, READ_ONLY, STABLE_MS } from "./wire.js";
 
 export { IDS, REFUSED } from "./wire.js";
 
@@ -29,13 +30,13 @@ export { IDS, REFUSED } from "./wire.js";
  * @property {(status: Status, error?: QuorateError) => void} [onStatus] `closed` comes with an error if the reason
  *   is known.
  * @property {any} [WebSocket] Another implementation. Before Node 22, pass the class from the package `ws`.
+ * @property {string} [sharedSocket] The start of the document's URL, ending with `/`. Connections with the same start
+ *   use one WebSocket, if the server has set `limits.documentsPerSocket`. Otherwise each opens its own.
  */
 
 /** @typedef {import("../doc/session.js").Confirmation} Confirmation */
 /** @typedef {{ resolve: (value: undefined) => void, reject: (error: unknown) => void }} Waiter */
 
-/** The pauses start short again only after a connection has stayed in sync for this long. */
-const STABLE_MS = 5_000;
 /** While the state is watched, the edits of this period share one request for confirmation. */
 const CONFIRM_MS = 250;
 
@@ -51,14 +52,14 @@ const CONFIRM_MS = 250;
 export function connect(
   doc,
   url,
-  { token = "", onStatus = () => {}, WebSocket = globalThis.WebSocket } = {},
+  { token = "", onStatus = () => {}, WebSocket = globalThis.WebSocket, sharedSocket } = {},
 ) {
   if (!WebSocket) {
     const message =
       "this runtime has no WebSocket. Pass the class from the package `ws` as `options.WebSocket`.";
     throw new QuorateError("bad-argument", message);
   }
-  return new ServerConnection(doc, url, { token, onStatus, WebSocket });
+  return new ServerConnection(doc, url, { token, onStatus, WebSocket }, sharedSocket);
 }
 
 class ServerConnection {
@@ -66,6 +67,8 @@ class ServerConnection {
   #url;
   #options;
   #backoff = new Backoff(250, 30_000);
+  /** @type {import("./shared-socket.js").Share | undefined} */
+  #share;
   /** @type {Attempt | undefined} */
   #attempt;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -111,9 +114,13 @@ class ServerConnection {
   /**
    * @param {import("../doc/doc.js").Doc} doc
    * @param {string} url
-   * @param {Required<ConnectOptions>} options
+   * @param {Required<Omit<ConnectOptions, "sharedSocket">>} options
+   * @param {string} [sharedSocket]
    */
-  constructor(doc, url, options) {
+  constructor(doc, url, options, sharedSocket) {
+    if (sharedSocket !== undefined) {
+      this.#share = shareSocket(options.WebSocket, sharedSocket, url, () => this.#retryNow());
+    }
     this.#doc = doc;
     this.#url = url;
     this.#options = options;
@@ -238,7 +245,7 @@ class ServerConnection {
     });
     this.#attempt = attempt;
     this.#report("connecting");
-    attempt.start(WebSocket, token);
+    attempt.start(WebSocket, token, this.#share);
   }
 
   /** @param {[status: Status, error?: QuorateError]} report */
@@ -326,7 +333,7 @@ class ServerConnection {
     clearTimeout(this.#stableTimer);
     if (error && isFinal) this.#end(error);
     else if (error?.is("too-large")) this.#rejectAll(error);
-    if (!this.#ended) this.#backoff.schedule(() => this.#open());
+    if (!this.#ended && !this.#share?.willRetry()) this.#backoff.schedule(() => this.#open());
     if (error) this.#report("closed", error);
     else this.#report("closed");
   }
@@ -334,6 +341,7 @@ class ServerConnection {
   /** @param {QuorateError} error */
   #end(error) {
     this.#ended ??= error;
+    this.#share?.leave();
     clearTimeout(this.#confirmTimer);
     this.#backoff.cancel();
     clearTimeout(this.#stableTimer);

@@ -25,12 +25,23 @@ export const FIRST_TOKEN = "first-token ";
 /** Longer updates travel in chunks of this size. */
 export const CHUNK_BYTES = 32 << 10;
 
+/** A client gives up on a socket that has not opened after this long. */
+export const CONNECT_MS = 30_000;
+/** It also gives up on one that is silent for this long. A server sends a heartbeat every 15 seconds. */
+export const SILENCE_MS = 45_000;
+/** The pauses between a client's attempts start short again only after one has lasted this long. */
+export const STABLE_MS = 5_000;
+/** A server waits this long for a token. */
+export const TOKEN_MS = 15_000;
+
 /** The last event of an ended session, such as `n5~12·17`. Sending it passes the replica ID on. */
 export const LAST_EVENT = /^n\d{1,20}(~\d{1,20})?·\d{1,16}$/;
 
 /** The close codes after which a client tries again. */
 export const CLOSE = {
+  normal: 1000,
   shuttingDown: 1001,
+  abnormal: 1006,
   unreadable: 1008,
   messageTooLarge: 1009,
   serverError: 1011,

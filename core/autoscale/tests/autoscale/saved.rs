@@ -270,7 +270,9 @@ fn repeating_the_last_change_before_each_decision_changes_nothing() {
                     if let Some(change) = last.filter(|_| repeats) {
                         state.executed(&policy, change);
                     }
-                    let target = decide(&policy, &mut state, &day.observe(size, now), now).target;
+                    // A repeated report still states the requested size, so both runs must know that.
+                    let seen = day.observe(size, now).with_ordered(size).unwrap();
+                    let target = decide(&policy, &mut state, &seen, now).target;
                     if target != size {
                         let at = Micros(now.0 / unit);
                         let change = Executed {

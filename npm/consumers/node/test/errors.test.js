@@ -147,7 +147,7 @@ test("a counter's bytes are no set's, and the other way round", () => {
   ]) {
     const error = refusal(call);
     assert.equal(error.code, "bad-bytes");
-    assert.match(error.message, /^n\d(~\d+)?·\d at `.*` is not (an element of the set|a counter entry)$/s);
+    assert.match(error.message, /another class than \w+: n\d.* is not (an element of the set|a counter entry)$/s);
   }
   assert.deepEqual([empty.set.version(), empty.counter.version()], [{}, {}]);
 });

@@ -81,6 +81,7 @@ async function optionsOf(settings, { authorize, onCreate }) {
     limits: {
       clients: numberOf(settings, "max-clients"),
       documents: numberOf(settings, "max-documents"),
+      documentsPerSocket: numberOf(settings, "max-documents-per-socket"),
       messagesPerSecond: numberOf(settings, "max-messages-per-second"),
       messageBytes: numberOf(settings, "max-message-bytes"),
       documentBytes: numberOf(settings, "max-document-bytes"),

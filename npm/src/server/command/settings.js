@@ -27,6 +27,7 @@ const FLAGS = /** @type {const} */ ({
   "shutdown-seconds": ["N", "Abandon a graceful shutdown after this long (default: 25)"],
   "max-clients": ["N", `Connections (default: ${LIMITS.clients})`],
   "max-documents": ["N", `Open documents (default: ${LIMITS.documents})`],
+  "max-documents-per-socket": ["N", `More than 1 allows shared sockets (default: ${LIMITS.documentsPerSocket})`],
   "max-messages-per-second": ["N", `For each client (default: ${LIMITS.messagesPerSecond})`],
   "max-message-bytes": ["SIZE", `One message (default: ${mebibytes(LIMITS.messageBytes)})`],
   "max-document-bytes": ["SIZE", `One document (default: ${mebibytes(LIMITS.documentBytes)})`],
@@ -45,7 +46,7 @@ export const HELP = `Usage:
 
 Flags:
 ${Object.entries(FLAGS)
-  .map(([flag, [value, description]]) => `  ${`--${flag} ${value}`.padEnd(29)}${description}`)
+  .map(([flag, [value, description]]) => `  ${`--${flag} ${value}`.padEnd(30)}${description}`)
   .join("\n")}
   --help, --version
 

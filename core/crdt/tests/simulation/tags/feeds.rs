@@ -170,9 +170,11 @@ fn tombstones(cluster: &Cluster) -> usize {
 #[test]
 fn a_rolling_restart_under_writes_resets_no_reader() {
     sweep(20, |seed| {
-        let mut cluster = with_history(seed, 3, 10_000);
-        // A node that has missed more than a message holds receives a snapshot.
-        cluster.config.max_message_bytes = cluster.pick(&[4 << 10, 1 << 20]);
+        let mut cluster = Cluster::with(seed, 3, |config| {
+            config.history = 10_000;
+            // A node that has missed more than a message holds receives a snapshot.
+            config.max_message_bytes = if seed % 2 == 0 { 4 << 10 } else { 1 << 20 };
+        });
         let mut reader = follower(&cluster);
         for down in 0..3 {
             cluster.nodes[down].is_down = true;

@@ -1,0 +1,226 @@
+// Many documents on one socket, as an application sees them. `channels.test.js` has the clients that break the rules.
+
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { before, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { Doc, init } from "quorate";
+import { connect } from "quorate/websocket";
+import { WebSocket } from "ws";
+
+import { Recorder, TOKEN, contentsOf, enter, save, scratch, serve, until, visit } from "../hosts.js";
+import { releasedPackage, releasedServer } from "../storages.js";
+
+before(() => init());
+
+const serveShared = (t, { limits, ...options } = {}) =>
+  serve(t, { basePath: "/", limits: { documentsPerSocket: 1_000, ...limits }, ...options });
+
+/** Returns the options of one page's connections, and the sockets that it has opened. */
+function page({ port }) {
+  const sockets = [];
+  class Recorded extends WebSocket {
+    constructor(url) {
+      super(url);
+      sockets.push(this);
+    }
+  }
+  return { sockets, options: { WebSocket: Recorded, sharedSocket: `ws://127.0.0.1:${port}/team/` } };
+}
+
+const names = (count) => Array.from({ length: count }, (_, n) => `team/${n}`);
+const allSynced = (clients) => Promise.all(clients.map(({ connection }) => connection.synced));
+const assertUnharmed = (client) => assert.deepEqual(client.statuses.all, ["connecting", "open"]);
+
+test("300 documents take one socket and one seat, and open in order, at most 64 at a time", async (t) => {
+  const asked = [];
+  let [waiting, most] = [0, 0];
+  const authorize = async ({ name }) => {
+    asked.push(name);
+    most = Math.max(most, ++waiting);
+    while (asked.length < 64) await sleep(1);
+    waiting--;
+    return "write";
+  };
+  const server = await serveShared(t, { authorize, limits: { clients: 1 } });
+  const { sockets, options } = page(server);
+  const clients = names(300).map((name) => visit(t, server, `/${name}`, options));
+  await allSynced(clients);
+  await save(clients[299], "last");
+  assert.deepEqual([sockets.length, most, asked], [1, 64, names(300)]);
+  assert.deepEqual(await contentsOf(server, "team/299"), { m: { last: true } });
+  clients.forEach(assertUnharmed);
+
+  const other = visit(t, server, "/other", { sharedSocket: undefined });
+  assert.match((await other.errors.find()).message, /limits\.clients/);
+  for (const { connection } of clients) connection.close();
+  await Promise.all([once(sockets[0], "close"), other.connection.synced]);
+});
+
+test("the options are checked", async (t) => {
+  for (const sharedSocket of ["ws://127.0.0.1:1/a", "ws://127.0.0.1:1/b/", "ws://127.0.0.1:1/a/b/", "ws://127.0.0.1:2/", "", 1]) {
+    const call = () => connect(new Doc(), "ws://127.0.0.1:1/a/b", { sharedSocket, WebSocket });
+    assert.throws(call, { code: "bad-argument", message: /options\.sharedSocket/ });
+  }
+  const outside = () => connect(new Doc(), "ws://127.0.0.1:1/a/../b", { sharedSocket: "ws://127.0.0.1:1/a/", WebSocket });
+  assert.throws(outside, { code: "bad-argument" });
+  await assert.rejects(serveShared(t, { basePath: undefined }), { message: /needs options\.basePath/ });
+  await assert.rejects(serveShared(t, { limits: { documentsPerSocket: 0 } }), { message: /positive integer/ });
+});
+
+test("a slow check, a refusal and an expired token affect only their own documents", async (t) => {
+  const slow = new Recorder();
+  const authorize = ({ name }) => {
+    if (name === "team/slow") return new Promise(slow.add);
+    return { "team/secret": "none", "team/expired": { access: "write", expiresAt: 1 } }[name] ?? "write";
+  };
+  const server = await serveShared(t, { authorize });
+  const { sockets, options } = page(server);
+  const [late, secret, expired, plain] = ["slow", "secret", "expired", "plain"].map((name) =>
+    visit(t, server, `/team/${name}`, options),
+  );
+  await assert.rejects(secret.connection.synced, { code: "refused" });
+  await assert.rejects(expired.connection.synced, { code: "token-expired" });
+  await save(plain, "first");
+  (await slow.find())("write");
+  await save(late, "second");
+  [late, plain].forEach(assertUnharmed);
+  assert.equal(sockets.length, 1);
+});
+
+test("a document syncs behind more refused ones than a socket may try without a seat, and with long tokens", async (t) => {
+  const server = await serveShared(t, { authorize: ({ name }) => (name === "team/149" ? "write" : "none") });
+  const { options } = page(server);
+  const token = () => "t".repeat(8_000);
+  const clients = names(150).map((name) => visit(t, server, `/${name}`, { ...options, token }));
+  await clients.pop().connection.synced;
+  for (const { connection } of clients) await assert.rejects(connection.synced, { code: "refused" });
+});
+
+test("an upload of 20 MB that is held and rate-limited completes once, while another document syncs", async (t) => {
+  const held = new Recorder();
+  const authorize = ({ name }) => (name === "team/large" ? new Promise(held.add) : "write");
+  const server = await serveShared(t, { authorize, limits: { messagesPerSecond: 200 } });
+  const { sockets, options } = page(server);
+  const [large, small] = [visit(t, server, "/team/large", options), visit(t, server, "/team/small", options)];
+  await large.statuses.find((status) => status === "open");
+  for (let part = 0; part < 20; part++) large.doc.map("m").set(`${part}`, randomBytes(750_000).toString("base64"));
+  let isSaved = false;
+  const saved = large.connection.saved.then(() => (isSaved = true));
+  await save(small, "while it is held");
+  (await held.find())("write");
+
+  let rounds = 0;
+  for (; !isSaved; rounds++) await Promise.all([save(small, "round", rounds), sleep(20)]);
+  await saved;
+  assert.ok(rounds > 3);
+  [large, small].forEach(assertUnharmed);
+  assert.deepEqual([sockets.length, await contentsOf(server, "team/large")], [1, large.doc.toJSON()]);
+});
+
+test("an edit of another document waits for at most one window of a large download", async (t) => {
+  const server = await serveShared(t);
+  const stored = await server.open("team/large");
+  for (let part = 0; part < 8; part++) stored.doc.map("m").set(`${part}`, randomBytes(750_000).toString("base64"));
+  await stored.release();
+  const { sockets, options } = page(server);
+  const [small, writer] = [await enter(t, server, "/team/small", options), await enter(t, server, "/team/small")];
+  const large = visit(t, server, "/team/large", options);
+  let bytes = 0;
+  const downloading = new Recorder();
+  sockets[0].on("message", (data) => (bytes += data.byteLength) > 100_000 && downloading.add());
+  await downloading.find();
+
+  sockets[0].pause();
+  const bytesBefore = bytes;
+  await save(writer, "news");
+  await sleep(100);
+  sockets[0].resume();
+  let bytesUntilEdit;
+  await until(small.doc, () => small.doc.map("m").has("news") && (bytesUntilEdit ??= bytes - bytesBefore + 1));
+  assert.ok(bytesUntilEdit < 400_000, `${bytesUntilEdit} bytes came first`);
+  await large.connection.synced;
+});
+
+test("closing a connection sends what is beyond its window first", async (t) => {
+  const server = await serveShared(t);
+  const client = await enter(t, server, "/team/a", page(server).options);
+  client.doc.map("m").set("large", randomBytes(750_000).toString("base64"));
+  client.connection.close();
+  await server.events.find(({ type }) => type === "disconnected");
+  assert.deepEqual(await contentsOf(server, "team/a"), client.doc.toJSON());
+});
+
+test("a document beyond the limit has an error that names it, and syncs when another closes", async (t) => {
+  const server = await serveShared(t, { limits: { documentsPerSocket: 2 } });
+  const { options } = page(server);
+  const [first, second, third] = names(3).map((name) => visit(t, server, `/${name}`, options));
+  assert.match((await third.errors.find()).message, /limits\.documentsPerSocket/);
+  await first.connection.synced;
+  first.connection.close();
+  await allSynced([second, third]);
+  assertUnharmed(second);
+});
+
+test("after an outage, one socket returns with all documents and their edits", async (t) => {
+  const first = await serveShared(t);
+  const { sockets, options } = page(first);
+  const clients = names(100).map((name) => visit(t, first, `/${name}`, options));
+  await allSynced(clients);
+  await first.close();
+  const saved = clients.map((client) => save(client, "offline"));
+  while (sockets.length < 3) await sleep(10);
+  await serveShared(t, { dir: first.dir, port: Number(new URL(options.sharedSocket).port) });
+  await Promise.all(saved);
+  assert.equal(sockets.filter(({ readyState }) => readyState === WebSocket.OPEN).length, 1);
+  assert.ok(sockets.length < 20, `${sockets.length} sockets`);
+});
+
+test("silence ends the socket and all its channels after 45 seconds, but waiting for a turn does not", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const sockets = [];
+  class Scripted {
+    readyState = 1;
+    terminate = t.mock.fn();
+    constructor() {
+      sockets.push(this);
+    }
+    send() {}
+    close() {}
+  }
+  const options = { WebSocket: Scripted, sharedSocket: "ws://127.0.0.1:1/team/" };
+  const clients = names(65).map((name) => visit(t, { port: 1 }, `/${name}`, options));
+  sockets[0].onmessage({ data: Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 1, 0).buffer });
+  t.mock.timers.tick(44_999);
+  sockets[0].onmessage({ data: new ArrayBuffer(0) });
+  t.mock.timers.tick(44_999);
+  assert.deepEqual([clients[63].connection.status, clients[64].statuses.all], ["open", ["connecting"]]);
+  t.mock.timers.tick(1);
+  assert.equal(sockets[0].terminate.mock.callCount(), 1);
+  for (const { errors } of clients) assert.match(errors.all[0].message, /the server sent nothing within 45 s/);
+  t.mock.timers.tick(375);
+  assert.deepEqual([sockets.length, clients.every(({ connection }) => connection.status === "connecting")], [2, true]);
+});
+
+async function assertOwnSockets(t, server) {
+  const { sockets, options } = page(server);
+  const clients = names(3).map((name) => visit(t, server, `/${name}`, options));
+  await allSynced(clients);
+  clients.push(await enter(t, server, "/team/later", options));
+  clients.forEach(assertUnharmed);
+  assert.deepEqual(sockets.map(({ url }) => url.split("/").at(-1)), ["", "0", "1", "2", "later"]);
+}
+
+test("at a server that has not opted in, each connection uses its own socket", async (t) => {
+  for (const basePath of ["/", undefined]) await assertOwnSockets(t, await serve(t, { basePath }));
+});
+
+const RELEASE = releasedPackage("later-packages/quorate-09561d10.tgz");
+
+test("at a server of 0.6.0, each connection uses its own socket", { skip: !existsSync(RELEASE) }, async (t) => {
+  const start = await releasedServer(t, RELEASE, { dir: await scratch(t), basePath: "/", token: TOKEN });
+  await assertOwnSockets(t, await start());
+});

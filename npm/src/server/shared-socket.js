@@ -1,0 +1,269 @@
+// The server's end of a socket that carries a channel for each of several documents.
+//
+// The socket is one client for `limits.clients`. It has a seat while at least one of its channels is admitted.
+
+import { randomUUID } from "node:crypto";
+
+import {
+  KIND,
+  MOST_OPENING,
+  TOO_MANY,
+  WINDOW_BYTES,
+  costOf,
+  decodeRecord,
+  encodeClose,
+  encodeCount,
+  encodeRecord,
+  textOf,
+} from "../sync/channel-records.js";
+import { CLOSE, TOKEN_MS } from "../sync/wire.js";
+import { Channel } from "./channel.js";
+import { UNADMITTED_BYTES } from "./socket.js";
+
+/** @typedef {import("./seats.js").Guest} Guest */
+/** @typedef {import("./seats.js").Seating} Seating */
+
+/**
+ * Creates the client of a channel. Returns a function to call after the channel's last event.
+ *
+ * @typedef {(channel: Channel, path: string, seats: Seating) => () => void} Welcome
+ */
+
+/** While more than this waits for the processor, the socket is not read. One channel cannot reach it. */
+const RUNNABLE_BYTES = 8 * WINDOW_BYTES;
+/** While more than this waits in held channels, a held channel that gets another message is closed. */
+const HELD_BYTES = MOST_OPENING * WINDOW_BYTES;
+/** A client that causes this many bytes of replies without reading any is dropped. */
+const UNREAD_REPLY_BYTES = 1 << 20;
+/** What a client may still have in flight when its last channel is closed: a window, and one message of presence. */
+const IN_FLIGHT_BYTES = WINDOW_BYTES + (1 << 20);
+
+export class SharedSocket {
+  #socket;
+  #context;
+  #welcome;
+  /** The channels that the client has not been told are closed. @type {Map<number, Channel>} */
+  #channels = new Map();
+  #lastNumber = 0;
+  /** The channels that wait for the socket to drain. @type {Set<Channel>} */
+  #blocked = new Set();
+  #queued = { held: 0, runnable: 0 };
+  #unreadReplyBytes = 0;
+  /** The channels' clients, by the progress of their tokens. @type {Record<"checked" | "admitted", Set<Guest>>} */
+  #guests = { checked: new Set(), admitted: new Set() };
+  /**
+   * What the socket has used since it last had a seat. After `isSpent`, it opens no more channels.
+   *
+   * @type {{ channels: number, bytes: number, isSpent: boolean, timer: ReturnType<typeof setTimeout> } | undefined}
+   */
+  #trial;
+  #isHeld = false;
+  #isStopping = false;
+  #isGone = false;
+
+  /**
+   * @param {import("./socket.js").Socket} socket
+   * @param {import("./client.js").Context} context
+   * @param {Welcome} welcome
+   */
+  constructor(socket, context, welcome) {
+    this.#socket = socket;
+    this.#context = context;
+    this.#welcome = welcome;
+    socket.tasks.chargeTo([randomUUID()]);
+    socket.listen({
+      message: (message, isBinary) => this.#receive(message, isBinary),
+      drained: () => this.#drained(),
+      oversized: () => this.#channels.forEach((channel) => channel.oversized()),
+      flooded: () => socket.close(CLOSE.rateLimited, "the client sends too fast; see limits.messagesPerSecond"),
+      closed: () => this.#closed(),
+    });
+    this.#beginTrial();
+    socket.send(encodeRecord(0, KIND.hello, encodeCount(context.limits.documentsPerSocket)));
+  }
+
+  /** Drops a socket without a seat, to make room for a newer one. */
+  evict() {
+    this.#socket.close(CLOSE.overloaded, "too many connections are waiting to be admitted");
+    this.#socket.terminate();
+  }
+
+  /** Opens no further channel. Resolves when the records that have arrived are with their channels. */
+  stopOpening() {
+    this.#isStopping = true;
+    this.#updateHold();
+    return this.#socket.tasks.settled();
+  }
+
+  close() {
+    this.#socket.close(CLOSE.shuttingDown, "the server is shutting down");
+  }
+
+  /** What the clients of the channels use in place of the server's seats. @type {Seating} */
+  #seats = {
+    wait() {},
+    check: (guest) => {
+      this.#guests.checked.add(guest);
+      this.#context.seats.check(this);
+    },
+    take: (guest) => {
+      if (this.#trial && !this.#takeSeat()) return false;
+      this.#guests.checked.delete(guest);
+      this.#guests.admitted.add(guest);
+      return true;
+    },
+    dismiss: (guest) => this.#remove(guest),
+    leave: (guest) => this.#remove(guest),
+  };
+
+  #takeSeat() {
+    if (!this.#context.seats.take(this)) return false;
+    clearTimeout(this.#trial?.timer);
+    this.#trial = undefined;
+    this.#socket.admit();
+    this.#updateHold();
+    return true;
+  }
+
+  /** @param {Guest} guest */
+  #remove(guest) {
+    this.#guests.checked.delete(guest);
+    if (this.#guests.admitted.delete(guest) && this.#guests.admitted.size === 0 && !this.#isGone) {
+      this.#socket.dismiss(IN_FLIGHT_BYTES);
+      this.#beginTrial();
+    }
+    this.#reviewTrial();
+  }
+
+  /** Without a seat, the socket has the time, the bytes and the place in the lobby of any client without a token. */
+  #beginTrial() {
+    const timer = setTimeout(() => this.#spendTrial(), TOKEN_MS);
+    this.#trial = { channels: 0, bytes: 0, isSpent: false, timer };
+    this.#context.seats.wait(this);
+    if (this.#guests.checked.size > 0) this.#context.seats.check(this);
+  }
+
+  #spendTrial() {
+    if (this.#trial) this.#trial.isSpent = true;
+    this.#reviewTrial();
+  }
+
+  #reviewTrial() {
+    if (this.#trial?.isSpent && this.#guests.checked.size === 0) {
+      this.#socket.close(CLOSE.noToken, "the shared socket has no document with an accepted token");
+    } else {
+      this.#updateHold();
+    }
+  }
+
+  #updateHold() {
+    // `Socket` would end the connection at the whole limit, although one of the tokens may be about to be accepted.
+    const awaitsSeat = (this.#trial?.bytes ?? 0) > UNADMITTED_BYTES / 4 && this.#guests.checked.size > 0;
+    const isHeld = !this.#isStopping && this.#socket.isOpen && (awaitsSeat || this.#queued.runnable > RUNNABLE_BYTES);
+    if (isHeld === this.#isHeld) return;
+    this.#isHeld = isHeld;
+    if (isHeld) this.#socket.hold();
+    else this.#socket.release();
+  }
+
+  /**
+   * @param {Buffer} message
+   * @param {boolean} isBinary
+   */
+  #receive(message, isBinary) {
+    const record = isBinary ? decodeRecord(message) : undefined;
+    // A number is never reused, so that a late record cannot reach another document.
+    if (!record || record.kind === KIND.hello || record.channel > this.#lastNumber !== (record.kind === KIND.open)) {
+      return this.#reject();
+    }
+    if (record.kind === KIND.open) {
+      this.#open(record.channel, textOf(record.payload));
+    } else {
+      const channel = this.#channels.get(record.channel);
+      if (channel?.isHeld && this.#queued.held > HELD_BYTES) {
+        channel.close(CLOSE.overloaded, "too many messages are waiting on the shared socket");
+      }
+      channel?.receive(record.kind, /** @type {Buffer} */ (record.payload));
+    }
+    // Records of closed channels do not count here, because they may have been in flight. `Socket` limits those.
+    if (this.#trial && this.#channels.has(record.channel)) {
+      this.#trial.bytes += message.length;
+      this.#updateHold();
+    }
+  }
+
+  #reject() {
+    this.#isStopping = true;
+    this.#socket.close(CLOSE.unreadable, "the client sent a malformed record on a shared socket");
+    this.#channels.forEach((channel) => channel.leave());
+  }
+
+  /**
+   * @param {number} number
+   * @param {string} path
+   */
+  #open(number, path) {
+    this.#lastNumber = number;
+    const refusal = this.#refusal();
+    if (refusal) return this.#post(number, KIND.close, encodeClose(...refusal));
+    let ended = () => {};
+    /** @type {Channel} */
+    const channel = new Channel(
+      {
+        post: (kind, payload) => this.#post(number, kind, payload),
+        isBlocked: () => this.#socket.isBlocked && Boolean(this.#blocked.add(channel)),
+        queued: (held, runnable) => {
+          this.#queued.held += held;
+          this.#queued.runnable += runnable;
+          this.#updateHold();
+        },
+        closed: () => {
+          this.#channels.delete(number);
+          this.#blocked.delete(channel);
+        },
+        ended: () => ended(),
+      },
+      this.#context.limits.messagesPerSecond,
+    );
+    this.#channels.set(number, channel);
+    ended = this.#welcome(channel, path, this.#seats);
+  }
+
+  /** @returns {[code: number, reason: string] | undefined} */
+  #refusal() {
+    if (this.#isStopping) return [CLOSE.shuttingDown, "the server is shutting down"];
+    if (this.#channels.size >= this.#context.limits.documentsPerSocket) return [CLOSE.overloaded, TOO_MANY];
+    // Otherwise one connection could try any number of tokens.
+    if (this.#trial && ++this.#trial.channels > MOST_OPENING) this.#spendTrial();
+    if (this.#trial?.isSpent || this.#channels.size - this.#guests.admitted.size >= MOST_OPENING) {
+      return [CLOSE.overloaded, "too many documents of the shared socket have no accepted token yet"];
+    }
+    return undefined;
+  }
+
+  /**
+   * @param {number} number
+   * @param {number} kind
+   * @param {Uint8Array} payload
+   */
+  #post(number, kind, payload) {
+    // Only binary messages wait for the socket. A client could cause the others without end.
+    if (this.#socket.isBlocked && kind !== KIND.binary) this.#unreadReplyBytes += costOf(payload);
+    if (this.#unreadReplyBytes > UNREAD_REPLY_BYTES) this.#socket.terminate();
+    else this.#socket.send(encodeRecord(number, kind, payload));
+  }
+
+  /** The scheduler serves the channels that have used the least time first, so a download starves no other. */
+  #drained() {
+    this.#unreadReplyBytes = 0;
+    for (const channel of this.#blocked) channel.wake();
+    this.#blocked.clear();
+  }
+
+  #closed() {
+    this.#isGone = true;
+    clearTimeout(this.#trial?.timer);
+    this.#context.seats.leave(this);
+    this.#channels.forEach((channel) => channel.leave());
+  }
+}
