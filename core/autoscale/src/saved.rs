@@ -89,14 +89,15 @@ impl<M: Serialize + DeserializeOwned> Saved<M> {
         let to_error = |error| SavedError::new(json, &error);
         let memory: M = serde_json::from_str(json).map_err(to_error)?;
         let tree: Value = serde_json::from_str(json).map_err(to_error)?;
-        // The typed parse drops unknown fields, so `beside` collects them from the untyped one.
+        // The JSON is parsed twice: `memory` has only the fields that this version recognizes, and `tree` has all
+        // fields. `beside` compares the two to find the unknown fields.
         Ok(Self::beside(memory, tree))
     }
 
-    /// Like [`Saved::read`], for JSON that you have already parsed.
+    /// Wraps state that you have already deserialized, and keeps the unknown fields of its JSON beside it.
     ///
-    /// `tree` is the parsed JSON, and `memory` is the state that you deserialized from it. The unknown fields of `tree`
-    /// are kept beside the state.
+    /// `tree` is the parsed JSON, and `memory` is the state that you deserialized from it. If you have the JSON as
+    /// text, use [`Saved::read`] instead.
     pub fn beside(memory: M, tree: Value) -> Self {
         let mut saved = Self::new(memory);
         // Serializing the state again yields exactly the fields that this version recognizes.

@@ -32,8 +32,8 @@ pub struct State {
     /// The time of the last evaluation.
     #[cfg_attr(feature = "serde", serde(rename = "last_evaluation_micros"))]
     last_evaluation: Option<Micros>,
-    /// The requested fleet size, like `spec.replicas` in Kubernetes. `None` before the first evaluation, and after a
-    /// resize was cancelled.
+    /// The number of nodes that the fleet was asked to have, like `spec.replicas` in Kubernetes. It can differ from the
+    /// number that exist. `None` until an evaluation or a reported resize sets it, and again after a cancelled resize.
     pub(super) ordered: Option<Ordered>,
     /// The state of the strategy, which proposes a size. If the policy switches to another strategy, the next
     /// evaluation resets this field.
@@ -89,9 +89,11 @@ impl State {
         self.last_evaluation
     }
 
-    /// Returns whether the next observation should show a requested size above zero, as far as the autoscaler knows.
+    /// Returns whether the autoscaler believes that the requested size is above zero. If so, an observation with a
+    /// requested size of zero means that someone else has stopped the fleet.
     pub(super) fn expects_nodes(&self) -> bool {
-        // Expect no nodes right after a scale-up from zero, because the first observation may still show the old size.
+        // Right after a scale-up from zero, do not require nodes yet: the first observation may still show the old
+        // size.
         let has_just_left_zero = self
             .last_action
             .is_some_and(|change| change.from == 0 && self.last_evaluation <= Some(change.at));

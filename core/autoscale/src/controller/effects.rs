@@ -16,7 +16,8 @@ use crate::{Micros, NodeId};
 /// If `must_save` is set, save the controller's state before you perform the effects.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Effects {
-    /// The effects that you must perform, first to last.
+    /// The effects that you must perform, first to last. Despite the field's name, each entry is an [`Effect`], not a
+    /// whole order: one order (a request to resize the fleet) can take several effects.
     pub orders: Vec<Effect>,
     /// The events that occurred in this step, for logs and monitoring.
     pub events: Vec<Event>,

@@ -1,5 +1,7 @@
-//! The numbers that a [`Session`](super::Session) (a stream of deltas) assigns to replicas, so that a message can use
-//! one byte instead of a full replica ID.
+//! The numbers that a stream of deltas assigns to replicas, so that a message can use one byte instead of a full
+//! replica ID.
+//!
+//! The stream's type is [`Session`](super::Session). It is unrelated to the session IDs that a store writes under.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -7,7 +9,7 @@ use alloc::vec::Vec;
 use crate::ReplicaId;
 use crate::codec::{DecodeError, Reader};
 
-/// The replicas that both sides of a session have numbered.
+/// The replicas that both ends of a stream have numbered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct ReplicaNumbering {
     /// The replicas, indexed by number.
@@ -16,8 +18,8 @@ pub(super) struct ReplicaNumbering {
     pub(super) numbers: BTreeMap<ReplicaId, u64>,
 }
 
-/// A session must restart when it has numbered more replicas than this. Otherwise a peer that keeps introducing
-/// replicas could grow the numbering without bound.
+/// A stream must restart when it has numbered more replicas than this. Otherwise a peer that keeps introducing replicas
+/// could grow the numbering without bound.
 const MAX_REPLICAS: usize = 1 << 16;
 
 impl ReplicaNumbering {

@@ -1,7 +1,8 @@
 //! A fast path for the most common delta: the next event of one replica, which supersedes at most one event.
 //!
-//! The bytes are the same as from the general column encoder, which takes several times as long to set up as one event
-//! takes to write.
+//! This module writes the same bytes as the general column encoder, but skips that encoder's setup, which takes several
+//! times as long as writing one event. The general encoder bit-packs only columns of at least [`MIN_PACKED_LEN`]
+//! values. This module handles only shorter columns, which are plain varints.
 //!
 //! A delta's body has a replica table, the version vectors `since` and `upto`, the events, and a *journal*. The journal
 //! lists the replicas that only tombstones mention (the *extra* replicas), and then the tombstones ([`Record`]).
@@ -21,8 +22,8 @@ pub(super) const EMPTY_JOURNAL: [u8; 2] = [0, 0];
 /// The start of a journal with one tombstone. The bytes mean: no extra replicas, one tombstone, and no new paths (the
 /// tombstone has the event's path).
 const ONE_TOMBSTONE: [u8; 3] = [0, 1, 0];
-/// The fields that follow the tombstone's replica index. The bytes mean: the same counter as the event, the same time
-/// as the event, and exactly one removed dot.
+/// The fields that follow the tombstone's replica index. The first two bytes mean that the tombstone has the same
+/// counter and the same time as the event. The third is the number of removed dots minus one, so 0 means one dot.
 const ONE_REMOVED_DOT: [u8; 3] = [0, 0, 0];
 
 /// Writes a delta that has one event and fewer than [`MIN_PACKED_LEN`] replicas, so that its columns are plain varints.
@@ -32,7 +33,8 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         return None;
     };
     let Dot { replica, counter } = event.dot;
-    // The only tombstone allowed is the event's own, and it must remove (`kills`) exactly one dot.
+    // A write that supersedes an event creates both a new event and a tombstone, with the same dot, time and path.
+    // Allow only that tombstone, and only if it removes (`kills`) exactly one dot.
     let superseded = match &delta.records[..] {
         [] => None,
         [record]

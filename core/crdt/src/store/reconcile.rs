@@ -29,10 +29,11 @@ pub(crate) struct CounterRules {
     pub(crate) is_amount: fn(PathRef<'_>) -> bool,
     /// Returns whether to skip an event, because the caller writes it again itself.
     pub(crate) is_skipped: fn(Live<'_>) -> bool,
-    /// Returns whether the tombstone could have been created to remove this event. If an ID was reused, a dot in the
-    /// tombstone may mean a different event with the same dot.
+    /// Returns whether the tombstone (the `Record`) could have been created to remove the live event. A matching dot
+    /// does not prove that: after an ID was reused, two different events can have the same dot.
     pub(crate) can_remove: fn(&Record, Live<'_>) -> bool,
-    /// Maps an amount's old path and the new replica ID to the path at which to write the amount again.
+    /// Returns the path at which to write an amount again *under* the new replica ID. The arguments are the amount's
+    /// old path and that ID.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
     /// The events of other authors that this store has and the other side lacks. See [`Store::delta_of_other_authors`].
     pub(crate) others_delta: Option<Delta>,
@@ -63,8 +64,10 @@ impl Store {
         let mut result = Self::new(replica);
         result.rules = self.rules;
         result.apply_full_events(theirs)?;
-        // Values that are live in `theirs` must not be lost, but applying `others_delta` can remove some. If there is
-        // such a delta, the final loop therefore also checks `their_live`. Otherwise `their_live` stays empty.
+        // A tombstone in `others_delta` can remove a value that is live in `theirs`. If an ID was reused, the tombstone
+        // may have meant another event with the same dot, so the removal cannot be trusted. The final loop therefore
+        // also visits `their_live` and writes such values again, except for other authors' amounts. Without a delta,
+        // nothing is removed and `their_live` stays empty.
         let mut their_live = &theirs.live[..0];
         if let Some(CounterRules {
             others_delta: Some(delta),
@@ -72,8 +75,9 @@ impl Store {
             ..
         }) = counter_rules
         {
-            // The reused ID may belong to a third replica. A dot in one of the delta's tombstones may then identify an
-            // unrelated event in `result`. Drop such dots from the tombstones, so that those events stay live.
+            // The reused ID is not always this store's own: two processes may have shared the ID of a third replica. A
+            // dot in one of the delta's tombstones may then identify an unrelated event in `result`. Drop such dots
+            // from the tombstones, so that those events stay live.
             let mut delta = delta.clone();
             delta.records.retain_mut(|record| {
                 let may_remove =

@@ -4,8 +4,9 @@
 //! identify events that it has lost and that its peers still have. During a session, the store therefore writes under a
 //! random ID. It can then receive its own lost events like those of any other author.
 //!
-//! A session ID appears only in dots: messages and acknowledgements still carry the replica's ID. The cluster therefore
-//! does not have to admit a session ID, and never drops one from the version vector (`context`).
+//! A session ID appears only in dots: messages and acknowledgements still carry the replica's ID. The benefit is that
+//! the cluster does not have to admit a session ID. The cost is that it cannot retire one either, so each session that
+//! writes leaves a permanent entry in the version vector (`context`).
 
 use super::{IdStatus, Store, StoreError};
 use crate::{Delta, Dot, ReplicaId, Rule};
@@ -21,12 +22,14 @@ impl Store {
         self.id_status = IdStatus::Usable;
     }
 
-    /// Runs `replay` with [`ReplicaId::RESERVED`] as a temporary session ID, so that `replay` can merge this replica's
-    /// own lost events. A merge rejects unseen events under the ID that the store writes with, and no event has the
-    /// reserved ID.
+    /// Runs `replay`, and lets it merge this replica's own lost events.
+    ///
+    /// A merge rejects unseen events under the ID that the store writes with. During `replay`, the store therefore uses
+    /// [`ReplicaId::RESERVED`] as its session ID. No event has that ID, so this check rejects nothing.
     pub(crate) fn replaying<T>(&mut self, replay: impl FnOnce(&mut Self) -> T) -> T {
-        // Only a mutation test disables this rule. Replaying a readmission then creates events, which must not get the
-        // reserved ID.
+        // Only a mutation test disables this rule. Without the rule, a readmission (this replica rejoining a cluster
+        // that had excluded it) creates events. `replay` may repeat a readmission, so keep the current ID: those events
+        // must not get the reserved one.
         if !self.enforces(Rule::ReadmittedKeepsDots) {
             return replay(self);
         }
@@ -74,8 +77,8 @@ impl Store {
             .count() as u64
     }
 
-    /// Retires this replica until a member sends it the full state of a later membership epoch. Call this when the
-    /// store has lost events that it had acknowledged.
+    /// Suspends merging until a member sends this replica the full state of a later membership epoch. The field
+    /// `retired` marks this temporary state. Call this when the store has lost events that it had acknowledged.
     pub(crate) fn fall_behind(&mut self) {
         self.retired = Some(self.epoch());
     }

@@ -101,8 +101,8 @@ impl ApplicationScaling {
         let mut targets_allow_scale_in = true;
         for (policy, state) in settings.targets.iter().zip(target_states.iter_mut()) {
             let record = policy.evaluate(state, input);
-            // A policy whose alarms do not fire vetoes a scale-in by the other target tracking policies, unless its own
-            // scale-in is disabled.
+            // `record.wanted` is `Some` only if one of the policy's alarms fires. If neither fires, the policy vetoes a
+            // scale-in by the other target tracking policies, unless its own scale-in is disabled.
             targets_allow_scale_in &= policy.disable_scale_in || record.wanted.is_some();
             scale_in_wait = scale_in_wait.max(remaining_cooldown(
                 state.scaled_in,
@@ -153,6 +153,8 @@ impl ApplicationScaling {
         } else if nodes < current && scale_in_wait > Micros::ZERO {
             (Rule::ScaleInCooldown, current)
         } else if winner.wanted == winner.nodes {
+            // `winner.wanted` is the size before the scale-out cooldown is applied, and `winner.nodes` is the size
+            // after. They are equal, so that cooldown changed nothing.
             (Rule::Alarm, nodes)
         } else {
             (Rule::ScaleOutCooldown, nodes)
@@ -181,6 +183,7 @@ impl TargetTracking {
     /// Updates the policy's two alarms. In the result, `wanted` is the size that brings the metric to the target, and
     /// `nodes` is that size after the scale-out cooldown is applied.
     fn evaluate(&self, state: &mut PolicyState, input: &Input<'_>) -> AlarmRecord {
+        // `base` is the current size minus the nodes that this policy added during its running scale-out cooldown.
         let base = state.scale_out_base(self.scale_out_cooldown, input);
         let mut record = AlarmRecord::new(&self.signal, measure(&self.signal, input), self.target);
         let (value, target) = (record.value.map(i128::from), i128::from(self.target));
@@ -201,6 +204,7 @@ impl TargetTracking {
             // overestimate the total load.
             let ready = input.fleet.ready.min(current);
             record.wanted = Some(needed(ready).max(current));
+            // Scale from at most `base` nodes, so that nodes added during the cooldown count towards this scale-out.
             record.nodes = Some(needed(ready.min(base)).max(current));
         } else if scales_in {
             record.wanted = Some(needed(current).min(current));

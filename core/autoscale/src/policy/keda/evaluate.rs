@@ -121,7 +121,8 @@ impl Keda {
         let hpa = self
             .hpa
             .evaluate_with(&mut state.hpa, &input, Some(&supplied_record));
-        // This is `Some` if the largest proposal was a supplied size instead of a measurement.
+        // `hpa.course` says how the HPA reached its size. With `ByMetrics`, `metric` is the index of the metric with
+        // the largest proposal. `supplied_winner` is `Some` if KEDA supplied that proposal in place of a measurement.
         let supplied_winner = match hpa.course {
             Course::ByMetrics { metric, .. } => supplied(metric as usize),
             _ => None,
@@ -189,8 +190,8 @@ impl Keda {
             return;
         }
         state.last_poll = Some(now);
-        // Per-node metrics such as CPU cannot start an idle fleet. If all triggers are per-node metrics
-        // (`needs_a_node`), KEDA therefore treats the fleet as always active.
+        // `needs_a_node` is true if every trigger is a per-node metric, such as CPU. A fleet without nodes has no such
+        // metrics, so nothing could start it again. KEDA therefore treats such a fleet as always active.
         let mut is_active =
             settings.force_activation || state.windows.open != 0 || self.hpa.needs_a_node();
         let mut has_failed = false;
@@ -205,7 +206,9 @@ impl Keda {
                     // The metric has failed often enough for the fallback size to apply.
                     Some((_, nodes)) => is_active |= nodes > 0,
                     None => {
-                        // No fallback applies yet. The failure is ignored if the fallback size is zero.
+                        // The metric is unavailable, and no fallback size applies. Record a failure, which keeps the
+                        // fleet from becoming idle. The exception is a fallback size of zero: that fallback would not
+                        // keep the fleet active either.
                         has_failed |= settings.fallback.is_none_or(|fallback| fallback.nodes > 0);
                     }
                 },

@@ -27,13 +27,16 @@ impl QuorateRecord {
             });
         };
         push(StepName::Demand, self.demand_step());
-        // If no node reported its load (`Sight::Nothing`), the later steps were not computed.
+        // `sight` says whether all, some or none of the ready nodes reported their load. If none did, the later steps
+        // were not computed.
         if self.sight != Sight::Nothing {
             push(StepName::Forecast, self.forecast_step());
             if let Some(season) = self.season {
                 push(StepName::Season, season_step(season));
             }
             push(StepName::Headroom, self.headroom_step());
+            // All strategies share `StepName`, so the last three steps have generic names. Here, `Mode` is the extra
+            // capacity, `Winner` is the needed size, and `Stabilized` is the scale-in delay.
             push(StepName::Mode, self.panic_and_backlog_step());
             push(StepName::Winner, self.need_step());
             push(StepName::Stabilized, self.hold_step());
@@ -161,8 +164,10 @@ impl QuorateRecord {
         (detail, self.need.to_string())
     }
 
-    /// Describes the two lower limits on a scale-in: the peak need (`held`) within the scale-in delay (`hold`), and the
-    /// need plus the scale-in margin (`roomy`).
+    /// Describes the scale-in delay step. A scale-in does not go below either of these sizes:
+    ///
+    /// - `held`: the most nodes that were needed during the scale-in delay. `hold` is the length of that delay.
+    /// - `roomy`: the nodes needed for the current work plus the scale-in margin.
     fn hold_step(&self) -> (String, String) {
         let window = Span(self.hold);
         // Each premature scale-in adds 1,000 to the penalty, so the penalty is shown divided by 1,000.

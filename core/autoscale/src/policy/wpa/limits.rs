@@ -85,9 +85,10 @@ impl Limits {
 
     /// Clamps `desired` to the velocity limits and then to the replica bounds.
     ///
-    /// A scale-down that exceeds the velocity limit normally stops at that limit. It is cancelled instead if fewer pods
-    /// are `ready` than the limited count, because the unready pods have already reduced the capacity by more than the
-    /// limit allows. This exception does not apply if no pod is ready.
+    /// If `desired` is below [`scale_down_limit`](Self::scale_down_limit), the scale-down normally stops at that
+    /// replica count, or at `min` if that is higher. If fewer pods than that are `ready`, the scale-down is cancelled
+    /// instead, because the unready pods have already removed more capacity than one step may. It is not cancelled if
+    /// no pod is ready.
     pub fn normalize(&self, current: u32, desired: u32, ready: u32) -> Normalized {
         let (lowest, reason) = self.lower_limit(current, desired, ready);
         if desired < lowest {
