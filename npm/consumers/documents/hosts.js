@@ -13,9 +13,7 @@ import { WebSocket } from "ws";
 export const TOKEN = "sixteen letters!";
 
 /** `transports.test.js` runs the tests of the server again with this, so that each `visit` uses a shared socket. */
-export const IS_SHARED = process.env.QUORATE_TRANSPORT === "shared";
-/** The options of a test that counts sockets, or needs a server without `basePath`. */
-export const OWN_SOCKETS = { skip: IS_SHARED };
+const IS_SHARED = process.env.QUORATE_TRANSPORT === "shared";
 
 const cleanups = new WeakMap();
 
@@ -57,7 +55,8 @@ export async function serve(t, options = {}) {
   const dir = options.postgres ? undefined : (options.dir ?? (await scratch(t)));
   const token = options.authorize ? undefined : TOKEN;
   const [warnings, events] = [new Recorder(), new Recorder()];
-  if (IS_SHARED) options = { basePath: "/", ...options, limits: { documentsPerSocket: 1_000, ...options.limits } };
+  if (IS_SHARED) options = { basePath: "/", ...options };
+  if (IS_SHARED && options.basePath) options.limits = { documentsPerSocket: 1_000, ...options.limits };
   const server = await serveDocuments({ token, port: 0, warn: warnings.add, onEvent: events.add, ...options, dir });
   defer(t, () => server.close().catch(() => {}));
   return Object.assign(server, { dir, warnings, events });
@@ -74,7 +73,7 @@ export function visit(t, { port }, path, { doc = new Doc(), ...options } = {}) {
     token: TOKEN,
     WebSocket,
     onStatus,
-    sharedSocket: IS_SHARED ? new URL(".", `ws://127.0.0.1:${port}${path}`).href : undefined,
+    sharedSocket: IS_SHARED && !path.endsWith("/") ? new URL(".", `ws://127.0.0.1:${port}${path}`).href : undefined,
     ...options,
   });
   defer(t, () => connection.close());

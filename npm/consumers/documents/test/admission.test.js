@@ -143,7 +143,7 @@ test("connections without an accepted token take no seats", async (t) => {
   wrong.send("wrong");
   await Promise.all([checks.find(), server.events.find(({ type }) => type === "refused")]);
   await enter(t, server, "/trip");
-  assert.match((await visit(t, server, "/trip").errors.find()).message, /limits\.clients/);
+  assert.match((await visit(t, server, "/trip", { sharedSocket: undefined }).errors.find()).message, /limits\.clients/);
   checks.all[0]("none");
 });
 

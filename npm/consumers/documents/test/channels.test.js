@@ -184,7 +184,8 @@ test("a socket is closed 15 seconds after its last admitted channel", async (t) 
 test("a client that causes replies and reads none is dropped", async (t) => {
   const server = await serveShared(t, { limits: { documentsPerSocket: 2, messagesPerSecond: Infinity } });
   const { socket, open } = await dialShared(t, server);
-  await Promise.all([open("a").admitted(), open("b").admitted()]);
+  for (const name of ["a", "b"]) open(name);
+  await server.events.find(() => server.clients.length === 2);
   socket.pause();
   while (server.clients.length > 0) {
     for (let count = 0; count < 2_000; count++) open("c", null);

@@ -61,12 +61,12 @@ test("a name that is not allowed is refused", async (t) => {
 test("directories of earlier releases are found, and each belongs to one path", async (t) => {
   const dir = await scratch(t);
   await Promise.all(["Trip", "notes"].map((name) => store(join(dir, name), name)));
-  let server = await serve(t, { dir });
+  let server = await serve(t, { dir, basePath: undefined });
   assert.equal(await valueAt(t, server, "/sync/Trip"), "Trip");
   assert.equal(await valueAt(t, server, "/sync/trip"), undefined);
   assert.equal(await valueAt(t, server, "/team-a/notes?x=1"), "notes");
   await server.close();
-  server = await serve(t, { dir });
+  server = await serve(t, { dir, basePath: undefined });
   await assert.rejects(valueAt(t, server, "/team-b/notes"), { code: "refused", message: /basePath/ });
   assert.equal(await valueAt(t, server, "/team-a/notes"), "notes");
   await server.close();
@@ -146,7 +146,8 @@ test("a token function that throws and a full server are errors that the client 
   await connection.synced;
   assert.equal(errors.all[0].code, "unavailable");
   assert.match(server.warnings.all[0], /options\.token threw.*expired/);
-  assert.match((await visit(t, server, "/trip").errors.find()).message, /too many clients/);
+  const other = visit(t, server, "/trip", { sharedSocket: undefined });
+  assert.match((await other.errors.find()).message, /too many clients/);
 });
 
 test("a client that sends no token, too much before it, or garbage after it is disconnected", async (t) => {

@@ -1,10 +1,11 @@
 // The package's storage and editors. The editors run the same cases as in Chromium.
 
 import assert from "node:assert/strict";
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { build } from "esbuild";
+import { serveDocuments } from "quorate/server";
 
 import { BROWSERS, until } from "../browsers.js";
 import { ROOT, pageOf, serve } from "../page.js";
@@ -19,7 +20,7 @@ cpSync("node_modules/quorate/dist/quorate_crdt_bg.wasm", "dist/quorate_crdt_bg.w
 writeFileSync("dist/index.html", '<!doctype html><meta charset="utf-8"><body>');
 const { RICH_TEXT_CASES } = await import("../dist/rich-text-input.js");
 const pages = ["editors", "cases", "rich-text"].map((name) => `./dist/${name}.js`);
-const modules = [...pages, "quorate", "quorate/indexeddb", "quorate/tabs"];
+const modules = [...pages, "quorate", "quorate/indexeddb", "quorate/tabs", "quorate/websocket"];
 const reexports = [...modules.map((name) => `export * from "${name}";`), 'export * as crdt from "quorate/crdt";'];
 await build({
   stdin: { contents: reexports.join(""), resolveDir: process.cwd() },
@@ -48,6 +49,24 @@ const CASES = {
       return [...small];
     });
     assert.deepEqual(merged, ["a", "é"]);
+  },
+
+  async "300 documents sync over one socket, and one of them uploads several windows"(page) {
+    const limits = { clients: 1, documentsPerSocket: 300 };
+    const options = { dir: mkdtempSync("documents-"), authorize: () => "write", basePath: "/", port: 0, limits };
+    const server = await serveDocuments(options);
+    try {
+      await page.run((sharedSocket) => {
+        const docs = Array.from({ length: 300 }, () => new window.main.Doc());
+        const connections = docs.map((doc, number) => window.main.connect(doc, sharedSocket + number, { sharedSocket }));
+        for (let part = 0; part < 20; part++) docs[299].list("l").push(crypto.getRandomValues(new Uint8Array(60_000)));
+        Promise.all(connections.map((connection) => connection.saved)).then(() => (window.isSaved = true));
+      }, `ws://127.0.0.1:${server.port}/team/`);
+      await until(() => page.run(() => window.isSaved), "all documents are saved");
+      assert.equal((await server.open("team/299")).doc.list("l").length, 20);
+    } finally {
+      await server.close();
+    }
   },
 
   async "IndexedDB keeps a document over reloads"(page) {

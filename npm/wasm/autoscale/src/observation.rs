@@ -78,7 +78,7 @@ fn spell_out_value(value: &mut Value) -> Result<(), FieldError> {
             return Err(FieldError::at("", &what));
         }
         Value::String(text) if text != "absent" => {
-            return Err(FieldError::at("", "expected a number, not a string"));
+            return Err(FieldError::at("", &"expected a number, not a string"));
         }
         Value::Number(_) => *value = json!({ "fresh": value }),
         _ => {}
