@@ -149,11 +149,9 @@ mod tests {
         let first = node.write(Vec::new()).await.unwrap().token;
         node.wait_for(first, 2).await.unwrap();
         peer.close().await;
-        let operation = Operation::Add {
-            element: "x".into(),
-        };
+        let operation = Operation::Write { value: "x".into() };
         node.write(vec![Mutation::Apply {
-            key: "set".into(),
+            key: "register".into(),
             operation,
         }])
         .await

@@ -16,6 +16,7 @@ use futures_util::{StreamExt, stream};
 use hyper::service::Service;
 use hyper_util::server::graceful::GracefulShutdown;
 use hyper_util::service::TowerToHyperService;
+use quorate_crdt::keyspace::{KeyKind, Registry};
 use quorate_node::NodeId;
 use quorate_node::tags::{TagConfig, TagNode};
 use tempfile::TempDir;
@@ -25,11 +26,13 @@ use tokio::sync::watch;
 use tokio::time::{self, Instant};
 
 use super::connections::{converse, refuse};
-use super::{Access, Server, Shutdown, serve};
+use super::{Access, BATCH_IDS, Server, Shutdown, serve};
 
 pub(super) async fn start_node() -> (TagNode, TempDir) {
     let folder = tempfile::tempdir().unwrap();
     let config = TagConfig::new("test", NodeId(1), folder.path(), "a secret for this test");
+    let registry = Registry::new().key(BATCH_IDS, KeyKind::Set).unwrap();
+    let config = config.store(|store| store.replica.registry = registry);
     (
         TagNode::start(config.block_runtime()).await.unwrap(),
         folder,

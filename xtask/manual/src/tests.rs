@@ -144,7 +144,7 @@ fn the_tree_lists_every_page_once_and_marks_the_current_one() {
     listed.sort();
     let pages = files.iter().filter(|it| it.1.starts_with("<!doctype"));
     assert!(listed.iter().eq(pages.map(|it| it.0)), "{listed:?}");
-    assert!(tree.contains("<details open><summary>Merges: documents<"));
+    assert!(tree.contains("<details open><summary>Documents<"));
     assert!(!tree.contains("<summary>quorate<"), "{tree}");
     assert!(tree.contains("undo.html\" aria-current"), "{tree}");
 }
