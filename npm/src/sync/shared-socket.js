@@ -88,6 +88,8 @@ class SharedSocket {
   /** Those among them whose document has not answered yet. @type {Set<Channel>} */
   #opening = new Set();
   #lastNumber = 0;
+  /** Whether the server has accepted a token on this socket. */
+  #wasAdmitted = false;
   #backoff = new Backoff(250, 30_000);
   #willRetry = false;
   #refusedUntil = 0;
@@ -162,6 +164,8 @@ class SharedSocket {
     // A limit on the channels that are opening lets the first documents sync before the server loads all others.
     for (const channel of this.#waiting) {
       if (this.#limit === undefined || this.#opening.size >= MOST_OPENING) break;
+      // Until it has accepted a token, the server takes no further channel in place of one that it has refused.
+      if (!this.#wasAdmitted && this.#lastNumber >= MOST_OPENING && this.#opening.size > 0) break;
       this.#waiting.delete(channel);
       if (this.#channels.size >= this.#limit) {
         channel.end({ code: CLOSE.overloaded, reason: TOO_MANY });
@@ -184,6 +188,7 @@ class SharedSocket {
     if (record.kind === KIND.hello) return this.#greeted(decodeCount(record.payload));
     const channel = this.#channels.get(record.channel);
     if (!channel) return;
+    this.#wasAdmitted ||= record.kind === KIND.credit;
     if (record.kind === KIND.close) {
       this.#channels.delete(record.channel);
       channel.end(decodeClose(record.payload));
@@ -249,6 +254,7 @@ class SharedSocket {
     const isRefused = close.code === REFUSED && this.#limit === undefined;
     this.#socket = this.#limit = undefined;
     this.#lastNumber = 0;
+    this.#wasAdmitted = false;
     for (const group of [this.#channels, this.#waiting, this.#opening]) group.clear();
     for (const timer of /** @type {const} */ (["deadline", "stable", "linger"])) this.#cancel(timer);
     if (isRefused) {

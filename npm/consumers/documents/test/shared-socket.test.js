@@ -91,6 +91,15 @@ test("a slow check, a refusal and an expired token affect only their own documen
   assert.equal(sockets.length, 1);
 });
 
+test("a quick refusal among slow checks gives no later document an error", async (t) => {
+  const authorize = ({ name }) => (name === "team/0" ? "none" : sleep(50, "write"));
+  const server = await serveShared(t, { authorize });
+  const { options } = page(server);
+  const [, ...others] = names(100).map((name) => visit(t, server, `/${name}`, options));
+  await allSynced(others);
+  others.forEach(assertUnharmed);
+});
+
 test("a document syncs behind more refused ones than a socket may try without a seat, and with long tokens", async (t) => {
   const server = await serveShared(t, { authorize: ({ name }) => (name === "team/149" ? "write" : "none") });
   const { options } = page(server);
