@@ -18,7 +18,7 @@ pub(crate) const PAGE_BYTES: usize = 8 << 20;
 pub(crate) const TOKENS: usize = 128;
 /// A search with up to this many steps runs on the store, where it delays all other requests.
 pub(crate) const SEARCH_STEPS: u64 = 100_000;
-/// A page of `POST /changes` ends after this many steps: about 800 small objects, or 400 kB.
+/// A page of `POST /changes` ends after this many steps: about 1,000 small objects, or 400 kB.
 pub(crate) const FEED_PAGE_STEPS: usize = 100_000;
 pub(crate) const EXPORTS: usize = 4;
 pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(300);

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::request::{Body, Wait};
+use super::request::{Body, Wait, cut_off};
 use super::search::BYTES_PER_STEP;
 use super::{Error, Reply, Server, State, respond};
 use crate::json::{Condition, Key, Object};
@@ -19,8 +19,10 @@ use crate::limits::{FEED_PAGE_STEPS, KEY_BYTES};
 
 /// A waiting reader searches at most this often. Otherwise every write would cost one search for each of them.
 const PAUSE: Duration = Duration::from_millis(10);
-/// A node that is behind a cursor says so after this long, so that the reader can try another.
+/// A node that is behind or cut off says so after this long, so that the reader can try another.
 const LONGEST_LAG: Duration = Duration::from_secs(5);
+/// A waiting reader checks this often that its node still has the `contact` that it asked for.
+const CONTACT_CHECK: Duration = Duration::from_secs(1);
 
 type Page = FeedPage<Box<RawValue>>;
 
@@ -58,12 +60,12 @@ pub(super) async fn changes(server: State, wait: Wait, Body(request): Body<Reque
     let cursor = bytes.and_then(|bytes| feed.decode(&bytes));
     let feed = Arc::new(feed);
 
-    wait.before_read(&server).await?;
+    wait.at_most(LONGEST_LAG).before_read(&server).await?;
     let page = poll(&server, &wait, &feed, cursor).await?;
     if page.reset == Some(FeedReset::Pruned) && server.pruned_readers.add() {
         tracing::warn!(
             "a reader of POST /changes must load everything again, because tombstones that it has not seen were \
-             pruned or erased; set or raise --history on every node"
+             pruned; unless you have called /erase, set or raise --history on every node"
         );
     }
     Ok(respond(&Answer {
@@ -84,7 +86,7 @@ async fn poll(
 ) -> Result<Page, Error> {
     // Subscribing before the first search ensures that no change falls between that search and the wait.
     let mut changes = server.node.watch().await?;
-    let lag_deadline = wait.deadline.min(Instant::now() + LONGEST_LAG);
+    let lag_deadline = wait.at_most(LONGEST_LAG).deadline;
     let stopping = &server.shutdown.stopping;
     loop {
         let (feed, from) = (Arc::clone(feed), cursor.clone());
@@ -111,7 +113,20 @@ async fn poll(
             sleep(PAUSE).await;
             changes.recv().await
         });
-        if !matches!(timeout_at(wait.deadline, next_change).await, Ok(Some(_))) {
+        let until = match wait.contact {
+            0 | 1 => wait.deadline,
+            _ => wait.deadline.min(Instant::now() + CONTACT_CHECK),
+        };
+        let is_over = match timeout_at(until, next_change).await {
+            Ok(change) => change.is_none(),
+            Err(_) => until == wait.deadline,
+        };
+        // A node that is cut off would look like a cluster in which nothing changes.
+        if !server.has_contact(wait.contact) {
+            let reached = server.node.health().contact;
+            return Err(Error::late("cut_off", cut_off(reached, wait.contact)));
+        }
+        if is_over {
             return check_current(server).await.map(|()| page);
         }
         changes = changes.resubscribe();
@@ -150,7 +165,7 @@ fn removed_keys(page: &Page) -> impl Iterator<Item = &str> {
         .filter_map(|key| str::from_utf8(key).ok())
 }
 
-/// A node that was removed, or whose disk is full, would look like a cluster in which nothing changes.
+/// Fails if the node takes in no changes, because it was removed or its disk is full.
 async fn check_current(server: &Server) -> Result<(), Error> {
     if server
         .node

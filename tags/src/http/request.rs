@@ -40,6 +40,15 @@ struct Parameters {
 }
 
 impl Wait {
+    /// Returns the same conditions, with a deadline at most `limit` from now.
+    pub(super) fn at_most(&self, limit: Duration) -> Self {
+        Self {
+            after: self.after.clone(),
+            deadline: self.deadline.min(Instant::now() + limit),
+            ..*self
+        }
+    }
+
     /// Waits until this node has the writes of `after`. For a read, `copies` applies to those.
     pub(super) async fn before_read(&self, server: &Server) -> Result<(), Error> {
         self.until(server, self.copies).await

@@ -75,6 +75,17 @@ test("a waiting reader needs only the read token, and gets a page when its node 
   assert.doesNotMatch(node.log, /still in use/);
 });
 
+test("a reader with `contact` does not wait on a node that is cut off", async (t) => {
+  const nodes = await cluster(t, 2);
+  const { cursor } = await ok(nodes[0], "POST /changes?contact=2&timeout=60", {});
+  const request = [/504 cut_off/, nodes[0], "POST /changes?contact=2&timeout=300", { cursor }];
+  const waiting = refused(...request);
+  await until(async () => (await metric(nodes[0], "connections")) >= 2);
+  await nodes[1].stop();
+  await waiting;
+  await refused(...request);
+});
+
 test("a node that lacks what a cursor has seen refuses, and the client starts again if that is lost", async (t) => {
   const nodes = await cluster(t, 2);
   await nodes[1].stop();
