@@ -5,6 +5,7 @@
 import { randomUUID } from "node:crypto";
 
 import {
+  HELLO,
   KIND,
   MOST_OPENING,
   TOO_MANY,
@@ -12,11 +13,10 @@ import {
   costOf,
   decodeRecord,
   encodeClose,
-  encodeCount,
   encodeRecord,
   textOf,
 } from "../sync/channel-records.js";
-import { CLOSE, TOKEN_MS } from "../sync/wire.js";
+import { CLOSE, REFUSED, TOKEN_MS } from "../sync/wire.js";
 import { Channel } from "./channel.js";
 import { UNADMITTED_BYTES } from "./socket.js";
 
@@ -79,7 +79,7 @@ export class SharedSocket {
       closed: () => this.#closed(),
     });
     this.#beginTrial();
-    socket.send(encodeRecord(0, KIND.hello, encodeCount(context.limits.documentsPerSocket)));
+    socket.sendText(HELLO + Math.min(context.limits.documentsPerSocket, 2 ** 32 - 1));
   }
 
   /** Drops a socket without a seat, to make room for a newer one. */
@@ -171,10 +171,14 @@ export class SharedSocket {
    * @param {boolean} isBinary
    */
   #receive(message, isBinary) {
+    // An ordinary client begins with its token as text.
+    if (!isBinary && this.#lastNumber === 0) {
+      return this.#reject(REFUSED, 'there is no document at a path that ends with "/"');
+    }
     const record = isBinary ? decodeRecord(message) : undefined;
     // A number is never reused, so that a late record cannot reach another document.
-    if (!record || record.kind === KIND.hello || record.channel > this.#lastNumber !== (record.kind === KIND.open)) {
-      return this.#reject();
+    if (!record || record.channel > this.#lastNumber !== (record.kind === KIND.open)) {
+      return this.#reject(CLOSE.unreadable, "the client sent a malformed record on a shared socket");
     }
     if (record.kind === KIND.open) {
       this.#open(record.channel, textOf(record.payload));
@@ -192,9 +196,13 @@ export class SharedSocket {
     }
   }
 
-  #reject() {
+  /**
+   * @param {number} code
+   * @param {string} reason
+   */
+  #reject(code, reason) {
     this.#isStopping = true;
-    this.#socket.close(CLOSE.unreadable, "the client sent a malformed record on a shared socket");
+    this.#socket.close(code, reason);
     this.#channels.forEach((channel) => channel.leave());
   }
 

@@ -4,7 +4,12 @@
 
 /** @typedef {{ channel: number, kind: number, payload: Uint8Array }} ChannelRecord */
 
-export const KIND = { hello: 0, open: 1, binary: 2, text: 3, close: 4, credit: 5 };
+export const KIND = { open: 1, binary: 2, text: 3, close: 4, credit: 5 };
+/**
+ * The server's first message is this text, followed by its limit of channels. An ordinary client that has asked for
+ * such a path by mistake ignores a text, and so gets to read the server's refusal.
+ */
+export const HELLO = "channels ";
 /** The channel's number, and the kind. */
 export const HEADER_BYTES = 5;
 /** The most channels of one socket whose tokens the server has yet to accept. */
@@ -26,7 +31,6 @@ const LONGEST_PATH = 4 << 10;
 const REASON_BYTES = 123;
 /** The least and the most bytes of a payload, by its kind. @type {Record<number, [number, number]>} */
 const SIZES = {
-  [KIND.hello]: [4, Infinity],
   [KIND.open]: [0, LONGEST_PATH],
   [KIND.binary]: [0, Infinity],
   [KIND.text]: [0, Infinity],
@@ -63,15 +67,13 @@ export function decodeRecord(bytes) {
   const [least, most] = SIZES[kind] ?? [Infinity, 0];
   if (size < least || size > most) return undefined;
   const channel = viewOf(bytes).getUint32(0);
-  // The number 0 is the socket's own.
-  if ((channel === 0) !== (kind === KIND.hello)) return undefined;
   return { channel, kind, payload: bytes.subarray(HEADER_BYTES) };
 }
 
-/** @type {(count: number) => Uint8Array} The payload of `hello` and `credit`. */
+/** @type {(count: number) => Uint8Array} The payload of a credit. */
 export function encodeCount(count) {
   const payload = new Uint8Array(4);
-  viewOf(payload).setUint32(0, Math.min(count, 2 ** 32 - 1));
+  viewOf(payload).setUint32(0, count);
   return payload;
 }
 

@@ -3,15 +3,7 @@
 import { QuorateError } from "../error.js";
 import { Backoff } from "./backoff.js";
 import { Channel } from "./channel.js";
-import {
-  KIND,
-  MOST_OPENING,
-  TOO_MANY,
-  decodeClose,
-  decodeCount,
-  decodeRecord,
-  encodeRecord,
-} from "./channel-records.js";
+import { HELLO, KIND, MOST_OPENING, TOO_MANY, decodeClose, decodeRecord, encodeRecord } from "./channel-records.js";
 import { CLOSE, CONNECT_MS, REFUSED, SILENCE_MS, STABLE_MS } from "./wire.js";
 
 /**
@@ -180,12 +172,16 @@ class SharedSocket {
   /** @param {ArrayBuffer | string} data */
   #receive(data) {
     this.#giveUpAfter(SILENCE_MS, "the server sent nothing");
-    if (typeof data !== "string" && data.byteLength === 0) return;
-    const record = typeof data === "string" ? undefined : decodeRecord(new Uint8Array(data));
-    if (!record || record.kind === KIND.open || (record.kind === KIND.hello) !== (this.#limit === undefined)) {
+    if (typeof data === "string") {
+      // Other texts are left for later versions.
+      if (this.#limit === undefined && data.startsWith(HELLO)) this.#greeted(Number(data.slice(HELLO.length)));
+      return;
+    }
+    if (data.byteLength === 0) return;
+    const record = decodeRecord(new Uint8Array(data));
+    if (!record || record.kind === KIND.open) {
       return this.#abandon(CLOSE.serverError, "the server sent a malformed record on the shared socket");
     }
-    if (record.kind === KIND.hello) return this.#greeted(decodeCount(record.payload));
     const channel = this.#channels.get(record.channel);
     if (!channel) return;
     this.#wasAdmitted ||= record.kind === KIND.credit;

@@ -52,7 +52,7 @@ test("random bytes are either refused, or are exactly the encoding of their reco
     assert.deepEqual(encodeRecord(record.channel, record.kind, record.payload), bytes);
     // The readers of payloads do not check the length again.
     if (record.kind === KIND.close) decodeClose(record.payload);
-    if (record.kind === KIND.credit || record.kind === KIND.hello) records.decodeCount(record.payload);
+    if (record.kind === KIND.credit) records.decodeCount(record.payload);
   }
   assert.deepEqual(kinds, new Set([undefined, ...Object.values(KIND)]));
   assert.deepEqual(decodeClose(encodeClose(4401, "é".repeat(100))), { code: 4401, reason: "é".repeat(61) });
@@ -87,7 +87,7 @@ test("a malformed record closes the socket", async (t) => {
     "text",
     Uint8Array.of(0, 0, 0, 1),
     record(1, 6),
-    record(0, KIND.hello, 4),
+    record(1, 0),
     record(1, KIND.open),
     record(2, KIND.binary),
     record(2, KIND.open, 4_097),

@@ -202,7 +202,7 @@ test("silence ends the socket and all its channels after 45 seconds, but waiting
   }
   const options = { WebSocket: Scripted, sharedSocket: "ws://127.0.0.1:1/team/" };
   const clients = names(65).map((name) => visit(t, { port: 1 }, `/${name}`, options));
-  sockets[0].onmessage({ data: Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 1, 0).buffer });
+  sockets[0].onmessage({ data: "channels 256" });
   t.mock.timers.tick(44_999);
   sockets[0].onmessage({ data: new ArrayBuffer(0) });
   t.mock.timers.tick(44_999);

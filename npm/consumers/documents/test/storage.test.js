@@ -168,7 +168,7 @@ testEach("a live export can be imported twice, and offline clients still merge",
     assert.equal((await run(["export", ...flags, "--out", out])).status, 0);
     assert.match((await run(["import", "--dir", out, ...target.flags])).stderr, /imported 1 document\n/);
   }
-  const moved = await serve(t, target.options);
+  const moved = await serve(t, { ...target.options, basePath: undefined });
   assert.deepEqual(await contentsOf(moved, "Trip"), client.doc.toJSON());
   await assert.rejects(enter(t, moved, "/other/Trip"), { code: "refused" });
   client.connection.close();
