@@ -20,7 +20,7 @@ async function dialShared(t, server, path = "/sync/team/") {
   const socket = await dial(t, server, path);
   const post = (channel, kind, payload = "") => socket.send(encodeRecord(channel, kind, bytesOf(payload)));
   const answer = (channel, kind) =>
-    socket.messages.find((message) => message.readUInt32BE(0) === channel && message[4] === kind);
+    socket.messages.find((message) => message[4] === kind && message.readUInt32BE(0) === channel);
   let last = 0;
   function open(name, token = TOKEN) {
     const channel = ++last;
@@ -116,14 +116,18 @@ test("no spelling of a path leaves the socket's prefix", async (t) => {
 test("channels beyond a limit are refused, and the others go on", async (t) => {
   const checks = new Recorder();
   const authorize = ({ token }) => (token === "slow" ? new Promise(checks.add) : "write");
-  const { open } = await dialShared(t, await serveShared(t, { authorize, limits: { documentsPerSocket: 66 } }));
+  const server = await serveShared(t, { authorize, limits: { documentsPerSocket: 66 } });
+  const { open } = await dialShared(t, server);
   await open("first").admitted();
   const slow = Array.from({ length: 64 }, () => open("a", "slow"));
   // A closed channel keeps its place until its check has ended.
   slow[0].post(KIND.close, encodeClose(1000, ""));
   assert.match((await open("a").closed()).reason, /no accepted token yet/);
+  await checks.find(() => checks.all.length === 64);
   for (const answer of checks.all) answer("write");
-  await Promise.all([slow[0].closed(), slow[63].admitted()]);
+  for (const channel of slow.slice(1)) await channel.admitted();
+  await slow[0].closed();
+  await server.events.find(({ type }) => type === "disconnected");
   await Promise.all([open("b").admitted(), open("c").admitted()]);
   assert.match((await open("d").closed()).reason, /limits\.documentsPerSocket/);
 });
