@@ -50,6 +50,21 @@ fn concurrent_restores_and_clearings_remove_an_amount_once() {
 }
 
 #[test]
+fn an_addition_that_two_concurrent_restores_keep_counts_once() {
+    let [mut adder, mut server, mut other] = users();
+    add(&mut adder, 1);
+    send(&adder, &mut server);
+    add(&mut server, 10);
+    add(&mut other, 100);
+    for doc in [&mut adder, &mut server] {
+        let saved = doc.clone();
+        send(&other, doc);
+        restore(doc, &saved);
+    }
+    assert_eq!(send(&adder, &mut server), 11);
+}
+
+#[test]
 fn undoing_a_restore_leaves_a_later_restore_whole() {
     let [mut adder, mut early, mut late] = users();
     add(&mut adder, 1);
