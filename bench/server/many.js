@@ -34,6 +34,7 @@ async function servePage(library) {
     bundle: true,
     format: "esm",
     write: false,
+    logLevel: "error",
   });
   const server = createServer(async ({ url }, response) => {
     /** @type {(type: string, body: string | Buffer) => void} */
