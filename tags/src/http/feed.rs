@@ -9,7 +9,7 @@ use quorate_crdt::{Feed, FeedCursor, FeedError, FeedPage, FeedReset};
 use quorate_node::tags::{TagError, TagSearch, TagStoreError};
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::request::{Body, Wait, cut_off};
 use super::search::BYTES_PER_STEP;
@@ -17,8 +17,10 @@ use super::{Error, Reply, Server, State, respond};
 use crate::json::{Condition, Key, Object};
 use crate::limits::{FEED_PAGE_STEPS, KEY_BYTES};
 
-/// A waiting reader searches at most this often. Otherwise every write would cost one search for each of them.
+/// A reader that has caught up pauses between two searches: for at least this long, and longer if there are many.
+/// Otherwise every write would cost one search and one response for each of them.
 const PAUSE: Duration = Duration::from_millis(10);
+const PAUSE_PER_READER: Duration = Duration::from_micros(500);
 /// A node that is behind or cut off says so after this long, so that the reader can try another.
 const LONGEST_LAG: Duration = Duration::from_secs(5);
 /// A waiting reader checks this often that its node still has the `contact` that it asked for.
@@ -84,6 +86,15 @@ async fn poll(
     feed: &Arc<Feed>,
     mut cursor: Option<FeedCursor>,
 ) -> Result<Page, Error> {
+    let readers = Arc::clone(&server.feed_readers);
+    let pause = || {
+        let count = u32::try_from(Arc::strong_count(&readers)).unwrap_or(u32::MAX);
+        let end = Instant::now() + PAUSE.max(PAUSE_PER_READER * count);
+        sleep_until(end.min(wait.deadline))
+    };
+    if cursor.as_ref().is_some_and(|cursor| !cursor.has_more()) {
+        pause().await;
+    }
     // Subscribing before the first search ensures that no change falls between that search and the wait.
     let mut changes = server.node.watch().await?;
     let lag_deadline = wait.at_most(LONGEST_LAG).deadline;
@@ -100,7 +111,7 @@ async fn poll(
                 ));
             }
             // The missing write may be an empty one, which `changes` does not announce.
-            sleep(PAUSE).await;
+            pause().await;
             continue;
         };
         // After a page with `more`, the reader waits to hear that its copy is complete, even if nothing was left.
@@ -110,7 +121,7 @@ async fn poll(
         // The cursor also passes the changes of other objects, or their tombstones would be pruned ahead of it.
         cursor = Some(page.cursor.clone());
         let next_change = stopping.run_until_cancelled(async {
-            sleep(PAUSE).await;
+            pause().await;
             changes.recv().await
         });
         let until = match wait.contact {

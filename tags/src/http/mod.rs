@@ -52,6 +52,8 @@ pub(crate) struct Server {
     responses: [AtomicU64; 6],
     /// The readers of `POST /changes` that had to start again because of pruning.
     pruned_readers: Occurrences,
+    /// Each open request for a page holds a reference, so the number of references counts the readers.
+    feed_readers: Arc<()>,
     connections: Arc<Connections>,
     shutdown: Shutdown,
 }
@@ -74,6 +76,7 @@ impl Server {
             exports: Arc::new(Semaphore::new(limits::EXPORTS)),
             responses: Default::default(),
             pruned_readers: Occurrences::default(),
+            feed_readers: Arc::default(),
             connections: Arc::default(),
             shutdown,
         }
