@@ -36,7 +36,7 @@ async function printCpu(label, times, units, work) {
   const before = await cpuOf([process.pid, postmaster]);
   for (let turn = 0; turn < times; turn++) await work(turn);
   const milliseconds = ((await cpuOf([process.pid, postmaster])) - before) / 1_000 / times / units;
-  console.log(`| ${label} | ${milliseconds.toPrecision(2)} ms |`);
+  console.log(`| ${label} | ${Number(milliseconds.toPrecision(2))} ms |`);
 }
 
 await printCpu("Loading a tag", OBJECTS / BATCH, 4 * BATCH, (turn) => {
