@@ -132,7 +132,11 @@ export class Lab {
 
   /** Opens a step of a chapter by the name of its button. */
   async openStep(chapter, name) {
-    await this.story.getByLabel("Chapter").selectOption(chapter);
+    const menu = this.story.getByLabel("Chapter");
+    await menu.selectOption(chapter);
+    // Until the engine answers, the steps are still those of the previous chapter.
+    const index = await menu.locator(`option[value="${chapter}"]`).evaluate((option) => option.index);
+    await expect(this.story).toContainText(`Chapter ${index + 1} of`);
     await expect(this.story.getByRole("listitem").first()).toHaveAttribute("aria-current", "step");
     await this.story.getByRole("list").getByRole("button", { name }).click();
     await expect(this.story.locator("[aria-current=step]").getByRole("button")).toHaveAccessibleName(name);
