@@ -84,7 +84,9 @@ async function measure(library, isShared) {
 const browser = await chromium.launch({ executablePath: process.env.CHROME, args: ["--no-sandbox"] });
 const samples = SUBJECTS.map(() => []);
 for (let round = 0; round < (Number(count) > 255 ? 1 : ROUNDS); round++) {
-  for (const [index, [, library, isShared]] of SUBJECTS.entries()) samples[index].push(await measure(library, isShared));
+  for (const [index, [, library, isShared]] of SUBJECTS.entries()) {
+    samples[index].push(await measure(library, isShared));
+  }
 }
 await browser.close();
 

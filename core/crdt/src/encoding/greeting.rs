@@ -58,7 +58,7 @@ impl Greeting {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect_tag(&mut reader, GREETING, "a sync request")?;
         let epoch = Epoch(reader.varint()?);
-        let content = read_hash(&mut reader)?;
+        let content_hash = read_hash(&mut reader)?;
         let mut table = DecodedTable::read(&mut reader)?;
         let seen = table.read_vector(&mut reader, &VersionVector::new())?;
         table.finish()?;
@@ -71,7 +71,7 @@ impl Greeting {
             Self {
                 epoch,
                 context,
-                content,
+                content: content_hash,
             },
             seen.get(FEATURES),
         ))

@@ -106,7 +106,7 @@ struct Base {
     /// The `upto` of the last message.
     upto: VersionVector,
     /// The time that the next message's first event time is relative to.
-    time_base: TimeBase,
+    last_time: TimeBase,
     /// The short numbers that messages use in place of replica IDs.
     numbering: ReplicaNumbering,
 }
@@ -186,12 +186,12 @@ impl Session {
     }
 
     fn encode_follow_up(&mut self, number: u64, live: Live<'_>) -> Vec<u8> {
-        let mut time_base = self.base.time_base;
+        let mut last_time = self.base.last_time;
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
-            put_follow_up(out, number, &live, &mut time_base);
+            put_follow_up(out, number, &live, &mut last_time);
         });
-        self.advance_by_event(live.dot, hash, time_base);
+        self.advance_by_event(live.dot, hash, last_time);
         bytes
     }
 
@@ -246,17 +246,17 @@ impl Session {
 
     fn encode_start(&mut self, view: &DeltaView<'_>) -> Vec<u8> {
         let mut numbering = ReplicaNumbering::default();
-        let mut time_base = TimeBase::default();
+        let mut last_time = TimeBase::default();
         let (bytes, hash) = codec::frame_after(0, Kind::Session, |out| {
             put_varint(out, 0);
             put_varint(out, self.generation);
             let (table, last) = put_delta_body(out, view);
             numbering.extend(table.replicas().iter().copied());
-            time_base = last;
+            last_time = last;
         });
         self.base.numbering = numbering;
         (self.base.sender, self.base.epoch) = (view.sender, view.epoch);
-        self.advance(view.upto, hash, time_base);
+        self.advance(view.upto, hash, last_time);
         bytes
     }
 
@@ -268,13 +268,13 @@ impl Session {
         if self.next > 0 && found <= current {
             return Err(SessionError::Stale { current, found });
         }
-        let (delta, replicas, time_base) = Delta::read(&mut reader)?;
+        let (delta, replicas, last_time) = Delta::read(&mut reader)?;
         reader.finish()?;
         delta.validate_shape()?;
         *self = Self::new(found);
         self.base.numbering.extend(replicas);
         (self.base.sender, self.base.epoch) = (delta.sender, delta.epoch);
-        self.advance(&delta.upto, hash, time_base);
+        self.advance(&delta.upto, hash, last_time);
         Ok(delta)
     }
 
@@ -290,7 +290,7 @@ impl Session {
         let numbering = &mut self.base.numbering;
         let new = ReplicaTable::of(mentioned.filter(|&replica| !numbering.contains(replica)));
         numbering.extend(new.replicas().iter().copied());
-        let mut time_base = self.base.time_base;
+        let mut last_time = self.base.last_time;
         let (bytes, hash) = codec::frame_after(self.base.hash, Kind::Session, |out| {
             put_varint(out, self.next);
             out.put(&[flag(has_own_since, HAS_OWN_SINCE)
@@ -307,19 +307,19 @@ impl Session {
                 put_varint(out, self.base.numbering.numbers[replica]);
             }
             put_counters(out, &table, view.upto, &view.since);
-            put_live(out, &table, &view.since, &mut time_base, live);
+            put_live(out, &table, &view.since, &mut last_time, live);
             if !records.is_empty() {
                 let since = &view.since;
                 put_tombstones(
                     out,
                     &table,
                     &Preceding { live, since },
-                    &mut time_base,
+                    &mut last_time,
                     records,
                 );
             }
         });
-        self.advance(view.upto, hash, time_base);
+        self.advance(view.upto, hash, last_time);
         bytes
     }
 
@@ -339,7 +339,7 @@ impl Session {
             0 => self.base.upto.clone(),
             _ => self.read_since(&mut reader)?,
         };
-        let mut time_base = self.base.time_base;
+        let mut last_time = self.base.last_time;
         let offset = reader.offset();
         let mut table = self.read_table(&mut reader)?;
         let is_used =
@@ -353,10 +353,10 @@ impl Session {
         let upto = table.read_vector(&mut reader, &since)?;
         let (live, records) = match flags & HAS_TOMBSTONES {
             0 => (
-                read_owned_events(&mut reader, &mut table, &since, &mut time_base)?,
+                read_owned_events(&mut reader, &mut table, &since, &mut last_time)?,
                 Vec::new(),
             ),
-            _ => read_events_and_tombstones(&mut reader, &mut table, &since, &mut time_base)?,
+            _ => read_events_and_tombstones(&mut reader, &mut table, &since, &mut last_time)?,
         };
         table.finish()?;
         reader.finish()?;
@@ -369,7 +369,7 @@ impl Session {
             records,
         };
         delta.validate_shape()?;
-        self.advance(&delta.upto, hash, time_base);
+        self.advance(&delta.upto, hash, last_time);
         Ok(delta)
     }
 
@@ -383,15 +383,15 @@ impl Session {
     ) -> Result<(), SessionError> {
         let offset = reader.offset();
         let replica = self.base.numbering.get(number, offset)?;
-        let mut time_base = self.base.time_base;
-        let event = SingleEvent::read(&mut reader, false, &mut time_base)?;
+        let mut last_time = self.base.last_time;
+        let event = SingleEvent::read(&mut reader, false, &mut last_time)?;
         reader.finish()?;
         // The message advances `upto` by one, so its event must directly follow `since`.
         let event = event.into_next_event(replica, self.base.upto.get(replica));
         let event = event.ok_or(Reader::bad_value(offset, "the next event of its replica"))?;
         (delta.sender, delta.epoch) = (self.base.sender, self.base.epoch);
         delta.since.clone_from(&self.base.upto);
-        self.advance_by_event(event.dot, hash, time_base);
+        self.advance_by_event(event.dot, hash, last_time);
         delta.upto.clone_from(&self.base.upto);
         delta.records.clear();
         delta.live.clear();
@@ -400,18 +400,18 @@ impl Session {
     }
 
     /// Advances the session past a message that held only `event`.
-    fn advance_by_event(&mut self, event: Dot, hash: u64, time_base: TimeBase) {
+    fn advance_by_event(&mut self, event: Dot, hash: u64, last_time: TimeBase) {
         self.next += 1;
         self.base.hash = hash;
         self.base.upto.raise(event.replica, event.counter);
-        self.base.time_base = time_base;
+        self.base.last_time = last_time;
     }
 
-    fn advance(&mut self, upto: &VersionVector, hash: u64, time_base: TimeBase) {
+    fn advance(&mut self, upto: &VersionVector, hash: u64, last_time: TimeBase) {
         self.next += 1;
         self.base.hash = hash;
         self.base.upto.clone_from(upto);
-        self.base.time_base = time_base;
+        self.base.last_time = last_time;
     }
 
     fn read_new_replicas(&mut self, reader: &mut Reader<'_>) -> Result<(), DecodeError> {
@@ -491,12 +491,12 @@ fn read_events_and_tombstones(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     since: &VersionVector,
-    time_base: &mut TimeBase,
+    last_time: &mut TimeBase,
 ) -> Result<(Vec<LiveEvent>, Vec<Record>), DecodeError> {
     let mut paths = DecodedPaths::default();
-    let live = read_live(reader, &mut paths, table, since, time_base)?;
+    let live = read_live(reader, &mut paths, table, since, last_time)?;
     let offset = reader.offset();
-    let records = read_tombstones(reader, table, &live, since, time_base)?;
+    let records = read_tombstones(reader, table, &live, since, last_time)?;
     if records.is_empty() {
         return Err(Reader::bad_value(offset, "records"));
     }

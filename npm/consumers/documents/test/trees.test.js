@@ -24,7 +24,8 @@ test("no node vanishes, no move displaces another node, and all replicas show on
   let lifted = 0;
   for (let seed = 0; seed < 200; seed++) {
     let state = seed;
-    const pick = (items) => items[((state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) >>> 16) % items.length];
+    const next = () => (state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) >>> 16;
+    const pick = (items) => items[next() % items.length];
     const docs = [1, 2, 3].map((node) => new Doc({ node }));
     const sync = (from, to) => to.apply(from.deltaSince(to.version()));
     const ids = Array.from({ length: 6 }, () => docs[0].list("nodes").pushMap({ title: "a node" }).id);

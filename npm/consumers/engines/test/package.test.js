@@ -58,7 +58,7 @@ const CASES = {
     try {
       await page.run((sharedSocket) => {
         const docs = Array.from({ length: 300 }, () => new window.main.Doc());
-        const connections = docs.map((doc, number) => window.main.connect(doc, sharedSocket + number, { sharedSocket }));
+        const connections = docs.map((doc, name) => window.main.connect(doc, sharedSocket + name, { sharedSocket }));
         for (let part = 0; part < 20; part++) docs[299].list("l").push(crypto.getRandomValues(new Uint8Array(60_000)));
         Promise.all(connections.map((connection) => connection.saved)).then(() => (window.isSaved = true));
       }, `ws://127.0.0.1:${server.port}/team/`);

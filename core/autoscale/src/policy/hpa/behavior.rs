@@ -17,7 +17,7 @@ use crate::Micros;
 use crate::policy::double::to_i32;
 
 /// The longest period of a scaling policy that Kubernetes accepts.
-pub(super) const MAX_PERIOD: Micros = Micros::from_secs(1_800);
+pub(super) const MAX_PERIOD_SECONDS: u64 = 1_800;
 
 /// A limit on how much a Kubernetes HPA may change the replica count within a period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub struct ScalingPolicy {
     pub value: i32,
     /// The period over which changes are counted.
     #[cfg_attr(feature = "serde", serde(rename = "period_micros"))]
-    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = MAX_PERIOD.0)))]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = MAX_PERIOD_SECONDS * 1_000_000)))]
     pub period: Micros,
 }
 

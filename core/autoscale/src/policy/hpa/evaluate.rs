@@ -59,8 +59,8 @@ impl Hpa {
         let course = decide_without_metrics(state, target, input.now).unwrap_or_else(|| {
             let indexed_metrics = self.settings().metrics.iter().enumerate();
             let record_of = |(index, metric)| {
-                let supplied = supplier.and_then(|supplier| supplier(index, metric));
-                supplied.unwrap_or_else(|| self.evaluate_metric(metric, input))
+                let record = supplier.and_then(|supplier| supplier(index, metric));
+                record.unwrap_or_else(|| self.evaluate_metric(metric, input))
             };
             metrics = indexed_metrics.map(record_of).collect();
             let keep_failures = input.rules.enforces(Rule::HpaFailedMetricHolds);

@@ -241,7 +241,7 @@ impl Hpa {
     /// The maximum number of scaling policies per direction.
     pub const MAX_POLICIES: usize = 32;
     /// The longest period of a scaling policy: 30 minutes, as in Kubernetes.
-    pub const MAX_PERIOD: Micros = super::behavior::MAX_PERIOD;
+    pub const MAX_PERIOD: Micros = Micros::from_secs(super::behavior::MAX_PERIOD_SECONDS);
     /// The longest stabilization window: one hour, as in Kubernetes.
     pub const MAX_WINDOW: Micros = Micros::from_secs(3_600);
 

@@ -55,7 +55,7 @@ impl Needs {
             // The current bucket already stores a larger need, which stands in for the new need. Move its time to
             // `now`, because otherwise it would leave the window earlier than the new need would.
             Some(last) if now.0 / bucket_length.0 <= last.at.0 / bucket_length.0 => {
-                last.at = last.at.max(now)
+                last.at = last.at.max(now);
             }
             _ => self.needs.push_back(Need { at: now, nodes }),
         }

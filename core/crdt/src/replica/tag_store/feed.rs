@@ -23,6 +23,7 @@ const OBJECT_STEPS: usize = 96;
 
 /// A reader's filter, which is the same for all of its pages.
 #[derive(Clone, Debug)]
+#[doc(hidden)]
 #[non_exhaustive]
 pub struct Feed {
     prefix: Vec<u8>,
@@ -33,6 +34,7 @@ pub struct Feed {
 
 /// A reader's position in a [`Feed`].
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
 #[non_exhaustive]
 pub struct FeedCursor {
     /// The version of the node that made the last page.
@@ -45,6 +47,7 @@ pub struct FeedCursor {
 
 /// The result of [`Feed::page`].
 #[derive(Debug)]
+#[doc(hidden)]
 #[non_exhaustive]
 pub struct FeedPage<T> {
     /// If this is set, the reader must clear its copy before it applies the page.
@@ -61,6 +64,7 @@ pub struct FeedPage<T> {
 
 /// The reason why a reader must start again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
 #[non_exhaustive]
 pub enum FeedReset {
     /// The reader has no valid cursor.
@@ -73,6 +77,7 @@ pub enum FeedReset {
 
 /// The reason why a node cannot return a page now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
 #[non_exhaustive]
 pub enum FeedError {
     /// The node lacks an event that an earlier page has shown. Wait for it, or ask another node.

@@ -288,6 +288,17 @@ impl History {
             shown |= Calls::from(amount != 0) << addition;
             rest -= amount;
         }
+        // Each part of a split amount is an addition of its own. Where the guide allows both results, some parts can
+        // count without the others, and the total then no longer says which amounts count.
+        if self.most_parts > 1 {
+            let verdicts = || self.additions.iter().map(|&it| (it, view.counts(it)));
+            let is_wrong = verdicts().any(|(it, verdict)| verdict == Some(shown >> it & 1 == 0));
+            if (rest != 0 || is_wrong && doc.exists(counter))
+                && verdicts().any(|(_, verdict)| verdict.is_none())
+            {
+                return ControlFlow::Break(());
+            }
+        }
         assert!(rest == 0, "{rest} is left over:\n{}", self.story.join("\n"));
         ControlFlow::Continue(doc.exists(counter).then_some(shown))
     }
