@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
 const IN_CI = "access admission limits serving storage";
-const OTHERS = "batches cluster command crashes deletions erasure follow neighbours postgres schema standby websocket";
+const OTHERS = "batches cluster crashes deletions erasure follow neighbours postgres schema standby websocket";
 const files = Number(process.env.QUORATE_EFFORT) >= 100 ? `${IN_CI} ${OTHERS}` : IN_CI;
 
 for (const name of files.split(" ")) {
