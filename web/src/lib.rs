@@ -13,7 +13,6 @@
 //! - [`app`], [`masthead`], [`lead`], [`runbar`], [`help`], [`live`]: the shell; [`deferred`], [`turns`],
 //!   [`paged`]: when its views are made, and how much of them.
 //! - [`panel`]: the story, the cards and the disclosures beside the stage.
-//! - [`ballot`]: the card of the subject Elections.
 //! - [`builder`]: the settings form.
 //! - [`stage`], [`timeline`], [`canvas`]: what is drawn; [`why`]: what it means.
 //! - [`keys`], [`arrows`], [`tip`]: the keyboard.
