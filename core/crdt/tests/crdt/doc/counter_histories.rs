@@ -180,7 +180,11 @@ impl History {
             before,
             after: None,
         });
-        let after = self.shown(who)?;
+        let ControlFlow::Continue(after) = self.shown(who) else {
+            // Without its result, the line would differ from that of a history that goes on.
+            self.story.pop();
+            return ControlFlow::Break(());
+        };
         self.ledger[id].after = after;
         if let Kind::Restore(saved) = kind {
             assert_eq!(after, self.ledger[saved].after, "{}", self.story.join("\n"));
