@@ -54,26 +54,30 @@ impl State {
     /// `change.at` must be in microseconds. A value below a hundredth of [`State::last_evaluation`] is assumed to be in
     /// the wrong unit, such as milliseconds, and is replaced with the time of the last evaluation.
     ///
-    /// You may report the same change again. A report counts as a repeat if it has the same `from` and `to` as the last
-    /// one, and its time is either the same or in the wrong unit. A repeat neither restarts a cooldown nor counts
-    /// against a budget.
+    /// You may report the same change again. A report counts as a repeat if it has the same `from`, `to` and time as
+    /// the last one. A time in the wrong unit counts as the same, unless it is in milliseconds and not before the last
+    /// evaluation. A repeat neither restarts a cooldown nor counts against a budget.
     pub fn executed(&mut self, policy: &Policy, mut change: Executed) {
         self.ordered = Some(Ordered::exactly(change.to));
-        let replacement_time = self
-            .last_evaluation
-            .filter(|last| change.at.0 < last.0 / 100);
+        let mut may_be_earlier_change = false;
+        // Replace a time in the wrong unit. Otherwise the change would seem so old that it would start no cooldown and
+        // use no budget.
+        if let Some(evaluation) = self.last_evaluation
+            && change.at.0 < evaluation.0 / 100
+        {
+            // The state does not keep the reported time. But a change that follows this evaluation must be a new one.
+            may_be_earlier_change = change.at.0 < evaluation.0 / 1_000;
+            change.at = evaluation;
+        }
         // Ignore a repeated report. Some hosts report the fleet's last resize before every decision. Counting each
         // report would keep restarting the cooldown, and the fleet would never scale again.
         let is_repeated = self.last_action.is_some_and(|last| {
             (last.from, last.to) == (change.from, change.to)
-                && (last.at == change.at || replacement_time.is_some())
+                && (last.at == change.at || may_be_earlier_change)
         });
         if is_repeated {
             return;
         }
-        // Replace a time in the wrong unit. Otherwise the change would seem so old that it would start no cooldown and
-        // use no budget.
-        change.at = replacement_time.unwrap_or(change.at);
         self.last_action = Some(change);
         policy.strategy.executed(&mut self.strategy, change);
         self.guards.executed(&policy.guards, change);

@@ -292,6 +292,17 @@ fn repeating_the_last_change_before_each_decision_changes_nothing() {
 }
 
 #[test]
+fn an_equal_change_at_a_later_time_in_milliseconds_starts_a_new_cooldown() {
+    let (policy, mut day, mut state) = (Policy::default(), fleets::Day::new(11), State::new());
+    for now in [1_740_990_000, 1_740_993_600].map(Micros::from_secs) {
+        decide(&policy, &mut state, &day.observe(4, now), now);
+        let at = Micros(now.0 / 1_000);
+        state.executed(&policy, Executed { from: 4, to: 6, at });
+        assert_eq!(state.last_action().unwrap().at, now);
+    }
+}
+
+#[test]
 fn an_equal_change_at_a_later_time_starts_a_new_cooldown() {
     let (policy, mut state) = (Policy::default(), State::new());
     for at in [100, 200].map(Micros::from_secs) {
