@@ -3,6 +3,10 @@
 // The first three parts of a token name a server process, and the fourth counts its writes. A token covers the
 // earlier ones of its process, and the tokens of an answer cover those that its request has waited for.
 
+// An exported token of a read has a zero before its last part, a hexadecimal checksum that no server pads. Every
+// released server and client accepts that spelling, and the mark survives when a program joins lists of tokens.
+const READ_MARK = /-0(?=[^-]+$)/;
+
 export class Tokens {
   /** The number of times that the tokens of reads were given up. */
   losses = 0;
@@ -25,22 +29,22 @@ export class Tokens {
   }
 
   /**
-   * The tokens as text, for another client. That of a read is listed twice, so that the other client can give it up
-   * too. Every released server and client accepts a repeated token.
+   * The tokens as text, for another client. Those of reads are marked, so that the other client can give them up too.
    * @returns {string}
    */
   export() {
-    const read = without(this.#read, this.#written);
-    return [...this.#written, ...read, ...read].join();
+    const read = without(this.#read, this.#written).map((token) => token.replace(/-(?=[^-]+$)/, "-0"));
+    return [...this.#written, ...read].join();
   }
 
   /** @param {string} text The result of `export`, or any list of tokens. */
   import(text) {
-    const tokens = text ? text.split(",") : [];
-    const isRead = (/** @type {string} */ token) => tokens.indexOf(token) !== tokens.lastIndexOf(token);
-    this.#written = tokens.filter((token) => !isRead(token));
-    this.#read = [...new Set(tokens.filter(isRead))];
-    this.#behindSince = undefined;
+    [this.#written, this.#read, this.#behindSince] = [[], [], undefined];
+    // Covered tokens are dropped. Otherwise a session that joins its tokens would double them with each request.
+    for (const token of text ? text.split(",") : []) {
+      if (READ_MARK.test(token)) this.#read = union(this.#read, [token.replace(READ_MARK, "-")]);
+      else this.#written = union(this.#written, [token]);
+    }
   }
 
   /**

@@ -89,15 +89,32 @@ test("by default, a reader and a session with its token go on without a lost nod
   await Promise.all([reader.get("lost"), writer.get("later")]);
   const cookie = create(reader.token).token;
   assert.equal(cookie, reader.token);
+  // A client of an earlier release sends the marked tokens of reads as they are.
+  assert.equal((await fetch(`${nodes[0].url}/objects/lost?after=${cookie}`)).status, 200);
   await nodes[0].stop();
   await nodes[1].start();
 
   const read = (client) => client.getMany(["kept", "lost"], { timeoutMs: 4_000 });
-  const survivors = [reader, create(cookie)].map(async (client) => {
+  const survivors = [reader, create(cookie), create([cookie, cookie].join())].map(async (client) => {
     assert.deepEqual((await read(client)).map((object) => object?.key), ["kept", undefined]);
   });
   const strict = [writer, create(writer.token), create(cookie, { forgetReadsMs: Infinity })];
+  strict.push(create([writer.token, cookie, writer.token].join()));
   await Promise.all([...survivors, ...strict.map((client) => assert.rejects(read(client), { code: "behind" }))]);
+});
+
+test("joining the tokens of concurrent requests does not make a session's token grow", async () => {
+  const answers = [
+    Response.json({ changed: 1, token: "c-1-a-1-0" }),
+    Response.json({ objects: [null] }, { headers: { "quorate-token": "c-1-a-2-f,c-2-a-1-0" } }),
+  ];
+  const client = new TagClient("http://127.0.0.1:1", { fetch: async () => answers.shift() });
+  await client.update("a", LABEL);
+  await client.get("a");
+  const { token } = client;
+  assert.equal(token.split(",").length, 3);
+  client.token = [token, token].join();
+  assert.equal(client.token, token);
 });
 
 test("a reader leaves a node that is cut off, but first waits a third of its time for what it has read", async (t) => {
