@@ -3,13 +3,12 @@
 import { QuorateError } from "./error.js";
 
 /** @typedef {import("./types.js").ModuleSource} ModuleSource */
-/** @typedef {ModuleSource | Promise<ModuleSource>} Source */
 
 /**
  * The type of `init`. Each `index.js` describes its own, because an editor shows no description from this type.
  *
  * @callback Init
- * @param {Source} [source]
+ * @param {ModuleSource | Promise<ModuleSource>} [source]
  * @returns {Promise<void>}
  */
 

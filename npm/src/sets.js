@@ -32,6 +32,17 @@ export class OrSet extends generated.OrSet {
     module.require("new OrSet");
     super(options);
   }
+
+  /**
+   * @inheritdoc
+   * @param {Uint8Array} bytes
+   * @param {import("./types.js").SetDecodeOptions} [options]
+   * @returns {OrSet}
+   */
+  static decode(bytes, options) {
+    module.require("OrSet.decode");
+    return Object.setPrototypeOf(super.decode(bytes, options), OrSet.prototype);
+  }
 }
 
 /**
@@ -57,7 +68,18 @@ export class GCounter extends generated.GCounter {
     module.require("new GCounter");
     super(options);
   }
+
+  /**
+   * @inheritdoc
+   * @param {Uint8Array} bytes
+   * @param {import("./types.js").DecodeOptions} [options]
+   * @returns {GCounter}
+   */
+  static decode(bytes, options) {
+    module.require("GCounter.decode");
+    return Object.setPrototypeOf(super.decode(bytes, options), GCounter.prototype);
+  }
 }
 
-completeSet(OrSet, module);
-completeCounter(GCounter, "GCounter", module);
+completeSet(OrSet);
+completeCounter(GCounter, "GCounter");

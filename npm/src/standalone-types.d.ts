@@ -24,7 +24,7 @@ export interface SetMembers<Class> extends Members<Class, "OrSet", MergeReport> 
    */
   merge(other: Class, now?: Micros): MergeReport;
   /** Iterates over `values()`. Edits during the iteration do not affect it. */
-  [Symbol.iterator](): ReturnType<string[][typeof Symbol.iterator]>;
+  [Symbol.iterator](): Iterator<string>;
   /** Returns the elements, for `JSON.stringify`. */
   toJSON: () => string[];
 }

@@ -4,52 +4,34 @@
 import { QuorateError } from "./error.js";
 import { refuseFreed } from "./freed.js";
 
-/** @typedef {import("./module.js").Module} Module */
-/** @typedef {Function & { decode(bytes: Uint8Array, options?: any): object }} Class */
-
-/**
- * @param {Class} Public A subclass of a generated `OrSet`.
- * @param {Module} module
- */
-export function completeSet(Public, module) {
-  complete(Public, "OrSet", module, (set) => set.values());
+/** @param {Function} Public A subclass of a generated `OrSet`. */
+export function completeSet(Public) {
+  complete(Public, "OrSet", (set) => set.values());
   defineMethod(Public.prototype, Symbol.iterator, iterate);
 }
 
 /**
- * @param {Class} Public A subclass of a generated counter.
+ * @param {Function} Public A subclass of a generated counter.
  * @param {"GCounter" | "PnCounter"} name
- * @param {Module} module
  */
-export function completeCounter(Public, name, module) {
-  complete(Public, name, module, (counter) => exactNumber(counter.value));
+export function completeCounter(Public, name) {
+  complete(Public, name, (counter) => exactNumber(counter.value));
+}
+
+/** @param {Function} Public A subclass of the generated `LwwRegister`. */
+export function completeRegister(Public) {
+  complete(Public, "LwwRegister", (register) => register.value ?? null);
 }
 
 /**
- * @param {Class} Public A subclass of the generated `LwwRegister`.
- * @param {Module} module
- */
-export function completeRegister(Public, module) {
-  complete(Public, "LwwRegister", module, (register) => register.value ?? null);
-}
-
-/**
- * @param {Class} Public
+ * @param {Function} Public
  * @param {string} name It is passed in, because a minifier renames classes, and differently in each module.
- * @param {Module} module
  * @param {(object: any) => unknown} toJSON
  */
-function complete(Public, name, module, toJSON) {
+function complete(Public, name, toJSON) {
   const Generated = Object.getPrototypeOf(Public);
   refuseFreed({ name, prototype: Generated.prototype }, toJSON);
   defineMethod(Public.prototype, "merge", merge);
-
-  /** @type {Class["decode"]} */
-  const decode = (bytes, options) => {
-    module.require(`${name}.decode`);
-    return Object.setPrototypeOf(Generated.decode(bytes, options), Public.prototype);
-  };
-  defineMethod(Public, "decode", decode);
 }
 
 /**

@@ -35,6 +35,17 @@ export class OrSet extends generated.OrSet {
     module.require("new OrSet");
     super(options);
   }
+
+  /**
+   * @inheritdoc
+   * @param {Uint8Array} bytes
+   * @param {import("../types.js").SetDecodeOptions} [options]
+   * @returns {OrSet}
+   */
+  static decode(bytes, options) {
+    module.require("OrSet.decode");
+    return Object.setPrototypeOf(super.decode(bytes, options), OrSet.prototype);
+  }
 }
 
 /**
@@ -61,6 +72,17 @@ export class GCounter extends generated.GCounter {
   constructor(options) {
     module.require("new GCounter");
     super(options);
+  }
+
+  /**
+   * @inheritdoc
+   * @param {Uint8Array} bytes
+   * @param {import("../types.js").DecodeOptions} [options]
+   * @returns {GCounter}
+   */
+  static decode(bytes, options) {
+    module.require("GCounter.decode");
+    return Object.setPrototypeOf(super.decode(bytes, options), GCounter.prototype);
   }
 }
 
@@ -89,6 +111,17 @@ export class PnCounter extends generated.PnCounter {
   constructor(options) {
     module.require("new PnCounter");
     super(options);
+  }
+
+  /**
+   * @inheritdoc
+   * @param {Uint8Array} bytes
+   * @param {import("../types.js").DecodeOptions} [options]
+   * @returns {PnCounter}
+   */
+  static decode(bytes, options) {
+    module.require("PnCounter.decode");
+    return Object.setPrototypeOf(super.decode(bytes, options), PnCounter.prototype);
   }
 }
 
@@ -119,9 +152,20 @@ export class LwwRegister extends generated.LwwRegister {
     module.require("new LwwRegister");
     super(options);
   }
+
+  /**
+   * @inheritdoc
+   * @param {Uint8Array} bytes
+   * @param {import("../types.js").DecodeOptions} [options]
+   * @returns {LwwRegister}
+   */
+  static decode(bytes, options) {
+    module.require("LwwRegister.decode");
+    return Object.setPrototypeOf(super.decode(bytes, options), LwwRegister.prototype);
+  }
 }
 
-completeSet(OrSet, module);
-completeCounter(GCounter, "GCounter", module);
-completeCounter(PnCounter, "PnCounter", module);
-completeRegister(LwwRegister, module);
+completeSet(OrSet);
+completeCounter(GCounter, "GCounter");
+completeCounter(PnCounter, "PnCounter");
+completeRegister(LwwRegister);

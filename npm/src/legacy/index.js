@@ -25,7 +25,8 @@ export {
  * Loads the WebAssembly module of `quorate/legacy`. Await it before you use anything else from this entry point.
  * Calling it again has no effect. If it rejects with `load-failed`, a later call tries again.
  *
- * @param {import("../module.js").Source} [source] By default, the package's own file.
+ * @param {import("../types.js").ModuleSource | Promise<import("../types.js").ModuleSource>} [source]
+ *   By default, the package's own file.
  * @returns {Promise<void>}
  */
 export function init(source) {

@@ -53,6 +53,24 @@ const forPages = `
   export const save = (set: OrSet) => new Blob([doc.encode(), doc.version(), set.encode()]);
 `;
 
+/** A library also writes declarations, so each type that it infers needs a name outside the package. */
+const library = `
+  import { GCounter, OrSet, init, shared } from "quorate";
+  import * as crdt from "quorate/crdt";
+  import * as raft from "quorate/raft";
+  declare module "quorate" { interface OrSet { isEmpty(): boolean } }
+  export const open = (bytes: Uint8Array) => [OrSet.decode(bytes), GCounter.decode(bytes)];
+  export const isEmpty = (bytes: Uint8Array) => OrSet.decode(bytes).isEmpty();
+  export const openSmall = (bytes: Uint8Array) => [
+    crdt.OrSet.decode(bytes), crdt.GCounter.decode(bytes), crdt.PnCounter.decode(bytes), crdt.LwwRegister.decode(bytes),
+  ];
+  export const helpers = shared;
+  export import text = shared.text;
+  declare const once: <A extends unknown[], R>(call: (...all: A) => R) => (...all: A) => R;
+  export const loaders = [once(init), once(crdt.init), once(raft.init)];
+  export class Names extends OrSet { *[Symbol.iterator]() { yield* this.values(); } }
+`;
+
 /** Older compilers take most of the time, so only the full tier repeats a program with them. */
 const latestAnd = (older) => (Number(process.env.QUORATE_EFFORT) >= 100 ? [older, "typescript"] : ["typescript"]);
 
@@ -66,6 +84,11 @@ for (const compiler of latestAnd("typescript-5.0")) {
   test(`${compiler}, with schemas and editors`, async () => {
     const schema = importing(forEditors) + (await readFile("schema.mts", "utf8"));
     assert.equal(await complaints(compiler, schema, { types: [], lib: ["es2022", "dom"] }), "");
+  });
+
+  test(`${compiler}, for a library`, async () => {
+    const options = { noEmit: false, declaration: true, emitDeclarationOnly: true };
+    assert.equal(await complaints(compiler, library, options), "");
   });
 
   test(`${compiler}, for Node`, async () => {

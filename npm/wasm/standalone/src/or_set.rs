@@ -164,6 +164,8 @@ impl OrSet {
     /// times. The new ID is saved with the first change.
     ///
     /// With `{ exclusive: true }`, the set keeps its saved ID.
+    // The public subclass declares that it returns its own type. TypeScript drops that if the types are equal.
+    #[wasm_bindgen(unchecked_return_type = "object")]
     pub fn decode(
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "SetDecodeOptions")] options: &JsValue,
