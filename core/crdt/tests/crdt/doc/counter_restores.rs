@@ -33,6 +33,30 @@ fn undoing_a_step_that_a_restore_has_reverted_changes_nothing() {
 }
 
 #[test]
+fn undoing_a_restore_after_an_undone_deletion_keeps_the_earlier_additions() {
+    for restorer in 0..2 {
+        let mut docs = users();
+        add(&mut docs[0], 1);
+        add(&mut docs[0], 2);
+        let last = add(&mut docs[0], 4);
+        let saved = docs[0].clone();
+        undo(&mut docs[0], &last);
+        let before = docs[0].clone();
+
+        let [doc, observer] = docs.get_disjoint_mut([restorer, 2]).unwrap();
+        assert_eq!(send(&before, doc), 3);
+        let restored = restore(doc, &saved);
+        let deleted = delete(doc);
+        undo(doc, &deleted);
+        assert_eq!(doc.count(&votes()), 7);
+        let undone = undo(doc, &restored);
+        assert_eq!(send(doc, observer), 3);
+        undo(doc, &undone);
+        assert_eq!(send(doc, observer), 7);
+    }
+}
+
+#[test]
 fn concurrent_restores_and_clearings_remove_an_amount_once() {
     let [mut adder, mut server, mut clearer] = users();
     add(&mut adder, 3);

@@ -112,20 +112,25 @@ impl Doc {
             else {
                 continue;
             };
-            let (mut has_first, mut has_cutoff) = (false, false);
+            let (mut firsts, mut has_cutoff) = (Vec::new(), false);
             for other in self.group(counter, name) {
                 if own.binary_search(&other.dot).is_err() {
                     let label = Label::from_time(other.at);
-                    has_first |= matches!(label, Label::First { .. });
+                    if matches!(label, Label::First { .. }) {
+                        firsts.push(other.dot);
+                    }
                     has_cutoff |= label.is_cutoff();
                 }
             }
-            let was_deleted = self.store.get(added.dot) != Some(added)
-                && begun.binary_search(&name.into()).is_ok();
+            let has_first = !firsts.is_empty();
+            let own_firsts = begun.partition_point(|&other| other <= name.into())
+                - begun.partition_point(|&other| other < name.into());
+            let was_deleted = self.store.get(added.dot) != Some(added) && own_firsts > 0;
             // If the step's first addition was deleted and restored, the other one is only its copy. The additions
-            // after a cutoff still counted without it.
+            // after a cutoff still counted without it. So did the sum itself if one undo has copied more first
+            // additions than the step wrote.
             let is_shared = if was_deleted {
-                has_first && has_cutoff
+                has_first && has_cutoff || has_more_in_one_row(firsts, own_firsts)
             } else {
                 has_first || has_cutoff
             };
@@ -166,16 +171,6 @@ impl Doc {
         for (&added, identity) in selected.iter().zip(identities(&selected)) {
             if self.store.get(added.dot) == Some(added) {
                 dots.push(added.dot);
-            } else if let Label::First { name, .. } = Label::from_time(added.at) {
-                // Its copies can have another limit, so they have another identity.
-                for copy in self.group(counter, name) {
-                    if matches!(
-                        Label::from_time(copy.at),
-                        Label::First { is_copy: true, .. }
-                    ) {
-                        dots.push(copy.dot);
-                    }
-                }
             } else {
                 labels.push(identity);
             }
@@ -199,8 +194,12 @@ impl Doc {
         let events = rows(&self.store, counter);
         for (&event, label) in events.iter().zip(identities(&events)) {
             let row = event.dot.replica;
-            // An original is not the copy of anything.
-            if Label::of_copy(event) != Label::from_time(event.at) {
+            let is_copy = match Label::from_time(event.at) {
+                // Its limit can differ from that of `Label::of_copy`.
+                Label::First { is_copy, .. } => is_copy,
+                other => other == Label::of_copy(event),
+            };
+            if !is_copy {
                 continue;
             }
             // All markers of a kind are equal, and another replica's may be the last that shows its container.
@@ -358,6 +357,13 @@ fn is_deletion(counter: &Path, notes: &[Note], step: &[Note]) -> bool {
             .iter()
             .take_while(|note| note.event.path == register)
             .any(|note| !note.is_added && !note.is_reversal)
+}
+
+/// Whether one replica has written more than `count` of these events.
+fn has_more_in_one_row(dots: Vec<Dot>, count: usize) -> bool {
+    sorted_dots(dots)
+        .chunk_by(|one, next| one.replica == next.replica)
+        .any(|row| row.len() > count)
 }
 
 fn counter_of(notes: &[Note]) -> Path {
