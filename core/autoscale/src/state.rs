@@ -4,6 +4,8 @@
 //! leader. A cooldown kept only in one process would be lost in a crash, and the successor would scale again
 //! immediately. The maximum size of the state depends only on the policy.
 
+use core::mem::discriminant;
+
 use super::ordered::Ordered;
 use super::policy::StrategyState;
 use super::{Executed, GuardState, Policy};
@@ -71,16 +73,28 @@ impl State {
         }
         // Ignore a repeated report. Some hosts report the fleet's last resize before every decision. Counting each
         // report would keep restarting the cooldown, and the fleet would never scale again.
-        let is_repeated = self.last_action.is_some_and(|last| {
+        let repeated = self.last_action.filter(|last| {
             (last.from, last.to) == (change.from, change.to)
                 && (last.at == change.at || may_be_earlier_change)
         });
-        if is_repeated {
-            return;
+        if let Some(last) = repeated {
+            return self.inform_new_parts(policy, last);
         }
         self.last_action = Some(change);
         policy.strategy.executed(&mut self.strategy, change);
         self.guards.executed(&policy.guards, change);
+    }
+
+    /// Passes the last change to a strategy or a change budget that the policy did not have when it was first reported.
+    fn inform_new_parts(&mut self, policy: &Policy, last: Executed) {
+        let mut informed = StrategyState::None;
+        policy.strategy.executed(&mut informed, last);
+        if informed != StrategyState::None
+            && discriminant(&informed) != discriminant(&self.strategy)
+        {
+            self.strategy = informed;
+        }
+        self.guards.inform_new_budget(&policy.guards, last);
     }
 
     /// Returns the last size change reported to [`State::executed`], or `None` if there was none.

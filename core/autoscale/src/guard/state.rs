@@ -58,6 +58,16 @@ impl GuardState {
         }
     }
 
+    /// Charges an earlier change to the change budget, if that has recorded none.
+    pub(crate) fn inform_new_budget(&mut self, guards: &Guards, change: Executed) {
+        if guards.settings().change_budget.is_some()
+            && self.changes == ChangeLog::default()
+            && change.from != change.to
+        {
+            self.changes.executed(change);
+        }
+    }
+
     /// Advances the guards' clock to `now` and returns the clock's time. The clock never goes backwards, because
     /// `changes` and `flaps` must stay sorted by time.
     pub(super) fn advance_clock(&mut self, now: Micros, rules: Rules) -> Micros {

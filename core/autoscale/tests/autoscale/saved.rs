@@ -303,6 +303,27 @@ fn an_equal_change_at_a_later_time_in_milliseconds_starts_a_new_cooldown() {
 }
 
 #[test]
+fn repeating_the_last_change_informs_a_new_strategy_and_a_new_budget() {
+    let at = Micros::from_secs(1_740_990_000);
+    let change = Executed { from: 4, to: 6, at };
+    let window = json!({ "window_micros": 3_600_000_000_u64, "added": { "nodes": 2 } });
+    let policy = json!({ "strategy": { "kind": "hpa" }, "guards": { "change_budget": [window] } });
+    let policy: Policy = serde_json::from_value(policy).unwrap();
+    let [mut expected, mut switched] = [State::new(), State::new()];
+    expected.executed(&policy, change);
+
+    switched.executed(
+        &serde_json::from_value(json!({ "strategy": { "kind": "threshold" } })).unwrap(),
+        change,
+    );
+    assert_ne!(switched, expected);
+    for _ in 0..2 {
+        switched.executed(&policy, change);
+        assert_eq!(switched, expected);
+    }
+}
+
+#[test]
 fn an_equal_change_at_a_later_time_starts_a_new_cooldown() {
     let (policy, mut state) = (Policy::default(), State::new());
     for at in [100, 200].map(Micros::from_secs) {
