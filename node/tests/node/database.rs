@@ -317,6 +317,33 @@ async fn a_long_read_stops_no_writes_on_another_node() {
 }
 
 #[tokio::test]
+async fn a_leader_whose_read_hangs_hands_over() {
+    let group = Group::empty();
+    let leader = filled(&group).await;
+    group.switch.plug(1, Some(leader.local_addr()));
+    let follower = Node::join_with(group.config(2), store(&group, 2))
+        .await
+        .unwrap();
+    group.switch.plug(2, Some(follower.local_addr()));
+    leader.add_voter(NodeId(2)).await.unwrap();
+
+    let ((started, has_started), (finish, finishes)) = (oneshot::channel(), mpsc::channel());
+    let patient = leader.with_timeout(Duration::from_secs(600));
+    let read = patient.read(move |_| {
+        started.send(()).unwrap();
+        finishes.recv().unwrap();
+    });
+    let handover = async move {
+        has_started.await.unwrap();
+        put(&follower, "c").await;
+        wait_for(&follower, |it| it.leader == Some(NodeId(2))).await;
+        finish.send(()).unwrap();
+    };
+    let (read, ()) = tokio::join!(read, handover);
+    read.unwrap();
+}
+
+#[tokio::test]
 async fn a_node_whose_database_hangs_can_be_closed() {
     let (group, (_disk, answers)) = (Group::empty(), mpsc::channel());
     let config = group.config(1).snapshot_bytes(1);
