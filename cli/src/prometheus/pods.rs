@@ -64,6 +64,7 @@ pub(super) fn set_resources(workload: &mut Workload, resources: &Matrix, running
             _ => {}
         }
     }
+    workload.prefer_requests_of_containers();
 }
 
 /// The `load` of a pod at which its first container reaches its limit, in millicores.
@@ -177,6 +178,36 @@ mod tests {
         assert_eq!(full_at(&workload, &usage, &load), 550);
         workload.full_at = Some(400);
         assert_eq!(full_at(&workload, &usage, &load), 400);
+    }
+
+    #[test]
+    fn recorded_requests_replace_a_derived_request_of_the_pod_but_not_a_stated_one() {
+        let labels = [
+            ("__name__", "kube_pod_container_resource_requests"),
+            ("container", "app"),
+            ("resource", "cpu"),
+        ];
+        let labels = labels.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let recorded = Matrix::from([(labels.into(), series(|_| 0.5))]);
+        for (kind, expected) in [("limits", None), ("requests", Some(2_000))] {
+            let manifest = format!(
+                "kind: HorizontalPodAutoscaler
+apiVersion: autoscaling/v2
+metadata: {{name: web}}
+spec: {{maxReplicas: 9, scaleTargetRef: {{kind: Deployment, name: web}}}}
+---
+kind: Deployment
+metadata: {{name: web}}
+spec: {{template: {{spec: {{resources: {{{kind}: {{cpu: 2}}}}, containers: [{{name: app}}]}}}}}}
+"
+            );
+            let excerpts = quorate_manifests::excerpts(&manifest).unwrap();
+            let mut workload = excerpts[0].template.clone();
+            set_resources(&mut workload, &Matrix::new(), &[]);
+            assert_eq!(workload.shared.cpu_request, Some(2_000));
+            set_resources(&mut workload, &recorded, &[]);
+            assert_eq!(workload.shared.cpu_request, expected);
+        }
     }
 
     #[test]

@@ -63,6 +63,8 @@ pub struct Workload {
     pub containers: Vec<Container>,
     /// The resources that are set for the whole pod.
     pub shared: Container,
+    /// Those of them that the template states, without the requests that Kubernetes derives.
+    stated: Container,
     /// The recorded usage of a pod at which its first container reaches its limit, in millicores.
     pub full_at: Option<u64>,
     pub start_up_seconds: Option<u64>,
@@ -99,6 +101,11 @@ impl Workload {
         Self {
             containers,
             shared,
+            stated: Container {
+                cpu_request: stated_request(spec, "cpu"),
+                memory_request: stated_request(spec, "memory"),
+                ..Container::default()
+            },
             full_at: annotation(FULL_AT).and_then(|it| it.trim_end_matches('m').parse().ok()),
             start_up_seconds: number(START_UP),
             memory: number(MEMORY[0]).zip(number(MEMORY[1])).map(Into::into),
@@ -117,6 +124,17 @@ impl Workload {
             self.containers.len() - 1
         });
         &mut self.containers[index]
+    }
+
+    /// Drops a derived request of the pod if every container now has one. Admission can add requests that the template
+    /// lacks, so recorded requests are better evidence.
+    pub fn prefer_requests_of_containers(&mut self) {
+        if self.containers.iter().all(|it| it.cpu_request.is_some()) {
+            self.shared.cpu_request = self.stated.cpu_request;
+        }
+        if self.containers.iter().all(|it| it.memory_request.is_some()) {
+            self.shared.memory_request = self.stated.memory_request;
+        }
     }
 
     /// Returns a document to append to the autoscaler. It has no `env` or other field that could hold a secret.
@@ -170,8 +188,11 @@ fn pod_request(
         let sum = containers.flatten().reduce(u64::saturating_add);
         sum.or_else(|| milli(spec, &["resources", "limits", resource]))
     };
-    let request = milli(spec, &["resources", "requests", resource]);
-    request.or_else(derived).filter(|&it| it > 0)
+    stated_request(spec, resource).or_else(|| derived().filter(|&it| it > 0))
+}
+
+fn stated_request(spec: &Node, resource: &str) -> Option<u64> {
+    milli(spec, &["resources", "requests", resource]).filter(|&it| it > 0)
 }
 
 /// Returns the container that all metrics on `resource` measure, if they measure only one.
