@@ -254,7 +254,9 @@ impl fmt::Display for Overview<'_> {
         writeln!(f, "{table}")?;
         let undoings = judged().filter_map(Judged::undoing).cloned();
         let numbered = (1..).zip(&footnotes);
-        let footnotes = numbered.map(|(number, line): (u32, _)| format!("[{number}] {line}"));
+        // The number follows the first word, by which scripts find warnings.
+        let footnotes = numbered
+            .map(|(number, line): (u32, _)| line.replacen(' ', &format!(" [{number}] "), 1));
         let risks = judged().flat_map(Judged::risks);
         for line in distinct(undoings.chain(footnotes).chain(shared).chain(risks)) {
             writeln!(f, "{line}")?;

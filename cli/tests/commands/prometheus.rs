@@ -106,6 +106,11 @@ fn each_hpa_of_a_namespace_is_judged_on_its_own_pods() {
     );
     assert!(!fs::read_to_string(patched).unwrap().contains("containers"));
 
+    // Only `web-api` lacks a series, so that warning has a number.
+    let table = advise(&server.url, &workloads[..2], &[]).stdout;
+    let is_numbered = |line: &str| line.starts_with("warning [") && line.contains("status_ready");
+    assert!(table.lines().any(is_numbered), "{table}");
+
     for (query, message) in [
         ("container_cpu_usage_seconds_total", "combine them"),
         ("sum(", "parse error"),
