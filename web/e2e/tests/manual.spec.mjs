@@ -25,7 +25,7 @@ test("on a phone, the tree, a copy button and the theme switch work and are acce
   await page.getByRole("button", { name: "Switch between light and dark" }).click();
   await page.getByRole("button", { name: "Pages" }).click();
   const tree = page.getByRole("navigation", { name: "Manual" });
-  await tree.getByText("Tombstones", { exact: true }).first().click();
+  await tree.getByText("Documents", { exact: true }).first().click();
   await tree.getByRole("link", { name: "Inspecting a document" }).click();
   await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
 

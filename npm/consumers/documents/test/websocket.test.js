@@ -57,7 +57,9 @@ function scripted(t, options) {
       t.mock.timers.tick(250);
     return ms;
   };
-  return { sockets, pause, ...visit(t, { port: 1 }, "/trip", { WebSocket: Scripted, ...options }) };
+  // The scripts send the messages of one document, also when the other tests use a shared socket.
+  const transport = { WebSocket: Scripted, sharedSocket: undefined };
+  return { sockets, pause, ...visit(t, { port: 1 }, "/trip", { ...transport, ...options }) };
 }
 
 test("pauses grow while the server accepts and then refuses, and shrink after a sync that held", async (t) => {
