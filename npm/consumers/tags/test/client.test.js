@@ -190,7 +190,8 @@ test("changes go on from another node, after a reset", async (t) => {
     assert.deepEqual((await changes.next()).value, { type: "reset" });
     await writer.update(key, LABEL);
     assert.deepEqual((await changes.next()).value, { type: "change", keys: [key] });
-    assert.equal(reader.token, `${writer.token},${writer.token}`);
+    // It is the writer's token, with the mark of a read.
+    assert.equal(reader.token, writer.token.replace(/-(\w+)$/, "-0$1"));
     await nodes[0].stop();
   }
   const last = changes.next();

@@ -363,6 +363,7 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
                 let (_, cause) = headline.split_once('\n').unwrap();
                 let (quantity, numbers) = cause.split_once(" was ").unwrap();
                 let level: u32 = numbers
+                    .trim_start_matches("exactly ")
                     .split([' ', '.', '%'])
                     .next()
                     .unwrap()
