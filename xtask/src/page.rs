@@ -58,7 +58,7 @@ pub(crate) fn serve(workspace: &Workspace, options: &ServeOptions) -> Result<(),
     let profile = Profile::release_if(options.release);
     let estimate = match profile {
         Profile::Development => {
-            "on two cores, 2 to 4 minutes for the home page and as long again for the rest; seconds after an edit"
+            "on two cores, 1 to 4 minutes for the home page and as long again for the rest; seconds after an edit"
         }
         Profile::Release => "over 10 minutes on two cores the first time, minutes after an edit",
     };
