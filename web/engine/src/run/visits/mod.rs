@@ -367,8 +367,9 @@ fn the_countdowns_and_the_reasons_of_scaling_come_true() {
                     .split([' ', '.', '%'])
                     .next()
                     .unwrap()
+                    .replace(',', "")
                     .parse()
-                    .unwrap();
+                    .expect(headline);
                 assert!(
                     level >= if quantity == "CPU" { 80 } else { 85 },
                     "seed {seed}: {headline}"
