@@ -8,19 +8,16 @@
 //! # Layout
 //!
 //! - [`Scenario`], [`Action`], [`presets`]: the settings of a run, its faults and operations, and examples.
-//! - [`load`]: how much work arrives; traces from CSV files and from Prometheus.
-//! - [`cloud`]: policies as the manifests of Kubernetes, EC2 and Azure.
-//! - [`json`]: parses data and policies from JSON, with errors that name the field.
-//! - [`replay`]: a recorded load against autoscalers, and the scores.
 //! - [`World`]: the event loop, the network, the disks and the nodes.
 //! - [`observer`]: the invariants.
 //! - [`fuzz`], [`shrink`]: generate random scenarios, and reduce those that fail.
 //! - [`seeds`]: one scenario with many seeds, and a summary of the results.
 //! - `gallery`, with the feature `mutants`: injected bugs, and the invariant that must detect each.
-//! - [`linearizability`]: an independent checker of client histories.
 //! - [`Lab`]: one run with its history, which you can rewind, edit and inspect.
 //! - [`sets`]: the latest edits, merges and prunes of the replicated set.
 //! - [`Snapshot`]: the state of a run at one moment, for display.
+//!
+//! [`quorate_traces`] describes a scenario's load, and [`quorate_lincheck`] checks the history of its clients.
 #![warn(clippy::missing_errors_doc)]
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
@@ -69,12 +66,6 @@ mod values;
 mod view;
 mod votes;
 mod world;
-
-pub use quorate_json as json;
-pub use quorate_lincheck as linearizability;
-#[cfg(not(quorate_without_advisor))]
-pub use quorate_replay::{self as replay, cloud};
-pub use quorate_traces as load;
 
 pub use action_error::ActionError;
 pub use clients::{Operations, Performed};

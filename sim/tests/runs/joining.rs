@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::linearizability::{Call, Value};
+use quorate_lincheck::{Call, Value};
 use quorate_sim::{
     Action, Focus, Lab, Operation, Recording, Reply, Scenario, Snapshot, TimedAction, World,
     presets,

@@ -2,8 +2,8 @@
 
 use quorate::autoscale::{Policy, Strategy};
 use quorate::{Micros, NodeId};
-use quorate_sim::load::LoadSpec;
 use quorate_sim::{Action, DecisionOutcome, Recording, Scenario, TimedAction, World, presets};
+use quorate_traces::LoadSpec;
 
 #[test]
 fn a_flash_crowd_is_met_with_workers_that_are_drained_afterwards() {

@@ -1,10 +1,10 @@
 //! Several waves of load: workers leave and return, and every scaling order comes to an end.
 
 use quorate::{Micros, NodeId};
-use quorate_sim::load::LoadSpec;
 use quorate_sim::{
     Action, Lab, LaneRole, NoticeKind, Recording, Scenario, Situation, Verdict, World, presets,
 };
+use quorate_traces::LoadSpec;
 
 /// Five voters and up to four workers, under a load that peaks every 15 minutes.
 fn waves(seconds: u64) -> Scenario {

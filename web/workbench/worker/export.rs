@@ -94,7 +94,7 @@ fn deployed(mut policy: Value, inputs: &Inputs) -> Option<Policy> {
         let field = policy.pointer_mut(path)?;
         *field = field.as_u64()?.clamp(min.into(), max.into()).into();
     }
-    quorate_sim::json::policy(policy).ok()
+    quorate_json::policy(policy).ok()
 }
 
 /// The report of `quorate advise --html`.

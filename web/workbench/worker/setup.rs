@@ -8,8 +8,8 @@ use quorate_advisor::study::{
     WarningKind,
 };
 use quorate_advisor::{MetricMapping, Source, Timing};
+use quorate_json as json;
 use quorate_manifests::Note;
-use quorate_sim::json;
 use quorate_traces::Refinement;
 
 use super::manifests::{Imported, Manifests};

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use quorate_advisor::comparison::{Contender, Timeline};
-use quorate_sim::json;
+use quorate_json as json;
 use serde_json::Value;
 
 use super::results::Results;

@@ -14,25 +14,14 @@ use crate::tools::Toolbox;
 use crate::workspace::Workspace;
 use crate::{documentation, pack, process};
 
-/// The published libraries. The kernel's four crates are listed through `quorate`.
-const CRATES: [&str; 13] = [
+/// The libraries that users depend on. The kernel's four crates are listed through `quorate`.
+const CRATES: [&str; 5] = [
     "quorate",
-    "quorate_advisor",
     "quorate_client",
     "quorate_host",
-    "quorate_json",
-    "quorate_lincheck",
-    "quorate_manifests",
     "quorate_node",
-    FACADE,
-    "quorate_sim",
     "quorate_simtest",
-    "quorate_testkit",
-    "quorate_traces",
 ];
-
-/// This crate only re-exports items of the others, so its listing has just their paths.
-const FACADE: &str = "quorate_replay";
 
 /// Which listings to write.
 #[derive(Debug, Args)]
@@ -111,12 +100,7 @@ fn differences(workspace: &Workspace, listings: &[Current]) -> String {
 
 fn crates(workspace: &Workspace) -> Result<Vec<Current>, Error> {
     let pages = workspace.target().join("doc");
-    let list = |name| {
-        Ok((
-            name,
-            rustdoc::list(&pages.join(name), name, name != FACADE)?,
-        ))
-    };
+    let list = |name| Ok((name, rustdoc::list(&pages.join(name), name)?));
     CRATES.into_iter().map(list).collect()
 }
 

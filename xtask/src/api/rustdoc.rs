@@ -15,13 +15,13 @@ use crate::error::Error;
 type Items = BTreeMap<String, Vec<String>>;
 
 /// The listing of the crate whose pages are in `folder`.
-pub(super) fn list(folder: &Path, name: &str, has_members: bool) -> Result<String, Error> {
+pub(super) fn list(folder: &Path, name: &str) -> Result<String, Error> {
     let mut items = Items::new();
     read_module(folder, name, &mut items)?;
     let mut listing = String::new();
     for (path, members) in items {
         let _ = writeln!(listing, "{path}");
-        for member in members.iter().filter(|_| has_members) {
+        for member in members {
             let _ = writeln!(listing, "    {member}");
         }
     }
@@ -222,7 +222,7 @@ sample::inner::Machine
         let mut rustdoc = process::command("rustdoc");
         rustdoc.arg("--edition=2024").arg(folder.join("sample.rs"));
         process::capture(rustdoc.arg("--out-dir").arg(&folder)).unwrap();
-        let listing = super::list(&folder.join("sample"), "sample", true);
+        let listing = super::list(&folder.join("sample"), "sample");
         fs::remove_dir_all(&folder).unwrap();
         assert_eq!(listing.unwrap(), LISTING);
     }

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
 use quorate_sim::{Action, Focus, Scenario, ScenarioError, presets};
+use quorate_traces::{LoadSpec, Trace, TraceSpec};
 use wasm_bindgen::JsValue;
 
 use quorate_wasm::argument::{self, Fields, shown};

@@ -2,7 +2,7 @@
 
 use quorate::autoscale::{Bounds, Policy, Strategy};
 use quorate_sim::Scenario;
-use quorate_sim::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use crate::protocol::LoadKind;
 

@@ -2,7 +2,7 @@
 
 use quorate::Micros;
 use quorate_sim::ReadSpec;
-use quorate_sim::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use super::draft::Draft;
 use super::unit::{COUNT, MS, PERCENT, RATE, SECONDS, Unit, WHOLE_RATE};

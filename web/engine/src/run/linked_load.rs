@@ -2,7 +2,7 @@
 //!
 //! Only times and counts travel. The other columns of a table and the lines of a log stay with their owner.
 
-use quorate_sim::load::Trace;
+use quorate_traces::Trace;
 
 use crate::link;
 

@@ -7,8 +7,8 @@
 
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Policy};
-use quorate_sim::load::{LoadSpec, Trace, TraceSpec};
 use quorate_sim::{Scenario, ScenarioError};
+use quorate_traces::{LoadSpec, Trace, TraceSpec};
 
 use crate::protocol::{Fleet, LoadKind};
 

@@ -46,12 +46,12 @@ use std::sync::Arc;
 
 use quorate::Micros;
 use quorate_sim::intervention::Intervention;
-use quorate_sim::load::Trace;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{
     Action, DecisionView, FlightKind, Focus, Lab, Mutant, NodeView, ProcessState, Scenario,
     Snapshot, Told, Verdict, presets,
 };
+use quorate_traces::Trace;
 
 use crate::notice::{Notice, Offer};
 use crate::protocol::builder::Form;

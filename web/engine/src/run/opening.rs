@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use quorate::Micros;
 use quorate_sim::intervention::Timed;
-use quorate_sim::load::{
-    Answer, Choice, Choices, LoadError, OpenError, Question, ReadOptions, Trace, TraceSpec,
-};
 use quorate_sim::presets::{self, Preset};
 use quorate_sim::{Lab, Mutant, Scenario, ScenarioError};
+use quorate_traces::{
+    Answer, Choice, Choices, LoadError, OpenError, Question, ReadOptions, Trace, TraceSpec,
+};
 
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};

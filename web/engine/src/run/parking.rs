@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_sim::Mutant;
-use quorate_sim::load::Trace;
+use quorate_traces::Trace;
 
 use super::Engine;
 use super::driver::{Driver, Mode};

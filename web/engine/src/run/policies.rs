@@ -6,8 +6,8 @@
 use quorate::Micros;
 use quorate::autoscale::{Policy, Strategy};
 use quorate_sim::intervention::{FleetSample, Timed, Totals, load_at};
-use quorate_sim::load::LoadCurve;
 use quorate_sim::{DecisionView, Recording, Scenario, World};
+use quorate_traces::LoadCurve;
 
 use super::Engine;
 use super::driver::Mode;

@@ -2,8 +2,8 @@
 
 use quorate::autoscale::Policy;
 use quorate::{Micros, NodeId};
-use quorate_sim::load::LoadSpec;
 use quorate_sim::{Action, Mutant, Scenario, TimedAction, presets};
+use quorate_traces::LoadSpec;
 
 use super::driver::Mode;
 use super::stories::script::{self, MILK, N1};

@@ -3,7 +3,7 @@
 use quorate::Micros;
 use quorate_sim::Scenario;
 use quorate_sim::intervention::Intervention;
-use quorate_sim::load::LoadSpec;
+use quorate_traces::LoadSpec;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{N1, cluster, steady, with_fleet};

@@ -1,8 +1,8 @@
 //! Building blocks for the chapters' scenarios.
 
 use quorate::{Micros, NodeId};
-use quorate_sim::load::LoadSpec;
 use quorate_sim::{Action, Scenario, TimedAction};
+use quorate_traces::LoadSpec;
 
 use crate::builder::COUNTS_REQUESTS;
 use crate::protocol::Fleet;

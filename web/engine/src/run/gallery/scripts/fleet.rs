@@ -2,8 +2,8 @@
 
 use quorate::Micros;
 use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdSettings};
-use quorate_sim::load::LoadSpec;
 use quorate_sim::{Action, Scenario};
+use quorate_traces::LoadSpec;
 
 use super::{N2, script};
 
