@@ -8,8 +8,8 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use quorate_base::{Micros, NodeId};
 use quorate_crdt::{
-    Answer, GCounter, Greeting, LoadError, LwwRegister, News, OrSet, PnCounter, PruneOptions,
-    ReplicaId, Replicated,
+    Answer, GCounter, Greeting, LoadError, LwwRegister, OrSet, PnCounter, PruneOptions, ReplicaId,
+    Replicated, Update,
 };
 use serde_json::{Value, json};
 
@@ -111,7 +111,7 @@ impl<T: Replicated> Type<T> {
                 bytes if Answer::is_answer(&bytes) => {
                     drop(replica.accept(&Answer::decode(&bytes)?)?);
                 }
-                bytes => drop(replica.join(&News::decode(&bytes)?)?),
+                bytes => drop(replica.join(&Update::decode(&bytes)?)?),
             },
             ["encode"] => return Ok(base64(replica.encode())),
             ["show", saved] => return Ok((self.show)(&(self.decode)(&STANDARD.decode(saved)?)?)),

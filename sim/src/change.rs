@@ -38,7 +38,7 @@ pub struct Change<'a> {
     /// The effects that the step returned.
     pub effects: &'a Effects,
     /// The bytes of its tombstones before the step.
-    pub journal_before: usize,
+    pub tombstones_before: usize,
     /// The pruning settings.
     pub settings: &'a PruneSpec,
     /// Whether the replica was told to prune everything, regardless of the settings.

@@ -395,7 +395,7 @@ fn replica_view(
         });
     let mut buried = BTreeSet::new();
     let mut removals: Vec<_> = store
-        .journal()
+        .tombstones()
         .filter(|record| record.path.is_under(&root) && !store.is_live_under(&record.path))
         .collect();
     removals.sort_unstable_by_key(|record| (std::cmp::Reverse(record.at), record.dot));
@@ -421,7 +421,7 @@ fn replica_view(
         bytes: BytesView {
             live: size.content + size.dots,
             context: size.context,
-            journal: size.journal,
+            journal: size.tombstones,
         },
     }
 }

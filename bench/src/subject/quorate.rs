@@ -78,7 +78,7 @@ impl Subject for Quorate {
     }
 
     fn full_message(&mut self) -> Vec<u8> {
-        self.set.store().news_since(None).bytes
+        self.set.store().update_since(None).bytes
     }
 
     fn receive_full(&mut self, message: &[u8]) {
@@ -109,7 +109,7 @@ impl Subject for Quorate {
     /// The other forgets first what it would know the difference by: the whole states have to be joined.
     fn join(&mut self, other: &mut Self) {
         let all = other.set.context().clone();
-        other.set.store_mut().raise_floor(&all);
+        other.set.store_mut().raise_horizon(&all);
         self.catch_up(other);
     }
 

@@ -4,7 +4,8 @@ use alloc::vec::Vec;
 
 use super::version_vector::Bounds;
 use super::{
-    Dot, Epoch, ForeignEvent, Kills, Live, Path, Payload, Record, ReplicaId, Table, VersionVector,
+    Dot, Epoch, ForeignEvent, Live, Path, Payload, Removes, ReplicaId, Table, Tombstone,
+    VersionVector,
 };
 use crate::Micros;
 
@@ -63,7 +64,7 @@ pub struct Delta {
     /// The live events between `since` and `upto`, sorted by dot.
     pub live: Vec<LiveEvent>,
     /// The tombstones of the events between `since` and `upto`, sorted by dot.
-    pub records: Vec<Record>,
+    pub tombstones: Vec<Tombstone>,
 }
 
 /// The whole state of a replica, sent to a receiver that is behind the sender's pruning horizon.
@@ -80,9 +81,9 @@ pub struct FullState {
     /// All live events, sorted by dot.
     pub live: Vec<LiveEvent>,
     /// The sender's pruning horizon: tombstones up to this version may have been pruned.
-    pub floor: VersionVector,
-    /// The sender's tombstones above `floor`, sorted by dot.
-    pub records: Vec<Record>,
+    pub horizon: VersionVector,
+    /// The sender's tombstones above `horizon`, sorted by dot.
+    pub tombstones: Vec<Tombstone>,
 }
 
 /// The reason why a delta or a full state was rejected. The state is unchanged.
@@ -151,11 +152,11 @@ pub enum ApplyError {
     },
     /// A tombstone removes no events.
     #[error("the tombstone {dot} removes nothing")]
-    EmptyRecord {
+    EmptyTombstone {
         /// The ID of the empty tombstone.
         dot: Dot,
     },
-    /// A delta's `upto` does not cover its `since`, or a full state's `context` does not cover its `floor`.
+    /// A delta's `upto` does not cover its `since`, or a full state's `context` does not cover its `horizon`.
     #[error("the delta ends before it begins")]
     CrossedBounds,
     /// The update has events from a replica that was closed, or never admitted to the membership table.
@@ -166,7 +167,7 @@ pub enum ApplyError {
     },
     /// The update lists an event as live, and also has a tombstone that removes it.
     #[error("{dot} is listed as both live and removed")]
-    KilledLive {
+    RemovedLive {
         /// The ID of the event that is both live and removed.
         dot: Dot,
     },
@@ -177,15 +178,15 @@ pub enum ApplyError {
 
 impl Delta {
     /// Returns the dots that the delta's tombstones remove, sorted and without duplicates.
-    pub(super) fn removed_dots(&self) -> Kills {
-        if let [only] = &self.records[..] {
-            return only.kills.clone();
+    pub(super) fn removed_dots(&self) -> Removes {
+        if let [only] = &self.tombstones[..] {
+            return only.removes.clone();
         }
         let mut dots = Vec::new();
-        for record in &self.records {
-            dots.extend_from_slice(&record.kills);
+        for tombstone in &self.tombstones {
+            dots.extend_from_slice(&tombstone.removes);
         }
-        let mut dots = Kills::from_iter(dots).to_vec();
+        let mut dots = Removes::from_iter(dots).to_vec();
         dots.dedup();
         dots.into()
     }
@@ -197,17 +198,17 @@ impl Delta {
         }
         let live = self.live.iter().map(|event| event.dot);
         validate_dots(live, in_interval(&self.since, &self.upto))?;
-        if self.records.is_empty() {
+        if self.tombstones.is_empty() {
             return Ok(());
         }
-        validate_records(&self.records, in_interval(&self.since, &self.upto))?;
+        validate_tombstones(&self.tombstones, in_interval(&self.since, &self.upto))?;
         let in_interval = in_interval(&self.since, &self.upto);
         let is_live = |dot: &Dot| {
             self.live
                 .binary_search_by_key(dot, |event| event.dot)
                 .is_ok_and(|index| !self.live[index].is_text())
         };
-        validate_removed_not_live(&self.records, is_live, in_interval)
+        validate_removed_not_live(&self.tombstones, is_live, in_interval)
     }
 
     /// Runs the checks that need no local state. `table` is the membership table of the delta's epoch.
@@ -215,7 +216,7 @@ impl Delta {
         self.validate_shape()?;
         validate_entries(&self.upto, table)?;
         let mut seen = Bounds::new(|replica| table.seen_upto(replica, &self.upto));
-        validate_removed_are_seen(&self.records, |dot| seen.contains(dot))
+        validate_removed_are_seen(&self.tombstones, |dot| seen.contains(dot))
     }
 }
 
@@ -236,12 +237,12 @@ impl FullState {
         live: impl Iterator<Item = Dot>,
         is_live: impl Fn(&Dot) -> bool,
     ) -> Result<(), ApplyError> {
-        if !self.context.covers(&self.floor) {
+        if !self.context.covers(&self.horizon) {
             return Err(ApplyError::CrossedBounds);
         }
         validate_dots(live, |_| true)?;
-        validate_records(&self.records, in_interval(&self.floor, &self.context))?;
-        validate_removed_not_live(&self.records, is_live, |_| true)
+        validate_tombstones(&self.tombstones, in_interval(&self.horizon, &self.context))?;
+        validate_removed_not_live(&self.tombstones, is_live, |_| true)
     }
 
     /// Runs the checks that need no local state. `table` is the membership table of the sender's epoch.
@@ -261,7 +262,7 @@ impl FullState {
     ) -> Result<(), ApplyError> {
         match live.find(|&dot| !seen(dot)) {
             Some(dot) => Err(ApplyError::OutsideContext { dot }),
-            None => validate_removed_are_seen(&self.records, seen),
+            None => validate_removed_are_seen(&self.tombstones, seen),
         }
     }
 }
@@ -274,13 +275,16 @@ fn in_interval(since: &VersionVector, upto: &VersionVector) -> impl FnMut(Dot) -
     move |dot| !since.contains(dot) && upto.contains(dot)
 }
 
-fn validate_records(records: &[Record], inside: impl FnMut(Dot) -> bool) -> Result<(), ApplyError> {
-    validate_dots(records.iter().map(|record| record.dot), inside)?;
-    for record in records {
-        if record.kills.is_empty() {
-            return Err(ApplyError::EmptyRecord { dot: record.dot });
+fn validate_tombstones(
+    tombstones: &[Tombstone],
+    inside: impl FnMut(Dot) -> bool,
+) -> Result<(), ApplyError> {
+    validate_dots(tombstones.iter().map(|tombstone| tombstone.dot), inside)?;
+    for tombstone in tombstones {
+        if tombstone.removes.is_empty() {
+            return Err(ApplyError::EmptyTombstone { dot: tombstone.dot });
         }
-        validate_dots(record.kills.iter().copied(), |_| true)?;
+        validate_dots(tombstone.removes.iter().copied(), |_| true)?;
     }
     Ok(())
 }
@@ -290,13 +294,15 @@ fn validate_records(records: &[Record], inside: impl FnMut(Dot) -> bool) -> Resu
 ///
 /// Dots for which `may_be_listed` returns false are skipped without a search.
 fn validate_removed_not_live(
-    records: &[Record],
+    tombstones: &[Tombstone],
     is_live: impl Fn(&Dot) -> bool,
     mut may_be_listed: impl FnMut(Dot) -> bool,
 ) -> Result<(), ApplyError> {
-    let mut removed = records.iter().flat_map(|record| record.kills.iter());
+    let mut removed = tombstones
+        .iter()
+        .flat_map(|tombstone| tombstone.removes.iter());
     match removed.find(|&dot| may_be_listed(*dot) && is_live(dot)) {
-        Some(&dot) => Err(ApplyError::KilledLive { dot }),
+        Some(&dot) => Err(ApplyError::RemovedLive { dot }),
         None => Ok(()),
     }
 }
@@ -316,10 +322,12 @@ pub(super) fn validate_entries(vector: &VersionVector, table: &Table) -> Result<
 /// Checks that the sender has seen every dot that a tombstone removes. A replica can remove only events that it has
 /// seen, so a version vector that contains a removal must also contain the removed events.
 fn validate_removed_are_seen(
-    records: &[Record],
+    tombstones: &[Tombstone],
     mut seen: impl FnMut(Dot) -> bool,
 ) -> Result<(), ApplyError> {
-    let mut removed = records.iter().flat_map(|record| record.kills.iter());
+    let mut removed = tombstones
+        .iter()
+        .flat_map(|tombstone| tombstone.removes.iter());
     match removed.find(|&&dot| !seen(dot)) {
         Some(&dot) => Err(ApplyError::OutsideContext { dot }),
         None => Ok(()),

@@ -42,7 +42,7 @@ pub struct Greeting {
 #[non_exhaustive]
 pub struct Answer {
     /// The update that the requesting replica lacks.
-    pub news: News,
+    pub update: Update,
     /// A hash of the responding replica's live events, computed as in a sync request.
     pub content: u64,
     /// The time of each author's last event before the delta, used to detect a reused replica ID.
@@ -54,7 +54,7 @@ pub struct Answer {
 
 /// An update: either a delta or a full state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum News {
+pub enum Update {
     /// Only the events after a given version.
     Delta(Delta),
     /// The sender's whole state.
@@ -105,7 +105,7 @@ pub enum ReconcileError {
     },
 }
 
-impl News {
+impl Update {
     /// Returns the membership epoch in which the update was created.
     pub(super) fn epoch(&self) -> Epoch {
         match self {
@@ -133,8 +133,8 @@ impl News {
                 epoch: delta.epoch,
                 context: delta.upto,
                 live: delta.live,
-                floor: delta.since,
-                records: delta.records,
+                horizon: delta.since,
+                tombstones: delta.tombstones,
             }),
         }
     }

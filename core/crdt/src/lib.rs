@@ -38,7 +38,7 @@
 //! # Events and version vectors
 //!
 //! Every edit that changes something is an [`Event`]. Its ID is a [`Dot`]: the [`ReplicaId`] of its author and a
-//! counter without gaps. An event lists the dots that it supersedes (its [`Kills`]), which are those that were live
+//! counter without gaps. An event lists the dots that it supersedes (its [`Removes`]), which are those that were live
 //! under its [`Path`] when it was made. The state is therefore a function of the set `C` of events that a replica
 //! has seen:
 //!
@@ -120,9 +120,9 @@ use quorate_base::{Micros, NodeId, Random, codec};
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};
 pub use doc::Doc;
 pub use dot::{Dot, ReplicaId};
-pub use encoding::{EncodingError, NewsBytes, Session, SessionError};
-pub use event::{Event, ForeignEvent, Kills, Live, Payload, Record, Write};
-pub use greeting::{Answer, AnswerError, Greeting, News, ReconcileError};
+pub use encoding::{EncodingError, Session, SessionError, UpdateBytes};
+pub use event::{Event, ForeignEvent, Live, Payload, Removes, Tombstone, Write};
+pub use greeting::{Answer, AnswerError, Greeting, ReconcileError, Update};
 pub use membership::*;
 pub use path::{Path, PathError, PathRef};
 pub use replica::*;

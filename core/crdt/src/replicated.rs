@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::{
     Answer, AnswerError, ApplyError, Delta, FullState, Greeting, Layout, LiveEvent, MergeReport,
-    News, NewsBytes, PruneOptions, PruneReport, PruneTrigger, ReconcileError, ReplicaId, Store,
+    PruneOptions, PruneReport, PruneTrigger, ReconcileError, ReplicaId, Store, Update, UpdateBytes,
     VersionVector,
 };
 use crate::Micros;
@@ -72,7 +72,7 @@ pub trait Replicated: Layout {
     }
 
     /// Creates an encoded sync response, in about half the time of [`answer`](Self::answer) followed by encoding.
-    fn answer_bytes(&mut self, greeting: &Greeting) -> Option<NewsBytes> {
+    fn answer_bytes(&mut self, greeting: &Greeting) -> Option<UpdateBytes> {
         if self.store().has_same_state(greeting) {
             self.confirmed();
         }
@@ -86,8 +86,8 @@ pub trait Replicated: Layout {
     /// Fails if the response shows that two different events have the same ID, or if its update cannot be merged.
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
         self.store().check_dot_reuse(answer, |_, _| Some(0))?;
-        let report = self.join(&answer.news)?;
-        if self.context() == answer.news.context() {
+        let report = self.join(&answer.update)?;
+        if self.context() == answer.update.context() {
             self.confirmed();
         }
         Ok(report)
@@ -174,10 +174,10 @@ pub trait Replicated: Layout {
     ///
     /// Fails in the same cases as [`apply`](Self::apply) for a delta, and [`apply_full`](Self::apply_full) for a full
     /// state.
-    fn join(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
-        match news {
-            News::Delta(delta) => self.apply(delta),
-            News::Full(full) => self.apply_full(full),
+    fn join(&mut self, update: &Update) -> Result<MergeReport, ApplyError> {
+        match update {
+            Update::Delta(delta) => self.apply(delta),
+            Update::Full(full) => self.apply_full(full),
         }
     }
 

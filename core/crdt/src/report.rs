@@ -17,11 +17,11 @@ pub struct MergeReport {
     /// The IDs of the newly received events that are live after the merge, sorted.
     pub inserted: Vec<Dot>,
     /// The IDs of the live events that the merge removed or superseded, ordered like `added`.
-    pub killed: Vec<Dot>,
+    pub removed_dots: Vec<Dot>,
     /// The number of events that this replica had not seen before.
     pub new_events: u64,
     /// The number of tombstones that the merge pruned, by advancing the pruning horizon or by automatic pruning.
-    pub records_pruned: usize,
+    pub tombstones_pruned: usize,
 }
 
 impl MergeReport {
@@ -37,7 +37,7 @@ impl MergeReport {
     pub fn is_empty(&self) -> bool {
         self.new_events == 0
             && self.inserted.is_empty()
-            && self.killed.is_empty()
-            && self.records_pruned == 0
+            && self.removed_dots.is_empty()
+            && self.tombstones_pruned == 0
     }
 }

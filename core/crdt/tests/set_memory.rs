@@ -44,7 +44,7 @@ fn an_element_takes_32_bytes_beyond_itself_and_gives_them_back() {
         set.remove(Micros::from_secs(ELEMENTS), &name(at)).unwrap();
     }
     let all = set.context().clone();
-    set.store_mut().raise_floor(&all);
+    set.store_mut().raise_horizon(&all);
     assert!(held() < full / 20, "{} of {full}", held());
 }
 

@@ -132,12 +132,12 @@ fn pn_counter(counter: &PnCounter) -> Value {
 fn store(store: &Store) -> Value {
     let context = store.context().iter();
     let context = context.map(|(replica, counter)| (replica.to_string(), json!(counter)));
-    let removals = store.journal().map(|record| {
-        let kills = record.kills.iter().map(ToString::to_string);
+    let removals = store.tombstones().map(|tombstone| {
+        let removes = tombstone.removes.iter().map(ToString::to_string);
         json!([
-            record.dot.to_string(),
-            record.at.0,
-            kills.collect::<Vec<_>>()
+            tombstone.dot.to_string(),
+            tombstone.at.0,
+            removes.collect::<Vec<_>>()
         ])
     });
     json!({

@@ -194,7 +194,7 @@ impl Node {
         // Their lists have room to grow.
         let bytes = |store: &Store| {
             let size = store.size();
-            3 * (size.content + size.dots + size.context + size.journal)
+            3 * (size.content + size.dots + size.context + size.tombstones)
         };
         let peers = self.machine.table().active().count();
         let reports = peers * peers * size_of::<(ReplicaId, u64)>();

@@ -37,7 +37,10 @@ impl Node {
         let activity = env.set_activity.as_ref();
         let is_watched = activity.is_some_and(|it| it.wants_merge(env.now, replica.store()));
         let before = is_watched.then(|| Before::of(replica.store(), &input));
-        let journal_before = env.watcher.as_ref().map(|_| replica.store().size().journal);
+        let tombstones_before = env
+            .watcher
+            .as_ref()
+            .map(|_| replica.store().size().tombstones);
         let effects = env.accepted(self.id, replica.step(now, input))?;
         // Most steps compare digests or take an acknowledgement. Their list of messages keeps its room.
         if effects.persist.is_none() && !is_change(effects) {
@@ -50,7 +53,7 @@ impl Node {
             let step = Step { at, event, node };
             activity.note(step, before.flatten(), replica.store(), &effects);
         }
-        if let (Some(watcher), Some(journal_before)) = (&mut env.watcher, journal_before)
+        if let (Some(watcher), Some(tombstones_before)) = (&mut env.watcher, tombstones_before)
             && is_change(&effects)
         {
             watcher.on_change(&Change {
@@ -58,7 +61,7 @@ impl Node {
                 node: self.id,
                 replica,
                 effects: &effects,
-                journal_before,
+                tombstones_before,
                 settings: &env.scenario.sets.prune,
                 is_forced: env.is_pruning_forced,
                 sender: from.map(|node| (node, env.sync_sent_at)),
@@ -135,29 +138,34 @@ impl Node {
     }
 
     /// Tells the observer what was touched in the sets, and which events are dead. It looks at the table, too.
-    pub(crate) fn observe_change(&self, env: &mut Environment, touched: Vec<Path>, killed: &[Dot]) {
+    pub(crate) fn observe_change(
+        &self,
+        env: &mut Environment,
+        touched: Vec<Path>,
+        removed: &[Dot],
+    ) {
         if let Some(replica) = &self.replica {
             let (sets, ledger) = env.sets();
-            sets.changed(ledger, self.id, replica.store(), touched, killed);
+            sets.changed(ledger, self.id, replica.store(), touched, removed);
         }
     }
 
     fn observe_sets(&self, env: &mut Environment, effects: &Effects) {
-        let (mut touched, mut killed): (Vec<Path>, Vec<Dot>) = (Vec::new(), Vec::new());
+        let (mut touched, mut removed): (Vec<Path>, Vec<Dot>) = (Vec::new(), Vec::new());
         if let Some(event) = &effects.event {
             let (sets, ledger) = env.sets();
             sets.made(ledger, self.id, event);
             touched.push(event.path.clone());
-            killed.extend(event.kills.iter());
+            removed.extend(event.removes.iter());
         }
         for report in &effects.merged {
             touched.extend(report.added.iter().chain(&report.removed).cloned());
-            killed.extend(&report.killed);
+            removed.extend(&report.removed_dots);
         }
         if !is_change(effects) {
             return;
         }
-        self.observe_change(env, touched, &killed);
+        self.observe_change(env, touched, &removed);
         if let (Some(replica), Some(certificate)) = (&self.replica, &effects.certificate) {
             let (sets, ledger) = env.sets();
             sets.pruned(ledger, self.id, replica.store(), certificate);

@@ -14,7 +14,7 @@ const LONGEST_NAME: usize = 16;
 /// The net effect of a delta on the set. If it has none, the other value that it updates.
 pub(crate) fn of_delta(delta: &Delta) -> String {
     of_set_delta(delta).unwrap_or_else(|| {
-        let removed = delta.records.iter().map(|record| &record.path);
+        let removed = delta.tombstones.iter().map(|tombstone| &tombstone.path);
         match removed
             .chain(delta.live.iter().map(|event| &event.path))
             .min()
@@ -28,7 +28,10 @@ pub(crate) fn of_delta(delta: &Delta) -> String {
 
 /// The net effect of a delta on the set, if it has one.
 pub(crate) fn of_set_delta(delta: &Delta) -> Option<String> {
-    let removed = delta.records.iter().map(|record| (&record.path, false));
+    let removed = delta
+        .tombstones
+        .iter()
+        .map(|tombstone| (&tombstone.path, false));
     let added = delta.live.iter().map(|event| (&event.path, true));
     // An add that supersedes another has a record too, so the adds come last and overwrite it.
     let mut paths: BTreeMap<PathRef<'_>, bool> = BTreeMap::new();

@@ -10,7 +10,7 @@ mod observe;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate::crdt::{Effects, Record, Store};
+use quorate::crdt::{Effects, Store, Tombstone};
 use quorate::{Micros, NodeId};
 
 pub use merge::{Item, Merge, Operand, Outcome, Rule};
@@ -86,19 +86,19 @@ pub struct Prune {
 
 /// Returns the records that `store` keeps of removals from the replicated set, also for an element that another add
 /// keeps in the set.
-pub fn removals(store: &Store) -> Vec<&Record> {
+pub fn removals(store: &Store) -> Vec<&Tombstone> {
     let set = set_path();
-    let mut records: Vec<_> = store
-        .journal()
+    let mut tombstones: Vec<_> = store
+        .tombstones()
         .filter(|it| it.path.is_under(&set))
         .collect();
     // An add that supersedes another has a record too. Unlike a removal, it is live, or was superseded in turn.
-    let superseded: BTreeSet<_> = records
+    let superseded: BTreeSet<_> = tombstones
         .iter()
-        .flat_map(|it| it.kills.iter().copied())
+        .flat_map(|it| it.removes.iter().copied())
         .collect();
-    records.retain(|it| store.get(it.dot).is_none() && !superseded.contains(&it.dot));
-    records
+    tombstones.retain(|it| store.get(it.dot).is_none() && !superseded.contains(&it.dot));
+    tombstones
 }
 
 /// Where and when a replica took a step.

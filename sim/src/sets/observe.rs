@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use quorate::NodeId;
 use quorate::crdt::{
-    Change, Dot, Effects, Input, Path, PathRef, Record, Store, SyncMessage, VersionVector,
+    Change, Dot, Effects, Input, Path, PathRef, Store, SyncMessage, Tombstone, VersionVector,
 };
 
 use super::{Item, Merge, Operand, Outcome, Rule, Step};
@@ -31,8 +31,8 @@ struct Element<'a> {
     received: Vec<Dot>,
     after: Vec<Dot>,
     /// Its journal records in the message, and at the replica afterwards.
-    received_records: Vec<&'a Record>,
-    records: Vec<&'a Record>,
+    received_tombstones: Vec<&'a Tombstone>,
+    tombstones: Vec<&'a Tombstone>,
 }
 
 /// The updates that a step applied, by element.
@@ -79,7 +79,7 @@ impl Before {
             return None;
         }
         let changes_elements = ranked.iter().any(|(_, it, _)| it.before != it.after);
-        let is_received = |it: &Element<'_>| it.received.len() + it.received_records.len() > 0;
+        let is_received = |it: &Element<'_>| it.received.len() + it.received_tombstones.len() > 0;
         let received_len = ranked.iter().filter(|(_, it, _)| is_received(it)).count();
         ranked.sort_by_key(|(_, it, rule)| {
             Reverse((rule.map(|(rule, _)| rule.weight()), !it.after.is_empty()))
@@ -100,15 +100,15 @@ impl Before {
             });
         for (path, it, _) in ranked {
             let known = it
-                .removals(&it.records)
+                .removals(&it.tombstones)
                 .rfind(|it| self.version.contains(it.dot));
             local.push(path, &it.before, known);
             message.push(
                 path,
                 &it.received,
-                it.removals(&it.received_records).next_back(),
+                it.removals(&it.received_tombstones).next_back(),
             );
-            result.push(path, &it.after, it.removals(&it.records).next_back());
+            result.push(path, &it.after, it.removals(&it.tombstones).next_back());
         }
         let paths = store.paths_from(&set);
         let result_len = paths.take_while(|path| path.is_under(set.as_ref())).count();
@@ -141,9 +141,11 @@ impl Before {
         store: &'a Store,
         set: &'a Path,
     ) {
-        let records = store.journal().filter(|record| record.path.is_under(set));
+        let tombstones = store
+            .tombstones()
+            .filter(|tombstone| tombstone.path.is_under(set));
         let live = self.live.iter().map(|(path, _)| path).take(MOST_ELEMENTS);
-        let removed = records.clone().map(|it| &it.path).take(MOST_ELEMENTS);
+        let removed = tombstones.clone().map(|it| &it.path).take(MOST_ELEMENTS);
         for path in live.chain(removed) {
             elements.entry(path.as_ref()).or_default();
         }
@@ -157,9 +159,9 @@ impl Before {
                 element.after.push(add.dot);
             }
         }
-        for record in records {
-            if let Some(element) = elements.get_mut(&record.path.as_ref()) {
-                element.records.push(record);
+        for tombstone in tombstones {
+            if let Some(element) = elements.get_mut(&tombstone.path.as_ref()) {
+                element.tombstones.push(tombstone);
             }
         }
     }
@@ -170,11 +172,11 @@ impl<'a> Received<'a> {
     fn of(effects: &'a Effects, set: &Path) -> Self {
         let mut received = Self::default();
         for change in effects.persist.iter().flat_map(|persist| &persist.changes) {
-            let (live, records, version) = match change {
-                Change::Delta(delta) => (&delta.live, &delta.records, &delta.upto),
+            let (live, tombstones, version) = match change {
+                Change::Delta(delta) => (&delta.live, &delta.tombstones, &delta.upto),
                 Change::Full(full) | Change::Readmitted { full, .. } => {
                     received.is_full_state = true;
-                    (&full.live, &full.records, &full.context)
+                    (&full.live, &full.tombstones, &full.context)
                 }
                 _ => continue,
             };
@@ -182,10 +184,15 @@ impl<'a> Received<'a> {
             for add in live.iter().filter(|add| add.path.is_under(set)) {
                 received.element(&add.path).received.push(add.dot);
             }
-            for record in records.iter().filter(|record| record.path.is_under(set)) {
-                let element = received.element(&record.path);
-                element.received.retain(|add| !record.kills.contains(add));
-                element.received_records.push(record);
+            for tombstone in tombstones
+                .iter()
+                .filter(|tombstone| tombstone.path.is_under(set))
+            {
+                let element = received.element(&tombstone.path);
+                element
+                    .received
+                    .retain(|add| !tombstone.removes.contains(add));
+                element.received_tombstones.push(tombstone);
             }
         }
         // A full state removes an element by not listing it.
@@ -204,7 +211,7 @@ impl<'a> Received<'a> {
 impl<'a> Element<'a> {
     /// The rule that applied and the add that it is about, unless the merge brought nothing new for this element.
     fn rule(&self, local: &VersionVector, sender: &VersionVector) -> Option<(Rule, Dot)> {
-        let mut removals = self.removals(&self.received_records);
+        let mut removals = self.removals(&self.received_tombstones);
         let removal = removals.rfind(|removal| !local.contains(removal.dot));
         let is_new = |add: &&Dot| !self.before.contains(add);
         let new_add = self.after.iter().find(is_new);
@@ -215,7 +222,8 @@ impl<'a> Element<'a> {
             }
             (None, None) => {
                 let stale = self.received.first().map(|add| (Rule::StaysRemoved, *add));
-                let absent = |it: &Record| (Rule::AlreadyAbsent { removal: it.dot }, it.kills[0]);
+                let absent =
+                    |it: &Tombstone| (Rule::AlreadyAbsent { removal: it.dot }, it.removes[0]);
                 stale.or(removal.map(absent))
             }
             (Some(_), _) if self.before == self.after && removal.is_none() => None,
@@ -235,36 +243,44 @@ impl<'a> Element<'a> {
     /// A removal that had seen the add would have removed it. The add had not seen the removal if one side holds the
     /// add without the removal, or if both superseded the same earlier add.
     fn conflict(&self, local: &VersionVector, sender: &VersionVector) -> Option<(Rule, Dot)> {
-        let is_conflict = |add: &Dot, removal: &Record| {
-            let is_rival = |record: &&Record| {
-                record.dot == *add && record.kills.iter().any(|dot| removal.kills.contains(dot))
+        let is_conflict = |add: &Dot, removal: &Tombstone| {
+            let is_rival = |tombstone: &&Tombstone| {
+                tombstone.dot == *add
+                    && tombstone
+                        .removes
+                        .iter()
+                        .any(|dot| removal.removes.contains(dot))
             };
             if self.before.contains(add) {
                 !local.contains(removal.dot)
             } else {
-                !sender.contains(removal.dot) || self.records.iter().any(is_rival)
+                !sender.contains(removal.dot) || self.tombstones.iter().any(is_rival)
             }
         };
-        self.removals(&self.records).rev().find_map(|removal| {
+        self.removals(&self.tombstones).rev().find_map(|removal| {
             let add = self.after.iter().find(|add| is_conflict(add, removal))?;
-            let (removal, removed) = (removal.dot, removal.kills[0]);
+            let (removal, removed) = (removal.dot, removal.removes[0]);
             Some((Rule::AddWins { removal, removed }, *add))
         })
     }
 
-    /// The removals among `records`. The other records belong to adds, which are live or were removed in turn.
-    fn removals(&self, records: &[&'a Record]) -> impl DoubleEndedIterator<Item = &'a Record> {
-        records.iter().copied().filter(|record| {
-            let mut all = self.records.iter().chain(&self.received_records);
-            let is_live = self.after.contains(&record.dot) || self.received.contains(&record.dot);
-            !is_live && !all.any(|other| other.kills.contains(&record.dot))
+    /// The removals among `tombstones`. The other records belong to adds, which are live or were removed in turn.
+    fn removals(
+        &self,
+        tombstones: &[&'a Tombstone],
+    ) -> impl DoubleEndedIterator<Item = &'a Tombstone> {
+        tombstones.iter().copied().filter(|tombstone| {
+            let mut all = self.tombstones.iter().chain(&self.received_tombstones);
+            let is_live =
+                self.after.contains(&tombstone.dot) || self.received.contains(&tombstone.dot);
+            !is_live && !all.any(|other| other.removes.contains(&tombstone.dot))
         })
     }
 }
 
 impl Operand {
     /// Lists an element if it has adds, and its tombstone if it has a removal.
-    fn push(&mut self, path: PathRef<'_>, adds: &[Dot], removal: Option<&Record>) {
+    fn push(&mut self, path: PathRef<'_>, adds: &[Dot], removal: Option<&Tombstone>) {
         let item = |dots, removed: Option<Dot>| Item {
             element: element_of(path),
             dots,
@@ -274,7 +290,7 @@ impl Operand {
         self.items
             .extend((!adds.is_empty()).then(|| item(adds.to_vec(), None)));
         self.items
-            .extend(removal.map(|it| item(vec![it.dot], Some(it.kills[0]))));
+            .extend(removal.map(|it| item(vec![it.dot], Some(it.removes[0]))));
     }
 
     fn live_len(&self) -> usize {

@@ -54,9 +54,11 @@ fn check_dot_invariants(store: &Store) {
     let (live, duplicate) = Spans::with_duplicate(&live);
     assert_eq!(duplicate, None, "two live events have one dot");
     assert!(live.iter().all(|span| store.context().contains(span.end())));
-    assert!(store.context().covers(store.floor()));
-    for record in store.journal() {
-        assert!(store.context().contains(record.dot) && !store.floor().contains(record.dot));
+    assert!(store.context().covers(store.horizon()));
+    for tombstone in store.tombstones() {
+        assert!(
+            store.context().contains(tombstone.dot) && !store.horizon().contains(tombstone.dot)
+        );
     }
 }
 

@@ -4,7 +4,7 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use super::live::LiveEvents;
-use crate::{Delta, Epoch, Live, Record, ReplicaId, Store, VersionVector};
+use crate::{Delta, Epoch, Live, ReplicaId, Store, Tombstone, VersionVector};
 
 /// The fields of a [`Delta`], with borrowed events and tombstones.
 #[derive(Debug)]
@@ -17,7 +17,7 @@ pub(super) struct DeltaView<'a> {
     pub(super) upto: &'a VersionVector,
     pub(super) live: LiveEvents<'a>,
     /// The tombstones.
-    pub(super) records: Vec<&'a Record>,
+    pub(super) tombstones: Vec<&'a Tombstone>,
 }
 
 impl<'a> DeltaView<'a> {
@@ -29,7 +29,7 @@ impl<'a> DeltaView<'a> {
             since: Cow::Borrowed(&delta.since),
             upto: &delta.upto,
             live: LiveEvents::of(delta.live.iter().map(Live::from)),
-            records: delta.records.iter().collect(),
+            tombstones: delta.tombstones.iter().collect(),
         }
     }
 
@@ -49,7 +49,7 @@ impl<'a> DeltaView<'a> {
             },
             upto: context,
             live: LiveEvents::of(store.live_beyond(since)),
-            records: store.records_beyond(since).collect(),
+            tombstones: store.tombstones_beyond(since).collect(),
         })
     }
 }

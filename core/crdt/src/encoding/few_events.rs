@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 
 use super::columns::{MIN_PACKED_LEN, zigzag};
-use super::one_event::{EMPTY_JOURNAL, put_header};
+use super::one_event::{EMPTY_TOMBSTONE_SECTION, put_header};
 use crate::Delta;
 use crate::codec::put_varint;
 use crate::path::END;
@@ -24,9 +24,9 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     let (events, len) = (&delta.live[..], delta.live.len());
     let replica = events.first()?.dot.replica;
     let (since_counter, upto_counter) = (delta.since.get(replica), delta.upto.get(replica));
-    // Require few events, no tombstones (`records`), and version vectors that list no other replica.
+    // Require few events, no tombstones, and version vectors that list no other replica.
     let is_small = len < MIN_PACKED_LEN
-        && delta.records.is_empty()
+        && delta.tombstones.is_empty()
         && (delta.upto.len(), delta.since.len()) == (1, usize::from(since_counter > 0))
         && since_counter < upto_counter;
     is_small.then_some(())?;
@@ -87,7 +87,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         put_varint(out, zigzag(event.at.0.wrapping_sub(time)));
         time = event.at.0;
     }
-    out.extend_from_slice(&EMPTY_JOURNAL);
+    out.extend_from_slice(&EMPTY_TOMBSTONE_SECTION);
     Some(())
 }
 

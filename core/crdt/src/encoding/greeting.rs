@@ -7,7 +7,7 @@ use super::replicas::{DecodedTable, ReplicaTable, put_counters, read_replica};
 use super::sync::read_hash;
 use crate::Micros;
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink as _, put_bytes, put_varint};
-use crate::greeting::{Answer, Greeting, News};
+use crate::greeting::{Answer, Greeting, Update};
 use crate::{Delta, Epoch, FullState, NodeId, ReplicaId, VersionVector};
 
 /// The first byte of a sync request's body. [`SyncMessage`](crate::SyncMessage) uses the same kind of frame with tags
@@ -83,7 +83,7 @@ impl Answer {
     pub fn encode(&self) -> Vec<u8> {
         put_answer(
             self.content,
-            &self.news.encode(),
+            &self.update.encode(),
             self.follows.iter().copied(),
         )
     }
@@ -97,11 +97,11 @@ impl Answer {
         let mut reader = codec::unframe(Kind::Sync, bytes)?;
         expect_tag(&mut reader, ANSWER, "a sync response")?;
         let content = read_hash(&mut reader)?;
-        let news = News::decode(reader.bytes()?)?;
+        let update = Update::decode(reader.bytes()?)?;
         // A delta is followed by one time per base dot. See `put_answer`.
-        let base_dot_count = match &news {
-            News::Delta(delta) => delta.base_dots().count(),
-            News::Full(_) => 0,
+        let base_dot_count = match &update {
+            Update::Delta(delta) => delta.base_dots().count(),
+            Update::Full(_) => 0,
         };
         let mut follows = Vec::new();
         for _ in 0..base_dot_count {
@@ -109,7 +109,7 @@ impl Answer {
         }
         reader.finish()?;
         Ok(Self {
-            news,
+            update,
             content,
             follows,
         })
@@ -121,7 +121,7 @@ impl Answer {
     }
 }
 
-impl News {
+impl Update {
     /// Encodes the update, which is either a delta or a full state.
     pub fn encode(&self) -> Vec<u8> {
         match self {

@@ -8,8 +8,8 @@
 //!
 //! 1. The *state*: a table of replica IDs, the version vector (`context`) and the live events. Replicas that have seen
 //!    the same events produce identical bytes for this part.
-//! 2. The *history*: the pruning horizon (`floor`) and the tombstones (`journal`, `records`). This part can differ
-//!    between such replicas, because each prunes on its own.
+//! 2. The *history*: the pruning horizon and the tombstones. This part can differ between such replicas,
+//!    because each prunes on its own.
 //!
 //! `docs/reference/formats/crdt.md` specifies the formats.
 
@@ -38,7 +38,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 pub use error::EncodingError;
-pub use outgoing::NewsBytes;
+pub use outgoing::UpdateBytes;
 pub use session::{Session, SessionError};
 
 pub(super) use greeting::count_named_replicas;
@@ -58,7 +58,7 @@ use tombstones::{Preceding, put_tombstones, read_tombstones};
 
 use super::text::Texts;
 use super::{
-    ApplyError, Delta, Dot, Epoch, FullState, Live, LiveEvent, Record, ReplicaId, Store, Table,
+    ApplyError, Delta, Dot, Epoch, FullState, Live, LiveEvent, ReplicaId, Store, Table, Tombstone,
     VersionVector,
 };
 use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
@@ -95,7 +95,7 @@ impl Store {
     /// This includes the replicated state, the pruning horizon, the tombstones and the membership table. It also
     /// includes the replica's ID, and whether that ID was found to be in use elsewhere.
     pub fn encode(&self) -> Vec<u8> {
-        self.encode_above(self.floor())
+        self.encode_above(self.horizon())
     }
 
     /// Encodes the store as if it were pruned up to `horizon`, which must lie between the store's pruning horizon and
@@ -116,9 +116,9 @@ impl Store {
     }
 
     fn encode_image(&self, live: &LiveEvents<'_>, horizon: &VersionVector) -> Vec<u8> {
-        let mut records: Vec<&Record> = self.journal().collect();
-        if horizon != self.floor() {
-            records.retain(|record| !horizon.contains(record.dot));
+        let mut tombstones: Vec<&Tombstone> = self.tombstones().collect();
+        if horizon != self.horizon() {
+            tombstones.retain(|tombstone| !horizon.contains(tombstone.dot));
         }
         let table = replica_table_of(&[self.context()], live);
         let frame = codec::frame(Kind::Image, |out| {
@@ -135,7 +135,7 @@ impl Store {
             } else {
                 ID_USABLE
             }]);
-            put_state_and_history(out, table, self.context(), live, horizon, &records);
+            put_state_and_history(out, table, self.context(), live, horizon, &tombstones);
         });
         codec::mark_text(frame, !self.texts.is_empty())
     }
@@ -328,7 +328,7 @@ impl Delta {
         let upto = table.read_vector(reader, &since)?;
         let mut paths = DecodedPaths::default();
         let live = read_live(reader, &mut paths, &mut table, &since, &mut time_base)?;
-        let records = read_journal(reader, &mut table, &since, &mut time_base, &live)?;
+        let tombstones = read_tombstone_section(reader, &mut table, &since, &mut time_base, &live)?;
         let replicas = table.replicas().collect();
         table.finish()?;
         let delta = Self {
@@ -337,7 +337,7 @@ impl Delta {
             since,
             upto,
             live: live.to_events(),
-            records,
+            tombstones,
         };
         Ok((delta, replicas, time_base))
     }
@@ -402,10 +402,10 @@ impl FullState {
         let full = Self {
             sender: ReplicaId::default(),
             epoch,
-            floor: context.clone(),
+            horizon: context.clone(),
             context,
             live,
-            records: Vec::new(),
+            tombstones: Vec::new(),
         };
         full.validate_shape()?;
         Ok(full)
@@ -415,9 +415,9 @@ impl FullState {
         put_replica(out, self.sender);
         put_varint(out, self.epoch.0);
         let live = LiveEvents::List(self.live.iter().map(Live::from).collect());
-        let records: Vec<&Record> = self.records.iter().collect();
-        let table = replica_table_of(&[&self.context, &self.floor], &live);
-        put_state_and_history(out, table, &self.context, &live, &self.floor, &records);
+        let tombstones: Vec<&Tombstone> = self.tombstones.iter().collect();
+        let table = replica_table_of(&[&self.context, &self.horizon], &live);
+        put_state_and_history(out, table, &self.context, &live, &self.horizon, &tombstones);
     }
 }
 
@@ -461,7 +461,7 @@ fn replica_table_of(vectors: &[&VersionVector], live: &LiveEvents<'_>) -> Replic
 /// on.
 fn put_delta_body(out: &mut Vec<u8>, view: &DeltaView<'_>) -> (ReplicaTable, TimeBase) {
     let (since, upto) = (&*view.since, view.upto);
-    let (live, records) = (&view.live, &view.records);
+    let (live, tombstones) = (&view.live, &view.tombstones);
     put_replica(out, view.sender);
     put_varint(out, view.epoch.0);
     let mut table = replica_table_of(&[upto, since], live);
@@ -470,7 +470,7 @@ fn put_delta_body(out: &mut Vec<u8>, view: &DeltaView<'_>) -> (ReplicaTable, Tim
     put_counters(out, &table, since, &VersionVector::new());
     put_counters(out, &table, upto, since);
     put_live(out, &table, since, &mut time_base, live);
-    put_journal(out, &mut table, since, &mut time_base, live, records);
+    put_tombstone_section(out, &mut table, since, &mut time_base, live, tombstones);
     (table, time_base)
 }
 
@@ -493,13 +493,13 @@ fn put_state_and_history(
     mut table: ReplicaTable,
     context: &VersionVector,
     live: &LiveEvents<'_>,
-    floor: &VersionVector,
-    records: &[&Record],
+    horizon: &VersionVector,
+    tombstones: &[&Tombstone],
 ) {
     let mut time_base = TimeBase::default();
     put_state(out, &table, context, &mut time_base, live);
-    put_counters(out, &table, floor, &VersionVector::new());
-    put_journal(out, &mut table, floor, &mut time_base, live, records);
+    put_counters(out, &table, horizon, &VersionVector::new());
+    put_tombstone_section(out, &mut table, horizon, &mut time_base, live, tombstones);
 }
 
 /// Reads what [`put_state_and_history`] wrote. Returns the live events, which borrow from `paths`, and a full state
@@ -515,45 +515,51 @@ fn read_state_and_history<'a, 'message: 'a>(
     let mut table = DecodedTable::read(reader)?;
     let context = table.read_vector(reader, &empty_vector)?;
     let live = read_live(reader, paths, &mut table, &empty_vector, &mut time_base)?;
-    let floor = table.read_vector(reader, &empty_vector)?;
-    let records = read_journal(reader, &mut table, &floor, &mut time_base, &live)?;
+    let horizon = table.read_vector(reader, &empty_vector)?;
+    let tombstones = read_tombstone_section(reader, &mut table, &horizon, &mut time_base, &live)?;
     table.finish()?;
     let rest = FullState {
         sender,
         epoch,
         context,
         live: Vec::new(),
-        floor,
-        records,
+        horizon,
+        tombstones,
     };
     Ok((live, rest))
 }
 
 /// Writes the replicas that occur only in tombstones (the *extra* replicas), and then the tombstones. The dot of each
 /// tombstone must be above `since`.
-fn put_journal(
+fn put_tombstone_section(
     out: &mut Vec<u8>,
     table: &mut ReplicaTable,
     since: &VersionVector,
     time_base: &mut TimeBase,
     live: &LiveEvents<'_>,
-    records: &[&Record],
+    tombstones: &[&Tombstone],
 ) {
-    let dots = records
+    let dots = tombstones
         .iter()
-        .flat_map(|record| record.kills.iter().chain([&record.dot]));
+        .flat_map(|tombstone| tombstone.removes.iter().chain([&tombstone.dot]));
     table.add_extras(dots.map(|dot| dot.replica));
     table.put_extras(out);
-    put_tombstones(out, table, &Preceding { live, since }, time_base, records);
+    put_tombstones(
+        out,
+        table,
+        &Preceding { live, since },
+        time_base,
+        tombstones,
+    );
 }
 
-fn read_journal(
+fn read_tombstone_section(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     since: &VersionVector,
     time_base: &mut TimeBase,
     live: &LiveList<'_>,
-) -> Result<Vec<Record>, DecodeError> {
+) -> Result<Vec<Tombstone>, DecodeError> {
     table.read_extras(reader)?;
     read_tombstones(reader, table, live, since, time_base)
 }

@@ -4,8 +4,8 @@
 //! times as long as writing one event. The general encoder bit-packs only columns of at least [`MIN_PACKED_LEN`]
 //! values. This module handles only shorter columns, which are plain varints.
 //!
-//! A delta's body has a replica table, the version vectors `since` and `upto`, the events, and a *journal*. The journal
-//! lists the replicas that only tombstones mention (the *extra* replicas), and then the tombstones ([`Record`]).
+//! A delta's body has a replica table, the version vectors `since` and `upto`, the events, and a tombstone section,
+//! which lists the replicas that only tombstones mention (the *extra* replicas), and then the tombstones.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -15,11 +15,11 @@ use super::replicas::{put_replica, read_next_replica, read_replica};
 use super::single::{SingleEvent, is_at_single_event, put_single_event};
 use super::times::TimeBase;
 use crate::codec::{Reader, put_varint};
-use crate::{Delta, Dot, Epoch, Record, ReplicaId, VersionVector};
+use crate::{Delta, Dot, Epoch, ReplicaId, Tombstone, VersionVector};
 
-/// An empty journal: no extra replicas and no tombstones.
-pub(super) const EMPTY_JOURNAL: [u8; 2] = [0, 0];
-/// The start of a journal with one tombstone. The bytes mean: no extra replicas, one tombstone, and no new paths (the
+/// An empty tombstone section: no extra replicas and no tombstones.
+pub(super) const EMPTY_TOMBSTONE_SECTION: [u8; 2] = [0, 0];
+/// The start of a section with one tombstone. The bytes mean: no extra replicas, one tombstone, and no new paths (the
 /// tombstone has the event's path).
 const ONE_TOMBSTONE: [u8; 3] = [0, 1, 0];
 /// The fields that follow the tombstone's replica index. The first two bytes mean that the tombstone has the same
@@ -34,13 +34,14 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
     };
     let Dot { replica, counter } = event.dot;
     // A write that supersedes an event creates both a new event and a tombstone, with the same dot, time and path.
-    // Allow only that tombstone, and only if it removes (`kills`) exactly one dot.
-    let superseded = match &delta.records[..] {
+    // Allow only that tombstone, and only if it removes (`removes`) exactly one dot.
+    let superseded = match &delta.tombstones[..] {
         [] => None,
-        [record]
-            if (record.dot, record.at) == (event.dot, event.at) && record.path == event.path =>
+        [tombstone]
+            if (tombstone.dot, tombstone.at) == (event.dot, event.at)
+                && tombstone.path == event.path =>
         {
-            match record.kills[..] {
+            match tombstone.removes[..] {
                 [superseded] => Some(superseded),
                 _ => return None,
             }
@@ -86,7 +87,7 @@ pub(super) fn put(out: &mut Vec<u8>, delta: &Delta) -> Option<()> {
         &mut TimeBase::default(),
     );
     let Some(superseded) = superseded else {
-        out.extend_from_slice(&EMPTY_JOURNAL);
+        out.extend_from_slice(&EMPTY_TOMBSTONE_SECTION);
         return Some(());
     };
     for (bytes, index) in [
@@ -127,7 +128,7 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
     let single = SingleEvent::read(reader, rows.len() > 1, &mut TimeBase::default()).ok()?;
     (single.index == author as u64).then_some(())?;
     let event = single.into_next_event(rows[author].0, rows[author].1)?;
-    if reader.ahead() != EMPTY_JOURNAL {
+    if reader.ahead() != EMPTY_TOMBSTONE_SECTION {
         // Expects the given bytes, then reads a replica index. A table of one replica has no indices.
         let mut index_after = |bytes: [u8; 3]| {
             (reader.take(bytes.len()).ok()? == bytes).then_some(())?;
@@ -145,10 +146,10 @@ pub(super) fn read(mut reader: Reader<'_>) -> Option<Delta> {
             .ok()
             .filter(|counter_minus_one| *counter_minus_one < since_counter)?;
         reader.ahead().is_empty().then_some(())?;
-        delta.records = vec![Record {
+        delta.tombstones = vec![Tombstone {
             dot: event.dot,
             path: event.path.clone(),
-            kills: Dot::new(superseded_author, counter_minus_one + 1).into(),
+            removes: Dot::new(superseded_author, counter_minus_one + 1).into(),
             at: event.at,
         }];
     }

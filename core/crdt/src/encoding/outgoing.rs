@@ -12,12 +12,12 @@ use super::live::LiveEvents;
 use super::{put_delta_body, put_replica, put_state_and_history, replica_table_of};
 use crate::codec::{self, Kind, put_varint};
 use crate::greeting::{Greeting, base_dots};
-use crate::{Record, Store, VersionVector};
+use crate::{Store, Tombstone, VersionVector};
 
 /// An encoded update: a delta or a full state, alone or inside a sync response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct NewsBytes {
+pub struct UpdateBytes {
     /// Whether the update is a full state rather than a delta.
     pub is_full: bool,
     /// The encoded update or sync response.
@@ -28,12 +28,12 @@ impl Store {
     /// Answers a sync request (a [`Greeting`]) like [`answer`](Self::answer), but returns the encoded response.
     ///
     /// Returns `None` if the requester lacks nothing.
-    pub fn answer_bytes(&self, greeting: &Greeting) -> Option<NewsBytes> {
+    pub fn answer_bytes(&self, greeting: &Greeting) -> Option<UpdateBytes> {
         if !self.needs_response(greeting) {
             return None;
         }
         let since = self.delta_base(greeting);
-        let update = self.news_since(since);
+        let update = self.update_since(since);
         // A delta comes with the time of each author's last event before the delta. The receiver compares these times
         // with its own to detect a reused replica ID.
         let since = since.filter(|_| !update.is_full);
@@ -42,7 +42,7 @@ impl Store {
             .iter()
             .flat_map(|since| base_dots(since, self.context()));
         let base_times = dots.map(|dot| self.made_at(dot));
-        Some(NewsBytes {
+        Some(UpdateBytes {
             bytes: put_answer(self.greeting().content, &update.bytes, base_times),
             ..update
         })
@@ -52,11 +52,11 @@ impl Store {
     ///
     /// The update is normally the [delta](Self::delta_since). It is the [full state](Self::full_state) if `since` is
     /// `None`, or if the delta would need tombstones that were pruned.
-    pub fn news_since(&self, since: Option<&VersionVector>) -> NewsBytes {
+    pub fn update_since(&self, since: Option<&VersionVector>) -> UpdateBytes {
         // A document's collaborative text is not stored as plain events, so it cannot be encoded without copies.
         if !self.texts.is_empty() {
             let delta = since.and_then(|since| self.delta_since(since));
-            return NewsBytes {
+            return UpdateBytes {
                 is_full: delta.is_none(),
                 bytes: delta.map_or_else(|| self.full_state().encode(), |delta| delta.encode()),
             };
@@ -70,12 +70,19 @@ impl Store {
                 put_replica(out, self.replica());
                 put_varint(out, self.epoch().0);
                 let live = LiveEvents::Store(self);
-                let records: Vec<&Record> = self.journal().collect();
-                let table = replica_table_of(&[self.context(), self.floor()], &live);
-                put_state_and_history(out, table, self.context(), &live, self.floor(), &records);
+                let tombstones: Vec<&Tombstone> = self.tombstones().collect();
+                let table = replica_table_of(&[self.context(), self.horizon()], &live);
+                put_state_and_history(
+                    out,
+                    table,
+                    self.context(),
+                    &live,
+                    self.horizon(),
+                    &tombstones,
+                );
             }
         });
-        NewsBytes {
+        UpdateBytes {
             is_full: view.is_none(),
             bytes,
         }

@@ -31,11 +31,11 @@ impl Piece {
             Self::Begin {
                 since,
                 upto,
-                floor,
+                horizon,
                 events,
             } => {
                 out.push(BEGIN);
-                for vector in [since, upto, floor] {
+                for vector in [since, upto, horizon] {
                     put_vector(&mut out, vector);
                 }
                 put_varint(&mut out, *events);
@@ -59,7 +59,7 @@ impl Piece {
             BEGIN => Self::Begin {
                 since: read_vector(&mut reader)?,
                 upto: read_vector(&mut reader)?,
-                floor: read_vector(&mut reader)?,
+                horizon: read_vector(&mut reader)?,
                 events: reader.varint()?,
             },
             GAPS => Self::Gaps(read_gaps(&mut reader)?),

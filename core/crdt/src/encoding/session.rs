@@ -27,7 +27,7 @@ use super::times::TimeBase;
 use super::tombstones::{Preceding, put_tombstones, read_tombstones};
 use crate::codec::{self, DecodeError, Frame, Kind, Reader, Sink, put_varint};
 use crate::{
-    ApplyError, Delta, Dot, Epoch, Live, LiveEvent, Record, ReplicaId, Store, VersionVector,
+    ApplyError, Delta, Dot, Epoch, Live, LiveEvent, ReplicaId, Store, Tombstone, VersionVector,
 };
 
 /// A stateful codec that compresses a one-way stream of deltas between two replicas.
@@ -179,7 +179,7 @@ impl Session {
         }
         let dot = store.context().only_event_beyond(since)?;
         let numbering = &self.base.numbering;
-        if numbering.is_over_limit() || store.has_record(dot) {
+        if numbering.is_over_limit() || store.has_tombstone(dot) {
             return None;
         }
         Some((*numbering.numbers.get(&dot.replica)?, store.get(dot)?))
@@ -279,7 +279,7 @@ impl Session {
     }
 
     fn encode_next(&mut self, view: &DeltaView<'_>) -> Vec<u8> {
-        let (live, records) = (&view.live, &view.records);
+        let (live, tombstones) = (&view.live, &view.tombstones);
         let table = table_of_message(view);
         let has_own_since = *view.since != self.base.upto;
         // Find the replicas that need a number. If `since` equals the previous `upto`, all its replicas already have
@@ -295,7 +295,7 @@ impl Session {
             put_varint(out, self.next);
             out.put(&[flag(has_own_since, HAS_OWN_SINCE)
                 | flag(new.len() > 0, NEW_REPLICAS)
-                | flag(!records.is_empty(), HAS_TOMBSTONES)]);
+                | flag(!tombstones.is_empty(), HAS_TOMBSTONES)]);
             if new.len() > 0 {
                 new.put(out);
             }
@@ -308,14 +308,14 @@ impl Session {
             }
             put_counters(out, &table, view.upto, &view.since);
             put_live(out, &table, &view.since, &mut last_time, live);
-            if !records.is_empty() {
+            if !tombstones.is_empty() {
                 let since = &view.since;
                 put_tombstones(
                     out,
                     &table,
                     &Preceding { live, since },
                     &mut last_time,
-                    records,
+                    tombstones,
                 );
             }
         });
@@ -351,7 +351,7 @@ impl Session {
             return Err(Reader::bad_value(offset, "a table with all new replicas").into());
         }
         let upto = table.read_vector(&mut reader, &since)?;
-        let (live, records) = match flags & HAS_TOMBSTONES {
+        let (live, tombstones) = match flags & HAS_TOMBSTONES {
             0 => (
                 read_owned_events(&mut reader, &mut table, &since, &mut last_time)?,
                 Vec::new(),
@@ -366,7 +366,7 @@ impl Session {
             since,
             upto,
             live,
-            records,
+            tombstones,
         };
         delta.validate_shape()?;
         self.advance(&delta.upto, hash, last_time);
@@ -393,7 +393,7 @@ impl Session {
         delta.since.clone_from(&self.base.upto);
         self.advance_by_event(event.dot, hash, last_time);
         delta.upto.clone_from(&self.base.upto);
-        delta.records.clear();
+        delta.tombstones.clear();
         delta.live.clear();
         delta.live.push(event);
         Ok(())
@@ -492,15 +492,15 @@ fn read_events_and_tombstones(
     table: &mut DecodedTable,
     since: &VersionVector,
     last_time: &mut TimeBase,
-) -> Result<(Vec<LiveEvent>, Vec<Record>), DecodeError> {
+) -> Result<(Vec<LiveEvent>, Vec<Tombstone>), DecodeError> {
     let mut paths = DecodedPaths::default();
     let live = read_live(reader, &mut paths, table, since, last_time)?;
     let offset = reader.offset();
-    let records = read_tombstones(reader, table, &live, since, last_time)?;
-    if records.is_empty() {
+    let tombstones = read_tombstones(reader, table, &live, since, last_time)?;
+    if tombstones.is_empty() {
         return Err(Reader::bad_value(offset, "records"));
     }
-    Ok((live.to_events(), records))
+    Ok((live.to_events(), tombstones))
 }
 
 /// Builds the table of the replicas that advance beyond `since`, or that occur in an event or a tombstone.
@@ -513,9 +513,9 @@ fn table_of_message(view: &DeltaView<'_>) -> ReplicaTable {
     let mut table = ReplicaTable::of_sorted(changed.map(|(replica, _)| replica));
     view.live.add_authors_to(&mut table);
     let dots = view
-        .records
+        .tombstones
         .iter()
-        .flat_map(|record| record.kills.iter().chain([&record.dot]));
+        .flat_map(|tombstone| tombstone.removes.iter().chain([&tombstone.dot]));
     table.add(dots.map(|dot| dot.replica));
     table
 }

@@ -1,6 +1,6 @@
-//! The column encoding of tombstones ([`Record`]), sorted by dot.
+//! The column encoding of tombstones, sorted by dot.
 //!
-//! A tombstone has the dot, path and time of the event that left it, and the dots that the event removed (`kills`). The
+//! A tombstone has the dot, path and time of the event that left it, and the dots that the event removed. The
 //! format is optimized for tombstones that remove exactly one dot, as nearly all do.
 //!
 //! The same few elements tend to be added and removed repeatedly, so each path is written once and referred to by
@@ -20,7 +20,7 @@ use crate::codec::{DecodeError, Reader, put_varint};
 use crate::collections::integers::narrow;
 use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
-use crate::{Dot, Kills, Path, PathRef, Record, VersionVector};
+use crate::{Dot, Path, PathRef, Removes, Tombstone, VersionVector};
 
 /// The earlier parts of a message, which the encoding of the tombstones refers to.
 pub(super) struct Preceding<'a> {
@@ -36,7 +36,7 @@ pub(super) fn put_tombstones(
     table: &ReplicaTable,
     preceding: &Preceding<'_>,
     time_base: &mut TimeBase,
-    tombstones: &[&Record],
+    tombstones: &[&Tombstone],
 ) {
     put_varint(out, tombstones.len() as u64);
     put_padded(out, tombstones.len(), |out| {
@@ -59,7 +59,7 @@ pub(super) fn read_tombstones(
     live: &LiveList<'_>,
     since: &VersionVector,
     time_base: &mut TimeBase,
-) -> Result<Vec<Record>, DecodeError> {
+) -> Result<Vec<Tombstone>, DecodeError> {
     let len = reader.count(1)?;
     read_padded(reader, len, |reader| {
         if len == 0 {
@@ -68,12 +68,12 @@ pub(super) fn read_tombstones(
         let paths = read_tombstone_paths(reader, &live.paths(), len)?;
         let dots = read_sorted_dots(reader, table, since, len)?;
         let mut times = TimesDecoder::read(reader, time_base, len)?;
-        let kills = read_removed_dots(reader, table, len)?;
-        let rows = dots.into_iter().zip(paths).zip(kills);
-        let tombstones = rows.map(|((dot, path), kills)| Record {
+        let removes = read_removed_dots(reader, table, len)?;
+        let rows = dots.into_iter().zip(paths).zip(removes);
+        let tombstones = rows.map(|((dot, path), removes)| Tombstone {
             dot,
             path,
-            kills,
+            removes,
             at: times.next_of(dot.replica),
         });
         Ok(tombstones.collect())
@@ -84,7 +84,7 @@ pub(super) fn read_tombstones(
 ///
 /// 1. The *new paths*, which are those that `live` lacks.
 /// 2. For each tombstone, an index into the concatenation of `live` and the new paths.
-fn put_tombstone_paths(out: &mut Vec<u8>, live: &[&[u8]], tombstones: &[&Record]) {
+fn put_tombstone_paths(out: &mut Vec<u8>, live: &[&[u8]], tombstones: &[&Tombstone]) {
     let paths: Vec<&[u8]> = tombstones
         .iter()
         .map(|tombstone| tombstone.path.as_bytes())
@@ -165,7 +165,7 @@ fn put_sorted_dots(
     out: &mut Vec<u8>,
     table: &ReplicaTable,
     since: &VersionVector,
-    tombstones: &[&Record],
+    tombstones: &[&Tombstone],
 ) {
     let mut previous_index = 0;
     let index_steps = tombstones.iter().map(|tombstone| {
@@ -217,8 +217,8 @@ fn read_sorted_dots(
 /// 1. The *surplus*: the number of removed dots minus the number of tombstones.
 /// 2. For each tombstone, its number of removed dots minus one. This column is omitted if the surplus is zero.
 /// 3. The removed dots, as a column of replica indices and a column of counters minus one.
-fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, tombstones: &[&Record]) {
-    let count_minus_one = |tombstone: &&Record| (tombstone.kills.len() as u64).wrapping_sub(1);
+fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, tombstones: &[&Tombstone]) {
+    let count_minus_one = |tombstone: &&Tombstone| (tombstone.removes.len() as u64).wrapping_sub(1);
     let surplus = tombstones
         .iter()
         .map(count_minus_one)
@@ -230,7 +230,7 @@ fn put_removed_dots(out: &mut Vec<u8>, table: &ReplicaTable, tombstones: &[&Reco
     let removed = || {
         tombstones
             .iter()
-            .flat_map(|tombstone| tombstone.kills.iter())
+            .flat_map(|tombstone| tombstone.removes.iter())
     };
     put_padded(out, removed().count(), |out| {
         let indices = removed().map(|dot| table.index(dot.replica));
@@ -243,7 +243,7 @@ fn read_removed_dots(
     reader: &mut Reader<'_>,
     table: &mut DecodedTable,
     tombstones: usize,
-) -> Result<Vec<Kills>, DecodeError> {
+) -> Result<Vec<Removes>, DecodeError> {
     let surplus = reader.count(1)?;
     let offset = reader.offset();
     let counts = match surplus {
@@ -267,13 +267,13 @@ fn read_removed_dots(
         dots.collect::<Result<Vec<_>, DecodeError>>()
     })?;
     let mut dots = dots.into_iter();
-    let kills = counts.map(|count_minus_one| {
+    let removes = counts.map(|count_minus_one| {
         let first = dots
             .next()
             .expect("the counts add up to the number of dots read");
         match narrow::<_, usize>(count_minus_one) {
-            0 => Kills::from(first),
-            more => Kills::from(
+            0 => Removes::from(first),
+            more => Removes::from(
                 [first]
                     .into_iter()
                     .chain(dots.by_ref().take(more))
@@ -281,5 +281,5 @@ fn read_removed_dots(
             ),
         }
     });
-    Ok(kills.collect())
+    Ok(removes.collect())
 }

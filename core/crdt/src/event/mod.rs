@@ -44,34 +44,34 @@ pub struct Event {
     /// The value that the event stores, or `None` for a removal.
     pub payload: Option<Payload>,
     /// The IDs of the events that this event removes or supersedes.
-    pub kills: Kills,
+    pub removes: Removes,
     /// The time at which the event was made, by its author's clock.
     pub at: Micros,
 }
 
-/// A tombstone: the journal entry of an event that removed or superseded other events.
+/// What a store keeps of an event that removed or superseded other events.
 ///
 /// An add that supersedes an earlier add also leaves a tombstone. Otherwise a peer that has the earlier add and lacks
 /// the later one would keep the earlier add forever.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Record {
+pub struct Tombstone {
     /// The ID of the event that left this tombstone.
     pub dot: Dot,
     /// The path of the event that left this tombstone.
     pub path: Path,
     /// The IDs of the removed or superseded events. Never empty.
-    pub kills: Kills,
+    pub removes: Removes,
     /// The time at which the event was made, by its author's clock.
     pub at: Micros,
 }
 
 impl Event {
     /// Returns the event's tombstone, or `None` if the event removed and superseded nothing.
-    pub fn record(&self) -> Option<Record> {
-        (!self.kills.is_empty()).then(|| Record {
+    pub fn tombstone(&self) -> Option<Tombstone> {
+        (!self.removes.is_empty()).then(|| Tombstone {
             dot: self.dot,
             path: self.path.clone(),
-            kills: self.kills.clone(),
+            removes: self.removes.clone(),
             at: self.at,
         })
     }
@@ -81,7 +81,7 @@ impl Event {
 ///
 /// Nearly every event removes at most one dot, so a single dot is stored inline, without an allocation.
 #[derive(Clone, Default)]
-pub struct Kills(Inner);
+pub struct Removes(Inner);
 
 #[derive(Clone, Default)]
 enum Inner {
@@ -92,7 +92,7 @@ enum Inner {
     Many(Arc<[Dot]>),
 }
 
-impl Deref for Kills {
+impl Deref for Removes {
     type Target = [Dot];
 
     fn deref(&self) -> &[Dot] {
@@ -104,13 +104,13 @@ impl Deref for Kills {
     }
 }
 
-impl From<Dot> for Kills {
+impl From<Dot> for Removes {
     fn from(dot: Dot) -> Self {
         Self(Inner::One([dot]))
     }
 }
 
-impl From<Vec<Dot>> for Kills {
+impl From<Vec<Dot>> for Removes {
     /// Takes the dots without sorting them. The order of decoded dots is checked during validation.
     fn from(dots: Vec<Dot>) -> Self {
         match dots[..] {
@@ -121,7 +121,7 @@ impl From<Vec<Dot>> for Kills {
     }
 }
 
-impl FromIterator<Dot> for Kills {
+impl FromIterator<Dot> for Removes {
     /// Collects and sorts the dots.
     fn from_iter<I: IntoIterator<Item = Dot>>(dots: I) -> Self {
         let mut dots = dots.into_iter();
@@ -137,15 +137,15 @@ impl FromIterator<Dot> for Kills {
     }
 }
 
-impl PartialEq for Kills {
+impl PartialEq for Removes {
     fn eq(&self, other: &Self) -> bool {
         **self == **other
     }
 }
 
-impl Eq for Kills {}
+impl Eq for Removes {}
 
-impl fmt::Debug for Kills {
+impl fmt::Debug for Removes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_list().entries(self.iter()).finish()
     }

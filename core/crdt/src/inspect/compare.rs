@@ -11,7 +11,7 @@ use super::{ConflictRule, Edit, Page, unused};
 use crate::doc::{Doc, Level, Shape, is_mark, marked_text, register_path};
 use crate::path::order::order_of;
 use crate::text::{Spans, is_text_path};
-use crate::{AnswerError, ApplyError, Dot, Live, Path, PathRef, Record, ReplicaId, Replicated};
+use crate::{AnswerError, ApplyError, Dot, Live, Path, PathRef, ReplicaId, Replicated, Tombstone};
 
 /// The differences between two copies of a document, and their merge.
 #[derive(Clone, Debug)]
@@ -137,10 +137,10 @@ fn merge(first: &Doc, second: &Doc, replica: ReplicaId) -> Result<Doc, AnswerErr
     let mut merged = fork.map_err(|_| AnswerError::Clash { dot: None })?;
     for (own, other) in [(first, second), (second, first)] {
         // A tombstone has the time of its event. A sync looks at this only for the last event that both sides have.
-        for record in own.store().journal() {
-            let at = other.store().made_at(record.dot);
-            if at.is_some_and(|at| at != record.at) {
-                let dot = Some(record.dot);
+        for tombstone in own.store().tombstones() {
+            let at = other.store().made_at(tombstone.dot);
+            if at.is_some_and(|at| at != tombstone.at) {
+                let dot = Some(tombstone.dot);
                 return Err(AnswerError::Clash { dot });
             }
         }
@@ -148,10 +148,10 @@ fn merge(first: &Doc, second: &Doc, replica: ReplicaId) -> Result<Doc, AnswerErr
     merged.check_clash(&second.store().live_events())?;
     if let Some(answer) = first.store().answer(&second.greeting()) {
         second.check_answer(&answer)?;
-        second.check_removals(&answer.news)?;
+        second.check_removals(&answer.update)?;
     }
     if let Some(answer) = second.store().answer(&merged.greeting()) {
-        merged.check_removals(&answer.news)?;
+        merged.check_removals(&answer.update)?;
         merged.accept(&answer)?;
     }
     Ok(merged)
@@ -166,45 +166,48 @@ pub(super) struct Side<'a> {
     pub(super) is_pruned: bool,
     removed: Removed<'a>,
     /// The new tombstones that are not those of overwrites, sorted by path.
-    deletions: Vec<&'a Record>,
+    deletions: Vec<&'a Tombstone>,
 }
 
 impl<'a> Side<'a> {
     fn new(doc: &'a Doc, other: &'a Doc) -> Self {
-        let (removed, mut records, mut paths) = (Removed::of(doc), Vec::new(), Vec::new());
-        for record in doc.store().journal() {
-            if !other.context().contains(record.dot) && !removed.is_overwrite(record) {
-                records.push(record);
-                paths.push(record.path.as_bytes());
+        let (removed, mut tombstones, mut paths) = (Removed::of(doc), Vec::new(), Vec::new());
+        for tombstone in doc.store().tombstones() {
+            if !other.context().contains(tombstone.dot) && !removed.is_overwrite(tombstone) {
+                tombstones.push(tombstone);
+                paths.push(tombstone.path.as_bytes());
             }
         }
         Self {
             doc,
             other,
             new_dots: Spans::between(other.context(), doc.context()),
-            is_pruned: !other.context().covers(doc.store().floor()),
+            is_pruned: !other.context().covers(doc.store().horizon()),
             removed,
-            deletions: order_of(&paths).iter().map(|&it| records[it]).collect(),
+            deletions: order_of(&paths).iter().map(|&it| tombstones[it]).collect(),
         }
     }
 
     /// The new deletions at and under a path.
-    pub(super) fn deletions_under(&self, path: PathRef<'_>) -> &[&'a Record] {
+    pub(super) fn deletions_under(&self, path: PathRef<'_>) -> &[&'a Tombstone] {
         let start = self.deletions.partition_point(|it| it.path.as_ref() < path);
         let rest = &self.deletions[start..];
         &rest[..rest.partition_point(|it| it.path.as_ref().is_under(path))]
     }
 
     /// The innermost new deletion of the register, the entry or the container of one of these levels, with its depth.
-    pub(super) fn deletion_among(&self, levels: &[Level<'_>]) -> Option<(usize, &'a Record)> {
+    pub(super) fn deletion_among(&self, levels: &[Level<'_>]) -> Option<(usize, &'a Tombstone)> {
         self.deletions.first()?;
         for (depth, level) in levels.iter().enumerate().rev() {
             let register = register_path(level.entry);
             for path in [register.as_ref(), level.entry, level.container] {
-                let records = self.deletions_under(path).iter();
-                let mut records = records.take_while(|record| record.path.as_ref() == path);
-                if let Some(record) = records.find(|record| !self.is_beside(record, depth, level)) {
-                    return Some((depth, record));
+                let tombstones = self.deletions_under(path).iter();
+                let mut tombstones =
+                    tombstones.take_while(|tombstone| tombstone.path.as_ref() == path);
+                if let Some(tombstone) =
+                    tombstones.find(|tombstone| !self.is_beside(tombstone, depth, level))
+                {
+                    return Some((depth, tombstone));
                 }
             }
         }
@@ -213,9 +216,9 @@ impl<'a> Side<'a> {
 
     /// Whether a deletion is known to concern another container than a level's. A map, a list and a counter of one
     /// name share their path, also with the marks of a nested text.
-    fn is_beside(&self, record: &Record, depth: usize, level: &Level<'_>) -> bool {
-        let removed = record
-            .kills
+    fn is_beside(&self, tombstone: &Tombstone, depth: usize, level: &Level<'_>) -> bool {
+        let removed = tombstone
+            .removes
             .first()
             .and_then(|&dot| self.other.store().get(dot));
         let levels = removed.map_or_else(Vec::new, |removed| Level::all(removed.path));
@@ -243,9 +246,13 @@ impl<'a> Side<'a> {
     }
 
     /// Describes a deletion. Without its tombstone, only the deleted path is known.
-    pub(super) fn describe_deletion(&self, record: Option<&Record>, path: PathRef<'_>) -> Edit {
-        match record {
-            Some(record) => Edit::of_tombstone(&[self.other, self.doc], record, false),
+    pub(super) fn describe_deletion(
+        &self,
+        tombstone: Option<&Tombstone>,
+        path: PathRef<'_>,
+    ) -> Edit {
+        match tombstone {
+            Some(tombstone) => Edit::of_tombstone(&[self.other, self.doc], tombstone, false),
             None => Edit::of_pruned(&[self.other, self.doc], path, 0),
         }
     }
@@ -268,9 +275,9 @@ impl<'a> Side<'a> {
                 }
             }
         });
-        for record in &self.deletions {
-            let path = record.path.as_ref();
-            edits.push(limit, &|| self.describe_deletion(Some(record), path));
+        for tombstone in &self.deletions {
+            let path = tombstone.path.as_ref();
+            edits.push(limit, &|| self.describe_deletion(Some(tombstone), path));
         }
         if self.is_pruned {
             self.list_pruned(&mut edits, limit);

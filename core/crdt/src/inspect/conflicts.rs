@@ -14,7 +14,7 @@ use super::visibility::{Obstacle, Walker, is_baseline, is_container};
 use super::{Conflict, ConflictRule, Edit, Outcome, Page};
 use crate::doc::{Doc, Held, Key, Level, Place, Shape};
 use crate::text::{Deletion, Span, order_of};
-use crate::{Dot, Live, Path, PathRef, Record, Replicated};
+use crate::{Dot, Live, Path, PathRef, Replicated, Tombstone};
 
 /// Checks the new writes of one copy, which must come in path order, against the other copy.
 pub(super) struct Finder<'a, 'list> {
@@ -35,7 +35,7 @@ pub(super) struct Finder<'a, 'list> {
 enum Rival<'a> {
     Write(Live<'a>),
     /// A deletion, with its tombstone unless that was pruned.
-    Deletion(Option<&'a Record>),
+    Deletion(Option<&'a Tombstone>),
 }
 
 impl<'a, 'list> Finder<'a, 'list> {
@@ -159,7 +159,7 @@ impl<'a, 'list> Finder<'a, 'list> {
             return false;
         };
         let deletion = self.other.deletion_among(levels);
-        if let Some((depth, record)) = deletion.filter(|&(depth, _)| depth + 1 < levels.len()) {
+        if let Some((depth, tombstone)) = deletion.filter(|&(depth, _)| depth + 1 < levels.len()) {
             // If this copy wrote the register around the write, the conflict is reported there.
             let (level, store) = (levels[depth], self.own.doc.store());
             let winner = self.in_merged.register(depth, level.entry).winner;
@@ -168,18 +168,18 @@ impl<'a, 'list> Finder<'a, 'list> {
             let has_returned = winner.is_none_or(|winner| store.get(winner.dot).is_none())
                 && own.is_some_and(|own| !self.own.new_dots.has(own.dot));
             if has_returned {
-                let rival = Rival::Deletion(Some(record));
+                let rival = Rival::Deletion(Some(tombstone));
                 self.report(ConflictRule::ContainerReturns, level, write, rival);
             }
             return has_returned;
         }
-        let record = deletion.map(|(_, record)| record);
-        if record.is_none() && !self.replaces_pruned(write)
+        let tombstone = deletion.map(|(_, tombstone)| tombstone);
+        if tombstone.is_none() && !self.replaces_pruned(write)
             || self.other.doc.store().is_live_under(&write.path.to_path())
         {
             return false;
         }
-        let is_clear = record.is_some_and(|record| record.path.as_ref() == last.container);
+        let is_clear = tombstone.is_some_and(|tombstone| tombstone.path.as_ref() == last.container);
         let rule = match last.shape {
             Some(Shape::Flag) => ConflictRule::TrueWins,
             Some(Shape::Counter) => ConflictRule::SumSurvivesClear,
@@ -187,7 +187,7 @@ impl<'a, 'list> Finder<'a, 'list> {
             Some(Shape::Set) => ConflictRule::AddWins,
             _ => ConflictRule::WriteWinsOverDeletion,
         };
-        self.report(rule, last, write, Rival::Deletion(record));
+        self.report(rule, last, write, Rival::Deletion(tombstone));
         true
     }
 
@@ -213,8 +213,9 @@ impl<'a, 'list> Finder<'a, 'list> {
     /// Whether a write replaced a value that the other copy has seen, and may have deleted without a trace.
     fn replaces_pruned(&self, write: Live<'_>) -> bool {
         let is_known = |dot: &Dot| self.other.doc.context().contains(*dot);
-        let record = self.own.doc.store().tombstone(write.dot);
-        self.other.is_pruned && record.is_some_and(|record| record.kills.iter().any(is_known))
+        let tombstone = self.own.doc.store().tombstone(write.dot);
+        self.other.is_pruned
+            && tombstone.is_some_and(|tombstone| tombstone.removes.iter().any(is_known))
     }
 
     /// If this copy inserted an item and the other copy inserted the next one: the write of that next item.
@@ -238,20 +239,23 @@ impl<'a, 'list> Finder<'a, 'list> {
     }
 
     /// The characters that the other copy's new tombstones delete from a text, sorted by dot.
-    fn deleted_spans(&self, text: PathRef<'_>) -> Vec<(Span, &'a Record)> {
-        let (mut spans, mut records) = (Vec::new(), Vec::new());
-        for &record in self.other.deletions_under(text) {
-            for &span in Deletion::of(record)
+    fn deleted_spans(&self, text: PathRef<'_>) -> Vec<(Span, &'a Tombstone)> {
+        let (mut spans, mut tombstones) = (Vec::new(), Vec::new());
+        for &tombstone in self.other.deletions_under(text) {
+            for &span in Deletion::of(tombstone)
                 .map(|it| it.spans)
                 .unwrap_or_default()
                 .iter()
             {
                 spans.push(span);
-                records.push(record);
+                tombstones.push(tombstone);
             }
         }
         let order = order_of(&spans);
-        order.iter().map(|&it| (spans[it], records[it])).collect()
+        order
+            .iter()
+            .map(|&it| (spans[it], tombstones[it]))
+            .collect()
     }
 
     fn report(&mut self, rule: ConflictRule, level: Level<'a>, write: Live<'_>, rival: Rival<'_>) {
@@ -297,7 +301,7 @@ impl Side<'_> {
     fn describe(&self, rival: Rival<'_>, at: PathRef<'_>) -> Edit {
         match rival {
             Rival::Write(write) => self.describe_write(write),
-            Rival::Deletion(record) => self.describe_deletion(record, at),
+            Rival::Deletion(tombstone) => self.describe_deletion(tombstone, at),
         }
     }
 }
@@ -326,7 +330,7 @@ fn own_write_wins(rule: ConflictRule) -> Option<bool> {
     }
 }
 
-fn deleter<'a>(deletions: &[(Span, &'a Record)], dot: Dot) -> Option<&'a Record> {
+fn deleter<'a>(deletions: &[(Span, &'a Tombstone)], dot: Dot) -> Option<&'a Tombstone> {
     let earlier = &deletions[..deletions.partition_point(|it| it.0.start() <= dot)];
     let found = earlier.iter().rev().find(|it| it.0.end() >= dot);
     found.map(|it| it.1)

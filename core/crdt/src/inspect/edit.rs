@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::collections::integers::decimal;
 use crate::doc::{Doc, Held, Level, Shape, describe_mark, marked_text, unmarked_text};
 use crate::text::{Deletion, Span, Spans};
-use crate::{Dot, Live, Micros, Path, PathRef, Record, ReplicaId, Replicated};
+use crate::{Dot, Live, Micros, Path, PathRef, ReplicaId, Replicated, Tombstone};
 
 /// The most characters in a preview.
 pub(super) const PREVIEW: usize = 80;
@@ -146,10 +146,14 @@ impl Edit {
         }
     }
 
-    pub(super) fn of_tombstone(docs: &[&Doc], record: &Record, is_overwrite: bool) -> Self {
-        let mut edit = Self::of_pruned(docs, record.path.as_ref(), record.kills.len() as u64);
-        (edit.dot, edit.at) = (Some(record.dot), time(record.at));
-        if let Some(deletion) = Deletion::of(record) {
+    pub(super) fn of_tombstone(docs: &[&Doc], tombstone: &Tombstone, is_overwrite: bool) -> Self {
+        let mut edit = Self::of_pruned(
+            docs,
+            tombstone.path.as_ref(),
+            tombstone.removes.len() as u64,
+        );
+        (edit.dot, edit.at) = (Some(tombstone.dot), time(tombstone.at));
+        if let Some(deletion) = Deletion::of(tombstone) {
             edit.events = count(&deletion.spans);
         } else if is_overwrite {
             edit.action = Action::Overwrote;
@@ -210,10 +214,10 @@ pub(super) struct Removed<'a> {
 impl<'a> Removed<'a> {
     pub(super) fn of(doc: &'a Doc) -> Self {
         let mut spans = Vec::new();
-        for record in doc.store().journal() {
-            match Deletion::of(record) {
+        for tombstone in doc.store().tombstones() {
+            match Deletion::of(tombstone) {
                 Some(deletion) => spans.extend_from_slice(&deletion.spans),
-                None => spans.extend(record.kills.iter().map(|&dot| Span::of(dot))),
+                None => spans.extend(tombstone.removes.iter().map(|&dot| Span::of(dot))),
             }
         }
         let dots = Spans::new(&spans);
@@ -221,8 +225,8 @@ impl<'a> Removed<'a> {
     }
 
     /// Whether the event of a tombstone wrote a value. Only such an event can be live, or be removed in turn.
-    pub(super) fn is_overwrite(&self, record: &Record) -> bool {
-        self.doc.store().get(record.dot).is_some() || self.dots.has(record.dot)
+    pub(super) fn is_overwrite(&self, tombstone: &Tombstone) -> bool {
+        self.doc.store().get(tombstone.dot).is_some() || self.dots.has(tombstone.dot)
     }
 }
 

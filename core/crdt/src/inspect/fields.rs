@@ -13,7 +13,7 @@ use crate::path::order::order_of;
 /// A map is a collection, and no record with fields, if it has more keys than this, or if it holds at least so many
 /// maps and nothing else.
 const MOST_FIELDS: usize = 32;
-const FEWEST_RECORDS: usize = 5;
+const FEWEST_TOMBSTONES: usize = 5;
 
 impl Inspection {
     /// Sums the bytes of each field over the collections at and under a [path](super#paths), and lists at most `limit`
@@ -65,7 +65,7 @@ impl Inspection {
         let is_collection = match slots[id].shape {
             Some(Shape::Map) => {
                 children.len() > MOST_FIELDS
-                    || children.len() >= FEWEST_RECORDS && children.iter().all(is_map)
+                    || children.len() >= FEWEST_TOMBSTONES && children.iter().all(is_map)
             }
             shape => shape.is_some(),
         };

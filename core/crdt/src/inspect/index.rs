@@ -173,11 +173,14 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
     }
     let mut index = builder.index;
     index.order_children();
-    let weight = store.journal().map(|it| EVENT_BYTES + it.kills.len()).sum();
+    let weight = store
+        .tombstones()
+        .map(|it| EVENT_BYTES + it.removes.len())
+        .sum();
     let mut shares = Shares::new(index.summary.tombstone_bytes, weight);
-    for record in store.journal() {
-        let bytes = shares.take(EVENT_BYTES + record.kills.len());
-        index.credit(record.dot, record.at, bytes).tombstones += 1;
+    for tombstone in store.tombstones() {
+        let bytes = shares.take(EVENT_BYTES + tombstone.removes.len());
+        index.credit(tombstone.dot, tombstone.at, bytes).tombstones += 1;
     }
     let summary = &mut index.summary;
     (summary.hidden, summary.content_bytes) = (index.hidden.len(), index.slots[0].bytes);
@@ -190,7 +193,7 @@ pub(super) fn build(doc: &Doc, file_bytes: Option<usize>) -> Index {
 fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> usize {
     let image = store.encode().len();
     let (horizon, pruned) = match store.journal_len() {
-        0 => (store.floor(), image),
+        0 => (store.horizon(), image),
         _ => (store.context(), store.encode_above(store.context()).len()),
     };
     let empty = FullState {
@@ -198,15 +201,15 @@ fn measure(store: &Store, file_bytes: Option<usize>, summary: &mut Summary) -> u
         epoch: store.epoch(),
         context: store.context().clone(),
         live: Vec::new(),
-        floor: horizon.clone(),
-        records: Vec::new(),
+        horizon: horizon.clone(),
+        tombstones: Vec::new(),
     };
     let pruned = pruned.min(image);
     (summary.bytes, summary.image_bytes) = (file_bytes.unwrap_or(image), image);
     let mut shares = Shares::new(summary.bytes.min(image), image);
     summary.tombstone_bytes = shares.take(image - pruned);
     summary.tombstones = store.journal_len();
-    summary.horizon.clone_from(store.floor());
+    summary.horizon.clone_from(store.horizon());
     for (replica, events) in store.context().iter() {
         summary.writers.push(Writer::new(replica, events));
     }

@@ -8,7 +8,7 @@ use crate::codec::{self, DecodeError, Kind};
 use crate::doc::Doc;
 use crate::sync::{SyncError, log};
 use crate::{
-    ApplyError, EncodingError, FullState, LoadError, News, ReplicaId, Replicated, VersionVector,
+    ApplyError, EncodingError, FullState, LoadError, ReplicaId, Replicated, Update, VersionVector,
 };
 
 const IMAGE: u8 = Kind::Image as u8;
@@ -159,7 +159,7 @@ fn open_frame(bytes: &[u8], kind: u8, version: u8, id: ReplicaId) -> Result<Open
         (IMAGE, PACKED) => (open_image(bytes, id)?, Encoding::PackedImage),
         (IMAGE, _) => (open_image(bytes, id)?, Encoding::Image),
         (STATE, _) => {
-            let state = FullState::decode_state(bytes).map(News::Full);
+            let state = FullState::decode_state(bytes).map(Update::Full);
             (open_update(state, id)?, Encoding::State)
         }
         (DELTA | FULL_STATE | SYNC, _) => {
@@ -197,7 +197,10 @@ fn open_image(bytes: &[u8], replica: ReplicaId) -> Result<Doc, OpenError> {
     Ok(doc)
 }
 
-fn open_update(update: Result<News, EncodingError>, replica: ReplicaId) -> Result<Doc, OpenError> {
+fn open_update(
+    update: Result<Update, EncodingError>,
+    replica: ReplicaId,
+) -> Result<Doc, OpenError> {
     let update = update.map_err(unreadable)?;
     let mut doc = Doc::new(unused(replica, update.context()));
     doc.join_stored(&update).map_err(refused)?;

@@ -9,7 +9,7 @@ use super::visibility::Walker;
 use super::{ConflictRule, Edit, Page};
 use crate::collections::integers::{narrow, sort};
 use crate::doc::{Doc, Level};
-use crate::{Live, Micros, Path, Record, ReplicaId, Replicated, VersionVector};
+use crate::{Live, Micros, Path, ReplicaId, Replicated, Tombstone, VersionVector};
 
 /// A document with an index of its contents, which answers questions about its size and its history.
 ///
@@ -172,18 +172,18 @@ impl Inspection {
     /// O(tombstones).
     pub fn tombstones(&self, path: &str, limit: usize) -> Page<Edit> {
         let (removed, mut page) = (Removed::of(&self.doc), Page::EMPTY);
-        let records: Vec<&Record> = self.doc.store().journal().collect();
+        let tombstones: Vec<&Tombstone> = self.doc.store().tombstones().collect();
         let mut ranks = Vec::new();
-        for (index, record) in records.iter().enumerate().rev() {
-            if self.concerns(&record.path, path) {
-                ranks.push(rank(record.at.0, records.len() - index));
+        for (index, tombstone) in tombstones.iter().enumerate().rev() {
+            if self.concerns(&tombstone.path, path) {
+                ranks.push(rank(tombstone.at.0, tombstones.len() - index));
             }
         }
         sort(&mut ranks);
         for rank in ranks {
-            let record = records[records.len() - ranked(rank)];
+            let tombstone = tombstones[tombstones.len() - ranked(rank)];
             page.push(limit, &|| {
-                Edit::of_tombstone(&[&self.doc], record, removed.is_overwrite(record))
+                Edit::of_tombstone(&[&self.doc], tombstone, removed.is_overwrite(tombstone))
             });
         }
         page

@@ -68,7 +68,7 @@ struct Target<'a> {
 }
 
 impl Target<'_> {
-    /// Takes the whole object away, unless there are rows: a row that is killed here is written anew
+    /// Takes the whole object away, unless there are rows: a row that is removed here is written again
     /// elsewhere with all it ever counted. They can be there under any kind, as another replica may
     /// have been configured otherwise.
     fn delete(&mut self, kind: KeyKind) -> Result<Option<Event>, KeyspaceError> {

@@ -45,7 +45,7 @@ impl Layout for Keyspace<'_> {
     }
 
     /// A row takes the place of the one before. The counter around it does not go.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         let mut segments = path.segments();
         let Some(key) = segments.next() else {
             return false;
@@ -58,7 +58,7 @@ impl Layout for Keyspace<'_> {
             None => true,
             Some(Some(KeyKind::Counter)) => segments.next().is_some() && segments.next().is_none(),
             Some(Some(KeyKind::Tags)) => segments.next().is_none() || tag_at(path).is_some(),
-            Some(_) => depth(path) <= DEPTH_MAX && OrMap::<Vec<u8>>::may_kill(path),
+            Some(_) => depth(path) <= DEPTH_MAX && OrMap::<Vec<u8>>::may_remove(path),
         }
     }
 

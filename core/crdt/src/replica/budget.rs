@@ -1,6 +1,6 @@
 //! What is forgotten, and a hard limit on metadata.
 //!
-//! Records go first, oldest first: that costs full states to those who were away, and nothing else. A
+//! Tombstones go first, oldest first: that costs full states to those who were away, and nothing else. A
 //! write that does not fit even then is refused, and says so. What others wrote is always taken in,
 //! because refusing it would part the replicas for ever; they stand under budgets of their own.
 //!
@@ -12,7 +12,7 @@ use crate::Micros;
 use crate::keyspace::Operation;
 use crate::{PruneCertificate, PruneOptions, PruneReport, PruneTrigger, Table, VersionVector};
 
-/// What one write can add at most beyond its content: a live dot and the record of one killed dot.
+/// What one write can add at most beyond its content: a live dot and the tombstone of one removed dot.
 const WRITE: usize = 128;
 
 /// Whether a mutation only takes away: that is always allowed.
@@ -47,7 +47,7 @@ impl Replica {
             return Ok(());
         };
         let size = self.store.size();
-        let metadata = size.metadata() - size.journal;
+        let metadata = size.metadata() - size.tombstones;
         if metadata.saturating_add(writes * WRITE) > budget {
             return Err(ReplicaError::OverBudget { metadata, budget });
         }
@@ -66,8 +66,12 @@ impl Replica {
         if trigger == PruneTrigger::Automatic {
             // Tombstones from a wrong clock would always count as the newest, and crowd out all others.
             let limit = self.protocol.latest_tombstone(self, now);
-            for record in self.store.journal().filter(|record| record.at > limit) {
-                frontier.raise(record.dot.replica, record.dot.counter);
+            for tombstone in self
+                .store
+                .tombstones()
+                .filter(|tombstone| tombstone.at > limit)
+            {
+                frontier.raise(tombstone.dot.replica, tombstone.dot.counter);
             }
         }
         let options = PruneOptions {
@@ -75,7 +79,7 @@ impl Replica {
             ..options.clone()
         };
         self.pruned_from
-            .get_or_insert_with(|| self.store.floor().clone());
+            .get_or_insert_with(|| self.store.horizon().clone());
         let report = self.store.prune(now, &options, trigger);
         self.effects.pruned = Some(match self.effects.pruned.take() {
             Some(before) => PruneReport {
@@ -123,13 +127,13 @@ impl Replica {
         let (Some(from), Some(report)) = (self.pruned_from.take(), &mut self.effects.pruned) else {
             return;
         };
-        let (table, floor) = (self.store.table(), self.store.floor().clone());
+        let (table, horizon) = (self.store.table(), self.store.horizon().clone());
         report.held_back_by = self.acks.held_back_by(table, self.store.context());
         if report.tags_removed > 0 {
             self.effects.certificate = table
                 .is_managed()
-                .then(|| PruneCertificate::of(&self.acks, table, &from, &floor));
-            self.persist(Change::Floor(floor));
+                .then(|| PruneCertificate::of(&self.acks, table, &from, &horizon));
+            self.persist(Change::Horizon(horizon));
         }
     }
 }

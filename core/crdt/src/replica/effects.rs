@@ -24,7 +24,7 @@ pub enum Change {
     /// [`Replica::redo`](super::Replica::redo) can apply.
     Full(FullState),
     /// The new pruning horizon, after tombstones were pruned.
-    Floor(VersionVector),
+    Horizon(VersionVector),
     /// A membership log entry that was applied.
     Entered {
         /// The entry's index in the membership log.

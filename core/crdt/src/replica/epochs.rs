@@ -28,8 +28,8 @@ impl Replica {
                 self.noted.push((index, entry.clone()));
             }
         }
-        let is_news = entered != Entered::Waiting || self.store.retired() != before;
-        if is_news {
+        let is_new = entered != Entered::Waiting || self.store.retired() != before;
+        if is_new {
             self.persist(Change::Entered { index, entry });
         }
         if !self.store.enforces(Rule::FreezeIsDurable) {

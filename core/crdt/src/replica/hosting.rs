@@ -114,7 +114,7 @@ impl Replica {
         self.push();
         self.store = copy;
         // The new version is reported once this change is durable, and with it the caller's entries before it.
-        self.persist(Change::Floor(self.store.floor().clone()));
+        self.persist(Change::Horizon(self.store.horizon().clone()));
     }
 
     pub(super) fn link_to(&mut self, node: NodeId) -> &Link {

@@ -214,7 +214,7 @@ pub struct Replica {
     keeps_confirmed: bool,
     /// Whether the host was told to write down that the id is used up.
     is_standing_persisted: bool,
-    /// The floor before the first pruning of this step.
+    /// The pruning horizon before the first pruning of this step.
     pruned_from: Option<VersionVector>,
     alarm: Option<Alarm>,
     effects: Effects,
@@ -394,8 +394,8 @@ impl Replica {
             Change::Full(full) => {
                 image.apply_full(full).map_err(ReplicaError::Apply)?;
             }
-            Change::Floor(floor) => {
-                image.raise_floor(floor);
+            Change::Horizon(horizon) => {
+                image.raise_horizon(horizon);
             }
             Change::Entered { index, entry } => {
                 epochs::enter(image, *index, entry)?;

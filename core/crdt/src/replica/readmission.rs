@@ -67,8 +67,8 @@ impl Replica {
             epoch: table.epoch(),
             context: nothing.clone(),
             live: Vec::new(),
-            floor: nothing,
-            records: Vec::new(),
+            horizon: nothing,
+            tombstones: Vec::new(),
         };
         self.send_held(to, Message::Admission { table, full });
     }

@@ -259,8 +259,8 @@ impl Replica {
 fn omit_idle_sessions(delta: &mut Delta, acked: &VersionVector) {
     // The receiver must have an event before its tombstone, or the event would stay live when it arrives.
     let mut needed = VersionVector::new();
-    for record in &delta.records {
-        for dot in record.kills.iter() {
+    for tombstone in &delta.tombstones {
+        for dot in tombstone.removes.iter() {
             needed.raise(dot.replica, delta.upto.get(dot.replica));
         }
     }

@@ -133,7 +133,7 @@ impl Replica {
             // As expected: the acknowledgement asks for the missing part.
             Err(ApplyError::Gap { .. }) => {
                 // An empty delta takes memory too.
-                let weight = delta.live.len() + delta.records.len() + 1;
+                let weight = delta.live.len() + delta.tombstones.len() + 1;
                 self.pending.keep(
                     delta,
                     weight,

@@ -66,15 +66,15 @@ impl OrSet<String> {
                 export.put(&element, dot);
             }
         }
-        for record in self.store().journal() {
-            let at = zero.plus(record.at);
-            match element_of(&record.path) {
+        for tombstone in self.store().tombstones() {
+            let at = zero.plus(tombstone.at);
+            match element_of(&tombstone.path) {
                 Some(element) => {
-                    for dot in record.kills.iter().copied() {
+                    for dot in tombstone.removes.iter().copied() {
                         export.put_removed(&element, dot, at);
                     }
                 }
-                None => export.unnamed += record.kills.len(),
+                None => export.unnamed += tombstone.removes.len(),
             }
         }
         export
@@ -91,7 +91,7 @@ impl SeedExport {
     fn put_removed(&mut self, element: &str, dot: Dot, at: Timestamp) {
         let tag = self.put(element, dot);
         let key = timestamp_key(element, &tag);
-        // Concurrent removals kill the same dot: the first one counts, as in a merge.
+        // Concurrent removals name the same dot: the first one counts, as in a merge.
         let first = self.set.remove_timestamps.entry(key).or_insert(at);
         *first = at.min(*first);
         let removed = &mut self.set.remove_set;

@@ -15,15 +15,13 @@
 //! A cut is not causally consistent: it may include an event without everything that its author had seen. See
 //! [`ReplicaConfig::batch_events`](crate::ReplicaConfig::batch_events) for what a reader may observe.
 //!
-//! In the code, `context` is the store's version vector, the `journal` holds its tombstones, a `Record` is one
-//! tombstone, and `kills` are the dots that a tombstone removes. `enforces(rule)` is always true, except in a mutation
-//! test that disables the rule to inject a bug.
+//! `enforces(rule)` is always true, except in a mutation test that disables the rule to inject a bug.
 
 use alloc::vec::Vec;
 
 use super::{Store, copy_sharing_paths};
 use crate::text::{Span, order_of};
-use crate::{Delta, Dot, Record, Rule, VersionVector};
+use crate::{Delta, Dot, Rule, Tombstone, VersionVector};
 
 /// Listing up to this many removed events is cheap enough to repeat for every batch.
 const CHEAP_SCAN: u64 = 1_024;
@@ -46,7 +44,7 @@ impl Store {
         Some(self.next_batch(since, limit, &self.removals_since(since)))
     }
 
-    /// Returns the next batch, and further batches that cover about `extra` more events. The journal must still have
+    /// Returns the next batch, and further batches that cover about `extra` more events. The store must still have
     /// every tombstone after `since`.
     ///
     /// Each call scans all tombstones after `since`. If there are many, the call returns more batches than requested,
@@ -76,15 +74,20 @@ impl Store {
     fn is_one_batch(&self, since: &VersionVector, limit: usize) -> bool {
         self.context.excess_over(since) <= limit as u64
             || !self.texts.is_empty()
-            || self.records_beyond(since).any(Record::deletes_text)
+            || self.tombstones_beyond(since).any(Tombstone::deletes_text)
     }
 
     /// Returns a sorted list of `(removed event, removing event)` for the tombstones after `since`.
     fn removals_since(&self, since: &VersionVector) -> Vec<(Dot, Dot)> {
         let mut removals = Vec::new();
         if self.enforces(Rule::CutKeepsKillers) {
-            for record in self.records_beyond(since) {
-                removals.extend(record.kills.iter().map(|&removed| (removed, record.dot)));
+            for tombstone in self.tombstones_beyond(since) {
+                removals.extend(
+                    tombstone
+                        .removes
+                        .iter()
+                        .map(|&removed| (removed, tombstone.dot)),
+                );
             }
         }
         // Sort by removed event. The sort is stable and the tombstones were in dot order, so ties stay sorted by
@@ -99,20 +102,19 @@ impl Store {
     fn next_batch(&self, since: &VersionVector, limit: usize, removals: &[(Dot, Dot)]) -> Delta {
         let since = since.meet(&self.context);
         let upto = self.sound_cut(&since, limit as u64, removals);
-        let (mut live, mut records) = (Vec::new(), Vec::new());
+        let (mut live, mut tombstones) = (Vec::new(), Vec::new());
         for (replica, from) in upto.beyond(&since) {
-            let (last, first_copied) = (upto.get(replica), records.len());
-            let journal = self.journal.above(replica, from);
-            records.extend(
-                journal
-                    .take_while(|record| record.dot.counter <= last)
+            let (last, first_copied) = (upto.get(replica), tombstones.len());
+            let row = self.tombstones.above(replica, from);
+            tombstones.extend(
+                row.take_while(|tombstone| tombstone.dot.counter <= last)
                     .cloned(),
             );
             let events = self
                 .live
                 .above(replica, from)
                 .take_while(|event| event.dot.counter <= last);
-            live.extend(copy_sharing_paths(events, &records[first_copied..]));
+            live.extend(copy_sharing_paths(events, &tombstones[first_copied..]));
         }
         Delta {
             sender: self.replica,
@@ -120,7 +122,7 @@ impl Store {
             since,
             upto,
             live,
-            records,
+            tombstones,
         }
     }
 
@@ -150,14 +152,14 @@ impl Store {
             };
             let last = Dot::new(replica, cut.get(replica));
             checked.raise(replica, last.counter);
-            for record in self
-                .journal
+            for tombstone in self
+                .tombstones
                 .above(replica, from)
-                .take_while(|record| record.dot <= last)
+                .take_while(|tombstone| tombstone.dot <= last)
             {
                 // First condition: include every event that this tombstone removes.
-                for dot in record
-                    .kills
+                for dot in tombstone
+                    .removes
                     .iter()
                     .filter(|&&dot| self.context.contains(dot))
                 {

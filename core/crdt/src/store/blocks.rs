@@ -1,7 +1,7 @@
 //! One author's tombstones, sorted by counter and stored in blocks that clones share.
 //!
 //! Replicas in one process often copy each other's tombstones, and a program that supports rollback keeps whole copies
-//! of a store. Cloning tombstones one by one would be most of the cost of such a copy. The tombstones ([`Record`]s) are
+//! of a store. Cloning tombstones one by one would be most of the cost of such a copy. The tombstones are
 //! therefore stored in reference-counted blocks, and a copy shares each block that is large enough. Only the last block
 //! grows.
 
@@ -9,14 +9,14 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::counters::first_above;
-use crate::Record;
+use crate::Tombstone;
 use crate::collections::stepwise::stepwise;
 
 /// A list of tombstones, sorted by counter.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocks {
     /// The blocks, in counter order. No block is empty.
-    blocks: Vec<Arc<Vec<Record>>>,
+    blocks: Vec<Arc<Vec<Tombstone>>>,
     /// The number of tombstones at the start of the first block that are pruned but still stored. It is always less
     /// than the block's length.
     pruned_len: usize,
@@ -33,32 +33,32 @@ impl Blocks {
     }
 
     /// Returns all tombstones.
-    pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Tombstone> + Clone + '_ {
         self.iter_from(0, self.pruned_len)
     }
 
     /// Returns the tombstones whose counters are greater than `since`.
-    pub(super) fn above(&self, since: u64) -> impl Iterator<Item = &Record> + Clone + '_ {
+    pub(super) fn above(&self, since: u64) -> impl Iterator<Item = &Tombstone> + Clone + '_ {
         let (block, index) = self.position(since);
         self.iter_from(block, index)
     }
 
     /// Returns the first tombstone whose counter is greater than `since`.
-    pub(super) fn first_above(&self, since: u64) -> Option<&Record> {
+    pub(super) fn first_above(&self, since: u64) -> Option<&Tombstone> {
         let (block, index) = self.position(since);
         self.blocks.get(block).map(|block| &block[index])
     }
 
     /// Appends a tombstone, whose counter must be greater than all others in the list.
-    pub(super) fn push(&mut self, record: Record) {
+    pub(super) fn push(&mut self, tombstone: Tombstone) {
         let mut capacity = 0;
         if let Some(last) = self.blocks.last_mut() {
-            debug_assert!(last.last().is_none_or(|last| last.dot < record.dot));
+            debug_assert!(last.last().is_none_or(|last| last.dot < tombstone.dot));
             if last.len() < MIN_SHARED_LEN {
-                return Arc::make_mut(last).push(record);
+                return Arc::make_mut(last).push(tombstone);
             }
             match Arc::get_mut(last) {
-                Some(last) if last.len() < BLOCK_CAPACITY => return last.push(record),
+                Some(last) if last.len() < BLOCK_CAPACITY => return last.push(tombstone),
                 // The last block is full, so the next one is likely to fill too.
                 Some(_) => capacity = BLOCK_CAPACITY,
                 // Another list shares the last block. Start a new block instead of copying the shared one.
@@ -66,18 +66,18 @@ impl Blocks {
             }
         }
         let mut block = Vec::with_capacity(capacity);
-        block.push(record);
+        block.push(tombstone);
         self.blocks.push(Arc::new(block));
     }
 
     /// Removes and returns the last tombstone.
-    pub(super) fn pop(&mut self) -> Option<Record> {
-        let record = Arc::make_mut(self.blocks.last_mut()?).pop();
+    pub(super) fn pop(&mut self) -> Option<Tombstone> {
+        let tombstone = Arc::make_mut(self.blocks.last_mut()?).pop();
         self.blocks.pop_if(|last| last.is_empty());
         if matches!(&self.blocks[..], [only] if only.len() == self.pruned_len) {
             *self = Self::default();
         }
-        record
+        tombstone
     }
 
     /// Appends the tombstones of `other` whose counters are greater than `since`, and passes each to `visit`. The
@@ -86,17 +86,17 @@ impl Blocks {
         &mut self,
         other: &Self,
         since: u64,
-        mut visit: impl FnMut(&Record),
+        mut visit: impl FnMut(&Tombstone),
     ) {
         let (first, mut index) = other.position(since);
         for block in &other.blocks[first..] {
-            let records = &block[index..];
-            records.iter().for_each(&mut visit);
-            if index == 0 && records.len() >= MIN_SHARED_LEN {
+            let tombstones = &block[index..];
+            tombstones.iter().for_each(&mut visit);
+            if index == 0 && tombstones.len() >= MIN_SHARED_LEN {
                 self.blocks.push(Arc::clone(block));
             } else {
-                for record in records {
-                    self.push(record.clone());
+                for tombstone in tombstones {
+                    self.push(tombstone.clone());
                 }
             }
             index = 0;
@@ -104,7 +104,7 @@ impl Blocks {
     }
 
     /// Prunes the tombstones with counters up to `upto`, and passes each to `visit` first. O(pruned tombstones).
-    pub(super) fn prune(&mut self, upto: u64, mut visit: impl FnMut(&Record)) {
+    pub(super) fn prune(&mut self, upto: u64, mut visit: impl FnMut(&Tombstone)) {
         let (block, index) = self.position(upto);
         for dropped in self.blocks.drain(..block) {
             dropped[self.pruned_len..].iter().for_each(&mut visit);
@@ -125,7 +125,7 @@ impl Blocks {
     /// Returns the block and index of the first tombstone whose counter is greater than `since`.
     fn position(&self, since: u64) -> (usize, usize) {
         let ends_at_or_before =
-            |block: &Arc<Vec<Record>>| block[block.len() - 1].dot.counter <= since;
+            |block: &Arc<Vec<Tombstone>>| block[block.len() - 1].dot.counter <= since;
         // Most lookups are for the newest tombstones.
         let block = match self.blocks.last() {
             Some(last) if ends_at_or_before(last) => self.blocks.len(),
@@ -133,14 +133,23 @@ impl Blocks {
         };
         let pruned_len = if block == 0 { self.pruned_len } else { 0 };
         let index = self.blocks.get(block).map_or(0, |block| {
-            let records = &block[pruned_len..];
-            pruned_len + first_above(records.len(), |index| records[index].dot.counter, since)
+            let tombstones = &block[pruned_len..];
+            pruned_len
+                + first_above(
+                    tombstones.len(),
+                    |index| tombstones[index].dot.counter,
+                    since,
+                )
         });
         (block, index)
     }
 
     /// Returns the tombstones from this position to the end.
-    fn iter_from(&self, block: usize, index: usize) -> impl Iterator<Item = &Record> + Clone + '_ {
+    fn iter_from(
+        &self,
+        block: usize,
+        index: usize,
+    ) -> impl Iterator<Item = &Tombstone> + Clone + '_ {
         let (first, rest) = match &self.blocks[block..] {
             [first, rest @ ..] => (&first[index..], rest),
             [] => (&[][..], &[][..]),
@@ -154,15 +163,15 @@ mod tests {
     use alloc::vec;
 
     use super::*;
-    use crate::{Dot, Kills, Path, ReplicaId};
+    use crate::{Dot, Path, Removes, ReplicaId};
     use crate::{Micros, Random};
 
-    fn record(counter: u64) -> Record {
+    fn tombstone(counter: u64) -> Tombstone {
         let dot = Dot::new(ReplicaId::default(), counter);
-        Record {
+        Tombstone {
             dot,
             path: Path::root(),
-            kills: Kills::from(dot),
+            removes: Removes::from(dot),
             at: Micros(counter),
         }
     }
@@ -171,18 +180,18 @@ mod tests {
     #[test]
     fn behaves_like_a_vec_and_shares_blocks() {
         let (mut random, mut shared) = (Random::new(1), 0);
-        let mut lists = vec![(Blocks::default(), Vec::<Record>::new()); 4];
+        let mut lists = vec![(Blocks::default(), Vec::<Tombstone>::new()); 4];
         let mut counter = 0;
         for _ in 0..4_000 {
             let (index, other) = (random.index(4), random.index(4));
-            let newest = |list: &[Record]| list.last().map_or(0, |last| last.dot.counter);
+            let newest = |list: &[Tombstone]| list.last().map_or(0, |last| last.dot.counter);
             match random.below(8) {
                 0 => {
                     let (blocks, list) = &mut lists[index];
                     let upto = newest(list).saturating_sub(random.below(900));
                     let mut dropped = Vec::new();
-                    blocks.prune(upto, |record| dropped.push(record.clone()));
-                    let kept = list.partition_point(|record| record.dot.counter <= upto);
+                    blocks.prune(upto, |tombstone| dropped.push(tombstone.clone()));
+                    let kept = list.partition_point(|tombstone| tombstone.dot.counter <= upto);
                     assert_eq!(dropped, list.drain(..kept).collect::<Vec<_>>());
                 }
                 1..=3 => {
@@ -190,8 +199,10 @@ mod tests {
                     let since = newest(&lists[index].1);
                     let (blocks, own) = &mut lists[index];
                     let before = own.len();
-                    blocks.extend_above(&from, since, |record| own.push(record.clone()));
-                    let above = list.iter().filter(|record| record.dot.counter > since);
+                    blocks.extend_above(&from, since, |tombstone| own.push(tombstone.clone()));
+                    let above = list
+                        .iter()
+                        .filter(|tombstone| tombstone.dot.counter > since);
                     assert!(own[before..].iter().eq(above));
                     shared += usize::from(own.len() - before >= MIN_SHARED_LEN);
                 }
@@ -199,17 +210,17 @@ mod tests {
                     let (blocks, list) = &mut lists[index];
                     for _ in 0..random.below(70) {
                         counter += 1 + random.below(3);
-                        blocks.push(record(counter));
-                        list.push(record(counter));
+                        blocks.push(tombstone(counter));
+                        list.push(tombstone(counter));
                     }
                 }
             }
             let (blocks, list) = &lists[index];
             assert!(blocks.iter().eq(list));
             let since = newest(list).saturating_sub(random.below(200));
-            let above: Vec<&Record> = list
+            let above: Vec<&Tombstone> = list
                 .iter()
-                .filter(|record| record.dot.counter > since)
+                .filter(|tombstone| tombstone.dot.counter > since)
                 .collect();
             assert!(blocks.above(since).eq(above.iter().copied()));
             assert_eq!(blocks.first_above(since), above.first().copied());

@@ -1,7 +1,7 @@
 //! Queries for the paths that have changed since a version, and for each replica's oldest tombstone.
 
 use super::Store;
-use crate::{Dot, PathRef, Record, VersionVector};
+use crate::{Dot, PathRef, Tombstone, VersionVector};
 
 impl Store {
     /// Returns the dot and path of each live event and each tombstone after `since`, sorted by dot. Characters of
@@ -16,7 +16,7 @@ impl Store {
         let of_replica = |(replica, counter)| {
             let live = self.live.above(replica, counter);
             let mut live = live.map(|event| (event.dot, event.path)).peekable();
-            let tombstones = self.journal.above(replica, counter);
+            let tombstones = self.tombstones.above(replica, counter);
             let mut tombstones = tombstones.map(|it| (it.dot, it.path.as_ref())).peekable();
             core::iter::from_fn(move || {
                 let next = tombstones.peek().map(|&(dot, _)| dot);
@@ -32,9 +32,9 @@ impl Store {
     }
 
     /// Returns the oldest unpruned tombstone of each replica that has one.
-    pub(crate) fn first_tombstones(&self) -> impl Iterator<Item = &Record> {
+    pub(crate) fn first_tombstones(&self) -> impl Iterator<Item = &Tombstone> {
         self.context
             .iter()
-            .filter_map(|(replica, _)| self.journal.above(replica, 0).next())
+            .filter_map(|(replica, _)| self.tombstones.above(replica, 0).next())
     }
 }

@@ -10,7 +10,7 @@ use super::run::Slot;
 use crate::{MergeReport, PathRef};
 
 /// Adds to `report` the changes that replacing `ours` with `theirs` would make: added paths, removed paths, and removed
-/// dots (`killed`). The caller adds the inserted dots. Takes one pass over both sets in path order.
+/// dots (`removed`). The caller adds the inserted dots. Takes one pass over both sets in path order.
 pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport) {
     let (our_slots, their_slots) = (ours.slots(), theirs.slots());
     let mut our_cursor = Cursor::new(ours, &our_slots);
@@ -59,7 +59,7 @@ pub(super) fn compare(ours: &LiveSet, theirs: &LiveSet, report: &mut MergeReport
                     .first()
                     .is_none_or(|&next| theirs.dot(next) != dot)
                 {
-                    report.killed.push(dot);
+                    report.removed_dots.push(dot);
                 }
             }
         }

@@ -25,7 +25,7 @@ pub enum Explanation<'a> {
     NeverSeen,
 }
 
-/// A copy of a tombstone, for display. The store itself keeps each tombstone as a [`Record`](crate::Record).
+/// A copy of a tombstone, for display. The store itself keeps each tombstone as a [`Tombstone`](crate::Tombstone).
 ///
 /// See [`Store::explain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub struct Removal {
     /// The removed path: the queried path, or a path above or under it.
     pub path: Path,
     /// The IDs of the removed events.
-    pub killed: Vec<Dot>,
+    pub removed: Vec<Dot>,
 }
 
 impl Store {
@@ -51,13 +51,13 @@ impl Store {
         }
         let overlaps = |other: &Path| other.is_under(path) || path.is_under(other);
         let mut by: Vec<Removal> = self
-            .journal()
-            .filter(|record| overlaps(&record.path))
-            .map(|record| Removal {
-                dot: record.dot,
-                at: record.at,
-                path: record.path.clone(),
-                killed: record.kills.to_vec(),
+            .tombstones()
+            .filter(|tombstone| overlaps(&tombstone.path))
+            .map(|tombstone| Removal {
+                dot: tombstone.dot,
+                at: tombstone.at,
+                path: tombstone.path.clone(),
+                removed: tombstone.removes.to_vec(),
             })
             .collect();
         by.sort_by_key(|removal| core::cmp::Reverse((removal.at, removal.dot)));
@@ -65,9 +65,9 @@ impl Store {
             return Explanation::Removed { by };
         }
         // The path was certainly never written only if no tombstone was ever dropped. Pruning drops tombstones and
-        // raises the pruning horizon (`floor`). Closing a replica that left the cluster also drops tombstones, but
+        // raises the pruning horizon. Closing a replica that left the cluster also drops tombstones, but
         // leaves no entry in the horizon, so check for both.
-        if self.floor().is_empty() && self.table().closed().next().is_none() {
+        if self.horizon().is_empty() && self.table().closed().next().is_none() {
             return Explanation::NeverSeen;
         }
         Explanation::Forgotten

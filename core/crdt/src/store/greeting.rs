@@ -3,17 +3,14 @@
 //! A `Greeting` is a sync request, and an `Answer` is a sync response. Two different events get the same dot (a
 //! *clash*) if two processes use the same replica ID. The [`greeting`](crate::greeting) module describes which clashes
 //! are detected, and when.
-//!
-//! In the code, `context` is a version vector, `floor` is the pruning horizon, `records` are tombstones, and `kills`
-//! are the dots that a tombstone removes.
 
 use alloc::vec::Vec;
 
 use super::Store;
 use super::live::hashes;
 use crate::Micros;
-use crate::greeting::{Answer, AnswerError, Greeting, News};
-use crate::{Delta, Dot, Kills, VersionVector};
+use crate::greeting::{Answer, AnswerError, Greeting, Update};
+use crate::{Delta, Dot, Removes, VersionVector};
 
 impl Store {
     /// Creates a sync request, which describes this replica's version to a peer. O(replicas).
@@ -38,7 +35,7 @@ impl Store {
         let base_dots = delta.iter().flat_map(Delta::base_dots);
         Some(Answer {
             follows: base_dots.map(|dot| self.made_at(dot)).collect(),
-            news: delta.map_or_else(|| News::Full(self.full_state()), News::Delta),
+            update: delta.map_or_else(|| Update::Full(self.full_state()), Update::Delta),
             content: self.content_hash(),
         })
     }
@@ -84,13 +81,14 @@ impl Store {
         answer: &Answer,
         expected_text_hash: fn(&Self, &Delta) -> Option<u64>,
     ) -> Result<(), AnswerError> {
-        let news = &answer.news;
+        let update = &answer.update;
         let made = self.context.get(self.replica);
         // The merge itself rejects another epoch, and events under this replica's ID that this store did not create.
-        if news.epoch() != self.epoch() || news.context().get(self.replica) > made {
+        if update.epoch() != self.epoch() || update.context().get(self.replica) > made {
             return Ok(());
         }
-        let (News::Delta(Delta { live, .. }) | News::Full(crate::FullState { live, .. })) = news;
+        let (Update::Delta(Delta { live, .. }) | Update::Full(crate::FullState { live, .. })) =
+            update;
         let mut seen = self.seen_events();
         for event in live {
             // An unseen dot cannot clash with a local event, so skip the lookup.
@@ -100,8 +98,8 @@ impl Store {
                 return Err(clash(event.dot));
             }
         }
-        let expected = match news {
-            News::Delta(delta) if self.context.covers(&delta.since) => {
+        let expected = match update {
+            Update::Delta(delta) if self.context.covers(&delta.since) => {
                 // Compare the times of each author's last event before the delta. Different times mean different
                 // events.
                 for (dot, their_time) in delta.base_dots().zip(&answer.follows) {
@@ -114,7 +112,7 @@ impl Store {
                     Some(content.wrapping_add(expected_text_hash(self, delta)?))
                 })
             }
-            News::Full(full) if full.context == self.context => Some(self.content_hash()),
+            Update::Full(full) if full.context == self.context => Some(self.content_hash()),
             _ => None,
         };
         if expected.is_some_and(|content| content != answer.content) {
@@ -127,7 +125,7 @@ impl Store {
     /// `None`.
     pub(crate) fn made_at(&self, dot: Dot) -> Option<Micros> {
         let live = self.get(dot).map(|live| live.at);
-        live.or_else(|| self.journal.get(dot).map(|record| record.at))
+        live.or_else(|| self.tombstones.get(dot).map(|tombstone| tombstone.at))
     }
 
     /// Returns the hash of the live events that the sender of a delta must have, if no replica ID was reused.
@@ -137,14 +135,14 @@ impl Store {
     fn expected_hash(&self, delta: &Delta) -> Result<Option<u64>, AnswerError> {
         let mut hash = self.live.timed_hash();
         let (mut seen, mut removed) = (self.seen_events(), Vec::new());
-        for record in &delta.records {
-            for &dot in record.kills.iter().filter(|&&dot| seen.contains(dot)) {
+        for tombstone in &delta.tombstones {
+            for &dot in tombstone.removes.iter().filter(|&&dot| seen.contains(dot)) {
                 let Some(live) = self.get(dot) else {
                     continue;
                 };
                 // A tombstone removes only events under its own path. The local event is elsewhere, so the sender must
                 // have a different event with this dot.
-                if !live.path.is_under(record.path.as_ref()) {
+                if !live.path.is_under(tombstone.path.as_ref()) {
                     return Err(clash(dot));
                 }
                 removed.push(dot);
@@ -154,7 +152,7 @@ impl Store {
             return Ok(None);
         }
         // Several tombstones may list the same dot. Sort the dots to subtract each hash only once.
-        let removed: Kills = removed.into_iter().collect();
+        let removed: Removes = removed.into_iter().collect();
         for duplicates in removed.chunk_by(Dot::eq) {
             hash = hash.wrapping_sub(self.get(duplicates[0]).map_or(0, |live| hashes(live).1));
         }
@@ -172,9 +170,9 @@ impl Store {
     /// Returns whether this store may have removed an event within the version `theirs`, by an event outside `theirs`.
     fn may_have_removed_from(&self, theirs: &VersionVector) -> bool {
         let is_only_local = |dot: &Dot| self.context.contains(*dot) && !theirs.contains(*dot);
-        let mut records = self.records_beyond(theirs);
-        !theirs.covers(&self.floor)
-            || records.any(|record| !record.kills.iter().all(&is_only_local))
+        let mut tombstones = self.tombstones_beyond(theirs);
+        !theirs.covers(&self.horizon)
+            || tombstones.any(|tombstone| !tombstone.removes.iter().all(&is_only_local))
     }
 }
 

@@ -7,9 +7,7 @@
 //! A full state has no such precondition. If the state's version vector includes an event that the state does not list
 //! as live, the event was removed.
 //!
-//! In the code, `context` is a version vector, `floor` is a pruning horizon, `records` are tombstones, and `kills` are
-//! the dots that a tombstone removes. `enforces(rule)` is always true, except in a mutation test that disables the rule
-//! to inject a bug.
+//! `enforces(rule)` is always true, except in a mutation test that disables the rule to inject a bug.
 
 use core::cmp::Ordering;
 
@@ -23,8 +21,8 @@ use crate::delta::validate_entries;
 use crate::event::live_list::LiveList;
 use crate::version_vector::Bounds;
 use crate::{
-    ApplyError, Delta, Dot, Epoch, FullState, Kills, LiveEvent, MergeReport, Path, Record,
-    ReplicaId, Rule, Table, VersionVector,
+    ApplyError, Delta, Dot, Epoch, FullState, LiveEvent, MergeReport, Path, Removes, ReplicaId,
+    Rule, Table, Tombstone, VersionVector,
 };
 
 impl Store {
@@ -63,20 +61,19 @@ impl Store {
                 ..MergeReport::with_new_events(1)
             });
         }
-        if let Some((event, record)) = self.as_single_overwrite(delta) {
+        if let Some((event, tombstone)) = self.as_single_overwrite(delta) {
             let mut report = MergeReport::with_new_events(1);
             report.inserted.push(event.dot);
-            if self
-                .live
-                .put(event.into(), &record.kills, |dot| report.killed.push(dot))
-            {
+            if self.live.put(event.into(), &tombstone.removes, |dot| {
+                report.removed_dots.push(dot);
+            }) {
                 report.added.push(event.path.clone());
             }
             // `put` supersedes only events at the same path. The superseded event may be at a path below it.
-            if report.killed.is_empty() {
-                self.remove_dots(&record.kills, &record.path, &mut report);
+            if report.removed_dots.is_empty() {
+                self.remove_dots(&tombstone.removes, &tombstone.path, &mut report);
             }
-            self.journal.push(record.clone());
+            self.tombstones.push(tombstone.clone());
             self.context.raise(event.dot.replica, event.dot.counter);
             return Ok(report);
         }
@@ -103,21 +100,21 @@ impl Store {
     /// delta, which would pass every check.
     fn as_single_add<'a>(&self, delta: &'a Delta) -> Option<&'a LiveEvent> {
         delta
-            .records
+            .tombstones
             .is_empty()
             .then(|| self.as_single_event(delta))?
     }
 
     /// Like [`as_single_add`](Self::as_single_add), for an event that supersedes exactly one earlier event.
-    fn as_single_overwrite<'a>(&self, delta: &'a Delta) -> Option<(&'a LiveEvent, &'a Record)> {
-        let [record] = &delta.records[..] else {
+    fn as_single_overwrite<'a>(&self, delta: &'a Delta) -> Option<(&'a LiveEvent, &'a Tombstone)> {
+        let [tombstone] = &delta.tombstones[..] else {
             return None;
         };
-        let is_valid = matches!(record.kills[..], [killed] if killed.counter > 0 && delta.since.contains(killed));
+        let is_valid = matches!(tombstone.removes[..], [removed] if removed.counter > 0 && delta.since.contains(removed));
         let event = self
             .as_single_event(delta)
-            .filter(|event| is_valid && event.dot == record.dot)?;
-        Some((event, record))
+            .filter(|event| is_valid && event.dot == tombstone.dot)?;
+        Some((event, tombstone))
     }
 
     /// Returns the delta's only live event, if it is the next event of another replica and is not text.
@@ -138,13 +135,13 @@ impl Store {
     /// Inserts the delta's unseen live events, and applies its unseen tombstones.
     fn join_events(&mut self, delta: &Delta, report: &mut MergeReport) {
         // Skip the tombstones that were seen before: the events that they remove are already gone.
-        let records = self.unseen(&delta.records, |record| record.dot);
+        let tombstones = self.unseen(&delta.tombstones, |tombstone| tombstone.dot);
         let live = self.unseen_events(&delta.live);
         self.reserve_rows(&live);
-        for record in self.insert_superseding(live, &records, report) {
-            self.remove_dots(&record.kills, &record.path, report);
+        for tombstone in self.insert_superseding(live, &tombstones, report) {
+            self.remove_dots(&tombstone.removes, &tombstone.path, report);
         }
-        self.add_tombstones(&records);
+        self.add_tombstones(&tombstones);
     }
 
     /// Merges another replica's full state, and raises the pruning horizon to include the sender's. O(n + m).
@@ -191,13 +188,13 @@ impl Store {
         let removed = self.removed_by_state(full, &self.table, is_omitted);
         self.insert_unseen(&full.live, &mut report);
         self.remove_dots(&removed, &Path::root(), &mut report);
-        let records = self.unseen(&full.records, |record| record.dot);
-        // Merge the version vector first, because `raise_floor` caps the pruning horizon at it.
+        let tombstones = self.unseen(&full.tombstones, |tombstone| tombstone.dot);
+        // Merge the version vector first, because `raise_horizon` caps the pruning horizon at it.
         self.context.join(&full.context);
         if self.enforces(Rule::FloorComesWithFullState) {
-            report.records_pruned = self.raise_floor(&full.floor);
+            report.tombstones_pruned = self.raise_horizon(&full.horizon);
         }
-        self.add_tombstones(&records);
+        self.add_tombstones(&tombstones);
         Ok(report)
     }
 
@@ -223,8 +220,8 @@ impl Store {
             let mut seen = store.seen_events();
             rest.validate_seen(live.dots(), |dot| seen.contains(dot))?;
         }
-        store.floor.clone_from(&rest.floor);
-        store.journal.extend(rest.records.iter());
+        store.horizon.clone_from(&rest.horizon);
+        store.tombstones.extend(rest.tombstones.iter());
         Ok(store)
     }
 
@@ -298,7 +295,7 @@ impl Store {
         full: &FullState,
         table: &Table,
         is_omitted: &dyn Fn(Dot) -> bool,
-    ) -> Kills {
+    ) -> Removes {
         let mut listed = full.live.iter().map(|event| event.dot).peekable();
         let mut is_listed = |dot: Dot| {
             while let Some(next) = listed.peek() {
@@ -354,7 +351,7 @@ impl Store {
         }
     }
 
-    /// Inserts live events. Each one replaces the events that it supersedes at its own path. `live` and `records` must
+    /// Inserts live events. Each one replaces the events that it supersedes at its own path. `live` and `tombstones` must
     /// be sorted by dot. Returns the tombstones that may still have events to remove.
     ///
     /// The caller applies the returned tombstones afterwards. If removals came first, a path could be empty for a
@@ -362,29 +359,32 @@ impl Store {
     pub(super) fn insert_superseding<'a>(
         &mut self,
         live: impl IntoIterator<Item = impl Incoming>,
-        records: &[&'a Record],
+        tombstones: &[&'a Tombstone],
         report: &mut MergeReport,
-    ) -> Vec<&'a Record> {
+    ) -> Vec<&'a Tombstone> {
         let mut remaining = Vec::new();
-        let mut records = records.iter().copied().peekable();
+        let mut tombstones = tombstones.iter().copied().peekable();
         // `for_each` is faster than `for` here, because it runs a separate inner loop for each author's events.
         live.into_iter().for_each(|event| {
             let live = event.live();
-            while let Some(record) = records.next_if(|record| record.dot < live.dot) {
-                remaining.push(record);
+            while let Some(tombstone) = tombstones.next_if(|tombstone| tombstone.dot < live.dot) {
+                remaining.push(tombstone);
             }
-            let record = records.next_if(|record| record.dot == live.dot);
-            let kills = record.map_or(&[][..], |record| &record.kills);
-            let removed_before = report.killed.len();
+            let tombstone = tombstones.next_if(|tombstone| tombstone.dot == live.dot);
+            let removes = tombstone.map_or(&[][..], |tombstone| &tombstone.removes);
+            let removed_before = report.removed_dots.len();
             report.inserted.push(live.dot);
-            if self.live.put(live, kills, |dot| report.killed.push(dot)) {
+            if self
+                .live
+                .put(live, removes, |dot| report.removed_dots.push(dot))
+            {
                 report.added.push(event.path());
             }
-            if report.killed.len() - removed_before < kills.len() {
-                remaining.extend(record);
+            if report.removed_dots.len() - removed_before < removes.len() {
+                remaining.extend(tombstone);
             }
         });
-        remaining.extend(records);
+        remaining.extend(tombstones);
         remaining
     }
 
@@ -405,29 +405,29 @@ impl Store {
             .collect()
     }
 
-    /// Removes the live events whose dots are in `kills`, and adds them to `report`. `path` is the path of the
+    /// Removes the live events whose dots are in `removes`, and adds them to `report`. `path` is the path of the
     /// tombstone that removes them.
-    pub(super) fn remove_dots(&mut self, kills: &[Dot], path: &Path, report: &mut MergeReport) {
-        for &dot in kills {
+    pub(super) fn remove_dots(&mut self, removes: &[Dot], path: &Path, report: &mut MergeReport) {
+        for &dot in removes {
             match self.live.remove(dot, path) {
                 RemoveOutcome::NotLive => continue,
                 RemoveOutcome::PathRemains => {}
                 RemoveOutcome::PathRemoved(path) => report.removed.push(path),
             }
-            report.killed.push(dot);
+            report.removed_dots.push(dot);
         }
     }
 
-    /// Adds tombstones, sorted by dot, to the journal. Skips those within the pruning horizon, which count as pruned.
-    pub(super) fn add_tombstones(&mut self, records: &[&Record]) {
-        if records.is_empty() {
+    /// Adds tombstones, sorted by dot. Skips those within the pruning horizon, which count as pruned.
+    pub(super) fn add_tombstones(&mut self, tombstones: &[&Tombstone]) {
+        if tombstones.is_empty() {
             return;
         }
-        let floor = &self.floor;
-        let mut pruned = Bounds::new(|replica| floor.get(replica));
-        let records = records.iter().copied();
-        self.journal
-            .extend(records.filter(move |record| !pruned.contains(record.dot)));
+        let horizon = &self.horizon;
+        let mut pruned = Bounds::new(|replica| horizon.get(replica));
+        let tombstones = tombstones.iter().copied();
+        self.tombstones
+            .extend(tombstones.filter(move |tombstone| !pruned.contains(tombstone.dot)));
     }
 }
 

@@ -18,7 +18,7 @@ use crate::codec;
 use crate::collections::stepwise::stepwise;
 use crate::event::live_list::LiveList;
 use crate::path::order::order_of;
-use crate::{Dot, Kills, Path, PathRef, ReplicaId};
+use crate::{Dot, Path, PathRef, Removes, ReplicaId};
 
 /// The live events of a store.
 #[derive(Debug, Default)]
@@ -51,7 +51,7 @@ pub(super) enum RemoveOutcome {
 /// them needs no second search.
 pub(super) struct Subtree {
     /// The dots of those events.
-    pub(super) dots: Kills,
+    pub(super) dots: Removes,
     /// The position in the path index where the events begin, or where an event at the path would be inserted.
     pub(super) start: Start,
     /// The event's slot, if there is exactly one event.
@@ -289,7 +289,7 @@ impl LiveSet {
     pub(super) fn find_subtree(&self, path: PathRef<'_>) -> Subtree {
         let start = self.start(path);
         let mut subtree = Subtree {
-            dots: Kills::default(),
+            dots: Removes::default(),
             start,
             only: None,
         };
@@ -300,7 +300,7 @@ impl LiveSet {
         let mut slots = self.order.from(start).take_while(is_under);
         let (first, second) = (slots.next(), slots.next());
         subtree.dots = if let (Some(only), None) = (first, second) {
-            Kills::from(self.dot(only))
+            Removes::from(self.dot(only))
         } else {
             let slots = first.into_iter().chain(second).chain(slots);
             slots.map(|slot| self.dot(slot)).collect()
@@ -375,17 +375,17 @@ impl LiveSet {
     }
 
     /// Inserts an event like [`insert`](Self::insert), and removes the events that it supersedes at its own path.
-    /// `kills` lists the superseded dots. Returns whether the path had no live events before.
+    /// `removes` lists the superseded dots. Returns whether the path had no live events before.
     ///
     /// If the event supersedes the only event at its path, it reuses that position in the path index, so no entries
     /// shift.
     pub(super) fn put(
         &mut self,
         live: Live<'_>,
-        kills: &[Dot],
+        removes: &[Dot],
         mut on_superseded: impl FnMut(Dot),
     ) -> bool {
-        for &dot in kills {
+        for &dot in removes {
             let Some(slot) = self.find_at(dot, live.path) else {
                 continue;
             };

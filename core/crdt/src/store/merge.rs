@@ -5,9 +5,6 @@
 //!
 //! The set of live events is a function of the events seen. If the other store has seen every event that this store has
 //! seen, the merge can therefore copy the other store's live set.
-//!
-//! In the code, `context` is a version vector, `floor` is a pruning horizon, and the `journal` holds the tombstones. A
-//! `Record` is one tombstone, and its `kills` are the dots that it removes.
 
 use alloc::vec::Vec;
 
@@ -17,7 +14,7 @@ use crate::collections::stepwise::stepwise;
 use crate::delta::validate_entries;
 use crate::rules::Rules;
 use crate::version_vector::Bounds;
-use crate::{ApplyError, MergeReport, Path, Record, VersionVector};
+use crate::{ApplyError, MergeReport, Path, Tombstone, VersionVector};
 
 impl Store {
     /// Merges all events of another store into this store.
@@ -61,17 +58,19 @@ impl Store {
         self.check_own_events(&other.context)?;
         let seen = self.context.clone();
         let mut report = MergeReport::with_new_events(other.context.excess_over(&seen));
-        let has_all_tombstones = seen.covers(&other.floor);
+        let has_all_tombstones = seen.covers(&other.horizon);
         if other.context.covers(&seen)
             && report.new_events.saturating_mul(2) > other.live.len() as u64
         {
             self.fast_forward(other, &mut report);
         } else if has_all_tombstones {
-            let records: Vec<&Record> = other.records_beyond(&seen).collect();
-            for record in self.insert_superseding(other.live_beyond(&seen), &records, &mut report) {
-                self.remove_dots(&record.kills, &record.path, &mut report);
+            let tombstones: Vec<&Tombstone> = other.tombstones_beyond(&seen).collect();
+            for tombstone in
+                self.insert_superseding(other.live_beyond(&seen), &tombstones, &mut report)
+            {
+                self.remove_dots(&tombstone.removes, &tombstone.path, &mut report);
             }
-            if records.is_empty() {
+            if tombstones.is_empty() {
                 self.context.join(&other.context);
                 return Ok(report);
             }
@@ -80,11 +79,11 @@ impl Store {
         }
         self.context.join(&other.context);
         if !has_all_tombstones {
-            report.records_pruned = self.raise_floor(&other.floor);
+            report.tombstones_pruned = self.raise_horizon(&other.horizon);
         }
         for (replica, last_seen) in other.context.beyond(&seen) {
-            self.journal
-                .extend_above(&other.journal, replica, last_seen);
+            self.tombstones
+                .extend_above(&other.tombstones, replica, last_seen);
         }
         Ok(report)
     }
@@ -134,11 +133,11 @@ impl Store {
     }
 
     /// Returns the tombstones that `seen` does not include, sorted by dot.
-    pub(crate) fn records_beyond<'a>(
+    pub(crate) fn tombstones_beyond<'a>(
         &'a self,
         seen: &'a VersionVector,
-    ) -> impl Iterator<Item = &'a Record> + 'a {
+    ) -> impl Iterator<Item = &'a Tombstone> + 'a {
         let authors = self.context.beyond(seen);
-        stepwise(authors.flat_map(|(replica, last_seen)| self.journal.above(replica, last_seen)))
+        stepwise(authors.flat_map(|(replica, last_seen)| self.tombstones.above(replica, last_seen)))
     }
 }

@@ -1,16 +1,14 @@
 //! Injected bugs that need more code than skipping the check of a [`Rule`].
 //!
 //! Without the feature `mutants`, every rule is in force and none of these bugs can occur.
-//!
-//! In the store, `context` is the version vector, `floor` is the pruning horizon, and `journal` holds the tombstones.
 
 use alloc::vec::Vec;
 
 use super::Store;
-use super::journal::Journal;
+use super::tombstones::Tombstones;
 use crate::{
-    Epoch, FullState, LiveEvent, MergeReport, Path, Record, ReplicaId, Rule, Table, VersionVector,
-    Write,
+    Epoch, FullState, LiveEvent, MergeReport, Path, ReplicaId, Rule, Table, Tombstone,
+    VersionVector, Write,
 };
 
 impl Store {
@@ -22,10 +20,10 @@ impl Store {
             live.insert(event.into());
         }
         self.live = live;
-        self.journal = Journal::default();
-        self.journal.extend(full.records.iter());
+        self.tombstones = Tombstones::default();
+        self.tombstones.extend(full.tombstones.iter());
         self.context.clone_from(&full.context);
-        self.floor.clone_from(&full.floor);
+        self.horizon.clone_from(&full.horizon);
         report
     }
 
@@ -102,14 +100,14 @@ impl Store {
         };
         let lower = |vector: &VersionVector| vector.iter().map(cap_entry).collect();
         self.context = lower(&self.context);
-        self.floor = lower(&self.floor);
-        let kept: Vec<Record> = self
-            .journal
+        self.horizon = lower(&self.horizon);
+        let kept: Vec<Tombstone> = self
+            .tombstones
             .iter()
-            .filter(|record| record.dot.replica != author || record.dot.counter <= upto)
+            .filter(|tombstone| tombstone.dot.replica != author || tombstone.dot.counter <= upto)
             .cloned()
             .collect();
-        self.journal = Journal::default();
-        self.journal.extend(kept.iter());
+        self.tombstones = Tombstones::default();
+        self.tombstones.extend(kept.iter());
     }
 }

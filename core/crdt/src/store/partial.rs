@@ -85,8 +85,8 @@ impl Store {
             epoch: delta.epoch,
             context: delta.upto,
             live: delta.live,
-            floor: self.floor.clone(),
-            records: delta.records,
+            horizon: self.horizon.clone(),
+            tombstones: delta.tombstones,
         }
     }
 
@@ -109,9 +109,12 @@ impl Store {
             return Err(ApplyError::Gap { since, have });
         }
         // The omitted events are live at the sender, so none of the sender's tombstones may remove one.
-        let mut removed = state.records.iter().flat_map(|record| record.kills.iter());
+        let mut removed = state
+            .tombstones
+            .iter()
+            .flat_map(|tombstone| tombstone.removes.iter());
         if let Some(&dot) = removed.find(|&&dot| omitted.has(dot)) {
-            return Err(ApplyError::KilledLive { dot });
+            return Err(ApplyError::RemovedLive { dot });
         }
         self.refuse_text(&state.live)?;
         self.join_state(state, &|dot| omitted.has(dot))

@@ -6,13 +6,11 @@
 //!
 //! Handling an event has a *cost*: [`EVENT_COST`] plus the bytes of its path and payload. A *budget* is the total cost
 //! that a call may still spend.
-//!
-//! In the code, `context` is a version vector, `floor` is a pruning horizon, and the `journal` holds the tombstones.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use super::{Store, journal};
+use super::{Store, tombstones};
 use crate::text::Span;
 use crate::{ApplyError, Delta, Dot, Live, MergeReport, Path, PathRef, ReplicaId, VersionVector};
 
@@ -28,7 +26,7 @@ pub(crate) enum Piece {
         /// The snapshot's version.
         upto: VersionVector,
         /// The snapshot's pruning horizon.
-        floor: VersionVector,
+        horizon: VersionVector,
         /// An upper bound on the number of live events that follow.
         events: u64,
     },
@@ -67,7 +65,7 @@ pub(crate) struct Merger {
     /// The snapshot's version.
     upto: VersionVector,
     /// The pruning horizon that the store must reach when the merge finishes.
-    floor: VersionVector,
+    horizon: VersionVector,
     /// The dot of the last tombstone merged, to check that dots ascend.
     last_tombstone: Option<Dot>,
     /// The dot of the last live event merged, for the same check.
@@ -98,7 +96,7 @@ impl Delta {
     /// Returns the cost of merging the delta.
     pub(crate) fn cost(&self) -> usize {
         let live = self.live.iter().map(|event| Live::from(event).cost());
-        let tombstones = self.records.iter().map(journal::bytes);
+        let tombstones = self.tombstones.iter().map(tombstones::bytes);
         EVENT_COST * (1 + self.upto.len()) + live.chain(tombstones).sum::<usize>()
     }
 }
@@ -142,7 +140,7 @@ impl Cutter {
             Stage::Begin => Piece::Begin {
                 since: self.since.clone(),
                 upto: self.snapshot.context.clone(),
-                floor: self.snapshot.floor.clone(),
+                horizon: self.snapshot.horizon.clone(),
                 events: self
                     .snapshot
                     .context
@@ -216,10 +214,10 @@ impl Cutter {
                         .map(Into::into),
                 );
             } else {
-                let tombstones = self.snapshot.journal.above(replica, from);
-                delta.records.extend(
+                let tombstones = self.snapshot.tombstones.above(replica, from);
+                delta.tombstones.extend(
                     tombstones
-                        .take_while(|it| fits(it.dot, journal::bytes(it)))
+                        .take_while(|it| fits(it.dot, tombstones::bytes(it)))
                         .cloned(),
                 );
             }
@@ -242,7 +240,7 @@ impl Merger {
         store: &Store,
         since: VersionVector,
         upto: VersionVector,
-        floor: &VersionVector,
+        horizon: &VersionVector,
     ) -> Result<Self, ApplyError> {
         // Reject a store that lacks events within `since`. The pieces omit those events, so after the merge the store
         // would count them as seen and never request them.
@@ -252,11 +250,11 @@ impl Merger {
         }
         // Raise the pruning horizon only for authors with pruned tombstones that this store has not seen. For the other
         // authors, the store misses no tombstones.
-        let raised_entries = floor
+        let raised_entries = horizon
             .beyond(&store.context)
-            .map(|(author, _)| (author, floor.get(author)));
+            .map(|(author, _)| (author, horizon.get(author)));
         Ok(Self {
-            floor: raised_entries.collect(),
+            horizon: raised_entries.collect(),
             upto,
             last_tombstone: None,
             last_live: None,
@@ -309,10 +307,10 @@ impl Merger {
         if !self.upto.covers(&piece.upto) {
             return Err(ApplyError::CrossedBounds);
         }
-        let tombstones = store.unseen(&piece.records, |record| record.dot);
+        let tombstones = store.unseen(&piece.tombstones, |tombstone| tombstone.dot);
         for tombstone in &tombstones {
             check_ascending(&mut self.last_tombstone, tombstone.dot)?;
-            self.add_gaps(tombstone.kills.iter().copied().map(Span::of).collect())?;
+            self.add_gaps(tombstone.removes.iter().copied().map(Span::of).collect())?;
         }
         store.add_tombstones(&tombstones);
         // Skip the events that the store has seen. The store may have removed one, and it must not come back.
@@ -360,14 +358,14 @@ impl Merger {
         // Fail if an event is still live although a new tombstone removes it. The event would stay live forever,
         // because the tombstone counts as seen from now on and is never applied again.
         let revived = (self.upto.beyond(&store.context))
-            .flat_map(|(author, seen)| store.journal.above(author, seen))
-            .flat_map(|tombstone| tombstone.kills.iter().copied())
+            .flat_map(|(author, seen)| store.tombstones.above(author, seen))
+            .flat_map(|tombstone| tombstone.removes.iter().copied())
             .find(|&dot| store.get(dot).is_some());
         if let Some(dot) = revived {
-            return Err(ApplyError::KilledLive { dot });
+            return Err(ApplyError::RemovedLive { dot });
         }
         store.context.join(&self.upto);
-        store.raise_floor(&self.floor);
+        store.raise_horizon(&self.horizon);
         Ok(())
     }
 

@@ -8,8 +8,6 @@
 //! missing. A replica behind the horizon receives a full state instead of a delta. If the state's version vector
 //! includes an event that the state does not list as live, the receiver knows that the event was removed. Tombstones
 //! can therefore be pruned at any time and in any order: by age, by count, or because every replica has them.
-//!
-//! In the code, `floor` is the pruning horizon, the `journal` holds the tombstones, and a `record` is one tombstone.
 
 use alloc::vec::Vec;
 
@@ -119,7 +117,7 @@ impl Store {
     ) -> PruneReport {
         let bytes_before = self.size().total();
         let horizon = self.prunable(now, options, trigger);
-        let tags_removed = self.raise_floor(&horizon);
+        let tags_removed = self.raise_horizon(&horizon);
         PruneReport {
             tags_removed,
             elements_compacted: 0,
@@ -151,25 +149,25 @@ impl Store {
         let mut kept: Vec<(Micros, Dot)> = Vec::new();
         let mut last_prunable: Option<Dot> = None;
         let mut previous_time = None;
-        for record in self.journal.iter() {
+        for tombstone in self.tombstones.iter() {
             // In a document's counters, some events store a label in the time field, with the highest bit set. Read as
             // a time, the label lies far in the future, so the tombstone would never expire. Use the time of the
             // author's previous tombstone instead, or zero if there is none.
             let at = match previous_time {
-                _ if record.at.0 < 1 << 63 => record.at,
-                Some((replica, at)) if replica == record.dot.replica => at,
+                _ if tombstone.at.0 < 1 << 63 => tombstone.at,
+                Some((replica, at)) if replica == tombstone.dot.replica => at,
                 _ => Micros::ZERO,
             };
-            previous_time = Some((record.dot.replica, at));
-            if now.since(at) < max_age && !is_within_frontier(record.dot) {
-                kept.push((at, record.dot));
+            previous_time = Some((tombstone.dot.replica, at));
+            if now.since(at) < max_age && !is_within_frontier(tombstone.dot) {
+                kept.push((at, tombstone.dot));
                 continue;
             }
             // Tombstones are sorted by dot, so the last one of each author has its highest counter.
-            if let Some(dot) = last_prunable.filter(|dot| dot.replica != record.dot.replica) {
+            if let Some(dot) = last_prunable.filter(|dot| dot.replica != tombstone.dot.replica) {
                 horizon.raise(dot.replica, dot.counter);
             }
-            last_prunable = Some(record.dot);
+            last_prunable = Some(tombstone.dot);
         }
         if let Some(dot) = last_prunable {
             horizon.raise(dot.replica, dot.counter);

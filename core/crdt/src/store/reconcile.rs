@@ -7,16 +7,13 @@
 //! Instead, one side adopts the other's state unchanged and switches to an unused ID. Under the new ID, it writes again
 //! each value that was live locally and is missing from the adopted state. No value that was live on either side is
 //! lost, but a value that only one side had removed comes back.
-//!
-//! In the code, `theirs` is the adopted state and `context` is a version vector. A `Record` is a tombstone, and its
-//! `kills` are the dots that it removes.
 
 use alloc::vec::Vec;
 
 use super::{Live, Store, StoreError};
 use crate::greeting::ReconcileError;
 use crate::{
-    ApplyError, Delta, Dot, FullState, Kills, Path, PathRef, Record, ReplicaId, VersionVector,
+    ApplyError, Delta, Dot, FullState, Path, PathRef, Removes, ReplicaId, Tombstone, VersionVector,
     Write,
 };
 
@@ -29,9 +26,9 @@ pub(crate) struct CounterRules {
     pub(crate) is_amount: fn(PathRef<'_>) -> bool,
     /// Returns whether to skip an event, because the caller writes it again itself.
     pub(crate) is_skipped: fn(Live<'_>) -> bool,
-    /// Returns whether the tombstone (the `Record`) could have been created to remove the live event. A matching dot
+    /// Returns whether the tombstone could have been created to remove the live event. A matching dot
     /// does not prove that: after an ID was reused, two different events can have the same dot.
-    pub(crate) can_remove: fn(&Record, Live<'_>) -> bool,
+    pub(crate) can_remove: fn(&Tombstone, Live<'_>) -> bool,
     /// Returns the path at which to write an amount again *under* the new replica ID. The arguments are the amount's
     /// old path and that ID.
     pub(crate) under: fn(PathRef<'_>, ReplicaId) -> Path,
@@ -79,11 +76,19 @@ impl Store {
             // dot in one of the delta's tombstones may then identify an unrelated event in `result`. Drop such dots
             // from the tombstones, so that those events stay live.
             let mut delta = delta.clone();
-            delta.records.retain_mut(|record| {
-                let may_remove =
-                    |dot: &Dot| result.get(*dot).is_none_or(|live| can_remove(record, live));
-                let kills = record.kills.iter().copied().filter(may_remove).collect();
-                restrict_tombstone(record, kills)
+            delta.tombstones.retain_mut(|tombstone| {
+                let may_remove = |dot: &Dot| {
+                    result
+                        .get(*dot)
+                        .is_none_or(|live| can_remove(tombstone, live))
+                };
+                let removes = tombstone
+                    .removes
+                    .iter()
+                    .copied()
+                    .filter(may_remove)
+                    .collect();
+                restrict_tombstone(tombstone, removes)
             });
             result.apply_events(&delta)?;
             their_live = &theirs.live;
@@ -146,10 +151,10 @@ impl Store {
         delta
             .live
             .retain(|event| event.dot.replica != own && !event.is_text());
-        delta.records.retain_mut(|record| {
+        delta.tombstones.retain_mut(|tombstone| {
             let is_kept = |dot: &&Dot| dot.replica != own || dot.counter <= own_count_in_theirs;
-            let kills: Vec<Dot> = record.kills.iter().filter(is_kept).copied().collect();
-            record.dot.replica != own && restrict_tombstone(record, kills)
+            let removes: Vec<Dot> = tombstone.removes.iter().filter(is_kept).copied().collect();
+            tombstone.dot.replica != own && restrict_tombstone(tombstone, removes)
         });
         Some(delta)
     }
@@ -163,10 +168,10 @@ impl Store {
     }
 }
 
-/// Restricts a tombstone to `kills`, a subset of the dots that it removes. Returns whether the tombstone is still
+/// Restricts a tombstone to `removes`, a subset of the dots that it removes. Returns whether the tombstone is still
 /// valid. A tombstone becomes invalid if it loses all of its dots, or if it deletes text and loses any dot.
-fn restrict_tombstone(record: &mut Record, kills: Vec<Dot>) -> bool {
-    let is_unchanged = kills.len() == record.kills.len();
-    record.kills = Kills::from(kills);
-    is_unchanged || !record.kills.is_empty() && !record.deletes_text()
+fn restrict_tombstone(tombstone: &mut Tombstone, removes: Vec<Dot>) -> bool {
+    let is_unchanged = removes.len() == tombstone.removes.len();
+    tombstone.removes = Removes::from(removes);
+    is_unchanged || !tombstone.removes.is_empty() && !tombstone.deletes_text()
 }

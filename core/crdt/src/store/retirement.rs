@@ -6,8 +6,8 @@
 //! 1. It is *fenced*: the members stop accepting its messages. Its own store is now *retired*.
 //! 2. It is *closed*: the members agree on its final event count, and the table records that count.
 //!
-//! Closing a replica drops its tombstones, and removes it from the version vector (`context`) and the pruning horizon
-//! (`floor`). That loses nothing, because every member has exactly the agreed number of the replica's events. If the
+//! Closing a replica drops its tombstones, and removes it from the version vector and the pruning horizon.
+//! That loses nothing, because every member has exactly the agreed number of the replica's events. If the
 //! replica is reopened, it returns to both vectors at that number. The horizon must not restart at zero, because the
 //! tombstones up to that number are gone.
 //!
@@ -307,26 +307,26 @@ impl Store {
         let mut merged = table.expand(&full.context);
         merged.join(&ours);
         check_agrees_with_table(table, &merged)?;
-        let mut floor = full.floor.clone();
-        floor.join(&self.table.expand(&self.floor));
+        let mut horizon = full.horizon.clone();
+        horizon.join(&self.table.expand(&self.horizon));
 
         let mut report = MergeReport::with_new_events(merged.excess_over(&ours));
         let removed = self.removed_by_state(full, table, &|_| false);
         self.insert_unseen(&full.live, &mut report);
         self.remove_dots(&removed, &Path::root(), &mut report);
-        let records = self.unseen(&full.records, |record| record.dot);
-        let records_before = self.journal.len();
+        let tombstones = self.unseen(&full.tombstones, |tombstone| tombstone.dot);
+        let tombstones_before = self.tombstones.len();
         // Drop all tombstones of closed and expired replicas. Those replicas have no entry in the pruning horizon, so
         // their tombstones could never be pruned later.
         let is_closed = |replica| merged.get(replica) > 0 && !table.is_open(replica);
-        self.journal
+        self.tombstones
             .prune(&|replica| is_closed(replica).then_some(u64::MAX));
         self.context = merged;
-        self.raise_floor(&floor);
-        report.records_pruned = records_before - self.journal.len();
-        self.add_tombstones(&records);
+        self.raise_horizon(&horizon);
+        report.tombstones_pruned = tombstones_before - self.tombstones.len();
+        self.add_tombstones(&tombstones);
         self.context = table.elide(&self.context);
-        self.floor = table.elide(&self.floor);
+        self.horizon = table.elide(&self.horizon);
         self.table = Arc::clone(table);
         self.retired = None;
         if !self.enforces(Rule::ReadmittedKeepsDots) {
@@ -341,7 +341,7 @@ impl Store {
     /// remove events that count as unseen, which this method accepts.
     pub(crate) fn redo_own(&mut self, event: &Event) -> Result<(), StoreError> {
         match self.redo(event) {
-            Err(StoreError::KillsUnseen { .. }) if !self.checks_agreement() => {
+            Err(StoreError::RemovesUnseen { .. }) if !self.checks_agreement() => {
                 self.apply_own_event(event, None);
                 Ok(())
             }
@@ -370,11 +370,11 @@ impl Store {
 
     fn change_table(&mut self, next: Table) {
         for (closed, _) in self.newly_closed(&next) {
-            self.journal
+            self.tombstones
                 .prune(&|replica| (replica == closed).then_some(u64::MAX));
         }
         self.context = self.table.carry(&self.context, &next);
-        self.floor = self.table.carry(&self.floor, &next);
+        self.horizon = self.table.carry(&self.horizon, &next);
         self.table = Arc::new(next);
     }
 }

@@ -18,7 +18,7 @@ pub struct SizeReport {
     /// The bytes of the version vector and the pruning horizon.
     pub context: usize,
     /// The bytes of the tombstones.
-    pub journal: usize,
+    pub tombstones: usize,
 }
 
 /// The bytes of metadata counted per live event: 16 where the event is stored, 8 in the index by path, and 8 for spare
@@ -35,7 +35,7 @@ impl SizeReport {
 
     /// Returns the size of everything except the content, in bytes.
     pub fn metadata(self) -> usize {
-        self.dots + self.context + self.journal
+        self.dots + self.context + self.tombstones
     }
 }
 
@@ -45,8 +45,8 @@ impl Store {
         SizeReport {
             content: self.live.content_bytes() + self.texts.totals().content,
             dots: self.live.len() * DOT_BYTES + self.texts.totals().metadata,
-            context: (self.context.len() + self.floor.len()) * VECTOR_ENTRY_BYTES,
-            journal: self.journal.bytes(),
+            context: (self.context.len() + self.horizon.len()) * VECTOR_ENTRY_BYTES,
+            tombstones: self.tombstones.bytes(),
         }
     }
 }

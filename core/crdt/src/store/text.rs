@@ -6,8 +6,6 @@
 //!
 //! Only documents (`Doc`) call these methods. The store's public merge methods refuse text, so that programs without
 //! documents do not have to link this code.
-//!
-//! In the code, `context` is a version vector, the `journal` holds the tombstones, and a `Record` is one tombstone.
 
 use alloc::vec::Vec;
 
@@ -20,7 +18,7 @@ use crate::text::{
     spans_of,
 };
 use crate::{
-    ApplyError, Delta, Dot, FullState, Live, LiveEvent, MergeReport, Path, Record, ReplicaId,
+    ApplyError, Delta, Dot, FullState, Live, LiveEvent, MergeReport, Path, ReplicaId, Tombstone,
     VersionVector,
 };
 
@@ -125,7 +123,7 @@ impl Store {
         }
         // If the previous event deleted adjacent dots of the same text, replace its tombstone with one that covers both
         // deletions. A series of backspaces then leaves a single tombstone.
-        let previous = self.journal.get(Dot::new(dot.replica, dot.counter - 1));
+        let previous = self.tombstones.get(Dot::new(dot.replica, dot.counter - 1));
         if let Some(previous) = previous
             .and_then(Deletion::of)
             .filter(|previous| previous.path == *path)
@@ -134,9 +132,9 @@ impl Store {
             && both.len() == 1
         {
             deletion.spans = both;
-            self.journal.pop(dot.replica);
+            self.tombstones.pop(dot.replica);
         }
-        self.journal.push(deletion.to_record(dot, at));
+        self.tombstones.push(deletion.to_tombstone(dot, at));
         self.context.raise(dot.replica, dot.counter);
         Ok(true)
     }
@@ -154,13 +152,13 @@ impl Store {
             .inside(&|dot| delta.upto.contains(dot) && !delta.since.contains(dot))?;
         let (seen, deletions) = (
             self.seen_counts(&fragments.spans),
-            self.unseen_deletions(&delta.records),
+            self.unseen_deletions(&delta.tombstones),
         );
         let has_one_deletion = deletions.len() == 1;
         let report = self.apply_events(delta)?;
         self.texts.merge(fragments, &seen, deletions, listener);
-        if let Some(record) = delta.records.last().filter(|_| has_one_deletion) {
-            self.drop_covered_tombstone(record.dot.replica);
+        if let Some(tombstone) = delta.tombstones.last().filter(|_| has_one_deletion) {
+            self.drop_covered_tombstone(tombstone.dot.replica);
         }
         Ok(report)
     }
@@ -209,9 +207,9 @@ impl Store {
         for (path, layers) in before.texts.under(&Path::root()) {
             texts.add(path, layers.select(&unseen_by_them), ignore);
         }
-        let deletions = self.records_beyond(&theirs.context);
+        let deletions = self.tombstones_beyond(&theirs.context);
         for deletion in Deletion::by_text(deletions.filter_map(Deletion::of).collect()) {
-            texts.kill(&deletion, ignore);
+            texts.remove(&deletion, ignore);
         }
         Ok(core::mem::replace(&mut self.texts, texts))
     }
@@ -267,8 +265,10 @@ impl Store {
         seen
     }
 
-    pub(super) fn unseen_deletions(&self, records: &[Record]) -> Vec<Deletion> {
-        let unseen = records.iter().filter(|record| !self.has_seen(record.dot));
+    pub(super) fn unseen_deletions(&self, tombstones: &[Tombstone]) -> Vec<Deletion> {
+        let unseen = tombstones
+            .iter()
+            .filter(|tombstone| !self.has_seen(tombstone.dot));
         unseen.filter_map(Deletion::of).collect()
     }
 
@@ -295,12 +295,14 @@ impl Store {
     /// Drops the second-newest tombstone of `replica` if the newest one deletes all of the same characters. The author
     /// dropped the same tombstone in `delete_text`.
     fn drop_covered_tombstone(&mut self, replica: ReplicaId) {
-        if let Some(newest) = self.journal.pop(replica) {
-            let previous = self.journal.get(Dot::new(replica, newest.dot.counter - 1));
+        if let Some(newest) = self.tombstones.pop(replica) {
+            let previous = self
+                .tombstones
+                .get(Dot::new(replica, newest.dot.counter - 1));
             if previous.is_some_and(|previous| newest.absorbs(previous)) {
-                self.journal.pop(replica);
+                self.tombstones.pop(replica);
             }
-            self.journal.push(newest);
+            self.tombstones.push(newest);
         }
     }
 }

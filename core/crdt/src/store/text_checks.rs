@@ -1,8 +1,7 @@
 //! Checks of the collaborative text in a message, which detect reused replica IDs and enforce size limits.
 //!
 //! Each character is an event with its own dot. In a message, all characters of one text are packed into a single *text
-//! event*, which decodes to a *fragment*. `Spans` is a set of dots, stored as ranges. `News` is a delta or a full
-//! state, `context` is a version vector, `floor` is the pruning horizon, and a `Record` is a tombstone.
+//! event*, which decodes to a *fragment*. `Spans` is a set of dots, stored as ranges.
 //!
 //! These checks ignore malformed text, because the merge rejects it afterwards.
 
@@ -10,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::Store;
 use crate::text::{Deletion, Fragments, Span, Spans, hash_of, spans_of};
-use crate::{Delta, Dot, FullState, LiveEvent, News, Record, VersionVector};
+use crate::{Delta, Dot, FullState, LiveEvent, Tombstone, Update, VersionVector};
 
 impl Store {
     /// Detects a dot that is live both in this store and in a message's events `live`, but with different content. That
@@ -66,12 +65,12 @@ impl Store {
     /// Returns the hash that the texts must have at the sender of a delta, if no ID was reused. Returns `None` if this
     /// store may have deleted characters that are still live at the sender.
     pub(crate) fn expected_text_hash(&self, delta: &Delta) -> Option<u64> {
-        let mut unseen_by_sender = self.records_beyond(&delta.upto).filter_map(Deletion::of);
+        let mut unseen_by_sender = self.tombstones_beyond(&delta.upto).filter_map(Deletion::of);
         if unseen_by_sender.any(|deletion| !deletion.spans.within(&delta.upto).is_empty()) {
             return None;
         }
         let mut not_at_sender = self.texts.beyond(&delta.upto).to_vec();
-        not_at_sender.extend_from_slice(&self.removed_by(self.unseen_deletions(&delta.records)));
+        not_at_sender.extend_from_slice(&self.removed_by(self.unseen_deletions(&delta.tombstones)));
         let (not_at_sender, mut hash) = (Spans::new(&not_at_sender), self.texts.totals().hash);
         for path in self.texts.candidates(&not_at_sender) {
             hash = hash.wrapping_sub(hash_of(&path, &self.texts.select(&path, &not_at_sender)));
@@ -87,7 +86,7 @@ impl Store {
     /// store.
     pub(crate) fn removes_text_silently(&self, full: &FullState) -> bool {
         self.fragments_of(full).is_ok_and(|listed| {
-            let with_tombstone = self.removed_by(self.unseen_deletions(&full.records));
+            let with_tombstone = self.removed_by(self.unseen_deletions(&full.tombstones));
             !self
                 .removed_by(self.unlisted_text(full, &listed))
                 .minus(&with_tombstone)
@@ -96,10 +95,10 @@ impl Store {
     }
 
     /// Returns whether another replica would agree with this store on which of the `compared` dots are live. Call it
-    /// after merging `news`. The other replica is assumed to:
+    /// after merging `update`. The other replica is assumed to:
     ///
     /// 1. start at the version `other_version`,
-    /// 2. merge `news`, and
+    /// 2. merge `update`, and
     /// 3. apply this store's tombstones.
     ///
     /// The two can disagree if a replica ID was reused. A dot may then belong to a different text on each side, and a
@@ -110,11 +109,11 @@ impl Store {
     pub(crate) fn agrees_on(
         &self,
         compared: &Spans,
-        news: &News,
+        update: &Update,
         other_version: &VersionVector,
         unexplained: &mut Spans,
     ) -> bool {
-        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+        let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) = update;
         let (mut live_here, mut listed, mut removed, mut deletions) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for span in compared.iter() {
@@ -125,17 +124,17 @@ impl Store {
         for path in self.texts.candidates(compared) {
             live_here.extend_from_slice(&spans_of(&self.texts.select(&path, compared)));
         }
-        let mut collect_removals = |record: &Record| {
-            for &dot in record.kills.iter() {
+        let mut collect_removals = |tombstone: &Tombstone| {
+            for &dot in tombstone.removes.iter() {
                 removed.push(Span::of(dot));
             }
-            deletions.extend(Deletion::of(record));
+            deletions.extend(Deletion::of(tombstone));
         };
-        self.records_beyond(other_version)
+        self.tombstones_beyond(other_version)
             .for_each(&mut collect_removals);
-        if let News::Delta(delta) = news {
+        if let Update::Delta(delta) = update {
             // Also read the delta's own tombstones, because the merge dropped those within the pruning horizon.
-            delta.records.iter().for_each(collect_removals);
+            delta.tombstones.iter().for_each(collect_removals);
         }
         let (not_live_here, removed) = (
             compared.minus(&Spans::new(&live_here)),
@@ -162,7 +161,7 @@ impl Store {
         }
         let listed = Spans::new(&listed);
         *unexplained = Spans::new(&still_unexplained);
-        if matches!(news, News::Full(_)) {
+        if matches!(update, Update::Full(_)) {
             // Keep only the dots that the full state lists as live. The sender has removed all others, even if it has
             // pruned their tombstones too.
             *unexplained = unexplained.minus(&unexplained.minus(&listed));
@@ -170,18 +169,18 @@ impl Store {
         // A tombstone that this store has pruned can account for the unexplained dots, but only if the other replica
         // has not seen that tombstone. If `seen` covers the pruning horizon, no such tombstone exists.
         let mut seen = other_version.clone();
-        seen.join(news.context());
-        (unexplained.is_empty() || !seen.covers(&self.floor))
+        seen.join(update.context());
+        (unexplained.is_empty() || !seen.covers(&self.horizon))
             && compared.minus(&not_live_here).minus(&listed).is_empty()
     }
 
     /// Returns the size that the texts would have after merging an update. O(size), because it merges into a copy.
-    pub(crate) fn text_size_after(&self, news: &News) -> usize {
-        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+    pub(crate) fn text_size_after(&self, update: &Update) -> usize {
+        let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) = update;
         let fragments = Fragments::of(live).unwrap_or_default();
-        let deletions = match news {
-            News::Delta(delta) => self.unseen_deletions(&delta.records),
-            News::Full(full) => self.unlisted_text(full, &fragments),
+        let deletions = match update {
+            Update::Delta(delta) => self.unseen_deletions(&delta.tombstones),
+            Update::Full(full) => self.unlisted_text(full, &fragments),
         };
         let (seen, mut texts) = (self.seen_counts(&fragments.spans), self.texts.clone());
         texts.merge(fragments, &seen, deletions, &mut |_, _, _, _| {});

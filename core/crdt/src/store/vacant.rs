@@ -2,7 +2,7 @@
 //! index only once.
 
 use super::{Store, StoreError};
-use crate::{Dot, Live, Micros, PathRef, Record};
+use crate::{Dot, Live, Micros, PathRef, Tombstone};
 
 impl Store {
     /// Writes `payload` to `path` if no other path in the subtree `scope` has a live event. `scope` must be an ancestor
@@ -28,11 +28,11 @@ impl Store {
         let dot = self.next_dot()?;
         if let Some(slot) = old_slot {
             on_superseded(self.live.at(slot));
-            // Add a tombstone for the superseded event. `kills` lists the dots that the tombstone removes.
-            self.journal.push(Record {
+            // Add a tombstone for the superseded event. `removes` lists the dots that the tombstone removes.
+            self.tombstones.push(Tombstone {
                 dot,
                 path: path.to_path(),
-                kills: subtree.dots.clone(),
+                removes: subtree.dots.clone(),
                 at,
             });
         }

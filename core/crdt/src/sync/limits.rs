@@ -1,7 +1,7 @@
 //! The limits that keep one message of a client from occupying a server for long.
 
 use super::link::Link;
-use super::message::{CHUNK, LAST_CHUNK, PRESENCE, Update};
+use super::message::{CHUNK, LAST_CHUNK, PRESENCE, Received};
 use super::{Role, SyncError, SyncedDoc};
 use crate::Replicated;
 use crate::encoding::count_named_replicas;
@@ -24,8 +24,8 @@ impl Link {
     }
 
     /// Decodes an update. A packed one has the limits that it would have as a plain message.
-    pub(super) fn decode_update(&self, bytes: &[u8], known: usize) -> Result<Update, SyncError> {
-        Update::decode_received(bytes, &|size, plain| {
+    pub(super) fn decode_update(&self, bytes: &[u8], known: usize) -> Result<Received, SyncError> {
+        Received::decode_received(bytes, &|size, plain| {
             if self.options.role == Role::Server {
                 check_named_replicas(plain, known)?;
             }
@@ -56,10 +56,10 @@ impl SyncedDoc {
     /// Refuses an update that would add replica IDs without bound. They do not count towards the size limit.
     pub(super) fn check_added_replicas(
         &self,
-        update: &Update,
+        update: &Received,
         limit: usize,
     ) -> Result<(), SyncError> {
-        let (ours, theirs) = (self.doc.context(), update.news().context());
+        let (ours, theirs) = (self.doc.context(), update.as_update().context());
         let added = theirs.beyond(ours).filter(|&(_, known)| known == 0).count();
         if added > 0 && ours.len() + added > NEW_REPLICAS + limit / BYTES_PER_REPLICA {
             return Err(SyncError::TooManyReplicas);

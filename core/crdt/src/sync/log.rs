@@ -17,13 +17,13 @@
 use alloc::vec::Vec;
 
 use super::error::SyncError;
-use super::message::Update;
+use super::message::Received;
 use crate::NodeId;
 use crate::codec::hash;
 use crate::codec::{DecodeError, Kind};
 use crate::collections::integers::narrow;
 use crate::doc::Doc;
-use crate::{Delta, EncodingError, News, ReplicaId, Replicated};
+use crate::{Delta, EncodingError, ReplicaId, Replicated, Update};
 
 const FORMAT: u8 = 2;
 const LENGTH: usize = 4;
@@ -33,7 +33,7 @@ const END: u8 = 0xff;
 /// What a log holds.
 pub(crate) struct Contents {
     /// Each with the offset of its record.
-    pub(crate) updates: Vec<(usize, News)>,
+    pub(crate) updates: Vec<(usize, Update)>,
     /// Where the torn write starts, or the length of the log.
     pub(crate) intact: usize,
     pub(super) snapshot_size: usize,
@@ -72,7 +72,7 @@ pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
         };
         offset += len;
         records += usize::from(update.is_some());
-        if let Some(News::Delta(delta)) =
+        if let Some(Update::Delta(delta)) =
             update.filter(|update| doc.join_unrepaired(update).is_err())
         {
             dependent.push(delta);
@@ -83,7 +83,7 @@ pub fn recover(bytes: &[u8], reapply: bool, seed: u64) -> Recovery {
         let _ = doc.salvage(&dependent);
     }
     Recovery {
-        log: frame(&doc.store().news_since(None).bytes, true),
+        log: frame(&doc.store().update_since(None).bytes, true),
         records,
         dependent: dependent.len(),
         unreadable_bytes,
@@ -153,7 +153,7 @@ pub(crate) fn read(bytes: &[u8], reports_damage: bool) -> Result<Contents, SyncE
 }
 
 /// The update in the record at the start of `bytes`, if it is not empty, and the length of the record.
-fn record(bytes: &[u8], is_old: bool) -> Result<(Option<News>, usize), EncodingError> {
+fn record(bytes: &[u8], is_old: bool) -> Result<(Option<Update>, usize), EncodingError> {
     let len = if is_old {
         length(bytes)
     } else {
@@ -178,8 +178,8 @@ fn record(bytes: &[u8], is_old: bool) -> Result<(Option<News>, usize), EncodingE
 }
 
 /// Version 0.1.0 stored what a document had before it got its log as a sync response.
-pub(crate) fn decode(update: &[u8]) -> Result<News, EncodingError> {
-    Update::decode(update).map(Update::into_news)
+pub(crate) fn decode(update: &[u8]) -> Result<Update, EncodingError> {
+    Received::decode(update).map(Received::into_update)
 }
 
 /// Whether the rest of a log, which starts with an unreadable record, is what a crash leaves of one write.

@@ -5,13 +5,13 @@ use alloc::vec::Vec;
 
 use super::capabilities::Capabilities;
 use super::event::Source;
-use super::message::{Update, event_weight};
+use super::message::{Received, event_weight};
 use super::pending::Pending;
 use super::{Origin, SyncError, SyncedDoc, partial};
 use crate::Micros;
 use crate::codec::Kind;
 use crate::doc::decode_store;
-use crate::{AnswerError, ApplyError, Delta, FullState, News, Replicated, Store, VersionVector};
+use crate::{AnswerError, ApplyError, Delta, FullState, Replicated, Store, Update, VersionVector};
 
 /// The most that a byte of a text event adds to the size of a store.
 const TEXT_EXPANSION: usize = 64;
@@ -59,7 +59,7 @@ impl SyncedDoc {
 
     /// Returns the whole document as an update.
     pub fn full_update(&self) -> Vec<u8> {
-        self.doc.store().news_since(None).bytes
+        self.doc.store().update_since(None).bytes
     }
 
     /// Merges an update or a saved document. Updates may arrive late, twice and in any order.
@@ -73,9 +73,9 @@ impl SyncedDoc {
     /// [a replica ID was reused](SyncError::is_reused_id).
     pub fn apply(&mut self, now: Micros, update: &[u8], origin: Origin) -> Result<bool, SyncError> {
         let update = if update.get(2) == Some(&(Kind::Image as u8)) {
-            Update::Plain(News::Full(decode_store(update)?.full_state()))
+            Received::Plain(Update::Full(decode_store(update)?.full_state()))
         } else {
-            Update::decode_received::<SyncError>(update, &|_, _| Ok(()))?
+            Received::decode_received::<SyncError>(update, &|_, _| Ok(()))?
         };
         let is_merged = self.merge_or_park(now, update, origin.into())?;
         Ok(is_merged && self.doc.context().covers(&self.pending.dropped))
@@ -101,7 +101,7 @@ impl SyncedDoc {
         everything: &[u8],
         origin: Origin,
     ) -> Result<(), SyncError> {
-        let theirs = Update::decode(everything)?.into_news().into_full();
+        let theirs = Received::decode(everything)?.into_update().into_full();
         let theirs = theirs.ok_or_else(|| ApplyError::Gap {
             since: self.doc.context().clone(),
             have: VersionVector::new(),
@@ -129,7 +129,7 @@ impl SyncedDoc {
     pub(super) fn merge_or_park(
         &mut self,
         now: Micros,
-        update: Update,
+        update: Received,
         source: Source,
     ) -> Result<bool, SyncError> {
         match self.merge(now, &update, source) {
@@ -145,54 +145,56 @@ impl SyncedDoc {
     pub(super) fn merge(
         &mut self,
         now: Micros,
-        update: &Update,
+        update: &Received,
         source: Source,
     ) -> Result<(), SyncError> {
         self.join_checked(update)?;
         self.end_step(now, source);
         let mut ready = Vec::new();
         if !self.pending.is_empty() {
-            self.pending.release(update.news().context(), &mut ready);
+            self.pending
+                .release(update.as_update().context(), &mut ready);
         }
         while let Some(waiting) = ready.pop() {
             let (update, source) = *waiting.update;
             match self.join_checked(&update) {
                 Ok(()) => {
                     self.end_step(now, source);
-                    self.pending.release(update.news().context(), &mut ready);
+                    self.pending
+                        .release(update.as_update().context(), &mut ready);
                 }
                 Err(error) if error.is_gap() => {
                     self.pending.park(update, source, self.doc.context());
                 }
                 // The next sync with its sender reports what is wrong.
-                Err(_) => self.pending.dropped.join(update.news().context()),
+                Err(_) => self.pending.dropped.join(update.as_update().context()),
             }
         }
         Ok(())
     }
 
     /// Also checks the tombstones, unless the update is stored already and so cannot be refused.
-    fn join_checked(&mut self, update: &Update) -> Result<(), SyncError> {
-        if !matches!(update, Update::Stored(_)) {
-            self.doc.check_removals(update.news())?;
+    fn join_checked(&mut self, update: &Received) -> Result<(), SyncError> {
+        if !matches!(update, Received::Stored(_)) {
+            self.doc.check_removals(update.as_update())?;
         }
         self.join(update)
     }
 
-    pub(super) fn join(&mut self, update: &Update) -> Result<(), SyncError> {
+    pub(super) fn join(&mut self, update: &Received) -> Result<(), SyncError> {
         self.finish_template();
         let completed = update.complete(&self.doc)?;
         let update = completed.as_ref().unwrap_or(update);
-        self.give_way(update.news().context());
+        self.give_way(update.as_update().context());
         match update {
-            Update::Answer(answer) => self.doc.check_answer(answer)?,
+            Received::Answer(answer) => self.doc.check_answer(answer)?,
             // None of its dots is known here.
-            Update::Plain(News::Delta(delta)) if self.is_all_new(delta) => {}
-            Update::Plain(_) | Update::Partial(..) => self.doc.check_clash(update.live())?,
-            Update::Stored(news) => return Ok(self.doc.join_stored(news).map(drop)?),
+            Received::Plain(Update::Delta(delta)) if self.is_all_new(delta) => {}
+            Received::Plain(_) | Received::Partial(..) => self.doc.check_clash(update.live())?,
+            Received::Stored(update) => return Ok(self.doc.join_stored(update).map(drop)?),
         }
         // The end of the step repairs, after the update was passed on.
-        self.doc.join_unrepaired(update.news())?;
+        self.doc.join_unrepaired(update.as_update())?;
         Ok(())
     }
 
@@ -203,23 +205,23 @@ impl SyncedDoc {
 
     /// Refuses a full state that would remove an event without a new tombstone for it, which only a reused replica
     /// ID can cause. A server could neither store nor relay that change.
-    pub(super) fn check_tombstones(&self, update: &Update) -> Result<(), SyncError> {
+    pub(super) fn check_tombstones(&self, update: &Received) -> Result<(), SyncError> {
         let store = self.doc.store();
-        let News::Full(full) = update.news() else {
+        let Update::Full(full) = update.as_update() else {
             return Ok(());
         };
-        if store.table().is_managed() || !store.context().covers(&full.floor) {
+        if store.table().is_managed() || !store.context().covers(&full.horizon) {
             return Ok(());
         }
         let removed = store.removed_by_state(full, store.table(), &|_| false);
         let mut is_explained = vec![false; removed.len()];
-        for record in full
-            .records
+        for tombstone in full
+            .tombstones
             .iter()
-            .filter(|record| !store.context().contains(record.dot))
+            .filter(|tombstone| !store.context().contains(tombstone.dot))
         {
-            for index in record
-                .kills
+            for index in tombstone
+                .removes
                 .iter()
                 .flat_map(|dot| removed.binary_search(dot))
             {
@@ -234,7 +236,7 @@ impl SyncedDoc {
 
     /// Refuses an update that would grow the document beyond a limit. One that shrinks it is always accepted, unless it
     /// has too much metadata.
-    pub(super) fn check_size(&self, update: &Update, limit: usize) -> Result<(), SyncError> {
+    pub(super) fn check_size(&self, update: &Received, limit: usize) -> Result<(), SyncError> {
         let store = self.doc.store();
         let (mut added, mut encoded_text, mut texts) = (0_usize, 0_usize, 0);
         for event in update.live() {
@@ -249,7 +251,7 @@ impl SyncedDoc {
         let size = store.size().content + store.size().dots;
         let growth = added.saturating_add(encoded_text + texts * TEXT).min(limit);
         let allowed = METADATA_BYTES + 3 * (size as u64 + growth as u64);
-        if has_more_metadata(update.news(), store, allowed) {
+        if has_more_metadata(update.as_update(), store, allowed) {
             return Err(SyncError::TooMuchMetadata);
         }
         // Even the removal of everything would not make room.
@@ -263,15 +265,15 @@ impl SyncedDoc {
         {
             return Ok(());
         }
-        let kills = match update.news() {
-            News::Delta(delta) => delta.removed_dots(),
-            News::Full(full) => store.removed_by_state(full, store.table(), &|_| false),
+        let dots = match update.as_update() {
+            Update::Delta(delta) => delta.removed_dots(),
+            Update::Full(full) => store.removed_by_state(full, store.table(), &|_| false),
         };
-        let removed = kills.iter().filter_map(|&dot| store.get(dot));
+        let removed = dots.iter().filter_map(|&dot| store.get(dot));
         let mut removed: usize = removed.map(event_weight).sum();
         // A deletion can split a run, but is never refused for that.
         if added > removed || encoded_text > 0 {
-            added += store.text_size_after(update.news());
+            added += store.text_size_after(update.as_update());
             removed += store.texts.totals().size();
         }
         if added > removed && size + added - removed > limit {
@@ -284,11 +286,15 @@ impl SyncedDoc {
 /// Whether the parts of an update that do not count towards the document's size weigh more than `allowed` bytes.
 ///
 /// The encoding can repeat a path for two bits, but merging reads it every time. This function reads no path.
-fn has_more_metadata(news: &News, store: &Store, allowed: u64) -> bool {
-    let (News::Delta(Delta { live, records, .. }) | News::Full(FullState { live, records, .. })) =
-        news;
+fn has_more_metadata(update: &Update, store: &Store, allowed: u64) -> bool {
+    let (Update::Delta(Delta {
+        live, tombstones, ..
+    })
+    | Update::Full(FullState {
+        live, tombstones, ..
+    })) = update;
     let seen = store.context();
-    let mut replicas = news
+    let mut replicas = update
         .context()
         .iter()
         .filter(|&(replica, _)| seen.get(replica) == 0)
@@ -296,19 +302,19 @@ fn has_more_metadata(news: &News, store: &Store, allowed: u64) -> bool {
     if replicas > FEW_REPLICAS {
         replicas += seen.len();
     }
-    let mut weight = (replicas + records.len()) as u64 * ENTRY;
+    let mut weight = (replicas + tombstones.len()) as u64 * ENTRY;
     for event in live {
         if event.is_text() || seen.contains(event.dot) {
             weight += DOT + event.path.as_bytes().len() as u64;
         }
     }
-    for record in records {
-        let path = record.path.as_bytes().len() as u64;
-        weight += path + record.kills.len() as u64 * DOT;
+    for tombstone in tombstones {
+        let path = tombstone.path.as_bytes().len() as u64;
+        weight += path + tombstone.removes.len() as u64 * DOT;
         // The path is compared with that of each live event that the tombstone removes.
         if path > SHORT_PATH && weight <= allowed {
-            let kills = record.kills.iter();
-            weight += path * kills.filter(|&&dot| store.get(dot).is_some()).count() as u64;
+            let removes = tombstone.removes.iter();
+            weight += path * removes.filter(|&&dot| store.get(dot).is_some()).count() as u64;
         }
     }
     weight > allowed
@@ -318,19 +324,19 @@ fn has_more_metadata(news: &News, store: &Store, allowed: u64) -> bool {
 mod tests {
     use super::*;
     use crate::doc::{Held, Key, Place, Shape};
-    use crate::{Dot, LiveEvent, NodeId, Path, Record, ReplicaId};
+    use crate::{Dot, LiveEvent, NodeId, Path, ReplicaId, Tombstone};
 
     fn replica(node: u64) -> ReplicaId {
         ReplicaId::first(NodeId(node))
     }
 
     /// A tombstone whose path has exactly this many bytes.
-    fn tombstone(len: usize, kills: &[Dot]) -> Record {
+    fn tombstone(len: usize, removes: &[Dot]) -> Tombstone {
         let terminator = Path::of([""]).as_bytes().len();
-        Record {
+        Tombstone {
             dot: Dot::new(replica(0), 1),
             path: Path::of([vec![b'x'; len - terminator]]),
-            kills: kills.to_vec().into(),
+            removes: removes.to_vec().into(),
             at: Micros(1),
         }
     }
@@ -345,13 +351,13 @@ mod tests {
         let mut delta = delta.clone();
         let count = padding / 16_384 - 1;
         delta
-            .records
+            .tombstones
             .extend(vec![tombstone(16_384 - 128, &[]); count]);
         delta
-            .records
+            .tombstones
             .push(tombstone(padding - count * 16_384 - 128, &[]));
-        delta.records.reverse();
-        doc.check_size(&Update::Plain(News::Delta(delta)), limit)
+        delta.tombstones.reverse();
+        doc.check_size(&Received::Plain(Update::Delta(delta)), limit)
     }
 
     #[test]
@@ -394,14 +400,14 @@ mod tests {
             dot: Dot::new(replica(0), 1),
             ..values[0].clone()
         }];
-        let kills = [values[0].dot, values[1].dot, new[0].dot];
+        let removes = [values[0].dot, values[1].dot, new[0].dot];
 
         let live = |live: &[LiveEvent]| Delta {
             live: live.to_vec(),
             ..Delta::default()
         };
         let removing = |len| Delta {
-            records: vec![tombstone(len, &kills)],
+            tombstones: vec![tombstone(len, &removes)],
             ..Delta::default()
         };
         let naming = |count| {

@@ -10,7 +10,7 @@ use super::partial::{self, Remainder};
 use crate::codec::{Kind, Reader};
 use crate::doc::{Doc, PackedUpdate};
 use crate::{
-    Answer, AnswerError, ApplyError, Delta, EncodingError, Live, LiveEvent, News, Replicated,
+    Answer, AnswerError, ApplyError, Delta, EncodingError, Live, LiveEvent, Replicated, Update,
 };
 
 /// A sync request, with a version. The receiver replies with what is missing and with [`VERSION`].
@@ -44,19 +44,19 @@ pub(super) const PRESENCE_BYTES: usize = 1 << 20;
 
 /// An update as it arrives.
 #[derive(Debug)]
-pub(super) enum Update {
+pub(super) enum Received {
     /// A sync response, which can reveal a reused replica ID.
     Answer(Answer),
-    Plain(News),
+    Plain(Update),
     /// A stored record. It has no sender to reconcile with, so events whose IDs were seen are skipped.
-    Stored(News),
+    Stored(Update),
     /// A partial state, with its delta. It has to be [completed](Self::complete) before it is merged.
-    Partial(News, Remainder),
+    Partial(Update, Remainder),
 }
 
 type Check<'a, E> = &'a dyn Fn(usize, &[u8]) -> Result<(), E>;
 
-impl Update {
+impl Received {
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, EncodingError> {
         Self::decode_checked(bytes, &|_, _| Ok(()))
     }
@@ -71,19 +71,19 @@ impl Update {
         };
         // Each range stands for at least one event or character, which counts for more than this.
         check(rest.rest().saturating_mul(4), delta)?;
-        let news = Self::decode_checked(delta, check)?.into_news();
-        let remainder = match &news {
-            News::Delta(delta) => Remainder::read(rest, delta),
-            News::Full(_) => None,
+        let update = Self::decode_checked(delta, check)?.into_update();
+        let remainder = match &update {
+            Update::Delta(delta) => Remainder::read(rest, delta),
+            Update::Full(_) => None,
         };
         let remainder =
             remainder.ok_or(EncodingError::from(Reader::bad_value(4, "a partial state")))?;
-        Ok(Self::Partial(news, remainder))
+        Ok(Self::Partial(update, remainder))
     }
 
     /// Returns the full state for a partial state, and `None` for any other update.
     pub(super) fn complete(&self, doc: &Doc) -> Result<Option<Self>, AnswerError> {
-        let Self::Partial(News::Delta(delta), remainder) = self else {
+        let Self::Partial(Update::Delta(delta), remainder) = self else {
             return Ok(None);
         };
         if !doc.context().covers(&delta.since) {
@@ -93,7 +93,7 @@ impl Update {
             }
             .into());
         }
-        Ok(Some(Self::Plain(News::Full(
+        Ok(Some(Self::Plain(Update::Full(
             remainder.complete(doc, delta)?,
         ))))
     }
@@ -109,13 +109,13 @@ impl Update {
         check(packed.size, &[])?;
         let (rest, items) = packed.unpack().map_err(EncodingError::from)?;
         check(0, &rest)?;
-        let mut update = Self::decode_plain(&rest)?;
-        let (Self::Answer(Answer { news, .. })
-        | Self::Plain(news)
-        | Self::Stored(news)
-        | Self::Partial(news, _)) = &mut update;
-        items.add_to(news)?;
-        Ok(update)
+        let mut received = Self::decode_plain(&rest)?;
+        let (Self::Answer(Answer { update, .. })
+        | Self::Plain(update)
+        | Self::Stored(update)
+        | Self::Partial(update, _)) = &mut received;
+        items.add_to(update)?;
+        Ok(received)
     }
 
     /// Whether an encoded update, plain or packed, is a sync response.
@@ -127,50 +127,51 @@ impl Update {
         if Answer::is_answer(bytes) {
             Answer::decode(bytes).map(Self::Answer)
         } else {
-            News::decode(bytes).map(Self::Plain)
+            Update::decode(bytes).map(Self::Plain)
         }
     }
 
-    pub(super) fn news(&self) -> &News {
+    pub(super) fn as_update(&self) -> &Update {
         match self {
-            Self::Answer(Answer { news, .. })
-            | Self::Plain(news)
-            | Self::Stored(news)
-            | Self::Partial(news, _) => news,
+            Self::Answer(Answer { update, .. })
+            | Self::Plain(update)
+            | Self::Stored(update)
+            | Self::Partial(update, _) => update,
         }
     }
 
-    pub(super) fn into_news(self) -> News {
+    pub(super) fn into_update(self) -> Update {
         match self {
-            Self::Answer(Answer { news, .. })
-            | Self::Plain(news)
-            | Self::Stored(news)
-            | Self::Partial(news, _) => news,
+            Self::Answer(Answer { update, .. })
+            | Self::Plain(update)
+            | Self::Stored(update)
+            | Self::Partial(update, _) => update,
         }
     }
 
     pub(super) fn live(&self) -> &[LiveEvent] {
-        match self.news() {
-            News::Delta(delta) => &delta.live,
-            News::Full(full) => &full.live,
+        match self.as_update() {
+            Update::Delta(delta) => &delta.live,
+            Update::Full(full) => &full.live,
         }
     }
 }
 
 /// Encodes the update of one step, or of a few.
-pub(super) fn encode_update(update: &News) -> Vec<u8> {
+pub(super) fn encode_update(update: &Update) -> Vec<u8> {
     match update {
-        News::Delta(delta) => delta.encode_step(),
-        News::Full(full) => full.encode(),
+        Update::Delta(delta) => delta.encode_step(),
+        Update::Full(full) => full.encode(),
     }
 }
 
 /// About how much memory a delta takes.
 pub(super) fn weight(delta: &Delta) -> usize {
     let live = delta.live.iter().map(|event| event_weight(event.into()));
-    let records = delta.records.iter();
-    let records = records.map(|record| record.path.as_bytes().len() + 32 * record.kills.len());
-    live.chain(records).sum::<usize>() + 64 * delta.upto.len()
+    let tombstones = delta.tombstones.iter();
+    let tombstones =
+        tombstones.map(|tombstone| tombstone.path.as_bytes().len() + 32 * tombstone.removes.len());
+    live.chain(tombstones).sum::<usize>() + 64 * delta.upto.len()
 }
 
 /// What a live event adds to the [size](crate::Store::size) of a store.
@@ -181,22 +182,22 @@ pub(super) fn event_weight(live: Live<'_>) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Dot, Micros, Path, Record, ReplicaId};
+    use crate::{Dot, Micros, Path, ReplicaId, Tombstone};
 
     #[test]
     fn a_tombstone_weighs_its_path_and_32_bytes_for_each_dot() {
         let dot = |counter| Dot::new(ReplicaId::default(), counter);
-        let (path, kills) = (Path::of(["key"]), Vec::from([1, 2, 3].map(dot)).into());
+        let (path, removes) = (Path::of(["key"]), Vec::from([1, 2, 3].map(dot)).into());
         let expected = path.as_bytes().len() + 3 * 32;
-        let records = Vec::from([Record {
+        let tombstones = Vec::from([Tombstone {
             dot: dot(4),
             path,
-            kills,
+            removes,
             at: Micros::ZERO,
         }]);
         assert_eq!(
             weight(&Delta {
-                records,
+                tombstones,
                 ..Delta::default()
             }),
             expected

@@ -23,7 +23,7 @@ const FEWEST_BYTES: usize = 1_024;
 /// What a partial state has beside its delta, which lacks the pruned tombstones.
 #[derive(Debug)]
 pub(super) struct Remainder {
-    floor: VersionVector,
+    horizon: VersionVector,
     /// The sender's live events and characters within the delta's `since`, and their hash.
     shared: Spans,
     hash: u64,
@@ -32,7 +32,7 @@ pub(super) struct Remainder {
 /// Encodes the partial state for a replica with the version `theirs`, unless a delta or a full state serves it better.
 pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
     let store = doc.store();
-    if theirs.is_empty() || theirs.covers(store.floor()) || store.table().is_managed() {
+    if theirs.is_empty() || theirs.covers(store.horizon()) || store.table().is_managed() {
         return None;
     }
     let shared = store.live_spans().within(theirs);
@@ -51,7 +51,7 @@ pub(super) fn encode(doc: &Doc, theirs: &VersionVector) -> Option<Vec<u8>> {
                 first: 1,
                 last,
             });
-            put_varint(out, store.floor().get(replica));
+            put_varint(out, store.horizon().get(replica));
             put_varint(out, spans.len() as u64);
             let mut previous = 0;
             for span in spans {
@@ -77,10 +77,10 @@ pub(super) fn open(bytes: &[u8]) -> Result<Option<(&[u8], Reader<'_>)>, DecodeEr
 impl Remainder {
     pub(super) fn read(mut reader: Reader<'_>, delta: &Delta) -> Option<Self> {
         let hash = reader.varint().ok()?;
-        let mut floor = VersionVector::new();
+        let mut horizon = VersionVector::new();
         let mut spans = Vec::new();
         for (replica, _) in delta.upto.iter() {
-            floor.raise(replica, reader.varint().ok()?);
+            horizon.raise(replica, reader.varint().ok()?);
             let mut last = 0_u64;
             for _ in 0..reader.varint().ok()? {
                 let first = last.checked_add(reader.varint().ok()?)?.checked_add(1)?;
@@ -95,7 +95,7 @@ impl Remainder {
         }
         reader.finish().ok()?;
         Some(Self {
-            floor,
+            horizon,
             shared: Spans::new(&spans),
             hash,
         })
@@ -114,8 +114,8 @@ impl Remainder {
         }
         // A dot that survived its tombstone at the sender names a character there, so it cannot name a value here.
         // Listing that value would make the state invalid, and the replicas would never reconcile.
-        for record in &delta.records {
-            for &dot in record.kills.iter() {
+        for tombstone in &delta.tombstones {
+            for &dot in tombstone.removes.iter() {
                 if self.shared.has(dot) && store.get(dot).is_some() {
                     return Err(AnswerError::Clash { dot: Some(dot) });
                 }
@@ -134,8 +134,8 @@ impl Remainder {
             epoch: delta.epoch,
             context: delta.upto.clone(),
             live,
-            floor: self.floor.clone(),
-            records: delta.records.clone(),
+            horizon: self.horizon.clone(),
+            tombstones: delta.tombstones.clone(),
         })
     }
 }

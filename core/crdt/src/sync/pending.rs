@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use super::event::Source;
-use super::message::{Update, weight};
+use super::message::{Received, weight};
 use crate::version_vector::position;
-use crate::{News, ReplicaId, VersionVector};
+use crate::{ReplicaId, Update, VersionVector};
 
 /// Updates wait up to this many bytes. Further ones are dropped, and come again with the next sync.
 const MOST_BYTES: usize = 64 << 20;
@@ -27,7 +27,7 @@ pub(super) struct Pending {
 pub(super) struct Waiting {
     counter: u64,
     bytes: usize,
-    pub(super) update: Box<(Update, Source)>,
+    pub(super) update: Box<(Received, Source)>,
 }
 
 impl Pending {
@@ -36,8 +36,8 @@ impl Pending {
     }
 
     /// Keeps an update until the first event that it needs, and `seen` lacks, has arrived.
-    pub(super) fn park(&mut self, update: Update, source: Source, seen: &VersionVector) {
-        let News::Delta(delta) = update.news() else {
+    pub(super) fn park(&mut self, update: Received, source: Source, seen: &VersionVector) {
+        let Update::Delta(delta) = update.as_update() else {
             return;
         };
         let Some((replica, _)) = delta.since.beyond(seen).next() else {

@@ -10,8 +10,8 @@ use super::capabilities::Capabilities;
 use super::limits::check_named_replicas;
 use super::link::{Awaits, Link, Peer};
 use super::message::{
-    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, PRESENCE, PROBE, REPORT, STORED,
-    STREAM, UPDATE, Update, VERSION,
+    ALL, ASK_ALL, CHUNK, DECLINED, HELLO, LAST_CHUNK, LAST_STREAM, PRESENCE, PROBE, REPORT,
+    Received, STORED, STREAM, UPDATE, VERSION,
 };
 use super::stream::Incoming;
 use super::{Event, LinkId, LinkOptions, Role, SyncError, SyncedDoc};
@@ -19,7 +19,7 @@ use crate::Micros;
 use crate::codec::DecodeError;
 use crate::codec::hash;
 use crate::doc::DocRule;
-use crate::{Greeting, News, Replicated};
+use crate::{Greeting, Replicated, Update};
 
 impl SyncedDoc {
     /// Adds a connection to another replica. Call [`start`](Self::start) when it is open.
@@ -173,7 +173,7 @@ impl SyncedDoc {
             HELLO => self.on_request(index, content)?,
             VERSION => self.on_version(index, content)?,
             // It is not even decoded, so its size costs nothing.
-            UPDATE if link.ignores_updates(doc) => link.note_update(Update::is_answer(content)),
+            UPDATE if link.ignores_updates(doc) => link.note_update(Received::is_answer(content)),
             UPDATE => {
                 let update = link.decode_update(content, doc.context().len())?;
                 self.on_update(now, index, update)?;
@@ -314,12 +314,15 @@ impl SyncedDoc {
             };
         }
         delta.validate_shape()?;
-        self.on_update(now, index, Update::Plain(News::Delta(delta)))
+        self.on_update(now, index, Received::Plain(Update::Delta(delta)))
     }
 
-    fn on_update(&mut self, now: Micros, index: usize, update: Update) -> Result<(), SyncError> {
+    fn on_update(&mut self, now: Micros, index: usize, update: Received) -> Result<(), SyncError> {
         let link = &mut self.links[index];
-        link.note_update(matches!(update, Update::Answer(_) | Update::Partial(..)));
+        link.note_update(matches!(
+            update,
+            Received::Answer(_) | Received::Partial(..)
+        ));
         let (options, source, revision) = (link.options, link.source(), self.doc.revision());
         if link.ignores_updates(&self.doc) {
             return Ok(());
@@ -328,15 +331,15 @@ impl SyncedDoc {
         if options.role == Role::Server && self.awaits_load() {
             return self.links[index].request_missing(&self.doc);
         }
-        self.check_not_deleted(update.news().context())?;
+        self.check_not_deleted(update.as_update().context())?;
         // The checks below need the full state. If there is none, merging reports why.
         let update = update.complete(&self.doc).ok().flatten().unwrap_or(update);
         if let Some(limit) = options.document_bytes {
             self.check_added_replicas(&update, limit)?;
             self.check_size(&update, limit)?;
         }
-        if options.role.leads() && self.is_behind_own_id(update.news().context()) {
-            self.renew_id(update.news().context());
+        if options.role.leads() && self.is_behind_own_id(update.as_update().context()) {
+            self.renew_id(update.as_update().context());
         }
         let content = self.doc.store().content_hash();
         // A server keeps no early updates, which would escape its limits. Its sync request fetches them.
@@ -386,7 +389,7 @@ impl SyncedDoc {
         if is_repeated && (link.peer == Peer::Old || link.firm_ticks > 0) {
             return;
         }
-        let everything = self.doc.store().news_since(None).bytes;
+        let everything = self.doc.store().update_since(None).bytes;
         link.outbox.push_encoded(&self.doc, ALL, everything);
         // Version 0.1.0 does not send what it made again until it is asked.
         link.awaits = Awaits::VersionAfterReconcile;

@@ -4,7 +4,7 @@
 
 use alloc::vec::Vec;
 
-use super::message::Update;
+use super::message::Received;
 use super::{Origin, StoreLayout, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::Replicated;
@@ -30,9 +30,9 @@ pub fn compact(records: &[&[u8]]) -> Result<Vec<Vec<u8>>, SyncError> {
     let mut merged = load(records)?;
     let (mut rest, mut clashing) = (Vec::new(), Vec::new());
     for record in records {
-        let update = Update::decode(record)?;
+        let update = Received::decode(record)?;
         let store = merged.doc.store();
-        if !store.context().covers(update.news().context()) {
+        if !store.context().covers(update.as_update().context()) {
             rest.push(record.to_vec());
         } else if store.clash(update.live()).is_some() {
             clashing.push(record.to_vec());

@@ -20,13 +20,15 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::message::{Update, encode_update};
+use super::message::{Received, encode_update};
 use super::storage::is_slow_to_load;
 use super::{Origin, StoreId, SyncError, SyncedDoc};
 use crate::Micros;
 use crate::doc::{DocRule, can_remove};
 use crate::text::Spans;
-use crate::{AnswerError, Delta, FullState, News, Record, ReplicaId, Replicated, VersionVector};
+use crate::{
+    AnswerError, Delta, FullState, ReplicaId, Replicated, Tombstone, Update, VersionVector,
+};
 
 /// The approximate cost of a row in the database, apart from its update.
 const ROW_OVERHEAD: usize = 128;
@@ -380,33 +382,34 @@ impl SharedLog {
     }
 
     fn merge(&mut self, doc: &mut SyncedDoc, row: &Row, is_opening: bool) -> Result<(), SyncError> {
-        let news = Update::decode(&row.bytes)?.into_news();
+        let update = Received::decode(&row.bytes)?.into_update();
         let is_next = self.cursor.number == 0 || row.cursor.number == self.cursor.number + 1;
-        if !is_next || matches!(&news, News::Delta(delta) if !self.version.covers(&delta.since)) {
+        if !is_next || matches!(&update, Update::Delta(delta) if !self.version.covers(&delta.since))
+        {
             return Err(SyncError::MissingRow);
         }
-        if !self.has_equal_tombstones(doc, &news) || self.removes_other_value(doc, &news) {
+        if !self.has_equal_tombstones(doc, &update) || self.removes_other_value(doc, &update) {
             return Err(AnswerError::Clash { dot: None }.into());
         }
         // The events that arrived both from a client and in this row.
-        let shared = Spans::between(&self.version, &news.context().meet(doc.doc.context()));
-        let update = Update::Plain(news);
+        let shared = Spans::between(&self.version, &update.context().meet(doc.doc.context()));
+        let received = Received::Plain(update);
         // A refusal makes the process open the document again. Refusing then too would keep it closed for ever.
         if !is_opening {
-            doc.check_tombstones(&update)?;
+            doc.check_tombstones(&received)?;
         }
-        doc.join(&update)?;
+        doc.join(&received)?;
         if !shared.is_empty()
             && !doc.doc.store().agrees_on(
                 &shared,
-                update.news(),
+                received.as_update(),
                 &self.version,
                 &mut self.unexplained,
             )
         {
             return Err(AnswerError::Clash { dot: None }.into());
         }
-        self.version.join(update.news().context());
+        self.version.join(received.as_update().context());
         debug_assert!(doc.doc.context().covers(&self.version));
         self.cursor = row.cursor;
         Ok(())
@@ -414,43 +417,45 @@ impl SharedLog {
 
     /// Whether a tombstone that is not in the log names a value of the row that it cannot have removed. Its
     /// author meant another event with the same dot, and appending it would remove the stored value.
-    fn removes_other_value(&self, doc: &SyncedDoc, row: &News) -> bool {
-        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = row;
-        let mut unlogged = doc.doc.store().records_beyond(&self.version);
-        unlogged.any(|record| {
-            let kills = record.kills.iter();
-            kills
+    fn removes_other_value(&self, doc: &SyncedDoc, row: &Update) -> bool {
+        let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) = row;
+        let mut unlogged = doc.doc.store().tombstones_beyond(&self.version);
+        unlogged.any(|tombstone| {
+            let removes = tombstone.removes.iter();
+            removes
                 .flat_map(|dot| live.binary_search_by_key(dot, |event| event.dot))
-                .any(|index| !live[index].is_text() && !can_remove(record, (&live[index]).into()))
+                .any(|index| {
+                    !live[index].is_text() && !can_remove(tombstone, (&live[index]).into())
+                })
         })
     }
 
     /// Compares the tombstones among the events that arrived both in a row and from a client. Merging compares the
     /// live events.
-    fn has_equal_tombstones(&self, doc: &SyncedDoc, row: &News) -> bool {
+    fn has_equal_tombstones(&self, doc: &SyncedDoc, row: &Update) -> bool {
         let store = doc.doc.store();
-        let (records, pruned) = match row {
-            News::Delta(delta) => (&delta.records, &delta.since),
-            News::Full(full) => (&full.records, &full.floor),
+        let (tombstones, pruned) = match row {
+            Update::Delta(delta) => (&delta.tombstones, &delta.since),
+            Update::Full(full) => (&full.tombstones, &full.horizon),
         };
-        let is_matched = |record: &Record, others: &[&Record]| {
-            let has = |version: &&VersionVector| version.contains(record.dot);
+        let is_matched = |tombstone: &Tombstone, others: &[&Tombstone]| {
+            let has = |version: &&VersionVector| version.contains(tombstone.dot);
             let is_shared = [store.context(), row.context()].iter().all(has)
-                && ![&self.version, store.floor(), pruned].iter().any(has);
-            let other = others.get(others.partition_point(|other| other.dot < record.dot));
+                && ![&self.version, store.horizon(), pruned].iter().any(has);
+            let other = others.get(others.partition_point(|other| other.dot < tombstone.dot));
             !is_shared
                 || other.is_some_and(|other| {
-                    if other.dot == record.dot {
-                        other.at == record.at
+                    if other.dot == tombstone.dot {
+                        other.at == tombstone.at
                     } else {
-                        other.absorbs(record)
+                        other.absorbs(tombstone)
                     }
                 })
         };
-        let theirs: Vec<&Record> = records.iter().collect();
-        let own: Vec<&Record> = store.records_beyond(&self.version).collect();
-        theirs.iter().all(|record| is_matched(record, &own))
-            && own.iter().all(|record| is_matched(record, &theirs))
+        let theirs: Vec<&Tombstone> = tombstones.iter().collect();
+        let own: Vec<&Tombstone> = store.tombstones_beyond(&self.version).collect();
+        theirs.iter().all(|tombstone| is_matched(tombstone, &own))
+            && own.iter().all(|tombstone| is_matched(tombstone, &theirs))
     }
 }
 

@@ -8,11 +8,11 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use super::message::{Update, encode_update};
+use super::message::{Received, encode_update};
 use super::{FEW_TOMBSTONES, Origin, StoreId, SyncError, SyncedDoc, TOMBSTONES, log};
 use crate::Micros;
 use crate::doc::{Doc, DocRule};
-use crate::{ApplyError, News, Replicated, VersionVector};
+use crate::{ApplyError, Replicated, Update, VersionVector};
 
 /// A log is rewritten when it is this many times as large as its snapshot or its document, and at least this large.
 const GROWTH: usize = 4;
@@ -259,7 +259,7 @@ impl SyncedDoc {
     ) -> Result<(), SyncError> {
         let mut updates = Vec::new();
         for record in records {
-            updates.push(Update::Stored(Update::decode(record)?.into_news()));
+            updates.push(Received::Stored(Received::decode(record)?.into_update()));
         }
         self.load_store(now, store, origin, &mut |doc| {
             for update in updates.drain(..) {
@@ -294,7 +294,7 @@ impl SyncedDoc {
             .version
             .as_ref()
             .map(|version| doc.update_since(version));
-        let update = update.filter(|update| !is_log || matches!(update, News::Delta(_)));
+        let update = update.filter(|update| !is_log || matches!(update, Update::Delta(_)));
         // The document may have shrunk since the snapshot.
         let room = writer
             .snapshot_size
@@ -305,7 +305,7 @@ impl SyncedDoc {
         let update = update.filter(|update| !is_log || writer.size + update.len() <= room);
         let replaces = update.is_none();
         let mut bytes =
-            update.unwrap_or_else(|| doc.pack_update(doc.store().news_since(None).bytes));
+            update.unwrap_or_else(|| doc.pack_update(doc.store().update_since(None).bytes));
         if is_log {
             bytes = log::frame(&bytes, replaces);
             if replaces {

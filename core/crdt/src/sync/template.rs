@@ -9,7 +9,7 @@ use super::message::{HELLO, PRESENCE};
 use super::{Origin, SyncError, SyncedDoc};
 use crate::codec::hash;
 use crate::doc::Doc;
-use crate::{Delta, Greeting, News, ReplicaId, Replicated, VersionVector};
+use crate::{Delta, Greeting, ReplicaId, Replicated, Update, VersionVector};
 use crate::{Micros, NodeId, Random};
 
 /// What a connecting client's copy holds of a document that the server does not have: nothing, its own edits, or
@@ -84,7 +84,7 @@ impl SyncedDoc {
             // An event without contents shows that the document was filled.
             let mut mark = Delta::default();
             mark.upto.raise(ReplicaId::first(node), 1);
-            let marked = self.doc.join_unrepaired(&News::Delta(mark));
+            let marked = self.doc.join_unrepaired(&Update::Delta(mark));
             assert!(marked.is_ok(), "it depends on nothing");
         }
         self.random = Random::new(seed);

@@ -1,4 +1,4 @@
-//! How text appears in a delta, a full state and the journal.
+//! How text appears in a delta, a full state and the tombstones.
 //!
 //! - The characters of one text travel as a single *text event*. Its path is the text's, its dot is the lowest among
 //!   the characters, its time is zero, and its payload holds the runs.
@@ -13,7 +13,7 @@ use super::spans::{Span, Spans};
 use crate::Micros;
 use crate::codec::{Reader, put_varint};
 use crate::path::order::order_of;
-use crate::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Record};
+use crate::{ApplyError, Dot, ForeignEvent, Live, LiveEvent, Path, PathRef, Tombstone};
 
 /// The last segment of a text's path. No UTF-8 starts with its first byte.
 pub(crate) const SEGMENT: [u8; 2] = [0xfc, b'T'];
@@ -65,7 +65,7 @@ impl LiveEvent {
     }
 }
 
-impl Record {
+impl Tombstone {
     pub(crate) fn deletes_text(&self) -> bool {
         is_text_path(self.path.as_ref().above(1))
     }
@@ -139,10 +139,10 @@ impl Fragments {
 
 impl Deletion {
     /// `None` for a tombstone that does not concern a text.
-    pub(crate) fn of(record: &Record) -> Option<Self> {
-        let lengths = record.deletes_text().then(|| record.path.last())??;
+    pub(crate) fn of(tombstone: &Tombstone) -> Option<Self> {
+        let lengths = tombstone.deletes_text().then(|| tombstone.path.last())??;
         let (mut lengths, mut spans) = (Reader::new(&lengths), Vec::new());
-        for &last in record.kills.iter() {
+        for &last in tombstone.removes.iter() {
             // Every replica reads a malformed length in the same way, so it needs no validation.
             let more = lengths.varint().unwrap_or(1).saturating_sub(1);
             spans.push(Span {
@@ -151,7 +151,7 @@ impl Deletion {
             });
         }
         Some(Self {
-            path: record.path.as_ref().above(1).to_path(),
+            path: tombstone.path.as_ref().above(1).to_path(),
             spans: Spans::new(&spans),
         })
     }
@@ -183,16 +183,16 @@ impl Deletion {
         joined
     }
 
-    pub(crate) fn to_record(&self, dot: Dot, at: Micros) -> Record {
-        let (mut lengths, mut kills) = (Vec::new(), Vec::new());
+    pub(crate) fn to_tombstone(&self, dot: Dot, at: Micros) -> Tombstone {
+        let (mut lengths, mut removes) = (Vec::new(), Vec::new());
         for span in self.spans.iter() {
             put_varint(&mut lengths, span.last - span.first + 1);
-            kills.push(span.end());
+            removes.push(span.end());
         }
-        Record {
+        Tombstone {
             dot,
             path: self.path.child(&lengths),
-            kills: kills.into(),
+            removes: removes.into(),
             at,
         }
     }
@@ -238,7 +238,7 @@ mod tests {
 
     #[test]
     fn a_tombstone_absorbs_only_a_part_of_itself_by_its_author_in_its_text() {
-        let later = deletion("a", 3, 6).to_record(dot(1, 11), Micros(1));
+        let later = deletion("a", 3, 6).to_tombstone(dot(1, 11), Micros(1));
         for (earlier, author, expected) in [
             (deletion("a", 3, 6), 1, true),
             (deletion("a", 4, 5), 1, true),
@@ -248,11 +248,11 @@ mod tests {
             (deletion("a", 4, 5), 2, false),
         ] {
             assert_eq!(
-                later.absorbs(&earlier.to_record(dot(author, 10), Micros(1))),
+                later.absorbs(&earlier.to_tombstone(dot(author, 10), Micros(1))),
                 expected
             );
         }
-        let other = Record {
+        let other = Tombstone {
             path: text("a"),
             ..later.clone()
         };
@@ -261,7 +261,7 @@ mod tests {
 
     #[test]
     fn a_malformed_length_deletes_one_dot_or_ends_at_the_first_counter() {
-        let mut record = deletion("a", 3, 6).to_record(dot(1, 11), Micros(1));
+        let mut tombstone = deletion("a", 3, 6).to_tombstone(dot(1, 11), Micros(1));
         for (lengths, first) in [
             (&[4][..], 3),
             (&[], 6),
@@ -269,8 +269,11 @@ mod tests {
             (&[0x80], 6),
             (&[100], 0),
         ] {
-            record.path = text("a").child(lengths);
-            assert_eq!(*Deletion::of(&record).unwrap().spans, [span(1, first, 6)]);
+            tombstone.path = text("a").child(lengths);
+            assert_eq!(
+                *Deletion::of(&tombstone).unwrap().spans,
+                [span(1, first, 6)]
+            );
         }
     }
 

@@ -114,7 +114,7 @@ impl Layers {
     }
 
     /// Removes the characters that have one of these dots. Their duplicates move up.
-    pub(crate) fn kill(&mut self, spans: &Spans, observer: Observer<'_>) {
+    pub(crate) fn remove(&mut self, spans: &Spans, observer: Observer<'_>) {
         let has_duplicates = self.0.len() > 1;
         let erased = self.erase(&self.select(spans), observer);
         if has_duplicates {
@@ -229,7 +229,7 @@ mod tests {
             (1, &[2, 4, 5, 6]),
             (6, &[2, 4, 5]),
         ] {
-            layers.kill(&Spans::new(&[span(node, 1, 2)]), &mut |_, _, _| {});
+            layers.remove(&Spans::new(&[span(node, 1, 2)]), &mut |_, _, _| {});
             assert_eq!(authors(&layers), expected);
         }
     }

@@ -181,11 +181,11 @@ impl RowSnapshot {
         FullState {
             sender: own_id,
             epoch: store.epoch(),
-            // The state has no tombstones (`records`), so its pruning horizon (`floor`) covers every event.
-            floor: context.clone(),
+            // The state has no tombstones, so its pruning horizon covers every event.
+            horizon: context.clone(),
             context,
             live,
-            records: Vec::new(),
+            tombstones: Vec::new(),
         }
     }
 

@@ -80,7 +80,7 @@ impl Layout for EwFlag {
     }
 
     /// Returns whether an event at `path` may remove other events. A flag has events only at the root.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         is_root(path)
     }
 }

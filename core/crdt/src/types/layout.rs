@@ -6,11 +6,11 @@
 //!
 //! Each type therefore describes its valid events in a [`Layout`], and all input is checked before any of it is merged.
 //! `load` and `decode` check saved states, and [`Replicated`](crate::Replicated) checks updates. Both live events and
-//! tombstones ([`Record`]) are checked.
+//! tombstones are checked.
 
 use crate::{
-    Delta, Dot, EncodingError, ForeignEvent, FullState, Live, LiveEvent, Path, PathRef, Record,
-    ReplicaId, Store, VersionVector,
+    Delta, Dot, EncodingError, ForeignEvent, FullState, Live, LiveEvent, Path, PathRef, ReplicaId,
+    Store, Tombstone, VersionVector,
 };
 
 /// The error text ([`ForeignEvent::expected`]) for an event whose author does not [own](Layout::owner) its path.
@@ -25,7 +25,7 @@ pub trait Layout {
     fn fits(path: PathRef<'_>, payload: &[u8]) -> bool;
 
     /// Returns whether an event at this path may remove or supersede other events. By default any event may.
-    fn may_kill(_path: PathRef<'_>) -> bool {
+    fn may_remove(_path: PathRef<'_>) -> bool {
         true
     }
 
@@ -43,7 +43,7 @@ pub trait Layout {
     ///
     /// Fails if an event or a tombstone does not match the type, or is at a path that another replica owns.
     fn check_delta(delta: &Delta) -> Result<(), ForeignEvent> {
-        check::<Self>(&delta.live, &delta.records)
+        check::<Self>(&delta.live, &delta.tombstones)
     }
 
     /// Checks that all events of a full state are valid for the type. O(size of the state).
@@ -52,7 +52,7 @@ pub trait Layout {
     ///
     /// Fails if an event or a tombstone does not match the type, or is at a path that another replica owns.
     fn check_full(full: &FullState) -> Result<(), ForeignEvent> {
-        check::<Self>(&full.live, &full.records)
+        check::<Self>(&full.live, &full.tombstones)
     }
 }
 
@@ -74,7 +74,7 @@ pub(super) fn check_unseen<T: Layout + ?Sized>(
     seen: &VersionVector,
 ) -> Result<(), ForeignEvent> {
     match first_invalid_event::<T>(store.live_beyond(seen))
-        .or_else(|| first_invalid_tombstone::<T>(store.records_beyond(seen)))
+        .or_else(|| first_invalid_tombstone::<T>(store.tombstones_beyond(seen)))
     {
         Some(event) => Err(event),
         None => Ok(()),
@@ -97,7 +97,7 @@ pub(crate) fn load<T: Layout + ?Sized>(
 /// Returns the store if all its live events and tombstones are valid for `T`.
 pub(crate) fn check_store<T: Layout + ?Sized>(store: Store) -> Result<Store, LoadError> {
     match first_invalid_event::<T>(store.iter_by_dot())
-        .or_else(|| first_invalid_tombstone::<T>(store.journal()))
+        .or_else(|| first_invalid_tombstone::<T>(store.tombstones()))
     {
         Some(event) => Err(LoadError::Foreign(event)),
         None => Ok(store),
@@ -109,16 +109,16 @@ pub(super) fn is_root(path: PathRef<'_>) -> bool {
     path.as_bytes().is_empty()
 }
 
-/// Checks that the live events and the tombstones (`records`) of an update are valid for `T`.
+/// Checks that the live events and the tombstones of an update are valid for `T`.
 pub(crate) fn check<T: Layout + ?Sized>(
     live: &[LiveEvent],
-    records: &[Record],
+    tombstones: &[Tombstone],
 ) -> Result<(), ForeignEvent> {
     let invalid = live.iter().find_map(|event| {
         let expected = layout_violation::<T>(event.dot, event.path.as_ref(), &event.payload)?;
         Some(foreign_event(event.dot, event.path.clone(), expected))
     });
-    match invalid.or_else(|| first_invalid_tombstone::<T>(records)) {
+    match invalid.or_else(|| first_invalid_tombstone::<T>(tombstones)) {
         Some(event) => Err(event),
         None => Ok(()),
     }
@@ -154,18 +154,22 @@ fn is_owned_by_another<T: Layout + ?Sized>(dot: Dot, path: PathRef<'_>) -> bool 
 /// Returns the error for the first invalid tombstone. A tombstone is invalid if `T` never removes events at its path,
 /// or if its author does not own that path.
 pub(crate) fn first_invalid_tombstone<'a, T: Layout + ?Sized>(
-    records: impl IntoIterator<Item = &'a Record>,
+    tombstones: impl IntoIterator<Item = &'a Tombstone>,
 ) -> Option<ForeignEvent> {
-    records.into_iter().find_map(|record| {
-        let path = record.path.as_ref();
-        let expected = if !T::may_kill(path) {
+    tombstones.into_iter().find_map(|tombstone| {
+        let path = tombstone.path.as_ref();
+        let expected = if !T::may_remove(path) {
             T::EVENT
-        } else if is_owned_by_another::<T>(record.dot, path) {
+        } else if is_owned_by_another::<T>(tombstone.dot, path) {
             OWN_EVENT
         } else {
             return None;
         };
-        Some(foreign_event(record.dot, record.path.clone(), expected))
+        Some(foreign_event(
+            tombstone.dot,
+            tombstone.path.clone(),
+            expected,
+        ))
     })
 }
 

@@ -155,7 +155,7 @@ impl<V: Element> Layout for LwwRegister<V> {
     }
 
     /// Returns whether an event at `path` may supersede other events. A register has events only at the root.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         is_root(path)
     }
 }

@@ -114,7 +114,7 @@ impl<V: Element> Layout for MvRegister<V> {
     }
 
     /// Returns whether an event at `path` may supersede other events. A register has events only at the root.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         is_root(path)
     }
 }

@@ -231,7 +231,7 @@ impl<E: Element> OrSet<E> {
     }
 
     fn prune_after_merge(&mut self, mut report: MergeReport) -> MergeReport {
-        report.records_pruned += self.auto_prune();
+        report.tombstones_pruned += self.auto_prune();
         report
     }
 
@@ -292,7 +292,7 @@ impl<E: Element> Layout for OrSet<E> {
 
     /// Returns whether an event at `path` may remove other events. Adds and removals do so at an element's path, and
     /// `clear` does so at the root.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         is_root(path) || is_element::<E>(path)
     }
 }

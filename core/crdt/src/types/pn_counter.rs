@@ -91,7 +91,7 @@ impl Layout for PnCounter {
     }
 
     /// Returns whether an event at `path` may supersede other events. A new row supersedes the previous one.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         is_row(path)
     }
 

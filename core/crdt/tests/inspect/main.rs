@@ -38,7 +38,7 @@ fn copy(doc: &Doc, node: u64) -> Doc {
 
 fn prune(doc: &mut Doc) {
     let version = doc.context().clone();
-    doc.store_mut().raise_floor(&version);
+    doc.store_mut().raise_horizon(&version);
 }
 
 fn json(doc: &Doc) -> Value {

@@ -184,9 +184,9 @@ fn show(report: &MergeReport) -> Result<JsValue, QuorateError> {
         ("added", elements(&report.added)),
         ("removed", elements(&report.removed)),
         ("inserted", dots(&report.inserted)),
-        ("killed", dots(&report.killed)),
+        ("killed", dots(&report.removed_dots)),
         ("newEvents", number(report.new_events)?),
-        ("recordsPruned", number(report.records_pruned as u64)?),
+        ("recordsPruned", number(report.tombstones_pruned as u64)?),
     ]))
 }
 

@@ -10,7 +10,7 @@ use quorate_wasm::error::{Code, QuorateError};
 pub(crate) enum Payload {
     SavedState,
     SyncRequest,
-    Update,
+    Incoming,
 }
 
 impl Payload {
@@ -24,7 +24,7 @@ impl Payload {
                 format!("open them with `{class}.decode`, and pass the result to `merge`")
             }
             Self::SyncRequest => "pass them to `answer`".into(),
-            Self::Update => "pass them to `apply`".into(),
+            Self::Incoming => "pass them to `apply`".into(),
         };
         let (found, expected) = (found.name(), self.name());
         let message = format!("these bytes are {found}, not {expected}: {remedy}");
@@ -41,7 +41,7 @@ impl Payload {
             || kind == Kind::FullState as u8
             || Answer::is_answer(bytes)
         {
-            Some(Self::Update)
+            Some(Self::Incoming)
         } else {
             Greeting::decode(bytes).ok().map(|_| Self::SyncRequest)
         }
@@ -51,7 +51,7 @@ impl Payload {
         match self {
             Self::SavedState => "a saved state",
             Self::SyncRequest => "a sync request",
-            Self::Update => "an update",
+            Self::Incoming => "an update",
         }
     }
 }

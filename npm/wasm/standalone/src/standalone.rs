@@ -18,7 +18,7 @@ use wasm_bindgen::JsValue;
 use crate::payload::Payload;
 use crate::prune;
 use crate::replica::{Draw, chosen};
-use crate::update::{Outgoing, Update};
+use crate::update::{Incoming, Outgoing};
 use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::{Code, QuorateError};
@@ -145,12 +145,12 @@ impl<T: Replicated> Standalone<T> {
     }
 
     pub(crate) fn apply(&mut self, bytes: &JsValue) -> Result<MergeReport, QuorateError> {
-        let update = Update::decode(bytes, self.class)?;
+        let update = Incoming::decode(bytes, self.class)?;
         self.session
-            .avoid_collision(self.value.store_mut(), update.news().context());
+            .avoid_collision(self.value.store_mut(), update.as_update().context());
         let report = match &update {
-            Update::Answer(answer) => self.value.accept(answer),
-            Update::News(news) => self.value.join(news).map_err(AnswerError::from),
+            Incoming::Answer(answer) => self.value.accept(answer),
+            Incoming::Update(update) => self.value.join(update).map_err(AnswerError::from),
         };
         let report = report.map_err(|error| merge_error(error, self.class))?;
         if !report.is_empty() {
@@ -279,7 +279,7 @@ fn sync_request(bytes: &JsValue, class: &str) -> Result<Greeting, QuorateError> 
 fn show_counts(report: &MergeReport) -> Result<JsValue, QuorateError> {
     Ok(record(&[
         ("newEvents", number(report.new_events)?),
-        ("recordsPruned", number(report.records_pruned as u64)?),
+        ("recordsPruned", number(report.tombstones_pruned as u64)?),
     ]))
 }
 
@@ -289,7 +289,7 @@ fn full_state(
     store: &Store,
     class: &str,
 ) -> Result<(FullState, ReplicaId), QuorateError> {
-    let Some(theirs) = Update::decode(bytes, class)?.into_news().into_full() else {
+    let Some(theirs) = Incoming::decode(bytes, class)?.into_update().into_full() else {
         let what =
             "expected a full state: call `deltaSince()` on the other replica without a version";
         return Err(QuorateError::new(Code::Gap, what));

@@ -4,7 +4,7 @@
 //! it during the merge. This file only adds the check that JavaScript can represent the update's numbers exactly.
 
 use js_sys::{ArrayBuffer, Uint8Array};
-use quorate_crdt::{Answer, Greeting, News, NewsBytes, Store, VersionVector};
+use quorate_crdt::{Answer, Greeting, Store, Update, UpdateBytes, VersionVector};
 use wasm_bindgen::JsValue;
 
 use crate::payload::Payload;
@@ -15,17 +15,17 @@ use quorate_wasm::version::check_counters;
 
 /// A received update.
 #[derive(Debug)]
-pub(crate) enum Update {
+pub(crate) enum Incoming {
     /// A sync response.
     Answer(Answer),
     /// The result of `deltaSince`.
-    News(News),
+    Update(Update),
 }
 
 /// An update to send.
 pub(crate) struct Outgoing {
     events: u64,
-    news: NewsBytes,
+    update: UpdateBytes,
 }
 
 impl Outgoing {
@@ -33,61 +33,61 @@ impl Outgoing {
     pub(crate) fn since(store: &Store, since: &VersionVector) -> Self {
         Self {
             events: store.context().excess_over(since),
-            news: store.news_since(Some(since)),
+            update: store.update_since(Some(since)),
         }
     }
 
     /// The update for the sender of a sync request. A response counts at least one event, so that the caller also sends
     /// one that only reveals a reused replica ID.
-    pub(crate) fn answer(store: &Store, greeting: &Greeting, answer: Option<NewsBytes>) -> Self {
+    pub(crate) fn answer(store: &Store, greeting: &Greeting, answer: Option<UpdateBytes>) -> Self {
         match answer {
             None => Self::since(store, &greeting.context),
-            Some(news) => Self {
+            Some(update) => Self {
                 events: store.context().excess_over(&greeting.context).max(1),
-                news,
+                update,
             },
         }
     }
 
     /// The update as a plain object.
     pub(crate) fn show(&self) -> Result<JsValue, QuorateError> {
-        let kind = if self.news.is_full { "full" } else { "delta" };
+        let kind = if self.update.is_full { "full" } else { "delta" };
         Ok(record(&[
             ("kind", kind.into()),
             ("events", number(self.events)?),
-            ("bytes", Uint8Array::from(&self.news.bytes[..]).into()),
+            ("bytes", Uint8Array::from(&self.update.bytes[..]).into()),
         ]))
     }
 }
 
-impl Update {
+impl Incoming {
     /// Reads an update for an object of the JavaScript class `class`.
     pub(crate) fn decode(value: &JsValue, class: &str) -> Result<Self, QuorateError> {
         let bytes = argument::bytes(value, "bytes").map_err(|error| suggest_field(error, value))?;
         let update = if Answer::is_answer(&bytes) {
             Answer::decode(&bytes).map(Self::Answer)
         } else {
-            News::decode(&bytes).map(Self::News)
+            Update::decode(&bytes).map(Self::Update)
         };
         let update =
-            update.map_err(|error| Payload::Update.explain(error.into(), &bytes, class))?;
-        check_counters(update.news().context())?;
+            update.map_err(|error| Payload::Incoming.explain(error.into(), &bytes, class))?;
+        check_counters(update.as_update().context())?;
         Ok(update)
     }
 
     /// The delta or the full state.
-    pub(crate) fn news(&self) -> &News {
+    pub(crate) fn as_update(&self) -> &Update {
         match self {
-            Self::Answer(answer) => &answer.news,
-            Self::News(news) => news,
+            Self::Answer(answer) => &answer.update,
+            Self::Update(update) => update,
         }
     }
 
-    /// Like [`Self::news`], but takes ownership.
-    pub(crate) fn into_news(self) -> News {
+    /// Like [`Self::update`], but takes ownership.
+    pub(crate) fn into_update(self) -> Update {
         match self {
-            Self::Answer(answer) => answer.news,
-            Self::News(news) => news,
+            Self::Answer(answer) => answer.update,
+            Self::Update(update) => update,
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate::crdt::{Dot, Event, Kills, Path, ReplicaId, Stamp, VersionVector};
+use quorate::crdt::{Dot, Event, Path, Removes, ReplicaId, Stamp, VersionVector};
 
 use crate::values::is_register;
 
@@ -10,7 +10,7 @@ use crate::values::is_register;
 #[derive(Clone, Debug)]
 pub(super) struct Fact {
     pub(super) path: Path,
-    pub(super) kills: Kills,
+    pub(super) removes: Removes,
     pub(super) has_payload: bool,
     /// When it was written, if it is a write to a register.
     pub(super) stamp: Option<Stamp>,
@@ -23,7 +23,7 @@ pub(super) struct Facts {
     /// Payload events by path.
     payloads: BTreeMap<Path, BTreeSet<Dot>>,
     /// Who kills an event.
-    killers: BTreeMap<Dot, Vec<Dot>>,
+    removers: BTreeMap<Dot, Vec<Dot>>,
 }
 
 impl Facts {
@@ -33,12 +33,12 @@ impl Facts {
             let dots = self.payloads.entry(event.path.clone()).or_default();
             dots.insert(event.dot);
         }
-        for &killed in event.kills.iter() {
-            self.killers.entry(killed).or_default().push(event.dot);
+        for &removed in event.removes.iter() {
+            self.removers.entry(removed).or_default().push(event.dot);
         }
         let fact = Fact {
             path: event.path.clone(),
-            kills: event.kills.clone(),
+            removes: event.removes.clone(),
             has_payload: event.payload.is_some(),
             stamp: stamp_of(event),
         };
@@ -75,19 +75,19 @@ impl Facts {
             .take_while(|(place, _)| place.is_under(path))
             .flat_map(|(_, dots)| dots)
             .copied()
-            .filter(|dot| context.contains(*dot) && self.killer(*dot, context).is_none())
+            .filter(|dot| context.contains(*dot) && self.remover(*dot, context).is_none())
             .collect()
     }
 
     /// An event in `context` that kills `dot`.
-    pub(super) fn killer(&self, dot: Dot, context: &VersionVector) -> Option<Dot> {
-        let mut killers = self.killers.get(&dot)?.iter().copied();
-        killers.find(|killer| context.contains(*killer))
+    pub(super) fn remover(&self, dot: Dot, context: &VersionVector) -> Option<Dot> {
+        let mut removers = self.removers.get(&dot)?.iter().copied();
+        removers.find(|remover| context.contains(*remover))
     }
 
     /// All events that kill `dot`.
-    pub(super) fn killers(&self, dot: Dot) -> &[Dot] {
-        self.killers.get(&dot).map_or(&[], Vec::as_slice)
+    pub(super) fn removers(&self, dot: Dot) -> &[Dot] {
+        self.removers.get(&dot).map_or(&[], Vec::as_slice)
     }
 
     /// The events that `after` has and `before` has not.
@@ -107,9 +107,9 @@ impl Facts {
     }
 
     /// How many killing events `after` has and `before` has not.
-    pub(super) fn killing_between(&self, before: &VersionVector, after: &VersionVector) -> usize {
+    pub(super) fn removing_between(&self, before: &VersionVector, after: &VersionVector) -> usize {
         let new = self.between(before, after);
-        new.filter(|(_, fact)| !fact.kills.is_empty()).count()
+        new.filter(|(_, fact)| !fact.removes.is_empty()).count()
     }
 
     /// The events of a replica after the first `kept` are gone, and no other replica has heard of them.
@@ -117,10 +117,10 @@ impl Facts {
         let lost = Dot::new(replica, kept + 1)..=Dot::new(replica, u64::MAX);
         let dots: Vec<Dot> = self.events.range(lost).map(|(dot, _)| *dot).collect();
         for &dot in dots.iter().rev() {
-            let kills = self.events.get(&dot).map(|fact| fact.kills.clone());
-            for killed in kills.unwrap_or_default().iter() {
-                if let Some(killers) = self.killers.get_mut(killed) {
-                    killers.retain(|killer| *killer != dot);
+            let removes = self.events.get(&dot).map(|fact| fact.removes.clone());
+            for removed in removes.unwrap_or_default().iter() {
+                if let Some(removers) = self.removers.get_mut(removed) {
+                    removers.retain(|remover| *remover != dot);
                 }
             }
             self.forget(dot);
@@ -132,7 +132,7 @@ impl Facts {
         let Some(fact) = self.events.remove(&dot) else {
             return;
         };
-        self.killers.remove(&dot);
+        self.removers.remove(&dot);
         if let Some(dots) = self.payloads.get_mut(&fact.path) {
             dots.remove(&dot);
             if dots.is_empty() {

@@ -10,9 +10,9 @@ const PER_LIVE: usize = 32;
 /// The most that a replica takes in context and floor.
 const PER_REPLICA: usize = 48;
 /// The most that a record takes beside its path and the dots it kills.
-const PER_RECORD: usize = 80;
+const PER_TOMBSTONE: usize = 80;
 /// The most that a killed dot takes in a record.
-const PER_KILL: usize = 24;
+const PER_REMOVED_DOT: usize = 24;
 
 impl Sets {
     /// Contexts hold only what was made and never fall; floors lie within them and never fall.
@@ -22,7 +22,7 @@ impl Sets {
         node: NodeId,
         store: &Store,
         before: &Seen,
-        (memory, floor): (&VersionVector, &VersionVector),
+        (memory, horizon): (&VersionVector, &VersionVector),
     ) {
         let invented = memory.iter().find(|(replica, seen)| {
             let made = self.made.get(replica).copied().unwrap_or(0);
@@ -45,12 +45,12 @@ impl Sets {
             Invariant::NoGaps,
             broken.map(|words| Finding::of(node, words)),
         );
-        let sunk = self::fallen(store, &before.floor, floor);
-        let broken = (!memory.covers(floor) || sunk.is_some()).then(|| {
+        let sunk = self::fallen(store, &before.horizon, horizon);
+        let broken = (!memory.covers(horizon) || sunk.is_some()).then(|| {
             let words = format!(
-                "{node}'s pruning horizon {floor} is not between its previous horizon {} and its version \
+                "{node}'s pruning horizon {horizon} is not between its previous horizon {} and its version \
                  {memory}",
-                before.floor
+                before.horizon
             );
             Finding::of(node, words)
         });
@@ -58,11 +58,16 @@ impl Sets {
     }
 
     /// How many records the journal must have, after a floor has risen and killing events are new.
-    pub(super) fn records_after(&self, before: &Seen, floor: &VersionVector, new: &[Dot]) -> usize {
-        let risen = floor.meet(&before.memory);
-        let forgotten = self.facts.killing_between(&before.floor, &risen);
-        let added = new.iter().filter(|dot| !floor.contains(**dot)).count();
-        (before.records + added).saturating_sub(forgotten)
+    pub(super) fn tombstones_after(
+        &self,
+        before: &Seen,
+        horizon: &VersionVector,
+        new: &[Dot],
+    ) -> usize {
+        let risen = horizon.meet(&before.memory);
+        let forgotten = self.facts.removing_between(&before.horizon, &risen);
+        let added = new.iter().filter(|dot| !horizon.contains(**dot)).count();
+        (before.tombstones + added).saturating_sub(forgotten)
     }
 
     /// Checks the invariant that a simulated CRDT replica's metadata stays bounded after it has pruned tombstones. The
@@ -78,14 +83,14 @@ impl Sets {
         self.check_certificate(ledger, node, store, certificate);
         let frontier = store.table().expand(&certificate.frontier);
         let memory = store.table().expand(store.context());
-        let open = store.context().len().max(store.floor().len());
+        let open = store.context().len().max(store.horizon().len());
         let lacking: usize = self
             .facts
             .between(&frontier, &memory)
-            .filter(|(_, fact)| !fact.kills.is_empty())
+            .filter(|(_, fact)| !fact.removes.is_empty())
             .map(|(_, fact)| {
-                let kills = fact.kills.len() * PER_KILL;
-                PER_RECORD + fact.path.as_bytes().len() + kills
+                let removes = fact.removes.len() * PER_REMOVED_DOT;
+                PER_TOMBSTONE + fact.path.as_bytes().len() + removes
             })
             .sum();
         let bound = PER_LIVE * store.live_len() + PER_REPLICA * open + lacking;
@@ -205,13 +210,20 @@ fn fallen(store: &Store, before: &VersionVector, after: &VersionVector) -> Optio
 }
 
 /// The journal must have every killing event above the floor. O(1): as many as there are.
-pub(super) fn check_journal(ledger: &mut Ledger, node: NodeId, store: &Store, records: usize) {
-    let broken = (store.journal_len() != records).then(|| {
+pub(super) fn check_tombstones(
+    ledger: &mut Ledger,
+    node: NodeId,
+    store: &Store,
+    tombstones: usize,
+) {
+    let broken = (store.journal_len() != tombstones).then(|| {
         let kept = store.journal_len();
-        let words = if kept < records {
-            format!("{node} discarded tombstones that others may need: it has {kept} of {records}")
+        let words = if kept < tombstones {
+            format!(
+                "{node} discarded tombstones that others may need: it has {kept} of {tombstones}"
+            )
         } else {
-            format!("{node} has more tombstones than unpruned removals: {kept} for {records}")
+            format!("{node} has more tombstones than unpruned removals: {kept} for {tombstones}")
         };
         Finding::of(node, words)
     });

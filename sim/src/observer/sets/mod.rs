@@ -51,10 +51,10 @@ struct Seen {
     /// The events on its disk.
     disk: VersionVector,
     /// Up to where it has forgotten its records, in memory and on disk.
-    floor: VersionVector,
-    disk_floor: VersionVector,
+    horizon: VersionVector,
+    disk_horizon: VersionVector,
     /// How many records its journal must have.
-    records: usize,
+    tombstones: usize,
     /// The highest event of its own that it has told others of, and under which name.
     exposed: Option<Dot>,
     /// Whether it has restarted in a session, and so never writes under an earlier ID again.
@@ -99,14 +99,14 @@ impl Sets {
         });
         *made = (*made).max(event.dot.counter);
         ledger.check(Invariant::UniqueDots, broken);
-        self.check_kills(ledger, node, event);
+        self.check_removes(ledger, node, event);
         self.check_stamp(ledger, node, event);
         self.facts.add(event);
     }
 
     /// Checks a replica after a local event, a merge, a prune or a new membership table changed it.
     ///
-    /// `touched` lists the paths at which the replica reports added or removed entries, and `killed` lists the dots
+    /// `touched` lists the paths at which the replica reports added or removed entries, and `removed` lists the dots
     /// that it reports as removed. The check is not limited to those.
     ///
     /// O(events that are new here + what is live at their paths + replicas).
@@ -116,13 +116,13 @@ impl Sets {
         node: NodeId,
         store: &Store,
         touched: Vec<Path>,
-        killed: &[Dot],
+        removed: &[Dot],
     ) {
         let before = self.seen.remove(&node).unwrap_or_default();
         let memory = store.table().expand(store.context());
-        let floor = store.table().expand(store.floor());
+        let horizon = store.table().expand(store.horizon());
         let mut paths: BTreeSet<Path> = touched.into_iter().collect();
-        for dot in killed {
+        for dot in removed {
             paths.extend(self.facts.path(*dot).cloned());
         }
         let new = self.check_new_events(ledger, node, &before, &memory, &mut paths);
@@ -130,15 +130,15 @@ impl Sets {
             self.check_path(ledger, node, store, path, (&before.memory, &memory));
         }
         self.check_convergence(ledger, node, store, &memory);
-        self.check_vectors(ledger, node, store, &before, (&memory, &floor));
+        self.check_vectors(ledger, node, store, &before, (&memory, &horizon));
         self.check_epoch(ledger, node, store.replica(), store.table(), &before);
-        let records = self.records_after(&before, &floor, &new);
-        metadata::check_journal(ledger, node, store, records);
+        let tombstones = self.tombstones_after(&before, &horizon, &new);
+        metadata::check_tombstones(ledger, node, store, tombstones);
         let table = Some(Arc::clone(store.table()));
         let seen = Seen {
             memory,
-            floor,
-            records,
+            horizon,
+            tombstones,
             table,
             is_retired: store.retired().is_some(),
             ..before
@@ -157,7 +157,7 @@ impl Sets {
         let table = durable.table();
         let seen = self.seen.entry(node).or_default();
         seen.disk = table.expand(durable.context());
-        seen.disk_floor = table.expand(durable.floor());
+        seen.disk_horizon = table.expand(durable.horizon());
     }
 
     /// Checks that a replica's own events in an outgoing message, and any events that it acknowledges, are durable.
@@ -234,14 +234,14 @@ impl Sets {
         }
         // No other replica has seen what was lost, and other events will take the same dots.
         self.states.retain(|_, &mut (_, first)| first != node);
-        let floor = store.table().expand(store.floor());
-        let records = self.facts.killing_between(&floor, &kept);
+        let horizon = store.table().expand(store.horizon());
+        let tombstones = self.facts.removing_between(&horizon, &kept);
         let seen = Seen {
             memory: kept.clone(),
             disk: kept,
-            floor: floor.clone(),
-            disk_floor: floor,
-            records,
+            horizon: horizon.clone(),
+            disk_horizon: horizon,
+            tombstones,
             exposed,
             has_session,
             table: Some(Arc::clone(store.table())),

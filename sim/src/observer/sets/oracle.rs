@@ -12,19 +12,19 @@ use super::{Finding, Invariant, Ledger, RECENT, Seen, Sets};
 impl Sets {
     /// A mutation kills exactly what was live under its path where it was made: what it did not
     /// kill was concurrent, and wins. An event with a payload may kill nothing, as a counter's do.
-    pub(super) fn check_kills(&self, ledger: &mut Ledger, node: NodeId, event: &Event) {
-        if event.payload.is_some() && event.kills.is_empty() {
+    pub(super) fn check_removes(&self, ledger: &mut Ledger, node: NodeId, event: &Event) {
+        if event.payload.is_some() && event.removes.is_empty() {
             return;
         }
         let empty = VersionVector::new();
         let context = self.seen.get(&node).map_or(&empty, |seen| &seen.memory);
         let expected = self.facts.live_under(&event.path, context);
-        let broken = (!expected.iter().eq(event.kills.iter())).then(|| {
+        let broken = (!expected.iter().eq(event.removes.iter())).then(|| {
             let words = format!(
                 "{node}'s event {} at {} supersedes {}, but the live events there were {}",
                 event.dot,
                 event.path,
-                list(event.kills.iter()),
+                list(event.removes.iter()),
                 list(expected.iter())
             );
             Finding::of(node, words)
@@ -64,28 +64,31 @@ impl Sets {
         memory: &VersionVector,
         paths: &mut BTreeSet<Path>,
     ) -> Vec<Dot> {
-        let mut killing = Vec::new();
+        let mut removing = Vec::new();
         for (dot, fact) in self.facts.between(&before.memory, memory) {
             if fact.has_payload {
                 paths.insert(fact.path.clone());
             }
-            if fact.kills.is_empty() {
+            if fact.removes.is_empty() {
                 continue;
             }
-            killing.push(dot);
-            let unseen = fact.kills.iter().find(|killed| !memory.contains(**killed));
-            let broken = unseen.map(|killed| {
-                let words = format!("{node} has seen {dot} but not {killed}, which it supersedes");
+            removing.push(dot);
+            let unseen = fact
+                .removes
+                .iter()
+                .find(|removed| !memory.contains(**removed));
+            let broken = unseen.map(|removed| {
+                let words = format!("{node} has seen {dot} but not {removed}, which it supersedes");
                 Finding::of(node, words)
             });
             ledger.check(Invariant::KillClosure, broken);
             let places = fact
-                .kills
+                .removes
                 .iter()
-                .filter_map(|killed| self.facts.path(*killed));
+                .filter_map(|removed| self.facts.path(*removed));
             paths.extend(places.cloned());
         }
-        killing
+        removing
     }
 
     /// What is live at a path must be what the events seen make of it.
@@ -100,7 +103,7 @@ impl Sets {
         let shown: BTreeSet<Dot> = store.live_at(path).map(|live| live.dot).collect();
         let made = self.facts.payloads_at(path);
         let is_lost =
-            |dot: &Dot| !shown.contains(dot) && self.facts.killer(*dot, context).is_none();
+            |dot: &Dot| !shown.contains(dot) && self.facts.remover(*dot, context).is_none();
         let lost = made.and_then(|made| seen(made, context).find(is_lost));
         let broken = lost.map(|dot| {
             let words = format!("{node} has seen {dot}, which adds {path}, but does not show it");
@@ -108,17 +111,17 @@ impl Sets {
         });
         ledger.check(Invariant::NoLostAdd, broken);
         let dead = shown.iter().find_map(|dot| {
-            let killer = self.facts.killer(*dot, context)?;
-            Some((*dot, killer))
+            let remover = self.facts.remover(*dot, context)?;
+            Some((*dot, remover))
         });
         // Who had seen the removal before has shown the add as gone.
         let (back, kept) = match dead {
-            Some((_, killer)) if before.contains(killer) => (dead, None),
+            Some((_, remover)) if before.contains(remover) => (dead, None),
             _ => (None, dead),
         };
-        let broken = kept.map(|(dot, killer)| {
+        let broken = kept.map(|(dot, remover)| {
             let words = format!(
-                "{node} still shows {path} (added by {dot}) after seeing its removal {killer}"
+                "{node} still shows {path} (added by {dot}) after seeing its removal {remover}"
             );
             Finding::of(node, words)
         });
@@ -127,8 +130,8 @@ impl Sets {
         let is_known = |dot: &Dot| made.is_some_and(|made| made.contains(dot));
         let unknown = shown.iter().copied().find(|dot| !is_known(dot));
         let broken = match (back, unknown) {
-            (Some((dot, killer)), _) => Some(format!(
-                "{node} shows {path} (added by {dot}) again after {killer} removed it"
+            (Some((dot, remover)), _) => Some(format!(
+                "{node} shows {path} (added by {dot}) again after {remover} removed it"
             )),
             (None, Some(dot)) => Some(format!(
                 "{node} shows {path} from {dot}, an event that was removed everywhere or never created"

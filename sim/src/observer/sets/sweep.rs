@@ -32,34 +32,34 @@ impl Sets {
     }
 
     fn is_done(&self, dot: Dot, fact: &Fact) -> bool {
-        let mut kills = fact.kills.iter();
-        kills.all(|killed| self.facts.get(*killed).is_none() || self.is_dead(*killed))
-            && (fact.kills.is_empty() || self.is_below_floors(dot))
+        let mut removes = fact.removes.iter();
+        removes.all(|removed| self.facts.get(*removed).is_none() || self.is_dead(*removed))
+            && (fact.removes.is_empty() || self.is_below_horizons(dot))
             && (!fact.has_payload || self.is_dead(dot))
     }
 
     /// Whether the event is dead wherever it was seen.
     fn is_dead(&self, dot: Dot) -> bool {
-        let mut killers = self.facts.killers(dot).iter();
-        killers.any(|killer| self.is_dead_by(dot, *killer))
+        let mut removers = self.facts.removers(dot).iter();
+        removers.any(|remover| self.is_dead_by(dot, *remover))
     }
 
     /// Whether every replica that has seen the event has forgotten its record.
-    fn is_below_floors(&self, dot: Dot) -> bool {
+    fn is_below_horizons(&self, dot: Dot) -> bool {
         self.seen.values().all(|seen| {
-            let is_below = |context: &VersionVector, floor: &VersionVector| {
-                !context.contains(dot) || floor.contains(dot)
+            let is_below = |context: &VersionVector, horizon: &VersionVector| {
+                !context.contains(dot) || horizon.contains(dot)
             };
-            is_below(&seen.memory, &seen.floor) && is_below(&seen.disk, &seen.disk_floor)
+            is_below(&seen.memory, &seen.horizon) && is_below(&seen.disk, &seen.disk_horizon)
         })
     }
 
     /// Whether every replica that has seen the event has seen this killer of it.
-    fn is_dead_by(&self, dot: Dot, killer: Dot) -> bool {
+    fn is_dead_by(&self, dot: Dot, remover: Dot) -> bool {
         let mut contexts = self
             .seen
             .values()
             .flat_map(|seen| [&seen.memory, &seen.disk]);
-        contexts.all(|context| !context.contains(dot) || context.contains(killer))
+        contexts.all(|context| !context.contains(dot) || context.contains(remover))
     }
 }

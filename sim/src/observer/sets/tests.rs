@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use quorate::crdt::{
-    Acks, Delta, Dot, Entry, Epoch, Event, Kills, Path, PruneCertificate, ReplicaId, Store,
+    Acks, Delta, Dot, Entry, Epoch, Event, Path, PruneCertificate, Removes, ReplicaId, Store,
     SyncMessage, Table, VersionVector, Write,
 };
 use quorate::{Micros, NodeId, Random};
@@ -121,7 +121,7 @@ impl Story {
             since: to_store.context().clone(),
             upto: from.context().clone(),
             live: Vec::new(),
-            records: Vec::new(),
+            tombstones: Vec::new(),
         };
         self.stores[to].apply(&delta).unwrap();
         self.look(to);
@@ -185,8 +185,8 @@ fn healthy_histories_break_nothing_and_agree_with_the_slow_oracle() {
                 10..16 => story.pull(at, random.index(3)),
                 16..18 => story.sync(at),
                 18 => {
-                    let floor = story.stores[at].context().clone();
-                    story.stores[at].raise_floor(&floor);
+                    let horizon = story.stores[at].context().clone();
+                    story.stores[at].raise_horizon(&horizon);
                     story.look(at);
                 }
                 _ => story.restart(at),
@@ -204,8 +204,8 @@ fn healthy_histories_break_nothing_and_agree_with_the_slow_oracle() {
         for round in 0..40_usize {
             story.advance(Micros::from_secs(300 + round as u64 * 40));
             story.pull(round % 3, (round + 1) % 3);
-            let floor = story.stores[0].context().clone();
-            story.stores[round % 3].raise_floor(&floor);
+            let horizon = story.stores[0].context().clone();
+            story.stores[round % 3].raise_horizon(&horizon);
             story.look(round % 3);
             story.sync(round % 3);
         }
@@ -231,7 +231,7 @@ fn a_lost_add_is_seen_and_so_is_the_divergence() {
 }
 
 #[test]
-fn a_lost_removal_is_seen_and_so_is_the_hole_in_the_journal() {
+fn a_lost_removal_is_seen_and_so_is_the_hole_in_the_tombstones() {
     let mut story = Story::new();
     story.add(0);
     story.pull(1, 0);
@@ -275,7 +275,7 @@ fn a_resurrection_is_seen_after_the_sweep() {
         .unwrap();
     story.remove(0);
     let everything = story.stores[0].context().clone();
-    story.stores[0].raise_floor(&everything);
+    story.stores[0].raise_horizon(&everything);
     for second in [1, 40, 80, 120, 160] {
         story.advance(Micros::from_secs(second));
         story.look(0);
@@ -300,7 +300,7 @@ fn a_replica_that_stays_away_keeps_only_what_it_has_seen_from_the_sweep() {
     for round in 1..=100 {
         story.add(0);
         let everything = story.stores[0].context().clone();
-        story.stores[0].raise_floor(&everything);
+        story.stores[0].raise_horizon(&everything);
         story.advance(Micros::from_secs(round * 10));
         story.look(0);
         story.sync(0);
@@ -312,14 +312,14 @@ fn a_replica_that_stays_away_keeps_only_what_it_has_seen_from_the_sweep() {
 }
 
 #[test]
-fn a_mutation_that_kills_too_little_is_seen() {
+fn a_mutation_that_removes_too_little_is_seen() {
     let mut story = Story::new();
     story.add(0);
     let mut event = story.stores[0]
         .record(Micros::ZERO, &milk(), Write::Remove)
         .unwrap()
         .unwrap();
-    event.kills = Kills::default();
+    event.removes = Removes::default();
     story.sets.made(&mut story.ledger, A, &event);
     assert_eq!(story.broken(), [Invariant::AddWins]);
 }
@@ -362,12 +362,12 @@ fn an_event_that_is_told_or_acknowledged_before_it_is_durable_is_seen() {
 }
 
 #[test]
-fn a_killer_that_came_before_what_it_kills_is_seen() {
+fn a_remover_that_came_before_what_it_removes_is_seen() {
     let mut story = Story::new();
     let (add, other) = (story.add(0), Path::of(["cart", "tea"]));
     let mut event = story.write(1, &other, Write::Put(Box::from([]))).unwrap();
     story.sets.facts.forget(event.dot);
-    event.kills = Kills::from(add.dot);
+    event.removes = Removes::from(add.dot);
     story.sets.facts.add(&event);
     story.sets.seen.remove(&B);
     story.look(1);
@@ -389,7 +389,7 @@ fn a_context_that_falls_or_counts_what_nobody_made_is_seen() {
             since: VersionVector::new(),
             upto: VersionVector::from_iter([(id(3), 2)]),
             live: Vec::new(),
-            records: Vec::new(),
+            tombstones: Vec::new(),
         })
         .unwrap();
     story.look(1);
@@ -398,23 +398,23 @@ fn a_context_that_falls_or_counts_what_nobody_made_is_seen() {
 
 /// Counterexample 7 of the literature: a full state without its records, and without its floor.
 #[test]
-fn a_floor_that_is_not_adopted_is_seen() {
+fn a_horizon_that_is_not_adopted_is_seen() {
     let mut story = Story::new();
     story.add(0);
     story.remove(0);
     let everything = story.stores[0].context().clone();
-    story.stores[0].raise_floor(&everything);
+    story.stores[0].raise_horizon(&everything);
     story.look(0);
     story.sync(0);
     let mut full = story.stores[0].full_state();
-    full.floor = VersionVector::new();
+    full.horizon = VersionVector::new();
     story.stores[1].apply_full(&full).unwrap();
     story.look(1);
     assert_eq!(story.broken(), [Invariant::CompleteJournals]);
 }
 
 #[test]
-fn a_floor_outside_of_the_context_is_seen() {
+fn a_horizon_outside_of_the_context_is_seen() {
     let mut story = Story::new();
     story.add(0);
     let seen = story.sets.seen[&A].clone();
@@ -483,7 +483,7 @@ fn a_certificate_that_lies_and_a_pruning_that_leaves_too_much_are_seen() {
         .pruned(&mut story.ledger, A, &story.stores[0], &certificate);
     assert_eq!(story.broken(), [Invariant::BoundedMetadata]);
     story.ledger = Ledger::default();
-    story.stores[0].raise_floor(&frontier);
+    story.stores[0].raise_horizon(&frontier);
     story
         .sets
         .pruned(&mut story.ledger, A, &story.stores[0], &certificate);

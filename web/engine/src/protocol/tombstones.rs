@@ -34,7 +34,7 @@ pub struct Report {
     /// The tombstones of some of them, newest first.
     pub lives: Vec<Life>,
     /// The longest journal of any node, to which `max_tombstones` applies.
-    pub longest_journal: usize,
+    pub most_tombstones: usize,
     /// Measurements from the start of the run. The last is of the current moment.
     pub samples: Vec<Sample>,
     /// The removed elements that the classic set holds again, for each node that has any.
@@ -158,7 +158,7 @@ wire_struct!(Report {
     settings,
     removals,
     lives,
-    longest_journal,
+    most_tombstones,
     samples,
     resurrected,
     classic_tombstones

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 
 use quorate::NodeId;
-use quorate::crdt::Record;
+use quorate::crdt::Tombstone;
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{Lab, NodeView, ProcessState, Snapshot};
@@ -18,11 +18,12 @@ use crate::protocol::stage::{MOST_CHIPS, ReplicaNote, StageNotes};
 /// The notes of the subjects Merges and Tombstones.
 pub(super) fn notes(lab: &Lab, snapshot: &Snapshot) -> StageNotes {
     let (agreement, offline) = (Agreement::of(snapshot), offline(lab, snapshot));
-    let chip = |record: &&Record| {
-        let element = String::from_utf8_lossy(&record.path.last().unwrap_or_default()).into_owned();
+    let chip = |tombstone: &&Tombstone| {
+        let element =
+            String::from_utf8_lossy(&tombstone.path.last().unwrap_or_default()).into_owned();
         (
-            (element, record.kills[0]),
-            snapshot.sets.frontier.contains(record.dot),
+            (element, tombstone.removes[0]),
+            snapshot.sets.frontier.contains(tombstone.dot),
         )
     };
     let note = |&NodeView { id, process, .. }: &NodeView| {

@@ -18,7 +18,7 @@ pub(super) fn describe(session: &Session, screen: &Screen) -> Inside {
     let (replica, store) = (&session.replicas[device], session.doc(device).store());
     let tombstones = store.journal_len();
     let unseen = [0, 1, 2].map(|other| {
-        let mut dots = store.journal().map(|record| record.dot);
+        let mut dots = store.tombstones().map(|record| record.dot);
         dots.find(|dot| !session.version(other).contains(*dot))
     });
     let mut size = count(tombstones, "tombstone");
@@ -44,7 +44,7 @@ fn pruning(session: &Session, unseen: [Option<Dot>; 3]) -> Sentence {
     // An offline device explains more than one whose update is in flight.
     let behind = (0..3).filter_map(|device| Some((device, unseen[device]?)));
     let behind = behind.min_by_key(|(device, _)| session.network.is_online(*device));
-    let below_horizon = (0..3).find(|device| !session.version(*device).covers(store.floor()));
+    let below_horizon = (0..3).find(|device| !session.version(*device).covers(store.horizon()));
     let pruned = session.pruned.as_deref().unwrap_or_default();
     let (lead, rest) = match (behind, below_horizon) {
         (Some((device, dot)), _) => {
@@ -118,7 +118,7 @@ fn cells(session: &Session, doc: &Doc, screen: &Screen) -> Vec<Cell> {
     }
     let records = doc
         .store()
-        .journal()
+        .tombstones()
         .filter(|record| !writers.opened.contains(record.dot));
     for record in records.take(MOST_TOMBSTONES) {
         let label = session.labels.get(record.dot);

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use quorate_crdt::{Answer, News};
+use quorate_crdt::{Answer, Update};
 
 use crate::protocol::{Device, LATENCY_MS, Message};
 
@@ -121,6 +121,9 @@ impl Network {
 }
 
 fn is_full_state(update: &[u8]) -> bool {
-    let news = Answer::decode(update).map(|answer| answer.news);
-    matches!(news.or_else(|_| News::decode(update)), Ok(News::Full(_)))
+    let news = Answer::decode(update).map(|answer| answer.update);
+    matches!(
+        news.or_else(|_| Update::decode(update)),
+        Ok(Update::Full(_))
+    )
 }

@@ -309,7 +309,8 @@ impl Session {
         let (now, from) = (self.now(), packet.from);
         let (own, theirs) = (self.version(to), self.version(from));
         let is_concurrent = packet.has_update && !own.covers(theirs) && !theirs.covers(own);
-        let needs_full_state = packet.is_full_state && !own.covers(self.doc(from).store().floor());
+        let needs_full_state =
+            packet.is_full_state && !own.covers(self.doc(from).store().horizon());
         let comparison = is_concurrent.then(|| {
             inspect::compare(
                 self.doc(to),

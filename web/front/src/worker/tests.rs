@@ -172,7 +172,7 @@ impl Visit {
         assert_eq!(live, session.doc(inside.device).read_text(&example::note()));
         let lacks = |device| {
             store
-                .journal()
+                .tombstones()
                 .any(|record| !session.version(device).contains(record.dot))
         };
         match ["Phone", "Laptop", "Tablet"]

@@ -33,7 +33,7 @@ impl Labels {
     ) {
         let (store, mut deletions) = (doc.store(), deletions.iter());
         for record in store
-            .journal()
+            .tombstones()
             .filter(|record| !before.contains(record.dot))
         {
             let text = text.filter(|text| record.path.as_bytes().starts_with(text.as_bytes()));
@@ -43,8 +43,8 @@ impl Labels {
             // A series of backspaces leaves one tombstone, which replaces the previous one.
             let previous = Dot::new(record.dot.replica, record.dot.counter - 1);
             if let Some(label) = self.get(previous)
-                && !store.floor().contains(previous)
-                && !store.journal().any(|record| record.dot == previous)
+                && !store.horizon().contains(previous)
+                && !store.tombstones().any(|record| record.dot == previous)
             {
                 let offset = if start < label.start {
                     removed.len()

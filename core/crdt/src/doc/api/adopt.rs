@@ -50,8 +50,8 @@ fn moved(store: &Store, path: impl Fn(PathRef<'_>) -> Path) -> Result<Store, Loa
     for event in &mut state.live {
         event.path = path(event.path.as_ref());
     }
-    for record in &mut state.records {
-        record.path = path(record.path.as_ref());
+    for tombstone in &mut state.tombstones {
+        tombstone.path = path(tombstone.path.as_ref());
     }
     let table = store.table().clone();
     let live: Vec<&LiveEvent> = state.live.iter().collect();

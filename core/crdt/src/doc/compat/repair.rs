@@ -17,7 +17,7 @@ use crate::doc::paths::layout::{Held, parent, register_path};
 use crate::doc::paths::register::{LATEST, is_late, is_stand_in, stand_in, value_at};
 use crate::doc::{Doc, DocError, Shape};
 use crate::text::distinct;
-use crate::{Dot, Live, Micros, Path, Record, VersionVector};
+use crate::{Dot, Live, Micros, Path, Tombstone, VersionVector};
 
 /// Under a reused ID, two replicas can hold different events without knowing it. Each would revert the other's repairs
 /// forever.
@@ -286,9 +286,10 @@ pub(crate) fn is_repair_time(at: Micros) -> bool {
 }
 
 /// Whether the author of a tombstone can have meant this event. Under a reused ID, its dot may name another one.
-pub(crate) fn can_remove(record: &Record, event: Live<'_>) -> bool {
+pub(crate) fn can_remove(tombstone: &Tombstone, event: Live<'_>) -> bool {
     // Repairs share their rows with real sums, so the path alone would let a repair's tombstone remove one.
-    event.path.is_under(record.path.as_ref()) && (!is_repair_time(record.at) || is_repair(event))
+    event.path.is_under(tombstone.path.as_ref())
+        && (!is_repair_time(tombstone.at) || is_repair(event))
 }
 
 /// Whether an event is a stand-in, or has a label that older releases do not know.

@@ -40,7 +40,7 @@ impl Doc {
     /// [`encode_compact`](crate::Replicated::encode_compact). [`load`](Self::load) reads the result, and releases
     /// without this method reject it.
     pub fn encode_packed(&self) -> Vec<u8> {
-        self.encode_packed_above(self.store.floor())
+        self.encode_packed_above(self.store.horizon())
     }
 
     /// The packed image without the tombstones within `horizon`.

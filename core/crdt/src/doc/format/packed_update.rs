@@ -16,7 +16,7 @@ use crate::doc::Doc;
 use crate::event::live_list::LiveBuffer;
 use crate::path::order::order_of;
 use crate::text::{Span, Spans, sort_by_dot};
-use crate::{Answer, Delta, EncodingError, FullState, Live, News, Path, PathRef};
+use crate::{Answer, Delta, EncodingError, FullState, Live, Path, PathRef, Update};
 
 /// A shorter update does not repay the table of the entropy coder.
 const FEWEST_BYTES: usize = 1_024;
@@ -41,17 +41,17 @@ impl Doc {
             return update;
         }
         let (mut lists, mut count, mut size) = (Vec::new(), 0, 0);
-        let mut take = |news: &mut News| {
-            (count, size) = take_items(news, &mut lists);
+        let mut take = |update: &mut Update| {
+            (count, size) = take_items(update, &mut lists);
         };
         let rest = match self.has_plain_list() {
             true if Answer::is_answer(&update) => Answer::decode(&update).ok().map(|mut answer| {
-                take(&mut answer.news);
+                take(&mut answer.update);
                 answer.encode()
             }),
-            true => News::decode(&update).ok().map(|mut news| {
-                take(&mut news);
-                news.encode()
+            true => Update::decode(&update).ok().map(|mut update| {
+                take(&mut update);
+                update.encode()
             }),
             false => None,
         };
@@ -114,25 +114,25 @@ impl<'a> PackedUpdate<'a> {
 
 impl PackedItems<'_> {
     /// Adds the items to the rest of their update, and validates the result.
-    pub(crate) fn add_to(mut self, news: &mut News) -> Result<(), EncodingError> {
+    pub(crate) fn add_to(mut self, update: &mut Update) -> Result<(), EncodingError> {
         if self.lists.is_empty() {
             return Ok(());
         }
-        let (replicas, mut items) = (replicas_of(news.context()), LiveBuffer::default());
+        let (replicas, mut items) = (replicas_of(update.context()), LiveBuffer::default());
         for list in &self.lists {
             list.unpack(&replicas, &mut self.allowance, &mut items)
                 .ok_or(MALFORMED)?;
         }
-        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+        let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) = update;
         let mut unpacked = Vec::new();
         items.append_to(&mut unpacked);
         for &event in &unpacked {
             live.push(event.into());
         }
         sort_by_dot(live);
-        Ok(match news {
-            News::Delta(delta) => delta.validate_shape(),
-            News::Full(full) => full.validate_shape(),
+        Ok(match update {
+            Update::Delta(delta) => delta.validate_shape(),
+            Update::Full(full) => full.validate_shape(),
         }?)
     }
 }
@@ -151,9 +151,9 @@ fn frame(rest: Vec<u8>, count: u64, lists: &[u8], size: usize) -> Vec<u8> {
 }
 
 /// Moves the plain items of long lists from an update to `out`. Returns the number of lists, and their unpacked size.
-fn take_items(news: &mut News, out: &mut Vec<u8>) -> (u64, usize) {
-    let replicas = replicas_of(news.context());
-    let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = news;
+fn take_items(update: &mut Update, out: &mut Vec<u8>) -> (u64, usize) {
+    let replicas = replicas_of(update.context());
+    let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) = update;
     let mut paths = Vec::new();
     for event in &*live {
         paths.push(event.path.as_bytes());

@@ -18,7 +18,7 @@ use crate::text::{Listener, Spans, distinct};
 use crate::types::standalone::store_accessors;
 use crate::{
     Answer, AnswerError, ApplyError, Delta, Dot, FullState, Layout, Live, LiveEvent, MergeReport,
-    News, Path, ReconcileError, ReplicaId, Replicated, Store, VersionVector,
+    Path, ReconcileError, ReplicaId, Replicated, Store, Update, VersionVector,
 };
 
 type Merge<'a> = &'a dyn Fn(&mut Store, Listener<'_>) -> Result<MergeReport, ApplyError>;
@@ -36,7 +36,7 @@ impl Replicated for Doc {
 
     fn accept(&mut self, answer: &Answer) -> Result<MergeReport, AnswerError> {
         self.check_answer(answer)?;
-        Ok(self.join(&answer.news)?)
+        Ok(self.join(&answer.update)?)
     }
 
     /// Recovers from a reused replica ID. Amounts that this replica counted under the old ID move to the new one.
@@ -66,10 +66,10 @@ impl Doc {
     /// authors of its events, of the events that they replace, and of the containers that they lie in. Its size does
     /// not depend on how many replicas the document has. If the tombstones since `earlier` were pruned, the result
     /// is the full state.
-    pub fn update_since(&self, earlier: &VersionVector) -> News {
+    pub fn update_since(&self, earlier: &VersionVector) -> Update {
         let store = &self.store;
-        if !earlier.covers(store.floor()) {
-            return News::Full(store.full_state());
+        if !earlier.covers(store.horizon()) {
+            return Update::Full(store.full_state());
         }
         let mut delta = Delta::default();
         for (replica, known) in store.context().beyond(earlier) {
@@ -83,7 +83,7 @@ impl Doc {
                 .export_spans(&Spans::between(&delta.since, &delta.upto), &mut delta.live);
         }
         if delta.upto.len() == store.context().len() {
-            return News::Delta(delta);
+            return Update::Delta(delta);
         }
         let mut needed = Vec::new();
         let mut depend_on = |dot: Dot| {
@@ -91,8 +91,8 @@ impl Doc {
                 needed.push(dot);
             }
         };
-        for record in &delta.records {
-            record.kills.iter().copied().for_each(&mut depend_on);
+        for tombstone in &delta.tombstones {
+            tombstone.removes.iter().copied().for_each(&mut depend_on);
         }
         self.visit_containers(&delta.live, &mut depend_on);
         for event in &delta.live {
@@ -108,7 +108,7 @@ impl Doc {
         delta.since.raise_all(&needed);
         delta.upto.raise_all(&needed);
         debug_assert!(delta.upto.covers(&delta.since) && store.context().covers(&delta.upto));
-        News::Delta(delta)
+        Update::Delta(delta)
     }
 
     /// Visits an event of each container around these events. Without its container, an event would look like a
@@ -206,28 +206,28 @@ impl Doc {
     }
 
     /// Merges without the [repair](Self::repair), for a caller that repairs later or must make no events.
-    pub(crate) fn join_unrepaired(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
-        match news {
-            News::Delta(delta) => self.merge_delta(delta),
-            News::Full(full) => self.merge_full(full),
+    pub(crate) fn join_unrepaired(&mut self, update: &Update) -> Result<MergeReport, ApplyError> {
+        match update {
+            Update::Delta(delta) => self.merge_delta(delta),
+            Update::Full(full) => self.merge_full(full),
         }
     }
 
     /// The same for stored data, which cannot be refused. If one of its dots names another event here, that one stays.
-    pub(crate) fn join_stored(&mut self, news: &News) -> Result<MergeReport, ApplyError> {
-        match news {
+    pub(crate) fn join_stored(&mut self, update: &Update) -> Result<MergeReport, ApplyError> {
+        match update {
             // As a full state, it would remove a character whose dot it lists as a value, or the reverse.
-            News::Full(full)
+            Update::Full(full)
                 if !self.context().is_empty() && self.store.clash(&full.live).is_some() =>
             {
                 self.merge_delta(&Delta {
                     upto: full.context.clone(),
                     live: full.live.clone(),
-                    records: full.records.clone(),
+                    tombstones: full.tombstones.clone(),
                     ..Delta::default()
                 })
             }
-            _ => self.join_unrepaired(news),
+            _ => self.join_unrepaired(update),
         }
     }
 
@@ -235,11 +235,12 @@ impl Doc {
     pub(crate) fn check_answer(&self, answer: &Answer) -> Result<(), AnswerError> {
         self.store
             .check_dot_reuse(answer, Store::expected_text_hash)?;
-        let (News::Delta(Delta { live, .. }) | News::Full(FullState { live, .. })) = &answer.news;
+        let (Update::Delta(Delta { live, .. }) | Update::Full(FullState { live, .. })) =
+            &answer.update;
         let has_text = !self.store.texts.is_empty() || live.iter().any(LiveEvent::is_text);
         let own = self.store.replica();
         // Merging reports unknown events of this replica, and stops its writes.
-        if has_text && answer.news.context().get(own) <= self.context().get(own) {
+        if has_text && answer.update.context().get(own) <= self.context().get(own) {
             self.check_clash(live)?;
         }
         Ok(())
@@ -256,15 +257,16 @@ impl Doc {
 
     /// Fails if a new tombstone names a live event that it cannot have removed. Its author meant another
     /// event with the same dot, and merging would remove this one.
-    pub(crate) fn check_removals(&self, news: &News) -> Result<(), AnswerError> {
-        let (News::Delta(Delta { records, .. }) | News::Full(FullState { records, .. })) = news;
-        for record in records {
-            if self.context().contains(record.dot) {
+    pub(crate) fn check_removals(&self, update: &Update) -> Result<(), AnswerError> {
+        let (Update::Delta(Delta { tombstones, .. }) | Update::Full(FullState { tombstones, .. })) =
+            update;
+        for tombstone in tombstones {
+            if self.context().contains(tombstone.dot) {
                 continue;
             }
-            for &dot in record.kills.iter() {
+            for &dot in tombstone.removes.iter() {
                 let live = self.store.get(dot);
-                if live.is_some_and(|live| !can_remove(record, live)) {
+                if live.is_some_and(|live| !can_remove(tombstone, live)) {
                     return Err(AnswerError::Clash { dot: Some(dot) });
                 }
             }
@@ -285,10 +287,10 @@ impl Doc {
     fn merge_full(&mut self, full: &FullState) -> Result<MergeReport, ApplyError> {
         Self::check_full(full)?;
         check_times(&full.live)?;
-        let kills = self
+        let dots = self
             .store
             .removed_by_state(full, self.store.table(), &|_| false);
-        let removed = self.copies(&kills);
+        let removed = self.copies(&dots);
         let deletes = self.keeps(DocRule::FullStateDeletesText);
         let report = self
             .merge_text(&|store, listener| store.apply_full_with_text(full, deletes, listener))?;
@@ -371,7 +373,7 @@ impl Doc {
                 notes.push(Note::of(live, true, is_local));
             }
         }
-        if report.inserted.len() + report.killed.len() > repairs {
+        if report.inserted.len() + report.removed_dots.len() > repairs {
             self.repairs.note_edit();
         }
         self.settle_all(items);
@@ -410,7 +412,7 @@ mod tests {
     fn a_new_tombstone_must_not_name_an_event_outside_its_path() {
         let (mut remover, set) = with_elements(1, &["a"]);
         remover.discard(Micros(2), &set, "a").unwrap();
-        let news = News::Full(remover.full_state());
+        let update = Update::Full(remover.full_state());
         let clash = AnswerError::Clash {
             dot: Some(Dot::new(remover.store.replica(), 1)),
         };
@@ -419,7 +421,10 @@ mod tests {
             (&["b"], Err(clash)),
             (&["b", "c"], Ok(())),
         ] {
-            assert_eq!(with_elements(1, elements).0.check_removals(&news), expected);
+            assert_eq!(
+                with_elements(1, elements).0.check_removals(&update),
+                expected
+            );
         }
     }
 
@@ -435,7 +440,7 @@ mod tests {
             .unwrap();
         doc.merge(&typist).unwrap();
         doc.merge(&other).unwrap();
-        doc.join_stored(&News::Full(stored.full_state())).unwrap();
+        doc.join_stored(&Update::Full(stored.full_state())).unwrap();
         assert_eq!(doc.to_json().text, r#"{"set":["new"],"text":"a"}"#);
     }
 
@@ -446,8 +451,8 @@ mod tests {
         let mut state = author.full_state();
         state.live.clear();
         state.context.raise(author.store.replica(), 2);
-        state.floor = state.context.clone();
-        doc.join_stored(&News::Full(state)).unwrap();
+        state.horizon = state.context.clone();
+        doc.join_stored(&Update::Full(state)).unwrap();
         assert_eq!(doc.to_json().text, "{}");
     }
 }

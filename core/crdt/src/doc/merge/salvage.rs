@@ -10,7 +10,7 @@ use crate::doc::paths::layout::{parent, register_path};
 use crate::doc::paths::register::check_times;
 use crate::doc::{Doc, DocError, Held, Place};
 use crate::text::{Deletion, Fragments, Texts};
-use crate::{Delta, Layout as _, Live, LiveEvent, Path, Record, VersionVector};
+use crate::{Delta, Layout as _, Live, LiveEvent, Path, Tombstone, VersionVector};
 
 impl Doc {
     /// Makes the edits of updates again, as events of this replica, although they build on events that are missing.
@@ -24,11 +24,21 @@ impl Doc {
         let mut originals = (self.store.texts.clone(), self.store.context().clone());
         for delta in updates.iter().filter(is_valid) {
             self.salvage_text(&mut originals, delta)?;
-            for record in delta.records.iter().filter(|record| !record.deletes_text()) {
-                let levels = if is_row(record.path.as_ref()) { 2 } else { 0 };
-                let under = parent(record.path.as_ref(), levels).to_path();
-                self.record(record.at, &under, None, &|live| supersedes(record, live))?;
-                rows.retain(|row| !supersedes(record, Live::from(*row)));
+            for tombstone in delta
+                .tombstones
+                .iter()
+                .filter(|tombstone| !tombstone.deletes_text())
+            {
+                let levels = if is_row(tombstone.path.as_ref()) {
+                    2
+                } else {
+                    0
+                };
+                let under = parent(tombstone.path.as_ref(), levels).to_path();
+                self.record(tombstone.at, &under, None, &|live| {
+                    supersedes(tombstone, live)
+                })?;
+                rows.retain(|row| !supersedes(tombstone, Live::from(*row)));
             }
             for event in delta
                 .live
@@ -73,12 +83,12 @@ impl Doc {
     ) -> Result<(), DocError> {
         let fragments = Fragments::of(&delta.live)
             .and_then(|fragments| fragments.inside(&|dot| delta.upto.contains(dot)));
-        let deletions: Vec<Deletion> = delta.records.iter().filter_map(Deletion::of).collect();
+        let deletions: Vec<Deletion> = delta.tombstones.iter().filter_map(Deletion::of).collect();
         let (at, mut result) = (
             delta
-                .records
+                .tombstones
                 .last()
-                .map_or(Micros::ZERO, |record| record.at),
+                .map_or(Micros::ZERO, |tombstone| tombstone.at),
             Ok(()),
         );
         texts.merge(
@@ -107,8 +117,8 @@ impl Doc {
         places.dedup();
         for (entry, shape) in places.iter().flat_map(Place::enclosing) {
             let register = register_path(entry.as_ref());
-            let deletes = |record: &Record| register.is_under(&record.path);
-            if !self.store.is_live_under(&register) && !self.store.journal().any(deletes) {
+            let deletes = |tombstone: &Tombstone| register.is_under(&tombstone.path);
+            if !self.store.is_live_under(&register) && !self.store.tombstones().any(deletes) {
                 // With the earliest time, it loses to any concurrent write.
                 self.write(Micros::ZERO, &register, &Held::Container(shape).to_value())?;
             }
@@ -121,15 +131,15 @@ impl Doc {
 ///
 /// The event may also be a copy made here, which no tombstone names. So an overwrite or a deletion covers everything
 /// earlier at its path. A row has only one writer, so its unnamed sums follow each other whatever the clock says.
-fn supersedes(record: &Record, live: Live<'_>) -> bool {
-    let is_earlier = if is_row(record.path.as_ref()) {
-        [live.at, record.at].map(Label::from_time) == [Label::Unnamed; 2]
-            && live.dot.counter < record.dot.counter
+fn supersedes(tombstone: &Tombstone, live: Live<'_>) -> bool {
+    let is_earlier = if is_row(tombstone.path.as_ref()) {
+        [live.at, tombstone.at].map(Label::from_time) == [Label::Unnamed; 2]
+            && live.dot.counter < tombstone.dot.counter
     } else {
-        live.at <= record.at
+        live.at <= tombstone.at
     };
-    record.kills.binary_search(&live.dot).is_ok()
-        || (is_earlier && live.path.is_under(record.path.as_ref()))
+    tombstone.removes.binary_search(&live.dot).is_ok()
+        || (is_earlier && live.path.is_under(tombstone.path.as_ref()))
 }
 
 #[cfg(test)]
@@ -159,10 +169,10 @@ mod tests {
             (&row, &row, 6, 49, false),
             (&row, &row, 4, 1 << 62, false),
         ] {
-            let record = Record {
+            let tombstone = Tombstone {
                 dot: Dot::new(AUTHOR, 5),
                 path: tombstone.clone(),
-                kills: [Dot::new(AUTHOR, 1)].into_iter().collect(),
+                removes: [Dot::new(AUTHOR, 1)].into_iter().collect(),
                 at: Micros(50),
             };
             let live = Live {
@@ -172,7 +182,7 @@ mod tests {
                 payload: &[],
             };
             assert_eq!(
-                supersedes(&record, live),
+                supersedes(&tombstone, live),
                 expected,
                 "{path}, {counter}, {time}"
             );

@@ -29,8 +29,8 @@ use crate::doc::shape::Shape;
 use crate::path::order::common_prefix;
 use crate::types::layout::OWN_EVENT;
 use crate::{
-    Delta, Dot, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, Record,
-    ReplicaId, Store, text,
+    Delta, Dot, ForeignEvent, FullState, Kind, Layout, Live, LiveEvent, Path, PathRef, ReplicaId,
+    Store, Tombstone, text,
 };
 
 /// How many containers may lie within each other.
@@ -97,21 +97,25 @@ impl Layout for Doc {
         fits(part_of(path), payload)
     }
 
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         part_of(path).is_some()
     }
 
     fn check_delta(delta: &Delta) -> Result<(), ForeignEvent> {
-        let records = match (&delta.live[..], &delta.records[..]) {
+        let tombstones = match (&delta.live[..], &delta.tombstones[..]) {
             // The record of an overwrite has the path of its event, which is checked anyway.
-            ([event], [record]) if event.dot == record.dot && event.path == record.path => &[],
-            (_, records) => records,
+            ([event], [tombstone])
+                if event.dot == tombstone.dot && event.path == tombstone.path =>
+            {
+                &[]
+            }
+            (_, tombstones) => tombstones,
         };
-        check_events(&delta.live, records)
+        check_events(&delta.live, tombstones)
     }
 
     fn check_full(full: &FullState) -> Result<(), ForeignEvent> {
-        check_events(&full.live, &full.records)
+        check_events(&full.live, &full.tombstones)
     }
 
     fn owner(path: PathRef<'_>) -> Option<ReplicaId> {
@@ -152,9 +156,9 @@ impl<'a> Parser<'a> {
         )
     }
 
-    fn check_record(&mut self, record: &'a Record) -> Result<(), ForeignEvent> {
-        let path = record.path.as_ref();
-        check_part(self.part_of(path), record.dot, path)
+    fn check_tombstone(&mut self, tombstone: &'a Tombstone) -> Result<(), ForeignEvent> {
+        let path = tombstone.path.as_ref();
+        check_part(self.part_of(path), tombstone.dot, path)
     }
 
     fn part_of(&mut self, path: PathRef<'a>) -> Option<Part> {
@@ -249,13 +253,13 @@ fn check_part(part: Option<Part>, dot: Dot, path: PathRef<'_>) -> Result<(), For
 }
 
 /// Checks that a message belongs to a document.
-fn check_events(live: &[LiveEvent], records: &[Record]) -> Result<(), ForeignEvent> {
+fn check_events(live: &[LiveEvent], tombstones: &[Tombstone]) -> Result<(), ForeignEvent> {
     let mut parser = Parser::default();
     for event in live {
         parser.check_event(event.into(), event.is_text())?;
     }
-    for record in records {
-        parser.check_record(record)?;
+    for tombstone in tombstones {
+        parser.check_tombstone(tombstone)?;
     }
     Ok(())
 }
@@ -266,8 +270,8 @@ pub(in crate::doc) fn check_store(store: &Store) -> Result<(), ForeignEvent> {
     for event in store.iter() {
         parser.check_event(event, false)?;
     }
-    for record in store.journal() {
-        parser.check_record(record)?;
+    for tombstone in store.tombstones() {
+        parser.check_tombstone(tombstone)?;
     }
     for text in store.texts.placeholders(&Path::root()) {
         parser.check_event(text, true)?;

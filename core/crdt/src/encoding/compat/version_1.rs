@@ -11,7 +11,7 @@ use crate::codec::{DecodeError, Reader};
 use crate::collections::integers::{narrow, sort};
 use crate::encoding::replicas::{read_next_replica, read_replica};
 use crate::{
-    Delta, Dot, Epoch, FullState, Kills, LiveEvent, Path, Record, ReplicaId, VersionVector,
+    Delta, Dot, Epoch, FullState, LiveEvent, Path, Removes, ReplicaId, Tombstone, VersionVector,
 };
 
 pub(in crate::encoding) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, DecodeError> {
@@ -23,13 +23,13 @@ pub(in crate::encoding) fn read_delta(reader: &mut Reader<'_>) -> Result<Delta, 
         epoch,
         since: table.read_vector(reader)?,
         live: table.read_live(reader)?,
-        records: table.read_tombstones(reader)?,
+        tombstones: table.read_tombstones(reader)?,
         upto,
     })
 }
 
 /// Reads the body of a saved store or of a full state, after the replica ID. Both have the same format: the version
-/// vector (`context`), the live events, the pruning horizon (`floor`) and the tombstones (`records`).
+/// vector, the live events, the pruning horizon and the tombstones.
 pub(in crate::encoding) fn read_full(
     reader: &mut Reader<'_>,
     sender: ReplicaId,
@@ -40,8 +40,8 @@ pub(in crate::encoding) fn read_full(
         sender,
         epoch,
         live: table.read_live(reader)?,
-        floor: table.read_vector(reader)?,
-        records: table.read_tombstones(reader)?,
+        horizon: table.read_vector(reader)?,
+        tombstones: table.read_tombstones(reader)?,
         context,
     })
 }
@@ -166,25 +166,25 @@ impl ReplicaTable {
         Ok(())
     }
 
-    fn read_tombstones(&self, reader: &mut Reader<'_>) -> Result<Vec<Record>, DecodeError> {
-        let mut records = Vec::new();
+    fn read_tombstones(&self, reader: &mut Reader<'_>) -> Result<Vec<Tombstone>, DecodeError> {
+        let mut tombstones = Vec::new();
         for _ in 0..reader.count(7)? {
             let dot = self.read_dot(reader)?;
             let offset = reader.offset();
             let path = Path::from_bytes(reader.bytes()?);
             let path = path.map_err(|_| Reader::bad_value(offset, "a path"))?;
             let at = Micros(reader.varint()?);
-            let kills = (0..reader.count(2)?)
+            let removes = (0..reader.count(2)?)
                 .map(|_| self.read_dot(reader))
                 .collect::<Result<Vec<_>, _>>()?;
-            records.push(Record {
+            tombstones.push(Tombstone {
                 dot,
                 path,
-                kills: Kills::from(kills),
+                removes: Removes::from(removes),
                 at,
             });
         }
-        Ok(records)
+        Ok(tombstones)
     }
 }
 

@@ -79,7 +79,7 @@ impl TagIndex {
             return;
         }
         // An overwrite changes neither the objects nor the counts of names.
-        if let ([replaced], Some(live)) = (&event.kills[..], store.get(event.dot))
+        if let ([replaced], Some(live)) = (&event.removes[..], store.get(event.dot))
             && tag_at(live.path).is_some()
             && let Some((object, _)) = self.postings.remove(*replaced)
         {
@@ -89,7 +89,7 @@ impl TagIndex {
         }
         // Any other event concerns one object, and removes all writes to each tag that it touches.
         let removed = event
-            .kills
+            .removes
             .iter()
             .filter_map(|&dot| self.postings.remove(dot));
         for (_, name) in removed.collect::<BTreeSet<_>>() {
@@ -108,7 +108,7 @@ impl TagIndex {
     /// Updates this index of keys by metadata tag after the store merged another replica's changes. Pass the report of
     /// every merge once, in order.
     pub fn note_merge(&mut self, store: &Store, report: &MergeReport) {
-        for &dot in &report.killed {
+        for &dot in &report.removed_dots {
             self.postings.remove(dot);
         }
         for &dot in &report.inserted {

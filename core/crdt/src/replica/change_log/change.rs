@@ -8,13 +8,13 @@ use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_bytes, put_varint};
 use crate::encoding::{put_replica, put_vector, read_replica, read_vector};
 use crate::{
-    Change, Delta, Dot, EncodingError, Entry, Epoch, Event, FullState, Kills, Path, Table,
+    Change, Delta, Dot, EncodingError, Entry, Epoch, Event, FullState, Path, Removes, Table,
 };
 
 const EVENT: u8 = 1;
 const DELTA: u8 = 2;
 const FULL: u8 = 3;
-const FLOOR: u8 = 4;
+const HORIZON: u8 = 4;
 const ENTERED: u8 = 5;
 const SUPERSEDED: u8 = 6;
 const READMITTED: u8 = 7;
@@ -67,9 +67,9 @@ pub(in crate::replica) fn put_change(out: &mut impl Sink, change: &Change) {
             out.put(&[FULL]);
             put_bytes(out, &full.encode());
         }
-        Change::Floor(floor) => {
-            out.put(&[FLOOR]);
-            put_vector(out, floor);
+        Change::Horizon(horizon) => {
+            out.put(&[HORIZON]);
+            put_vector(out, horizon);
         }
         Change::Entered { index, entry } => {
             out.put(&[ENTERED]);
@@ -91,7 +91,7 @@ pub(in crate::replica) fn read_change(reader: &mut Reader<'_>) -> Result<Change,
         EVENT => Change::Event(read_event(reader)?),
         DELTA => Change::Delta(Delta::decode(reader.bytes()?)?),
         FULL => Change::Full(FullState::decode(reader.bytes()?)?),
-        FLOOR => Change::Floor(read_vector(reader)?),
+        HORIZON => Change::Horizon(read_vector(reader)?),
         ENTERED => Change::Entered {
             index: Epoch(reader.varint()?),
             entry: Entry::decode(reader.bytes()?)?,
@@ -119,8 +119,8 @@ fn put_event(out: &mut impl Sink, event: &Event) {
             put_bytes(out, payload);
         }
     }
-    put_varint(out, event.kills.len() as u64);
-    for &dot in event.kills.iter() {
+    put_varint(out, event.removes.len() as u64);
+    for &dot in event.removes.iter() {
         put_dot(out, dot);
     }
 }
@@ -137,26 +137,26 @@ fn read_event(reader: &mut Reader<'_>) -> Result<Event, DecodeError> {
         LEAVES => Some(reader.bytes()?.into()),
         _ => return Err(Reader::bad_value(offset, "an optional payload")),
     };
-    let mut kills: Vec<Dot> = Vec::new();
+    let mut removes: Vec<Dot> = Vec::new();
     for _ in 0..reader.count(3)? {
         let offset = reader.offset();
-        let killed = read_dot(reader)?;
-        if kills.last() >= Some(&killed) {
+        let next = read_dot(reader)?;
+        if removes.last() >= Some(&next) {
             return Err(Reader::bad_value(
                 offset,
                 "a removed dot in ascending order",
             ));
         }
-        kills.push(killed);
+        removes.push(next);
     }
-    if payload.is_none() && kills.is_empty() {
+    if payload.is_none() && removes.is_empty() {
         return Err(Reader::bad_value(offset, "an event that changes something"));
     }
     Ok(Event {
         dot,
         path,
         payload,
-        kills: Kills::from(kills),
+        removes: Removes::from(removes),
         at,
     })
 }

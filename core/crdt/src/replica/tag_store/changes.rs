@@ -49,12 +49,12 @@ impl Changes {
             Change::Event(event) => self.note_path(event.path.as_ref()),
             Change::Delta(delta) => self.note_delta(delta),
             Change::Full(_) | Change::Readmitted { .. } => self.note_everything(),
-            Change::Floor(_) | Change::Entered { .. } | Change::Superseded => {}
+            Change::Horizon(_) | Change::Entered { .. } | Change::Superseded => {}
         }
     }
 
     pub(super) fn note_delta(&mut self, delta: &Delta) {
-        let removed = delta.records.iter().map(|record| &record.path);
+        let removed = delta.tombstones.iter().map(|tombstone| &tombstone.path);
         for path in delta.live.iter().map(|event| &event.path).chain(removed) {
             self.note_path(path.as_ref());
         }

@@ -298,13 +298,13 @@ impl TagStore {
                 Piece::Begin {
                     since,
                     upto,
-                    floor,
+                    horizon,
                     events,
                 },
             ) => {
                 // Local writes during the transfer would reuse the dots of such events.
                 self.replica.check_own_events(&upto)?;
-                let merger = Merger::begin(self.store(), since, upto, &floor)?;
+                let merger = Merger::begin(self.store(), since, upto, &horizon)?;
                 let store = self.replica.snapshot();
                 let copy = Staging::new(store, self.index.clone(), self.repacker, events);
                 self.fill.transition(Transition::Begin(copy.into(), merger));

@@ -327,8 +327,8 @@ impl TagStore {
 /// Drops the tombstones and the removed values that were `stored` before. A late message could undo their erasure.
 fn drop_obsolete(change: &mut Change, store: &Store, stored: &VersionVector) {
     let (live, tombstones) = match change {
-        Change::Delta(delta) => (&mut delta.live, &mut delta.records),
-        Change::Full(state) => (&mut state.live, &mut state.records),
+        Change::Delta(delta) => (&mut delta.live, &mut delta.tombstones),
+        Change::Full(state) => (&mut state.live, &mut state.tombstones),
         _ => return,
     };
     live.retain(|event| !stored.contains(event.dot) || store.get(event.dot).is_some());

@@ -128,7 +128,7 @@ fn cost(change: &Change) -> usize {
     match change {
         Change::Event(event) => {
             let payload = event.payload.as_deref().unwrap_or_default();
-            OVERHEAD * (1 + event.kills.len()) + event.path.as_bytes().len() + payload.len()
+            OVERHEAD * (1 + event.removes.len()) + event.path.as_bytes().len() + payload.len()
         }
         Change::Delta(delta) => OVERHEAD + delta.cost(),
         _ => OVERHEAD,
@@ -138,10 +138,10 @@ fn cost(change: &Change) -> usize {
 fn delta_of(event: Event) -> Delta {
     let Dot { replica, counter } = event.dot;
     let mut delta = Delta {
-        records: event.record().into_iter().collect(),
+        tombstones: event.tombstone().into_iter().collect(),
         ..Delta::default()
     };
-    delta.since.raise_all(&event.kills);
+    delta.since.raise_all(&event.removes);
     delta.since.raise(replica, counter - 1);
     delta.upto.clone_from(&delta.since);
     delta.upto.raise(replica, counter);

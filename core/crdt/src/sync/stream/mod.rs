@@ -32,7 +32,7 @@ use crate::Micros;
 use crate::codec::{self, DecodeError, Reader, put_varint};
 use crate::encoding::{put_replica, read_replica, unzigzag, zigzag};
 use crate::text::{Reference, Spans, Texts};
-use crate::{Delta, Dot, LiveEvent, Path, Record, ReplicaId, Store, VersionVector};
+use crate::{Delta, Dot, LiveEvent, Path, ReplicaId, Store, Tombstone, VersionVector};
 
 /// Flags of the kind: the stream starts here, and the update is the next event of one replica.
 const FIRST: u8 = 1;
@@ -146,23 +146,23 @@ impl Stream {
     /// Whether a delta has a stream encoding.
     pub(super) fn fits(delta: &Delta, format: Format) -> bool {
         // The record of a live event shares its path and its time. Only a faulty replica sends anything else.
-        let agrees = |record: &Record| {
+        let agrees = |tombstone: &Tombstone| {
             let found = delta
                 .live
-                .binary_search_by_key(&record.dot, |event| event.dot);
+                .binary_search_by_key(&tombstone.dot, |event| event.dot);
             let event = found.ok().map(|index| &delta.live[index]);
-            event.is_none_or(|event| event.at == record.at && event.path == record.path)
+            event.is_none_or(|event| event.at == tombstone.at && event.path == tombstone.path)
         };
-        Self::has_room(delta, format) && delta.records.iter().all(agrees)
+        Self::has_room(delta, format) && delta.tombstones.iter().all(agrees)
     }
 
     fn has_room(delta: &Delta, format: Format) -> bool {
         let dots = delta.upto.excess_over(&delta.since);
-        let (live, records) = (delta.live.len() as u64, delta.records.len() as u64);
+        let (live, tombstones) = (delta.live.len() as u64, delta.tombstones.len() as u64);
         let has_few_events = match format {
             Format::Plain => false,
-            Format::Extended => live + records <= MOST_EVENTS,
-            Format::Anchored => records <= MOST_REMOVALS && live <= records + MOST_ADDITIONS,
+            Format::Extended => live + tombstones <= MOST_EVENTS,
+            Format::Anchored => tombstones <= MOST_REMOVALS && live <= tombstones + MOST_ADDITIONS,
         };
         dots > 0 && (dots <= MOST_EVENTS || has_few_events) && delta.upto.len() <= MOST_REPLICAS
     }
@@ -288,7 +288,7 @@ impl Stream {
     ) {
         let delta = &outgoing.delta;
         // Both lists are sorted by dot.
-        let (mut next_live, mut next_record) = (0, 0);
+        let (mut next_live, mut next_tombstone) = (0, 0);
         for &name in names {
             let Name {
                 replica,
@@ -304,20 +304,24 @@ impl Stream {
                         upto
                     }
                 };
-                let (live, record) = (delta.live.get(next_live), delta.records.get(next_record));
+                let (live, tombstone) = (
+                    delta.live.get(next_live),
+                    delta.tombstones.get(next_tombstone),
+                );
                 let before_live = live.map_or(upto, |event| before(event.dot));
-                let before_record = record.map_or(upto, |record| before(record.dot));
+                let before_tombstone = tombstone.map_or(upto, |tombstone| before(tombstone.dot));
                 let live = live.filter(|_| before_live == done);
-                let record = record.filter(|_| before_record == done);
+                let tombstone = tombstone.filter(|_| before_tombstone == done);
                 next_live += usize::from(live.is_some());
-                next_record += usize::from(record.is_some());
+                next_tombstone += usize::from(tombstone.is_some());
                 done += 1;
                 let head = live.map(|event| (&event.path, event.at));
-                let Some((path, at)) = head.or(record.map(|record| (&record.path, record.at)))
+                let Some((path, at)) =
+                    head.or(tombstone.map(|tombstone| (&tombstone.path, tombstone.at)))
                 else {
                     out.push(0);
                     if self.format != Format::Plain {
-                        let last = before_live.min(before_record).max(done);
+                        let last = before_live.min(before_tombstone).max(done);
                         put_varint(out, last - done);
                         done = last;
                     }
@@ -325,13 +329,15 @@ impl Stream {
                 };
                 let subject = Subject {
                     path,
-                    record,
+                    tombstone,
                     delta,
                     store,
                 };
                 match live {
                     Some(text)
-                        if self.format != Format::Plain && text.is_text() && record.is_none() =>
+                        if self.format != Format::Plain
+                            && text.is_text()
+                            && tombstone.is_none() =>
                     {
                         let reference = outgoing.references.iter().find(|it| it.event == text.dot);
                         self.put_text(out, &subject, &text.payload, reference);
@@ -341,8 +347,8 @@ impl Stream {
             }
         }
         debug_assert_eq!(
-            (next_live, next_record),
-            (delta.live.len(), delta.records.len())
+            (next_live, next_tombstone),
+            (delta.live.len(), delta.tombstones.len())
         );
     }
 
@@ -357,7 +363,7 @@ impl Stream {
         let rest = live.and_then(|event| event.payload.strip_prefix(&[0, 0]));
         let flag = |is_set, flag| if is_set { flag } else { 0 };
         let flags = flag(live.is_some(), LIVE)
-            | flag(subject.record.is_some(), REMOVES)
+            | flag(subject.tombstone.is_some(), REMOVES)
             | flag(rest.is_some(), ZEROS);
         self.put_path(out, flags, subject);
         // The clock of JavaScript advances in milliseconds.
@@ -372,23 +378,23 @@ impl Stream {
         if let Some(event) = live {
             self.put_payload(out, rest.unwrap_or(&event.payload));
         }
-        if let Some(record) = subject.record {
-            self.put_kills(out, subject.delta, record);
+        if let Some(tombstone) = subject.tombstone {
+            self.put_removes(out, subject.delta, tombstone);
         }
     }
 
-    fn put_kills(&mut self, out: &mut Vec<u8>, delta: &Delta, record: &Record) {
-        put_varint(out, record.kills.len() as u64);
-        for &killed in record.kills.iter() {
+    fn put_removes(&mut self, out: &mut Vec<u8>, delta: &Delta, tombstone: &Tombstone) {
+        put_varint(out, tombstone.removes.len() as u64);
+        for &removed in tombstone.removes.iter() {
             if self.format == Format::Anchored {
-                self.put_near_dot(out, killed);
+                self.put_near_dot(out, removed);
                 continue;
             }
             let mut replicas = delta.upto.iter();
-            let index = replicas.position(|(replica, _)| replica == killed.replica);
-            let last = delta.upto.get(killed.replica);
+            let index = replicas.position(|(replica, _)| replica == removed.replica);
+            let last = delta.upto.get(removed.replica);
             put_varint(out, index.unwrap_or(usize::MAX) as u64);
-            put_varint(out, last.wrapping_sub(killed.counter));
+            put_varint(out, last.wrapping_sub(removed.counter));
         }
     }
 
@@ -530,7 +536,7 @@ impl Stream {
             });
         }
         if tag & REMOVES != 0 {
-            let mut kills = Vec::new();
+            let mut removes = Vec::new();
             let is_anchored = self.format == Format::Anchored;
             // A dot can take a single byte. An update that outweighs a chunk in memory is never sent in the stream.
             let count = if is_anchored {
@@ -540,18 +546,18 @@ impl Stream {
             };
             for _ in 0..count {
                 if is_anchored {
-                    kills.push(self.read_near_dot(reader)?);
+                    removes.push(self.read_near_dot(reader)?);
                     continue;
                 }
                 let (_, _, last) = intervals[read_index(reader, intervals.len())?];
                 let counter = last.counter.wrapping_sub(reader.varint()?);
-                kills.push(Dot::new(last.replica, counter));
+                removes.push(Dot::new(last.replica, counter));
             }
-            let kills = kills.into();
-            delta.records.push(Record {
+            let removes = removes.into();
+            delta.tombstones.push(Tombstone {
                 dot,
                 path,
-                kills,
+                removes,
                 at,
             });
         }

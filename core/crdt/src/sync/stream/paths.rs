@@ -10,7 +10,7 @@ use super::{Format, SAME_PATH, Stream, bad, read_index};
 use crate::codec::{DecodeError, Reader, hash_with_seed, put_bytes, put_varint};
 use crate::path::order::common_prefix;
 use crate::sync::outbox::CHUNK_BYTES;
-use crate::{Delta, Dot, Kind, Path, Record, Store};
+use crate::{Delta, Dot, Kind, Path, Store, Tombstone};
 
 const RECENT_PATHS: usize = 16;
 /// About what it costs to name an anchor.
@@ -23,7 +23,7 @@ const HAS_ANCHOR: usize = 2;
 /// An event that is being sent, with the sender's store.
 pub(super) struct Subject<'a> {
     pub(super) path: &'a Path,
-    pub(super) record: Option<&'a Record>,
+    pub(super) tombstone: Option<&'a Tombstone>,
     pub(super) delta: &'a Delta,
     pub(super) store: &'a Store,
 }
@@ -41,20 +41,20 @@ impl Subject<'_> {
     /// than `least` are not searched.
     fn anchor(&self, least: usize) -> Option<(Dot, usize)> {
         let Delta { since, upto, .. } = self.delta;
-        let mut removal = self.record;
-        if removal.is_some_and(Record::deletes_text) {
+        let mut removal = self.tombstone;
+        if removal.is_some_and(Tombstone::deletes_text) {
             // Characters are no anchors. If the text goes with its container, the register is gone from the store too.
-            let mut records = self.delta.records.iter();
-            removal =
-                records.find(|record| self.path.is_under(&record.path) && !record.deletes_text());
+            let mut tombstones = self.delta.tombstones.iter();
+            removal = tombstones
+                .find(|tombstone| self.path.is_under(&tombstone.path) && !tombstone.deletes_text());
         }
         // A removed event lies at or under the path. But if a concurrent write is live there, that one has removed it
         // earlier, perhaps so long ago that every client of a server would have to ask for a sync.
-        if let Some(record) = removal
-            && !matches!(self.store.locate(record.dot), Some((_, true)))
-            && let Some(&removed) = record.kills.iter().find(|&&dot| since.contains(dot))
+        if let Some(tombstone) = removal
+            && !matches!(self.store.locate(tombstone.dot), Some((_, true)))
+            && let Some(&removed) = tombstone.removes.iter().find(|&&dot| since.contains(dot))
         {
-            return Some((removed, record.path.as_bytes().len()));
+            return Some((removed, tombstone.path.as_bytes().len()));
         }
         let mut entry = self.path.as_ref().above(1);
         while entry.as_bytes().len() > least {

@@ -63,14 +63,14 @@ fn random_delta(random: &mut Random, counters: &mut [u64; 4], time: &mut u64) ->
                 format!("key{}", random.below(3)),
             ]);
             if random.chance(400) {
-                let kills = vec![
+                let removes = vec![
                     Dot::new(replica(first), 1),
                     Dot::new(replica(node), *counter / 2),
                 ];
-                delta.records.push(Record {
+                delta.tombstones.push(Tombstone {
                     dot,
                     path: path.clone(),
-                    kills: kills.into(),
+                    removes: removes.into(),
                     at,
                 });
             }
@@ -139,17 +139,17 @@ fn an_update_fits_with_up_to_16_events_and_32_replicas() {
 fn an_event_fits_only_if_its_tombstone_has_its_path_and_time() {
     for (name, time, fits) in [("a", 1, true), ("b", 1, false), ("a", 2, false)] {
         let (mut delta, dot) = (span(0..1, 1), Dot::new(replica(0), 2));
-        let kills = Dot::new(replica(0), 1).into();
+        let removes = Dot::new(replica(0), 1).into();
         delta.live.push(LiveEvent {
             dot,
             at: Micros(1),
             path: Path::of(["a"]),
             payload: [].into(),
         });
-        delta.records.push(Record {
+        delta.tombstones.push(Tombstone {
             dot,
             path: Path::of([name]),
-            kills,
+            removes,
             at: Micros(time),
         });
         assert_eq!(Stream::fits(&delta, Format::Plain), fits);
@@ -230,7 +230,7 @@ fn a_stream_restarts_when_its_format_changes() {
         let mut delta = random_delta(&mut random, &mut counters, &mut time);
         // The receiver has no document to find anchors in.
         if turn / 50 % 3 == 2 {
-            delta.records.clear();
+            delta.tombstones.clear();
         }
         let message = encode_as(
             &mut sender,

@@ -143,7 +143,7 @@ impl<K: Element> Replicated for OrMap<K> {
             is_amount: |path| Kind::of_path(path) == Some(Kind::Counter),
             is_skipped: |_| false,
             // A tombstone can remove only events under its own path.
-            can_remove: |record, live| live.path.is_under(record.path.as_ref()),
+            can_remove: |tombstone, live| live.path.is_under(tombstone.path.as_ref()),
             // An increment that is written again keeps its path.
             under: |path, _| path.to_path(),
             others_delta: self.store.delta_of_other_authors(&theirs.context),
@@ -166,7 +166,7 @@ impl<K: Element> Layout for OrMap<K> {
 
     /// Returns whether an event at `path` may remove other events. The path must be that of the whole map, a key, a
     /// field or a set element.
-    fn may_kill(path: PathRef<'_>) -> bool {
+    fn may_remove(path: PathRef<'_>) -> bool {
         let key = path.segments().next();
         key.is_none_or(|key| K::is_element(&key)) && Kind::is_removable_path(path)
     }

@@ -68,7 +68,7 @@ pub fn stores() -> [Store; 2] {
     record(&mut a, &["element-000004"], put());
     record(&mut a, &["element-000005"], Write::Remove);
     a.apply(&b.delta_since(a.context()).unwrap()).unwrap();
-    a.raise_floor(&VersionVector::from_iter([(B, 1)]));
+    a.raise_horizon(&VersionVector::from_iter([(B, 1)]));
     [a, b]
 }
 
@@ -254,7 +254,7 @@ fn session(store: &Store) -> [Sample; 2] {
     let first = Delta {
         upto: half.clone(),
         live: Vec::new(),
-        records: Vec::new(),
+        tombstones: Vec::new(),
         ..store.delta_since(&VersionVector::new()).unwrap()
     };
     let mut sender = Session::new(0);

@@ -56,7 +56,7 @@ fn what_comes_through_is_what_was_sent() {
 
 /// What is written from where it lies, and a single event by a shorter way, are the bytes of the delta.
 #[test]
-fn the_bytes_of_news_are_those_of_their_delta() {
+fn the_bytes_of_update_are_those_of_their_delta() {
     let mut single = 0;
     for seed in 0..scaled(64) {
         let [mut by_delta, mut by_store, mut receiver] = [0; 3].map(Session::new);
@@ -65,7 +65,7 @@ fn the_bytes_of_news_are_those_of_their_delta() {
             let bytes = by_delta.encode(&delta);
             assert_eq!(by_store.encode_since(store, since), Some(bytes.clone()));
             assert_eq!(by_store, by_delta);
-            let is_single = delta.live.len() == 1 && delta.records.is_empty();
+            let is_single = delta.live.len() == 1 && delta.tombstones.is_empty();
             single += usize::from(is_single && delta.upto.excess_over(&delta.since) == 1);
             receiver.decode_into(&bytes, &mut reused).unwrap();
             assert_eq!(reused, delta, "nothing is left of the delta before it");

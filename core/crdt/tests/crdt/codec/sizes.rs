@@ -45,12 +45,12 @@ fn a_churned_set_takes_a_few_bytes_per_element() {
         let elements = set.len();
         let state = set.store().encode_state().len();
         let image = set.encode().len();
-        let records = set.store().journal_len();
-        println!("{elements} elements: {state} B; with {records} records: {image} B");
+        let tombstones = set.store().journal_len();
+        println!("{elements} elements: {state} B; with {tombstones} records: {image} B");
         assert!(state < element_bytes * elements, "{state} B for {elements}");
         assert!(
-            image - state < record_bytes * records,
-            "{image} B, {records} records"
+            image - state < record_bytes * tombstones,
+            "{image} B, {tombstones} records"
         );
     }
 }

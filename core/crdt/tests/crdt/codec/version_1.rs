@@ -28,10 +28,10 @@ fn an_image_is_read_and_written_anew() {
     let dots = [(A, 4), (A, 5), (B, 2), (A, 2), (B, 3)];
     let dots = dots.map(|(replica, counter)| (Dot::new(replica, counter), Micros::ZERO));
     assert_eq!(live, dots, "times were not written then");
-    let records: Vec<(Dot, Micros)> = store.journal().map(|it| (it.dot, it.at)).collect();
+    let tombstones: Vec<(Dot, Micros)> = store.tombstones().map(|it| (it.dot, it.at)).collect();
     let expected = [(A, 5, 1_007_000), (B, 1, 1_005_000), (B, 2, 1_006_000)];
     assert_eq!(
-        records,
+        tombstones,
         expected.map(|(replica, counter, at)| (Dot::new(replica, counter), Micros(at)))
     );
     let again = OrSet::<String>::decode(&set.encode()).unwrap();
@@ -44,9 +44,9 @@ fn deltas_and_full_states_are_read_and_joined() {
     let delta = Delta::decode(DELTA).unwrap();
     assert_eq!((delta.sender, delta.epoch), (B, Epoch(0)));
     assert_eq!(delta.since, VersionVector::from_iter([(A, 4)]));
-    assert_eq!((delta.live.len(), delta.records.len()), (2, 2));
+    assert_eq!((delta.live.len(), delta.tombstones.len()), (2, 2));
     let full = FullState::decode(FULL).unwrap();
-    assert_eq!(full.floor, VersionVector::from_iter([(B, 1)]));
+    assert_eq!(full.horizon, VersionVector::from_iter([(B, 1)]));
     let mut set = OrSet::<String>::new(ReplicaId::first(NodeId(2)));
     set.apply_full(&full).unwrap();
     set.apply(&delta).unwrap();

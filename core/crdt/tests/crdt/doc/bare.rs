@@ -11,7 +11,7 @@ const MERGES: [Merge; 7] = [
     |to, from| drop(to.apply(&from.delta_since(to.context()).unwrap()).unwrap()),
     |to, from| drop(to.apply_full(&from.full_state()).unwrap()),
     |to, from| drop(to.join(&from.update_since(to.context())).unwrap()),
-    |to, from| drop(to.join(&News::Full(from.full_state())).unwrap()),
+    |to, from| drop(to.join(&Update::Full(from.full_state())).unwrap()),
     |to, from| {
         if let Some(answer) = from.store().answer(&to.greeting()) {
             to.accept(&answer).unwrap();

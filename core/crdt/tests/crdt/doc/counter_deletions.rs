@@ -190,9 +190,9 @@ fn the_tombstone_of_an_adjustment_does_not_remove_a_sum_with_the_same_dot() {
     send(&repairer, &mut late);
     let mut removal = late.delta_since(twin.context()).unwrap();
     // The tombstones of other repairs would reveal the reuse too.
-    for record in &mut removal.records {
+    for tombstone in &mut removal.tombstones {
         let is_kept = |dot: &Dot| *dot == reused || dot.replica != reused.replica;
-        record.kills = record.kills.iter().copied().filter(is_kept).collect();
+        tombstone.removes = tombstone.removes.iter().copied().filter(is_kept).collect();
     }
     let mut twin = SyncedDoc::with_fresh_id(twin, 5);
     let outcome = twin.apply(NOW, &removal.encode(), Origin::NONE);

@@ -169,9 +169,9 @@ fn an_id_that_was_used_twice_loses_nothing() {
         .reconcile(Micros(9), ReplicaId::first(NodeId(2)), &left.full_state())
         .expect("everything is there");
     if let Some(answer) = right.answer(&left.greeting()) {
-        match answer.news {
-            News::Delta(delta) => left.apply(&delta),
-            News::Full(full) => left.apply_full(&full),
+        match answer.update {
+            Update::Delta(delta) => left.apply(&delta),
+            Update::Full(full) => left.apply_full(&full),
         }
         .expect("news");
     }

@@ -62,7 +62,7 @@ mod utf8;
 mod validation;
 
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
-use quorate::crdt::{News, PruneOptions, ReplicaId, Replicated};
+use quorate::crdt::{PruneOptions, ReplicaId, Replicated, Update};
 use quorate::{Micros, NodeId, Random};
 use serde_json::Value;
 

@@ -57,7 +57,12 @@ fn a_current_peer_gets_a_packed_response_and_an_older_one_a_plain_one() {
     let mut peer = SyncedDoc::new(3);
     assert_eq!(peer.apply(at(0), &packed, Origin::REMOTE), Ok(true));
     assert_eq!(peer.version(), doc.version());
-    assert!(peer.doc().store().journal().eq(doc.doc().store().journal()));
+    assert!(
+        peer.doc()
+            .store()
+            .tombstones()
+            .eq(doc.doc().store().tombstones())
+    );
     let plain = doc.update_for(&SyncedDoc::new(0).version()).unwrap();
     assert_eq!(Some(response(lists(), b"[] ")), plain);
 }

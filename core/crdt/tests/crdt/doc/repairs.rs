@@ -191,7 +191,7 @@ fn an_update_depends_on_the_creator_of_each_container_that_it_writes_to() {
     places[..3]
         .iter()
         .for_each(|place| set(&mut writer, place, "y"));
-    let News::Delta(delta) = writer.update_since(&before) else {
+    let Update::Delta(delta) = writer.update_since(&before) else {
         panic!("nothing was pruned");
     };
     let needed: Vec<_> = delta

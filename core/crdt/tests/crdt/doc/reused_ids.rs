@@ -64,7 +64,7 @@ fn a_tombstone_for_an_event_under_another_key_reveals_a_reused_id() {
     one.set(1, "kept", "1");
     twin.set(1, "deleted", "1");
     let deletion = update(&mut copy(&twin, 2), |doc| doc.delete(2, "deleted"));
-    let dot = Some(Delta::decode(&deletion).unwrap().records[0].kills[0]);
+    let dot = Some(Delta::decode(&deletion).unwrap().tombstones[0].removes[0]);
 
     let mut doc = copy(&one, 3);
     let refusal = doc.apply(at(3), &deletion, Origin::NONE).unwrap_err();
@@ -443,9 +443,9 @@ fn the_tombstone_of_a_repair_does_not_remove_a_sum_with_the_same_dot() {
     let mut removal = third.doc().delta_since(one.doc().context()).unwrap();
     // The baseline's tombstone would reveal the reuse by its path.
     let first = Dot::new(one.doc().store().replica(), 1);
-    for record in &mut removal.records {
-        record.kills = record
-            .kills
+    for tombstone in &mut removal.tombstones {
+        tombstone.removes = tombstone
+            .removes
             .iter()
             .copied()
             .filter(|&dot| dot != first)

@@ -325,8 +325,8 @@ fn a_tombstone_that_differs_between_a_row_and_a_client_is_a_reused_id() {
                 twin
             });
             let row = match winner.doc().update_since(base.doc().context()) {
-                News::Delta(delta) => delta.encode(),
-                News::Full(full) => full.encode(),
+                Update::Delta(delta) => delta.encode(),
+                Update::Full(full) => full.encode(),
             };
             let outcome = Process::open(&base).race(&client, &row);
             let expected = if is_reused { Err(true) } else { Ok(()) };

@@ -92,8 +92,8 @@ fn session(seed: u64) -> Vec<u8> {
         for event in &delta.live {
             bytes.extend_from_slice(&event.payload);
         }
-        for record in &delta.records {
-            bytes.extend_from_slice(record.path.as_bytes());
+        for tombstone in &delta.tombstones {
+            bytes.extend_from_slice(tombstone.path.as_bytes());
         }
     };
     for turn in 0..150 {

@@ -59,7 +59,7 @@ fn each_path_takes_only_its_own_kind_of_payload() {
     ];
     for (segments, own) in valid {
         let path = path(segments);
-        assert!(Doc::may_kill(path.as_ref()), "{segments}");
+        assert!(Doc::may_remove(path.as_ref()), "{segments}");
         for payload in [ONE, POSITION, sum, empty, &[9; 9]] {
             assert_eq!(
                 Doc::fits(path.as_ref(), payload),
@@ -88,10 +88,10 @@ fn a_tombstone_may_cover_a_container_and_nothing_may_lie_outside_the_layout() {
         |a M row text|a M moved R|a M b M moved R|a M item M moved F|a M item M moved text|a M b R c|a F b|a S b c\
         |a S item|a S row|a S bad-utf8|a M bad-utf8 R|a M bad-utf8-with-zero R|a M bad-item R|a M short-row C\
         |a M long-row C|a text 1 2";
-    for (paths, may_kill) in [(containers, true), (foreign, false)] {
+    for (paths, may_remove) in [(containers, true), (foreign, false)] {
         for segments in paths.split('|') {
             let path = path(segments);
-            assert_eq!(Doc::may_kill(path.as_ref()), may_kill, "{segments}");
+            assert_eq!(Doc::may_remove(path.as_ref()), may_remove, "{segments}");
             for payload in [ONE, POSITION, &[9; 8], &[]] {
                 assert!(!Doc::fits(path.as_ref(), payload), "{segments}");
             }
@@ -145,7 +145,7 @@ fn a_delta_is_refused_if_any_event_or_tombstone_is_foreign() {
     let overwrite = doc.delta_since(super::doc(2).context()).unwrap();
     assert_eq!(Doc::check_delta(&overwrite), Ok(()));
     let mut delta = overwrite.clone();
-    delta.records[0].path = path("a R");
+    delta.tombstones[0].path = path("a R");
     assert_eq!(Doc::check_delta(&delta).unwrap_err().path, path("a R"));
 
     // Only its owner may leave a tombstone at a row, even beside an event of the owner at the same path.
@@ -153,10 +153,10 @@ fn a_delta_is_refused_if_any_event_or_tombstone_is_foreign() {
     (0..3).for_each(|_| doc.increment(Micros(1), &counter, 1).unwrap());
     let mut delta = doc.delta_since(super::doc(2).context()).unwrap();
     assert_eq!(Doc::check_delta(&delta), Ok(()));
-    delta.records[0].dot.replica.incarnation += 1;
+    delta.tombstones[0].dot.replica.incarnation += 1;
     assert_eq!(
         Doc::check_delta(&delta).unwrap_err().dot,
-        delta.records[0].dot
+        delta.tombstones[0].dot
     );
 
     let mut doc = super::doc(1);

@@ -165,15 +165,15 @@ impl Cluster {
     /// Makes an event at a path; `None` if nothing changes.
     pub fn write(&mut self, at: usize, path: &Path, write: Write) -> Option<Dot> {
         self.clock += self.tick;
-        let kills = self.ledger.killed_by(self.store(at), path, &write);
-        let changes_something = !matches!(write, Write::Remove) || !kills.is_empty();
+        let removes = self.ledger.removed_by(self.store(at), path, &write);
+        let changes_something = !matches!(write, Write::Remove) || !removes.is_empty();
         let machine = Arc::make_mut(&mut self.machines[at]);
         let event = machine.now.record(Micros(self.clock), path, write);
         let event = event.unwrap();
         assert_eq!(event.is_some(), changes_something, "{event:?}");
         let event = event?;
         let dot = event.dot;
-        assert_eq!(*event.kills, *kills, "what {dot} kills");
+        assert_eq!(*event.removes, *removes, "what {dot} kills");
         machine.unsaved.push(dot);
         self.ledger.enter(event);
         Some(dot)
@@ -361,7 +361,7 @@ impl Cluster {
     pub fn delta(&self, from: usize, since: &VersionVector) -> Option<Message> {
         let source = self.source(from);
         let delta = source.delta_since(since);
-        assert_eq!(delta.is_some(), since.covers(source.floor()), "{since}");
+        assert_eq!(delta.is_some(), since.covers(source.horizon()), "{since}");
         Some(self.checked(source, delta?))
     }
 

@@ -256,7 +256,7 @@ pub fn ce17_a_message_of_an_old_epoch_is_not_read_by_a_new_table() {
 /// 7.4: a replica is reopened with its floor. The record of B2, which kills B1, was dropped when B was
 /// closed at 2; a delta for a replica that has B1 alone must not claim to have it.
 #[test]
-pub fn ce18_a_reopened_replica_comes_back_with_its_floor() {
+pub fn ce18_a_reopened_replica_comes_back_with_its_horizon() {
     let mut cluster = three();
     add(&mut cluster, B, "e");
     let has_b1 = cluster.store(B).context().clone();
@@ -268,14 +268,14 @@ pub fn ce18_a_reopened_replica_comes_back_with_its_floor() {
     fence(&mut cluster, B);
     assert_eq!(close(&mut cluster, B, &[A, C]), 2);
     assert_eq!(cluster.store(A).journal_len(), 0);
-    assert!(cluster.store(A).floor().is_empty(), "the table says it");
+    assert!(cluster.store(A).horizon().is_empty(), "the table says it");
 
     cluster.advance_all();
     add(&mut cluster, B, "f");
     cluster.readmit(B, A).unwrap();
     cluster.advance_all();
     for at in [A, B, C] {
-        assert_eq!(cluster.store(at).floor().get(id(B)), 2, "of machine {at}");
+        assert_eq!(cluster.store(at).horizon().get(id(B)), 2, "of machine {at}");
         assert_eq!(cluster.store(at).delta_since(&has_b1), None);
         cluster.check();
     }

@@ -52,22 +52,22 @@ impl Ledger {
     }
 
     /// How many of the events that a store has seen killed something.
-    pub fn killers(&self, store: &Store) -> usize {
-        let killed = |dot: &&Dot| !self.events[dot].kills.is_empty();
-        self.seen(store).iter().filter(killed).count()
+    pub fn removers(&self, store: &Store) -> usize {
+        let removed = |dot: &&Dot| !self.events[dot].removes.is_empty();
+        self.seen(store).iter().filter(removed).count()
     }
 
     /// What must be live if exactly these events were seen.
     pub fn live(&self, seen: &BTreeSet<Dot>) -> BTreeSet<Dot> {
         let events = || seen.iter().map(|dot| &self.events[dot]);
-        let dead: BTreeSet<Dot> = events().flat_map(|event| event.kills.to_vec()).collect();
+        let dead: BTreeSet<Dot> = events().flat_map(|event| event.removes.to_vec()).collect();
         let payload = events().filter(|event| event.payload.is_some());
         let dots = payload.map(|event| event.dot);
         dots.filter(|dot| !dead.contains(dot)).collect()
     }
 
     /// What dies by a write at a path whose maker has seen as much as the store.
-    pub fn killed_by(&self, store: &Store, path: &Path, write: &Write) -> Vec<Dot> {
+    pub fn removed_by(&self, store: &Store, path: &Path, write: &Write) -> Vec<Dot> {
         let mut live = self.live(&self.seen(store));
         let takes_all_under_it = !matches!(write, Write::Append(_));
         live.retain(|dot| takes_all_under_it && self.events[dot].path.is_under(path));
@@ -80,16 +80,20 @@ impl Ledger {
         let is_agreed = |dot: Dot| table.member(dot.replica).is_some_and(|it| !it.is_open());
         let mut within = self.seen(store);
         within.retain(|&dot| is_agreed(dot) || delta.upto.contains(dot));
-        let is_news = |dot: &Dot| !is_agreed(*dot) && !delta.since.contains(*dot);
-        let live: Vec<Dot> = self.live(&within).into_iter().filter(is_news).collect();
+        let is_new = |dot: &Dot| !is_agreed(*dot) && !delta.since.contains(*dot);
+        let live: Vec<Dot> = self.live(&within).into_iter().filter(is_new).collect();
         let listed: Vec<Dot> = delta.live.iter().map(|event| event.dot).collect();
         assert_eq!(listed, live, "what is live in {delta:?}");
-        let news = within.into_iter().filter(is_news);
-        let killers: Vec<Dot> = news
-            .filter(|dot| !self.events[dot].kills.is_empty())
+        let update = within.into_iter().filter(is_new);
+        let removers: Vec<Dot> = update
+            .filter(|dot| !self.events[dot].removes.is_empty())
             .collect();
-        let recorded: Vec<Dot> = delta.records.iter().map(|record| record.dot).collect();
-        assert_eq!(recorded, killers, "what killed in {delta:?}");
+        let recorded: Vec<Dot> = delta
+            .tombstones
+            .iter()
+            .map(|tombstone| tombstone.dot)
+            .collect();
+        assert_eq!(recorded, removers, "what killed in {delta:?}");
     }
 
     /// F, K, J and P, and that the vectors name only what the table has open.
@@ -97,10 +101,10 @@ impl Ledger {
         let seen = self.seen(store);
         self.check_vectors(store);
         self.check_live(store, &seen);
-        self.check_journal(store, &seen);
+        self.check_tombstones(store, &seen);
         for dot in &seen {
-            for killed in self.events[dot].kills.iter() {
-                assert!(seen.contains(killed), "K: {dot} killed {killed} unseen");
+            for removed in self.events[dot].removes.iter() {
+                assert!(seen.contains(removed), "K: {dot} killed {removed} unseen");
             }
         }
     }
@@ -108,9 +112,9 @@ impl Ledger {
     fn check_vectors(&self, store: &Store) {
         let (table, context) = (store.table(), store.context());
         assert!(
-            context.covers(store.floor()),
+            context.covers(store.horizon()),
             "P: the floor {} leaves the context {context}",
-            store.floor()
+            store.horizon()
         );
         for (replica, counter) in context.iter() {
             // One who waits to be admitted may hold events of lives that no table knows.
@@ -142,15 +146,16 @@ impl Ledger {
         }
     }
 
-    fn check_journal(&self, store: &Store, seen: &BTreeSet<Dot>) {
-        let journal: BTreeMap<Dot, _> = store.journal().map(|kept| (kept.dot, kept)).collect();
+    fn check_tombstones(&self, store: &Store, seen: &BTreeSet<Dot>) {
+        let tombstones: BTreeMap<Dot, _> =
+            store.tombstones().map(|kept| (kept.dot, kept)).collect();
         assert_eq!(
-            journal.len(),
+            tombstones.len(),
             store.journal_len(),
             "a record is there twice"
         );
-        for (dot, kept) in &journal {
-            let made = self.events[dot].record();
+        for (dot, kept) in &tombstones {
+            let made = self.events[dot].tombstone();
             assert_eq!(Some(*kept), made.as_ref(), "a record is not what was made");
             assert!(
                 store.context().contains(*dot),
@@ -158,18 +163,18 @@ impl Ledger {
                 store.context()
             );
             assert!(
-                !store.floor().contains(*dot),
+                !store.horizon().contains(*dot),
                 "{dot} was forgotten on purpose and is back"
             );
         }
         for dot in seen {
-            let owed = !self.events[dot].kills.is_empty()
+            let owed = !self.events[dot].removes.is_empty()
                 && store.context().contains(*dot)
-                && !store.floor().contains(*dot);
+                && !store.horizon().contains(*dot);
             assert!(
-                !owed || journal.contains_key(dot),
+                !owed || tombstones.contains_key(dot),
                 "J: {dot} lies above the floor {} and is missing",
-                store.floor()
+                store.horizon()
             );
         }
     }
@@ -196,22 +201,22 @@ pub fn check_report(before: &Store, after: &Store, report: &MergeReport) {
     };
     let (old_paths, new_paths) = (paths(&old), paths(&new));
     let held = |store: &Store| store.table().expand(store.context());
-    let kept: BTreeSet<Dot> = after.journal().map(|record| record.dot).collect();
+    let kept: BTreeSet<Dot> = after.tombstones().map(|tombstone| tombstone.dot).collect();
     let meant = MergeReport {
         added: new_paths.difference(&old_paths).cloned().collect(),
         removed: old_paths.difference(&new_paths).cloned().collect(),
         inserted: sorted(new.difference(&old).map(|live| live.1).collect()),
-        killed: sorted(old.difference(&new).map(|live| live.1).collect()),
+        removed_dots: sorted(old.difference(&new).map(|live| live.1).collect()),
         new_events: held(after).excess_over(&held(before)),
-        records_pruned: before
-            .journal()
-            .filter(|record| !kept.contains(&record.dot))
+        tombstones_pruned: before
+            .tombstones()
+            .filter(|tombstone| !kept.contains(&tombstone.dot))
             .count(),
     };
     let told = MergeReport {
         added: sorted(report.added.clone()),
         removed: sorted(report.removed.clone()),
-        killed: sorted(report.killed.clone()),
+        removed_dots: sorted(report.removed_dots.clone()),
         ..report.clone()
     };
     assert_eq!(told, meant, "reported at {}", after.replica());

@@ -37,7 +37,7 @@ pub fn a_newcomer_takes_part_with_what_it_wrote_before() {
 
     cluster.readmit(C, A).unwrap();
     cluster.check();
-    assert_eq!(cluster.store(C).floor().get(id(A)), 2, "the floor of A");
+    assert_eq!(cluster.store(C).horizon().get(id(A)), 2, "the floor of A");
     cluster.advance_all();
     cluster.sync(C, B).unwrap();
     assert!(shows(&cluster, B, "g"));
@@ -124,7 +124,7 @@ pub fn what_one_who_returns_has_of_a_drained_replica_needs_no_number() {
 
     let report = cluster.readmit(C, A).unwrap();
     assert_eq!(report.removed, [Path::of(["f"])]);
-    assert_eq!(report.records_pruned, 1);
+    assert_eq!(report.tombstones_pruned, 1);
     cluster.check();
     cluster.persist(C);
     let onwards = cluster.full(C);

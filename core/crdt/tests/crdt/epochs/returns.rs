@@ -32,7 +32,7 @@ pub fn sync_all(cluster: &mut Cluster, of: &[usize]) {
 pub fn forget_records(cluster: &mut Cluster, at: usize) {
     let machine = cluster.machine(at);
     let context = machine.now.context().clone();
-    machine.now.raise_floor(&context);
+    machine.now.raise_horizon(&context);
     cluster.persist(at);
 }
 
@@ -57,7 +57,7 @@ pub fn ce19_the_number_of_a_close_tells_a_lost_add_from_a_removed_one() {
         assert_eq!(close(&mut cluster, C, &[A, B]), number);
         cluster.advance_all();
         let report = cluster.readmit(C, A).unwrap();
-        assert_eq!(report.killed.is_empty(), kept);
+        assert_eq!(report.removed_dots.is_empty(), kept);
         cluster.check();
         cluster.persist(C);
         cluster.advance_all();
@@ -136,7 +136,7 @@ pub fn ce21_an_add_that_two_bring_back_is_one_add() {
 
     cluster.advance_all();
     let report = cluster.readmit(z, B).unwrap();
-    assert_eq!(report.killed, [Dot::new(id(A), 1)]);
+    assert_eq!(report.removed_dots, [Dot::new(id(A), 1)]);
     assert!(healed(cluster).is_empty());
 }
 
@@ -283,7 +283,7 @@ pub fn an_unsynced_removal_is_honoured_exactly() {
 
     let report = cluster.readmit(C, B).unwrap();
     assert_eq!(report.added, [Path::of(["f"])]);
-    assert!(report.killed.is_empty());
+    assert!(report.removed_dots.is_empty());
     cluster.advance_all();
     sync_all(&mut cluster, &[C, A, B]);
     for at in [A, B, C] {
@@ -345,7 +345,7 @@ pub fn an_add_of_a_third_party_that_nobody_else_saw_survives() {
 
 /// What the one who returns knows to be agreed is written out, and is no news.
 #[test]
-pub fn an_agreement_that_was_entered_before_is_no_news() {
+pub fn an_agreement_that_was_entered_before_changes_nothing() {
     let mut cluster = Cluster::new(4, 0, Crashes::KeepTheId);
     add(&mut cluster, B, "e");
     remove(&mut cluster, B, "e");
@@ -366,7 +366,7 @@ pub fn an_agreement_that_was_entered_before_is_no_news() {
     add(&mut cluster, A, "g");
     let report = cluster.readmit(C, A).unwrap();
     assert_eq!(report.new_events, 1, "that of A");
-    assert_eq!(report.records_pruned, 0);
+    assert_eq!(report.tombstones_pruned, 0);
     assert_eq!(healed(cluster), ["f", "g"]);
 }
 

@@ -297,7 +297,7 @@ impl World {
         let report = store.prune(Micros(0), &options, PruneTrigger::Explicit);
         let forgotten = before.journal_len() - store.journal_len();
         assert_eq!(report.tags_removed, forgotten);
-        assert!(store.floor().covers(before.floor()), "the floor fell");
+        assert!(store.horizon().covers(before.horizon()), "the floor fell");
         assert_eq!(store.encode_state(), before.encode_state(), "it shows");
     }
 
@@ -411,7 +411,7 @@ impl World {
         match joined {
             Ok(report) if self.waiting() < waiting_before => {
                 self.tally.readmitted += 1;
-                self.tally.zombies += report.killed.len();
+                self.tally.zombies += report.removed_dots.len();
             }
             Ok(_) => self.tally.joined += 1,
             Err(Refusal::Readmit(ReadmitError::Unsettled { .. })) => self.tally.unsettled += 1,

@@ -1,7 +1,7 @@
 //! Answers to greetings, and states to be reconciled with, with one or two fields changed.
 
 use quorate::crdt::{
-    Answer, AnswerError, ApplyError, Layout, News, PathRef, ReplicaId, Replicated, Store,
+    Answer, AnswerError, ApplyError, Layout, PathRef, ReplicaId, Replicated, Store, Update,
 };
 use quorate::{Micros, NodeId, Random};
 use quorate_testing::scaled;
@@ -41,9 +41,9 @@ fn change(random: &mut Random, answer: &mut Answer) {
             answer.follows.pop();
         }
         2 => answer.follows.push(Some(Micros(mutation::number(random)))),
-        _ => match &mut answer.news {
-            News::Delta(delta) => mutation::delta(random, delta),
-            News::Full(full) => mutation::full(random, full),
+        _ => match &mut answer.update {
+            Update::Delta(delta) => mutation::delta(random, delta),
+            Update::Full(full) => mutation::full(random, full),
         },
     }
 }

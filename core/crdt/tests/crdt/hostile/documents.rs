@@ -5,7 +5,7 @@ use std::panic;
 use quorate::Random;
 use quorate::crdt::doc::Doc;
 use quorate::crdt::sync::{Event, LinkOptions, Origin, Role, StoreLayout, SyncedDoc};
-use quorate::crdt::{Answer, News, Replicated};
+use quorate::crdt::{Answer, Replicated, Update};
 use quorate_testing::{is_full, scaled};
 
 use super::document_input::{ENTRIES, Entry, NOW, edit, feed, receiver};
@@ -118,13 +118,13 @@ fn conversation(
 
 /// The update with one field changed; `None` if the bytes are not an update.
 fn with_changed_field(random: &mut Random, update: &[u8]) -> Option<Vec<u8>> {
-    let news = Answer::decode(update).map(|answer| answer.news);
-    Some(match news.or_else(|_| News::decode(update)).ok()? {
-        News::Delta(mut delta) => {
+    let answered = Answer::decode(update).map(|answer| answer.update);
+    Some(match answered.or_else(|_| Update::decode(update)).ok()? {
+        Update::Delta(mut delta) => {
             mutation::delta(random, &mut delta);
             delta.encode()
         }
-        News::Full(mut full) => {
+        Update::Full(mut full) => {
             mutation::full(random, &mut full);
             full.encode()
         }

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use quorate::crdt::{
-    Acks, ApplyError, Delta, Dot, Entry, Epoch, Event, FullState, Kills, LiveEvent, Path, Record,
-    ReplicaId, Store, StoreError, Table, VersionVector, Write,
+    Acks, ApplyError, Delta, Dot, Entry, Epoch, Event, FullState, LiveEvent, Path, Removes,
+    ReplicaId, Store, StoreError, Table, Tombstone, VersionVector, Write,
 };
 use quorate::{Micros, NodeId};
 
@@ -28,8 +28,8 @@ fn hollow(sender: u64, context: VersionVector) -> FullState {
         epoch: Epoch(0),
         context,
         live: Vec::new(),
-        floor: VersionVector::new(),
-        records: Vec::new(),
+        horizon: VersionVector::new(),
+        tombstones: Vec::new(),
     }
 }
 
@@ -47,7 +47,7 @@ fn the_last_number_is_followed_by_a_refusal() {
         dot: Dot::new(id(1), counter),
         path: Path::root(),
         payload: Some(Box::default()),
-        kills: Kills::default(),
+        removes: Removes::default(),
         at: Micros::MAX,
     };
     store.redo(&event(u64::MAX)).unwrap();
@@ -122,17 +122,17 @@ fn live(node: u64, counter: u64) -> LiveEvent {
     }
 }
 
-fn record(node: u64, counter: u64, kills: Dot) -> Record {
-    Record {
+fn tombstone(node: u64, counter: u64, removes: Dot) -> Tombstone {
+    Tombstone {
         dot: Dot::new(id(node), counter),
         path: Path::of(["e"]),
-        kills: Kills::from(kills),
+        removes: Removes::from(removes),
         at: Micros(1),
     }
 }
 
 #[test]
-fn what_a_message_kills_it_does_not_list_as_live() {
+fn what_a_message_removes_it_does_not_list_as_live() {
     let first = Dot::new(id(2), 1);
     let mut delta = Delta {
         sender: id(2),
@@ -140,13 +140,13 @@ fn what_a_message_kills_it_does_not_list_as_live() {
         since: VersionVector::new(),
         upto: seen(&[(2, 2)]),
         live: vec![live(2, 1)],
-        records: vec![record(2, 2, first)],
+        tombstones: vec![tombstone(2, 2, first)],
     };
     let mut store = Store::new(id(1));
-    let refused = Err(ApplyError::KilledLive { dot: first });
+    let refused = Err(ApplyError::RemovedLive { dot: first });
     assert_eq!(store.apply(&delta), refused);
     let mut full = hollow(2, seen(&[(2, 2)]));
-    (full.live, full.records) = (delta.live.clone(), delta.records.clone());
+    (full.live, full.tombstones) = (delta.live.clone(), delta.tombstones.clone());
     assert_eq!(store.apply_full(&full), refused);
     assert_eq!(store, Store::new(id(1)));
     delta.live.clear();
@@ -245,17 +245,17 @@ fn own_events_are_known_before_the_own_id_is() {
 }
 
 #[test]
-fn an_event_to_redo_kills_what_was_seen() {
+fn an_event_to_redo_removes_what_was_seen() {
     let mut store = Store::new(id(1));
     let unseen = Dot::new(id(2), 7);
     let event = Event {
         dot: Dot::new(id(1), 1),
         path: Path::root(),
         payload: None,
-        kills: Kills::from(unseen),
+        removes: Removes::from(unseen),
         at: Micros(1),
     };
-    let refused = Err(StoreError::KillsUnseen { dot: unseen });
+    let refused = Err(StoreError::RemovesUnseen { dot: unseen });
     assert_eq!(store.redo(&event), refused);
     assert_eq!(store, Store::new(id(1)));
 }

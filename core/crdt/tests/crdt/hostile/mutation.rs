@@ -1,8 +1,8 @@
 //! Changes of one field.
 
 use quorate::crdt::{
-    Delta, Dot, Entry, Epoch, Expiry, FullState, Kills, LiveEvent, Path, Payload, Record,
-    ReplicaId, VersionVector,
+    Delta, Dot, Entry, Epoch, Expiry, FullState, LiveEvent, Path, Payload, Removes, ReplicaId,
+    Tombstone, VersionVector,
 };
 use quorate::{Micros, NodeId, Random};
 
@@ -67,8 +67,8 @@ pub(crate) fn vector(random: &mut Random, vector: &VersionVector) -> VersionVect
     others.chain([(changed, number(random))]).collect()
 }
 
-fn kills(random: &mut Random, kills: &Kills) -> Kills {
-    let mut dots = kills.to_vec();
+fn removes(random: &mut Random, removes: &Removes) -> Removes {
+    let mut dots = removes.to_vec();
     match random.below(3) {
         0 => dots.clear(),
         1 => dots.push(dot(random)),
@@ -77,7 +77,7 @@ fn kills(random: &mut Random, kills: &Kills) -> Kills {
     if random.chance(500) {
         dots.sort_unstable();
     }
-    Kills::from(dots)
+    Removes::from(dots)
 }
 
 /// Changes one thing in a list: an item is left out, repeated, moved, or changed itself.
@@ -104,21 +104,21 @@ fn live_event(random: &mut Random, event: &mut LiveEvent) {
     }
 }
 
-fn record(random: &mut Random, record: &mut Record) {
+fn tombstone(random: &mut Random, tombstone: &mut Tombstone) {
     match random.below(5) {
-        0 => record.dot.counter = number(random),
-        1 => record.dot = dot(random),
-        2 => record.at = Micros(number(random)),
-        3 => record.path = path(random),
-        _ => record.kills = kills(random, &record.kills),
+        0 => tombstone.dot.counter = number(random),
+        1 => tombstone.dot = dot(random),
+        2 => tombstone.at = Micros(number(random)),
+        3 => tombstone.path = path(random),
+        _ => tombstone.removes = removes(random, &tombstone.removes),
     }
 }
 
 /// Keeps a list in order half of the time: what is out of order is refused before anything else.
-fn reorder(random: &mut Random, live: &mut [LiveEvent], records: &mut [Record]) {
+fn reorder(random: &mut Random, live: &mut [LiveEvent], tombstones: &mut [Tombstone]) {
     if random.chance(500) {
         live.sort_by_key(|event| event.dot);
-        records.sort_by_key(|record| record.dot);
+        tombstones.sort_by_key(|tombstone| tombstone.dot);
     }
 }
 
@@ -130,9 +130,9 @@ pub(crate) fn delta(random: &mut Random, delta: &mut Delta) {
         2 => delta.since = vector(random, &delta.since),
         3 | 4 => delta.upto = vector(random, &delta.upto),
         5..=7 => list(random, &mut delta.live, live_event),
-        _ => list(random, &mut delta.records, record),
+        _ => list(random, &mut delta.tombstones, tombstone),
     }
-    reorder(random, &mut delta.live, &mut delta.records);
+    reorder(random, &mut delta.live, &mut delta.tombstones);
 }
 
 /// Changes one field of a full state.
@@ -140,12 +140,12 @@ pub(crate) fn full(random: &mut Random, full: &mut FullState) {
     match random.below(10) {
         0 => full.sender = replica(random),
         1 => full.epoch = Epoch(number(random)),
-        2 => full.floor = vector(random, &full.floor),
+        2 => full.horizon = vector(random, &full.horizon),
         3 | 4 => full.context = vector(random, &full.context),
         5..=7 => list(random, &mut full.live, live_event),
-        _ => list(random, &mut full.records, record),
+        _ => list(random, &mut full.tombstones, tombstone),
     }
-    reorder(random, &mut full.live, &mut full.records);
+    reorder(random, &mut full.live, &mut full.tombstones);
 }
 
 /// An entry of the membership log.

@@ -11,7 +11,7 @@ use super::mutation;
 pub(crate) fn check(store: &Store, hint: &str) {
     let context = store.context();
     let holds = |dot| context.contains(dot) || store.table().seen(dot, context);
-    assert!(context.covers(store.floor()), "{hint}: P");
+    assert!(context.covers(store.horizon()), "{hint}: P");
     let mut paths = 0;
     let mut previous = None;
     for live in store.iter() {
@@ -23,14 +23,14 @@ pub(crate) fn check(store: &Store, hint: &str) {
     }
     assert_eq!(store.path_len(), paths, "{hint}");
     assert_eq!(store.live_len(), store.iter().count(), "{hint}");
-    let records: Vec<_> = store.journal().collect();
-    assert!(records.is_sorted_by(|a, b| a.dot < b.dot), "{hint}");
-    assert_eq!(store.journal_len(), records.len(), "{hint}");
-    for record in records {
-        assert!(holds(record.dot), "{hint}: {} is unseen", record.dot);
-        assert!(!store.floor().contains(record.dot), "{hint}: J");
+    let tombstones: Vec<_> = store.tombstones().collect();
+    assert!(tombstones.is_sorted_by(|a, b| a.dot < b.dot), "{hint}");
+    assert_eq!(store.journal_len(), tombstones.len(), "{hint}");
+    for tombstone in tombstones {
+        assert!(holds(tombstone.dot), "{hint}: {} is unseen", tombstone.dot);
+        assert!(!store.horizon().contains(tombstone.dot), "{hint}: J");
         let is_dead = |&dot| holds(dot) && store.get(dot).is_none();
-        assert!(record.kills.iter().all(is_dead), "{hint}: K");
+        assert!(tombstone.removes.iter().all(is_dead), "{hint}: K");
     }
     let image = Store::decode(&store.encode());
     assert_eq!(image.as_ref(), Ok(store), "{hint}: it cannot be read again");
@@ -64,7 +64,7 @@ pub(crate) fn use_up(mut store: Store, random: &mut Random, hint: &str) {
         write_to(&mut store, random, &path, write);
         check(&store, hint);
     }
-    store.raise_floor(&mutation::vector(random, &since));
+    store.raise_horizon(&mutation::vector(random, &since));
     let trigger = [PruneTrigger::Explicit, PruneTrigger::Automatic][random.index(2)];
     store.prune(Micros(mutation::number(random)), &options(random), trigger);
     check(&store, hint);

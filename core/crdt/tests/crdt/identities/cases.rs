@@ -254,7 +254,7 @@ fn a_save_that_is_too_old_loses_nothing() {
 }
 
 #[test]
-fn a_clash_is_noticed_and_mended_below_the_floor() {
+fn a_clash_is_noticed_and_mended_below_the_horizon() {
     let (saved, mut server) = saved();
     let [mut left, mut right] = under_one_id(&saved, ["stove", "rope"]);
     sync(&mut left, &mut server).unwrap();

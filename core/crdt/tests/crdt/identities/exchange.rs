@@ -1,6 +1,6 @@
 //! Two replicas in touch with each other, and what a program does when it hears of a clash.
 
-use quorate::crdt::{Answer, AnswerError, ApplyError, Greeting, News, ReplicaId, Replicated};
+use quorate::crdt::{Answer, AnswerError, ApplyError, Greeting, ReplicaId, Replicated, Update};
 use quorate::{Micros, NodeId};
 
 /// Tells `to` what it lacks, over the wire.
@@ -14,7 +14,7 @@ pub(crate) fn tell<T: Replicated>(from: &mut T, to: &mut T) -> Result<(), Answer
     };
     let bytes = bytes.expect("there is an answer");
     assert_eq!(bytes.bytes, answer.encode());
-    assert_eq!(bytes.is_full, matches!(answer.news, News::Full(_)));
+    assert_eq!(bytes.is_full, matches!(answer.update, Update::Full(_)));
     let received = Answer::decode(&answer.encode()).unwrap();
     assert_eq!(received, answer);
     to.accept(&received).map(drop)

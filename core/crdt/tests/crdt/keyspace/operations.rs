@@ -358,7 +358,7 @@ fn what_is_no_part_of_a_keyspace_is_told_from_what_is() {
     ] {
         assert!(!fits(path, &payload), "{path:?}");
     }
-    let may_kill = |path: &[&[u8]]| Keyspace::may_kill(Path::of(path).as_ref());
+    let may_remove = |path: &[&[u8]]| Keyspace::may_remove(Path::of(path).as_ref());
     for path in [
         &[&b"k"[..]][..],
         &[b"k", b"S"],
@@ -369,7 +369,7 @@ fn what_is_no_part_of_a_keyspace_is_told_from_what_is() {
         &[b"k", b"M", b"f"],
         &[b"\0schema", b"M", b"a:b", b"R"],
     ] {
-        assert!(may_kill(path), "{path:?}");
+        assert!(may_remove(path), "{path:?}");
     }
     for path in [
         &[][..],
@@ -381,7 +381,7 @@ fn what_is_no_part_of_a_keyspace_is_told_from_what_is() {
         &[b"\0schema"],
         &[b"\0schema", b"M", b"a:b"],
     ] {
-        assert!(!may_kill(path), "{path:?}");
+        assert!(!may_remove(path), "{path:?}");
     }
     let mut deep = vec![&b"k"[..]];
     deep.extend([&b"M"[..], b"k"].repeat(40));

@@ -128,7 +128,7 @@ fn text(name: &TagName) -> Vec<u8> {
 impl<'a> Expected<'a> {
     /// What is left of the operations seen.
     pub fn of(seen: &'a Seen<'_, Act>) -> Self {
-        let left = seen.survivors(|killer, victim| killer.change.takes(&victim.change));
+        let left = seen.survivors(|remover, victim| remover.change.takes(&victim.change));
         let mut places: BTreeMap<Place, Vec<&Done<Act>>> = BTreeMap::new();
         for done in left.into_iter().filter(|done| !done.op.change.is_removal()) {
             places.entry(done.op.change.place()).or_default().push(done);

@@ -261,7 +261,7 @@ fn what_cannot_be_read_is_no_tag_and_confuses_nobody() {
         .record(Micros(2), &path, Write::Remove)
         .unwrap()
         .unwrap();
-    removal.kills = fact.into();
+    removal.removes = fact.into();
     third.store = Objects::new(3).store;
     third.store.apply_full(&objects.store.full_state()).unwrap();
     third.store.redo(&removal).unwrap();

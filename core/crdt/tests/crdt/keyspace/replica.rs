@@ -152,8 +152,8 @@ impl Layout for Objects {
         Keyspace::fits(path, payload)
     }
 
-    fn may_kill(path: PathRef<'_>) -> bool {
-        Keyspace::may_kill(path)
+    fn may_remove(path: PathRef<'_>) -> bool {
+        Keyspace::may_remove(path)
     }
 
     fn owner(path: PathRef<'_>) -> Option<ReplicaId> {

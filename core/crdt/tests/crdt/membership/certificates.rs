@@ -46,7 +46,7 @@ fn what_the_frontier_covers_is_certified_and_the_rest_listed() {
 }
 
 #[test]
-fn a_floor_already_beyond_the_frontier_leaves_nothing_to_certify() {
+fn a_horizon_already_beyond_the_frontier_leaves_nothing_to_certify() {
     let (before, after) = (seen(&[('A', 7)]), seen(&[('A', 8)]));
     let certificate = PruneCertificate::of(&acks(), &table(), &before, &after);
     assert_eq!(certificate.pruned, []);

@@ -135,18 +135,18 @@ fn ce_17_a_vector_means_nothing_without_its_table() {
 /// B2 killed B1; B was closed at 2, which dropped its records, and is reopened. A floor of zero
 /// would claim that the journal still has them.
 #[test]
-fn ce_18_a_reopened_replica_comes_back_with_its_floor() {
+fn ce_18_a_reopened_replica_comes_back_with_its_horizon() {
     let fenced = fence(&start("ABC"), 'B');
     let closed = close(&fenced, 'B', 2);
-    let (context, floor) = (seen(&[('A', 4), ('B', 2)]), seen(&[('A', 1)]));
+    let (context, horizon) = (seen(&[('A', 4), ('B', 2)]), seen(&[('A', 1)]));
     let at_close = fenced.carry(&context, &closed);
     assert_eq!(at_close, seen(&[('A', 4)]));
-    let floor_at_close = fenced.carry(&floor, &closed);
+    let horizon_at_close = fenced.carry(&horizon, &closed);
 
     let reopened = readmit(&closed, 'B', seen(&[('B', 5)]));
     assert_eq!(closed.carry(&at_close, &reopened), context);
-    let floor = closed.carry(&floor_at_close, &reopened);
-    assert_eq!(floor, seen(&[('A', 1), ('B', 2)]));
+    let horizon = closed.carry(&horizon_at_close, &reopened);
+    assert_eq!(horizon, seen(&[('A', 1), ('B', 2)]));
 }
 
 /// (a) Z1 was never delivered. (b) Z1 was delivered, its acknowledgement lost; the cluster removed

@@ -190,7 +190,7 @@ proptest! {
     fn equal_tables_have_equal_bytes(
         drafts in prop::collection::vec(draft(), 0..30),
         reports in prop::collection::vec((0..4_usize, vector()), 0..8),
-        floor in vector(),
+        horizon in vector(),
     ) {
         let mut table = four();
         for (index, draft) in (1..).map(Epoch).zip(&drafts) {
@@ -208,7 +208,7 @@ proptest! {
         for (at, row) in &reports {
             acks.record(active[at % active.len()], table.epoch(), row);
         }
-        let certificate = PruneCertificate::of(&acks, &table, &seen(&[]), &floor);
+        let certificate = PruneCertificate::of(&acks, &table, &seen(&[]), &horizon);
         let held = |replica| acks.row(replica).cloned();
         prop_assert_eq!(certificate.verify(&table, held), Ok(()));
         let decoded = PruneCertificate::decode(&certificate.encode()).unwrap();

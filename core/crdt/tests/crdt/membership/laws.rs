@@ -93,15 +93,15 @@ proptest! {
     #[test]
     fn entering_a_table_changes_what_is_written_not_what_was_seen(
         drafts in prop::collection::vec((draft(), vector()), 1..40),
-        floor in vector(),
+        horizon in vector(),
     ) {
         let mut table = four();
         let mut context = VersionVector::new();
-        let mut floor = floor.meet(&context);
+        let mut horizon = horizon.meet(&context);
         for (index, (draft, learnt)) in (1..).map(Epoch).zip(&drafts) {
             let open = learnt.iter().filter(|&(replica, _)| table.is_open(replica));
             context.join(&open.collect());
-            floor.join(&learnt.meet(&context));
+            horizon.join(&learnt.meet(&context));
             let entry = match propose(&table, draft) {
                 Entry::Close { replica, epoch, .. } => {
                     Entry::Close { replica, at: context.get(replica), epoch }
@@ -110,19 +110,19 @@ proptest! {
             };
             let Ok(next) = table.apply(index, &entry) else { continue };
             let carried = table.carry(&context, &next);
-            let carried_floor = table.carry(&floor, &next);
+            let carried_horizon = table.carry(&horizon, &next);
             for dot in dots() {
                 let (before, after) = (table.seen(dot, &context), next.seen(dot, &carried));
                 let expired = matches!(next.member(dot.replica), Some(Member::Expired { .. }));
                 prop_assert!(before == after || expired, "{} by {}", dot, entry);
             }
-            prop_assert!(carried.covers(&carried_floor), "{}", entry);
+            prop_assert!(carried.covers(&carried_horizon), "{}", entry);
             for (replica, at) in table.closed().filter(|&(replica, _)| next.is_open(replica)) {
                 prop_assert_eq!(carried.get(replica), at);
-                prop_assert_eq!(carried_floor.get(replica), at, "the dropped journal of {}", replica);
+                prop_assert_eq!(carried_horizon.get(replica), at, "the dropped journal of {}", replica);
             }
             prop_assert!(carried.iter().all(|(replica, _)| next.is_open(replica)));
-            (table, context, floor) = (next, carried, carried_floor);
+            (table, context, horizon) = (next, carried, carried_horizon);
         }
     }
 }

@@ -31,7 +31,7 @@ fn what_is_present_crosses_as_one_add_each() {
     assert_eq!(imported.dots("milk").count(), 1);
     assert_eq!(imported.context().get(replica), 2);
     assert_eq!(
-        imported.store().journal().count(),
+        imported.store().tombstones().count(),
         0,
         "absence needs no record"
     );

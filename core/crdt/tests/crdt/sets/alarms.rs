@@ -238,7 +238,7 @@ fn the_first_version_takes_a_refusal_for_an_answer_that_came_too_late() {
     let (asker, answer) = refused(Expiry::Discarded, 3);
     let (from, table, full) = read_admission(&answer.encode()).unwrap();
     assert_eq!((from, full.sender), (id(1), id(1)), "else it is a forgery");
-    assert!(full.live.is_empty() && full.records.is_empty());
+    assert!(full.live.is_empty() && full.tombstones.is_empty());
     let since = asker.store().retired().unwrap();
     let is_admitted = table.epoch() > since && table.is_active(asker.id());
     assert!(!is_admitted, "and nothing else is looked at");

@@ -78,7 +78,7 @@ pub fn ce01_a_superseding_add_is_journalled() {
 /// R5: a delta is refused if the receiver lacks part of what it builds on; a killed dot is not a
 /// seen one.
 #[test]
-pub fn ce02_a_killed_dot_does_not_enter_the_context() {
+pub fn ce02_a_removed_dot_does_not_enter_the_context() {
     let (mut a, mut b) = (set('A'), set('B'));
     a.add(NOW, &e()).unwrap();
     b.merge(&a).unwrap();
@@ -146,7 +146,7 @@ pub fn ce05_no_interval_over_a_gap() {
 
 /// R4: below the floor there is no delta.
 #[test]
-pub fn ce06_below_the_floor_there_is_no_delta() {
+pub fn ce06_below_the_horizon_there_is_no_delta() {
     let (mut a, mut b) = (set('A'), set('B'));
     a.add(NOW, &e()).unwrap();
     b.merge(&a).unwrap();
@@ -159,7 +159,7 @@ pub fn ce06_below_the_floor_there_is_no_delta() {
 
 /// R9: a full state brings the sender's floor with it.
 #[test]
-pub fn ce07_the_floor_of_a_full_state_is_adopted() {
+pub fn ce07_the_horizon_of_a_full_state_is_adopted() {
     let (mut a, mut b, mut c) = (set('A'), set('B'), set('C'));
     b.add(NOW, &e()).unwrap();
     c.merge(&b).unwrap();
@@ -275,7 +275,7 @@ pub fn ce10_a_lone_event_does_not_attach() {
 
 /// G, P: the floor covers nothing that was not seen, so a record below it has killed already.
 #[test]
-pub fn ce10b_the_floor_covers_only_what_was_seen() {
+pub fn ce10b_the_horizon_covers_only_what_was_seen() {
     let (mut a, mut b) = (set('A'), set('B'));
     a.add(NOW, &e()).unwrap();
     b.merge(&a).unwrap();
@@ -285,14 +285,14 @@ pub fn ce10b_the_floor_covers_only_what_was_seen() {
     let gap = pull(&mut b, &a, &seen(&[('A', 3)]));
     assert!(matches!(gap, Err(ApplyError::Gap { .. })), "A4 without A2");
     prune_all(&mut b);
-    assert!(b.context().covers(b.store().floor()));
+    assert!(b.context().covers(b.store().horizon()));
     b.merge(&a).unwrap();
     assert!(b.is_empty(), "A2's record was not skipped");
 }
 
 /// R8: a batch that says of an event that it is dead brings its killer, too.
 #[test]
-pub fn ce11_a_cut_keeps_the_dead_and_their_killers_together() {
+pub fn ce11_a_cut_keeps_the_dead_and_their_removers_together() {
     let (mut a, mut b, mut c) = (set('A'), set('B'), set('C'));
     b.add(NOW, &e()).unwrap();
     let crashed = b.clone();
@@ -354,8 +354,8 @@ pub fn ce12_the_guard_is_causal() {
     let mut c = c_durable;
     for event in d
         .store()
-        .journal()
-        .filter(|record| record.dot.replica == id('C'))
+        .tombstones()
+        .filter(|tombstone| tombstone.dot.replica == id('C'))
     {
         assert_eq!(event.dot.counter, 2);
     }

@@ -260,10 +260,10 @@ fn presence_and_absence_are_explained() {
         panic!("{:?}", store.explain(&e));
     };
     assert_eq!(
-        (by[0].dot.to_string(), by[0].at, by[0].killed.len()),
+        (by[0].dot.to_string(), by[0].at, by[0].removed.len()),
         ("n1·2".into(), Micros(9), 1)
     );
-    store.raise_floor(&store.context().clone());
+    store.raise_horizon(&store.context().clone());
     assert_eq!(store.explain(&e), Explanation::Forgotten);
     assert_eq!(store.explain(&f), Explanation::Forgotten);
 }

@@ -2,8 +2,8 @@
 //! and changes nothing.
 
 use quorate::crdt::{
-    ApplyError, Delta, Dot, Epoch, FullState, Kills, LiveEvent, Path, Record, ReplicaId, Store,
-    VersionVector, Write,
+    ApplyError, Delta, Dot, Epoch, FullState, LiveEvent, Path, Removes, ReplicaId, Store,
+    Tombstone, VersionVector, Write,
 };
 use quorate::{Micros, NodeId};
 
@@ -27,11 +27,11 @@ fn live(node: u64, counter: u64) -> LiveEvent {
     }
 }
 
-fn record(dot: Dot, kills: &[Dot]) -> Record {
-    Record {
+fn tombstone(dot: Dot, removes: &[Dot]) -> Tombstone {
+    Tombstone {
         dot,
         path: Path::of(["e"]),
-        kills: Kills::from(kills.to_vec()),
+        removes: Removes::from(removes.to_vec()),
         at: Micros(1),
     }
 }
@@ -45,7 +45,7 @@ fn honest() -> Delta {
         since: seen(&[]),
         upto: seen(&[(2, 2)]),
         live: vec![live(2, 2)],
-        records: vec![record(second, &[first])],
+        tombstones: vec![tombstone(second, &[first])],
     }
 }
 
@@ -72,10 +72,16 @@ fn dots_outside_of_the_interval_are_refused() {
     let beyond = Dot::new(id(2), 3);
     let outside = ApplyError::OutsideContext { dot: beyond };
     assert_eq!(refused(|delta| delta.live.push(live(2, 3))), outside);
-    let late = |delta: &mut Delta| delta.records.push(record(beyond, &[Dot::new(id(2), 2)]));
+    let late = |delta: &mut Delta| {
+        delta
+            .tombstones
+            .push(tombstone(beyond, &[Dot::new(id(2), 2)]));
+    };
     assert_eq!(refused(late), outside);
     assert_eq!(
-        refused(|delta| delta.records[0].kills = Kills::from(vec![Dot::new(id(2), 1), beyond])),
+        refused(
+            |delta| delta.tombstones[0].removes = Removes::from(vec![Dot::new(id(2), 1), beyond])
+        ),
         outside
     );
     // What the receiver is said to have already is not in the interval either.
@@ -93,21 +99,22 @@ fn dots_out_of_order_or_twice_are_refused() {
     let second = Dot::new(id(2), 2);
     let twice = ApplyError::OutOfOrder { dot: second };
     assert_eq!(refused(|delta| delta.live.push(live(2, 2))), twice);
-    let again = |delta: &mut Delta| delta.records.push(delta.records[0].clone());
+    let again = |delta: &mut Delta| delta.tombstones.push(delta.tombstones[0].clone());
     assert_eq!(refused(again), twice);
     let first = Dot::new(id(2), 1);
-    let kills = |delta: &mut Delta| delta.records[0].kills = Kills::from(vec![first, first]);
-    assert_eq!(refused(kills), ApplyError::OutOfOrder { dot: first });
+    let removes =
+        |delta: &mut Delta| delta.tombstones[0].removes = Removes::from(vec![first, first]);
+    assert_eq!(refused(removes), ApplyError::OutOfOrder { dot: first });
 }
 
 #[test]
 fn impossible_numbers_are_refused() {
     let zero = refused(|delta| delta.live[0].dot.counter = 0);
     assert_eq!(zero, ApplyError::ZeroCounter { replica: id(2) });
-    let idle = refused(|delta| delta.records[0].kills = Kills::default());
+    let idle = refused(|delta| delta.tombstones[0].removes = Removes::default());
     assert_eq!(
         idle,
-        ApplyError::EmptyRecord {
+        ApplyError::EmptyTombstone {
             dot: Dot::new(id(2), 2)
         }
     );
@@ -131,9 +138,9 @@ fn full_states_are_held_to_the_same_rules() {
     };
     assert_eq!(refused(|full| full.live[0].dot.counter = 3), outside(3));
     assert_eq!(
-        refused(|full| full.floor = seen(&[(2, 3)])),
+        refused(|full| full.horizon = seen(&[(2, 3)])),
         ApplyError::CrossedBounds
     );
     // A record at or below the floor contradicts the floor.
-    assert_eq!(refused(|full| full.floor = seen(&[(2, 2)])), outside(2));
+    assert_eq!(refused(|full| full.horizon = seen(&[(2, 2)])), outside(2));
 }

@@ -189,7 +189,7 @@ fn a_merge_beyond_the_budget_forgets_the_oldest_removals() {
         replica.step(Micros(30), received(message)).unwrap();
         let store = replica.store();
         assert!(store.size().metadata() <= 1_000);
-        let kept: Vec<u64> = store.journal().map(|record| record.at.0).collect();
+        let kept: Vec<u64> = store.tombstones().map(|tombstone| tombstone.at.0).collect();
         assert!(!kept.is_empty() && kept.len() < 30);
         assert_eq!(kept.last(), Some(&29), "the newest stay");
     }

@@ -37,7 +37,7 @@ fn through_message(to: &mut Store, from: &Store) -> Result<MergeReport, ApplyErr
 fn sorted(mut report: MergeReport) -> MergeReport {
     report.added.sort_unstable();
     report.removed.sort_unstable();
-    report.killed.sort_unstable();
+    report.removed_dots.sort_unstable();
     report
 }
 

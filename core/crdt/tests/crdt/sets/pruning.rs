@@ -58,8 +58,8 @@ fn the_oldest_beyond_the_limit_go() {
     assert_eq!(set.prune(Micros::from_secs(10), &options).tags_removed, 7);
     let left: Vec<_> = set
         .store()
-        .journal()
-        .map(|record| record.at.as_secs())
+        .tombstones()
+        .map(|tombstone| tombstone.at.as_secs())
         .collect();
     assert_eq!(left, [7, 8, 9]);
 }
@@ -101,7 +101,7 @@ fn bytes_are_those_of_the_encoding() {
     assert_eq!(report.bytes_after, set.store().size().total());
     assert!(set.encode().len() < before);
     assert_eq!(
-        set.store().size().journal,
+        set.store().size().tombstones,
         0,
         "nothing is counted that is gone"
     );
@@ -137,7 +137,7 @@ fn a_set_can_prune_after_every_merge_and_edit() {
             _ => set.apply_full(&source.full_state()),
         };
         assert_eq!(
-            (report.unwrap().records_pruned, set.store().journal_len()),
+            (report.unwrap().tombstones_pruned, set.store().journal_len()),
             (86, 14)
         );
         for element in 0..20 {

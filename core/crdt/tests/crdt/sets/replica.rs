@@ -32,7 +32,7 @@ fn forged(sender: ReplicaId) -> Delta {
         since,
         upto,
         live: vec![],
-        records: vec![],
+        tombstones: vec![],
     }
 }
 
@@ -139,7 +139,7 @@ fn a_gap_is_answered_with_what_is_here() {
 }
 
 #[test]
-fn a_journal_that_grows_too_long_prunes_itself_after_a_merge() {
+fn too_many_tombstones_are_pruned_after_a_merge() {
     let mut short = config();
     short.prune.max_tombstones = 2;
     let mut b = Replica::new(short, member(id(2)), Micros::ZERO);
@@ -166,7 +166,7 @@ fn a_journal_that_grows_too_long_prunes_itself_after_a_merge() {
     let persist = effects.persist.as_ref().unwrap();
     assert!(matches!(
         persist.changes[..],
-        [Change::Delta(_), Change::Floor(_)]
+        [Change::Delta(_), Change::Horizon(_)]
     ));
     assert_eq!(b.store().journal_len(), 2);
 }

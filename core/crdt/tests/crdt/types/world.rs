@@ -55,12 +55,12 @@ impl<O> Seen<'_, O> {
         self.0.iter().copied()
     }
 
-    /// Those that no other one took away: `takes(killer, victim)` says which take which, if they
+    /// Those that no other one took away: `takes(remover, victim)` says which take which, if they
     /// have seen them.
     pub fn survivors(&self, takes: impl Fn(&O, &O) -> bool) -> Vec<&Done<O>> {
         let is_taken = |victim: &Done<O>| {
             self.iter()
-                .any(|killer| killer.past.contains(victim.dot) && takes(&killer.op, &victim.op))
+                .any(|remover| remover.past.contains(victim.dot) && takes(&remover.op, &victim.op))
         };
         self.iter().filter(|done| !is_taken(done)).collect()
     }

@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, VecDeque};
 use quorate::crdt::doc::{Doc, DocRule};
 use quorate::crdt::sync::shared::{Reply, Request, SharedLog};
 use quorate::crdt::sync::{Event, LinkId, LinkOptions, Origin, Role, SyncError};
-use quorate::crdt::{Dot, News, ReplicaId, Replicated, VersionVector};
+use quorate::crdt::{Dot, ReplicaId, Replicated, Update, VersionVector};
 use quorate::{Micros, Random};
 use quorate_testing::op;
 
@@ -453,7 +453,7 @@ impl Cluster {
         let reply = self.database.perform(request);
         match (request, &reply) {
             (Request::Append(append), &Reply::Appended(number)) => {
-                let update = News::decode(&append.bytes).expect("an update");
+                let update = Update::decode(&append.bytes).expect("an update");
                 self.committed.join(update.context());
                 let has_unread = number > append.after.number + 1;
                 self.oracle

@@ -163,7 +163,7 @@ fn holds_mark(doc: &Doc) -> bool {
         .iter()
         .any(|event| has_mark(event.path.as_bytes()) || has_mark(&event.payload))
         || state
-            .records
+            .tombstones
             .iter()
             .any(|record| has_mark(record.path.as_bytes()))
 }

@@ -364,12 +364,12 @@ fn check_encoding(doc: &Doc, image: usize, oracle: &mut Oracle) -> Verdict {
 fn check_saving(synced: &SyncedDoc, oracle: &mut Oracle) -> Verdict {
     let (doc, saved) = (synced.doc(), Doc::decode(&synced.encode()));
     let saved = saved.expect("its own bytes");
-    if saved.store().floor() == doc.store().floor() {
+    if saved.store().horizon() == doc.store().horizon() {
         return Ok(());
     }
     oracle.reached.insert("tombstones left out of an image");
     let mut pruned = doc.store().clone();
-    pruned.raise_floor(saved.store().floor());
+    pruned.raise_horizon(saved.store().horizon());
     let is_same =
         *saved.store() == pruned && Doc::decode(&synced.encode_packed()) == Ok(saved.clone());
     Property::Convergence.require(is_same, || "saving is more than pruning".into())

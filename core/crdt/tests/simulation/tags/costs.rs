@@ -449,5 +449,5 @@ fn tombstones_from_the_future_do_not_crowd_out_the_others() {
     (0..40).for_each(|value| cluster.step(1, cluster.now + YEAR, Input::Mutate(tag(1, value))));
     cluster.converge();
     (0..=20).for_each(|value| cluster.write(0, tag(0, value)));
-    assert_eq!(cluster.nodes[0].store().floor().get(id(0)), 0);
+    assert_eq!(cluster.nodes[0].store().horizon().get(id(0)), 0);
 }

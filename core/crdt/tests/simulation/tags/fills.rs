@@ -385,11 +385,11 @@ fn a_transfer_brings_back_no_tombstone_that_was_pruned_meanwhile() {
     begin_transfer(&mut cluster);
     cluster.nodes[1].bandwidth = 600;
     (0..2).for_each(|value| _ = cluster.write(1, tag(OBJECTS, value)));
-    let floor = |cluster: &Cluster| cluster.nodes[1].store.replica().store().floor().clone();
-    cluster.until(|it| !floor(it).is_empty());
+    let horizon = |cluster: &Cluster| cluster.nodes[1].store.replica().store().horizon().clone();
+    cluster.until(|it| !horizon(it).is_empty());
     assert!(progress(&cluster).is_some());
-    let pruned = floor(&cluster);
+    let pruned = horizon(&cluster);
     cluster.nodes[1].bandwidth = usize::MAX;
     cluster.until(|it| progress(it).is_none());
-    assert!(floor(&cluster).covers(&pruned));
+    assert!(horizon(&cluster).covers(&pruned));
 }

@@ -100,9 +100,9 @@ impl Replicas {
                 .or_default();
             traffic.bytes += bytes.len();
             traffic.events += match &envelope.message {
-                SyncMessage::Delta(delta) => delta.live.len() + delta.records.len(),
+                SyncMessage::Delta(delta) => delta.live.len() + delta.tombstones.len(),
                 SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => {
-                    full.live.len() + full.records.len()
+                    full.live.len() + full.tombstones.len()
                 }
                 _ => 0,
             };

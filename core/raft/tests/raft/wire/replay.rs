@@ -131,7 +131,7 @@ fn a_cut_at_every_byte_leaves_the_whole_records() {
 
 /// What a flipped bit hits is the end of the journal if it belongs to the last write, and an error otherwise.
 #[test]
-fn a_flipped_bit_never_ends_a_journal_before_a_later_write() {
+fn a_flipped_bit_never_ends_a_tombstones_before_a_later_write() {
     for count in 1..=writes().len() {
         let Journal { bytes, places } = of(writes()[..count].to_vec());
         for (at, place) in places.iter().enumerate() {
@@ -166,7 +166,7 @@ fn a_flipped_bit_never_ends_a_journal_before_a_later_write() {
 
 /// A bad sector: many bytes at once, anywhere.
 #[test]
-fn damage_to_many_bytes_never_ends_a_journal_before_a_later_write() {
+fn damage_to_many_bytes_never_ends_a_tombstones_before_a_later_write() {
     let Journal { bytes, places } = of(writes());
     let mut random = Random::new(7);
     for _ in 0..20_000 {

@@ -32,10 +32,10 @@ impl From<ApplyError> for QuorateError {
             | ApplyError::OutsideContext { .. }
             | ApplyError::ZeroCounter { .. }
             | ApplyError::OutOfOrder { .. }
-            | ApplyError::EmptyRecord { .. }
+            | ApplyError::EmptyTombstone { .. }
             | ApplyError::CrossedBounds
             | ApplyError::NotOpen { .. }
-            | ApplyError::KilledLive { .. }
+            | ApplyError::RemovedLive { .. }
             | ApplyError::Foreign(_) => Code::BadBytes,
         };
         QuorateError::new(code, error.to_string())

@@ -1,6 +1,6 @@
 //! The nodes for which each tombstone waits, according to the confirmations that its holders have received.
 
-use quorate::crdt::{Dot, Record, Replica, ReplicaId};
+use quorate::crdt::{self, Dot, Replica, ReplicaId};
 use quorate::{Micros, NodeId};
 use quorate_sim::Lab;
 use quorate_sim::sets::removals;
@@ -27,7 +27,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
     let replicas: Vec<_> = replicas
         .filter(|(_, it)| it.store().retired().is_none())
         .collect();
-    let mut records: Vec<(&Record, Vec<NodeId>)> = Vec::new();
+    let mut records: Vec<(&crdt::Tombstone, Vec<NodeId>)> = Vec::new();
     for (node, replica) in &replicas {
         for record in removals(replica.store()) {
             match records.binary_search_by_key(&age(record), |(it, _)| age(it)) {
@@ -36,7 +36,7 @@ pub(super) fn read(lab: &Lab, nodes: &[Node]) -> Vec<Tombstone> {
             }
         }
     }
-    let describe = |(record, holders): (&Record, Vec<NodeId>)| {
+    let describe = |(record, holders): (&crdt::Tombstone, Vec<NodeId>)| {
         Some(Tombstone {
             element: Element::named(&record.path.last()?)?,
             dot: record.dot,
@@ -76,7 +76,7 @@ fn awaited(
 }
 
 /// Orders the records from the oldest to the newest.
-fn age(record: &Record) -> (Micros, Dot) {
+fn age(record: &crdt::Tombstone) -> (Micros, Dot) {
     (record.at, record.dot)
 }
 

@@ -164,7 +164,7 @@ fn edit(change: &Change<'_>) -> Option<Kind> {
             adds: format::dot(event.dot),
         })
     } else {
-        let adds: Vec<_> = event.kills.iter().copied().map(format::dot).collect();
+        let adds: Vec<_> = event.removes.iter().copied().map(format::dot).collect();
         Kind::Remove(Edit {
             element,
             adds: adds.join(" "),
@@ -186,9 +186,9 @@ fn only_add(change: &Change<'_>) -> Option<crdt::Dot> {
     let [crdt::Change::Delta(delta)] = &change.effects.persist.as_ref()?.changes[..] else {
         return None;
     };
-    match (&delta.live[..], &delta.records[..]) {
-        ([add], records) if records.iter().all(|it| it.dot == add.dot) => Some(add.dot),
-        ([], [removal]) if removal.kills.len() == 1 => Some(removal.kills[0]),
+    match (&delta.live[..], &delta.tombstones[..]) {
+        ([add], tombstones) if tombstones.iter().all(|it| it.dot == add.dot) => Some(add.dot),
+        ([], [removal]) if removal.removes.len() == 1 => Some(removal.removes[0]),
         _ => None,
     }
 }

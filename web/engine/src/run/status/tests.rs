@@ -121,7 +121,7 @@ fn survives_pruning(lab: &Lab, holders: &[NodeId], dot: Dot) -> bool {
     }
     let mut replicas = quorate_sim::watch::Cluster(lab.world()).replicas();
     replicas.all(|(node, replica)| {
-        !holders.contains(&node) || replica.store().journal().any(|record| record.dot == dot)
+        !holders.contains(&node) || replica.store().tombstones().any(|record| record.dot == dot)
     })
 }
 

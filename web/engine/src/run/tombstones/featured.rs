@@ -69,7 +69,7 @@ impl Story<'_> {
     fn is_over_a_limit(&self) -> bool {
         let sets = &self.snapshot.sets;
         self.snapshot.now.since(self.life.created) >= sets.stability_threshold
-            || self.report.longest_journal > sets.max_tombstones
+            || self.report.most_tombstones > sets.max_tombstones
     }
 
     /// What has become of it, and why. Neither has its full stop.

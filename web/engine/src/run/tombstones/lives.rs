@@ -49,12 +49,12 @@ impl Lives {
         let frontier = LazyCell::new(|| replica.acks().frontier(replica.table()));
         let mut has_pruned = false;
         for (life, stamp) in &mut self.followed {
-            let holds = store.context().contains(life.dot) && !store.floor().contains(life.dot);
+            let holds = store.context().contains(life.dot) && !store.horizon().contains(life.dot);
             let place = life.holders.iter().position(|node| *node == change.node);
             match (place, holds) {
                 (None, true) => life.holders.push(change.node),
                 (Some(place), false) => {
-                    has_pruned |= store.floor().contains(life.dot);
+                    has_pruned |= store.horizon().contains(life.dot);
                     life.pruned_by.push(life.holders.swap_remove(place));
                     // Without a report, the replica has adopted the pruning horizon of a peer.
                     if let Some(report) = &change.effects.pruned {

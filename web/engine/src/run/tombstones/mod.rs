@@ -44,9 +44,9 @@ pub(super) struct Tracker {
 impl SetWatcher for Tracker {
     fn replica_changed(&mut self, change: &Change<'_>) {
         let event = change.effects.event.as_ref();
-        if event.is_some_and(|event| !event.kills.is_empty()) {
-            let journal = change.replica.store().size().journal;
-            self.created.bytes += journal.saturating_sub(change.journal_before) as u64;
+        if event.is_some_and(|event| !event.removes.is_empty()) {
+            let tombstones = change.replica.store().size().tombstones;
+            self.created.bytes += tombstones.saturating_sub(change.tombstones_before) as u64;
         }
         let mut persisted = change.effects.persist.iter().flat_map(|it| &it.changes);
         let is_full = |it| {
@@ -99,7 +99,7 @@ impl Tracker {
                 tombstones: removals(replica.store()).len() as u64,
                 bytes: size.metadata() as u64,
             });
-            let other_metadata = (size.metadata() - size.journal) as u64;
+            let other_metadata = (size.metadata() - size.tombstones) as u64;
             never_pruned.bytes = never_pruned.bytes.max(self.created.bytes + other_metadata);
         }
         Sample {
@@ -128,7 +128,7 @@ pub(super) fn report(lab: &Lab) -> Option<(Arc<Report>, Elements)> {
         },
         removals: tracker.lives.removals(),
         lives: tracker.lives.newest_first(cluster),
-        longest_journal: journals.max().unwrap_or(0),
+        most_tombstones: journals.max().unwrap_or(0),
         samples,
         resurrected,
         classic_tombstones: tracker.classic.tombstones(),

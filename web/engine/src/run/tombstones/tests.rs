@@ -70,7 +70,7 @@ fn a_tombstone_goes_through_every_stage() {
     assert_eq!(pruned.reason, Reason::Stable);
     assert_eq!((pruned.nodes, pruned.tombstones), (3, 3));
     assert!(pruned.bytes > 0);
-    assert_eq!(report.longest_journal, 0);
+    assert_eq!(report.most_tombstones, 0);
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn a_long_partition_resurrects_milk_only_in_the_classic_set() {
     let (picture, report) = visit(&mut engine, 12_000);
     let status = Status::of(&picture.snapshot, &report.lives, report.lives[0].dot);
     assert_eq!(status.to_string(), "on 2 of 3 nodes, waiting for n3");
-    assert_eq!(report.longest_journal, 1);
+    assert_eq!(report.most_tombstones, 1);
 
     let (picture, report) = visit(&mut engine, 19_000);
     assert_eq!(report.lives[0].pruned.unwrap().reason, Reason::Age);

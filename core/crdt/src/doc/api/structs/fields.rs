@@ -50,24 +50,26 @@ pub(super) fn edits<'a>(
     old: &'a Value,
     new: Site<'a>,
 ) -> Vec<FieldEdit<'a>> {
-    let (olds, news) = (old.by_key(), new.value.by_key());
+    let (olds, update) = (old.by_key(), new.value.by_key());
     let [old_enums, new_enums] = [new.with(old), new].map(enums);
-    let is_same = |key: &str| olds.get(key).map(|it| &it.json) == news.get(key).map(|it| &it.json);
+    let is_same =
+        |key: &str| olds.get(key).map(|it| &it.json) == update.get(key).map(|it| &it.json);
     let (mut edits, unknown) = unknown_keys(stored, new.with(old), new);
-    let removed = olds.iter().filter(|(key, _)| !news.contains_key(*key));
-    for (&key, &field) in news.iter().chain(removed) {
+    let removed = olds.iter().filter(|(key, _)| !update.contains_key(*key));
+    for (&key, &field) in update.iter().chain(removed) {
         let owner = new_enums.iter().chain(&old_enums).find(|it| it.has(key));
         let tags = || owner.into_iter().flat_map(|it| it.tags.iter().copied());
         let switches = tags().any(|tag| !is_same(tag));
         // Someone else has switched the variant, which wins over an edit of a field that it has not carried over.
         let is_outdated = tags().any(|tag| {
             let current = stored.current.get(tag).copied();
-            current != stored.seen.get(tag).copied() && current != news.get(tag).map(|it| &*it.json)
+            current != stored.seen.get(tag).copied()
+                && current != update.get(tag).map(|it| &*it.json)
         });
         let is_due = !is_same(key) || method != Method::Update;
         let shared_by = || match owner?.tags[..] {
             [tag] if tag != key && stored.current.contains_key(key) => {
-                new.shared_by(news.get(tag)?, news.get(key)?)
+                new.shared_by(update.get(tag)?, update.get(key)?)
             }
             _ => None,
         };
@@ -80,7 +82,7 @@ pub(super) fn edits<'a>(
         if !switches && (!is_due || is_outdated && !is_carried()) {
             continue;
         }
-        let site = if news.contains_key(key) {
+        let site = if update.contains_key(key) {
             new
         } else {
             new.with(old)
@@ -111,7 +113,7 @@ pub(super) fn edits<'a>(
         edits.push(FieldEdit {
             key: stored_key,
             old: version(&olds),
-            new: version(&news),
+            new: version(&update),
             replaces: switches || is_unread,
             carried: (switches && is_same(key) && keeps_type)
                 .then(shared_by)

@@ -82,7 +82,7 @@ pub(super) fn edits<'a>(
     is_text: &dyn Fn(usize) -> bool,
 ) -> ItemEdits<'a> {
     let is_set = matching == Matching::Set;
-    let (olds, news) = (old.texts(), new.texts());
+    let (olds, update) = (old.texts(), new.texts());
     // A struct may know only some fields, so its contents say less than its index. But a set has its own order.
     let is_in_place = |(stored, read): (&&str, &Value)| {
         // JavaScript writes `8` where Rust writes `8.0`.
@@ -96,11 +96,11 @@ pub(super) fn edits<'a>(
         } else {
             sources(seen, &olds)
         };
-    let mut found = sources(&olds, &news);
-    if matching.keeps_indices(&olds, &news, &found) {
-        found = (0..news.len()).map(Some).collect();
+    let mut found = sources(&olds, &update);
+    if matching.keeps_indices(&olds, &update, &found) {
+        found = (0..update.len()).map(Some).collect();
     }
-    for (source, item) in found.iter_mut().zip(news) {
+    for (source, item) in found.iter_mut().zip(update) {
         // If two users replaced the same string by overwriting it, one of their strings would be lost.
         let is_other = |index| is_set || item.starts_with('"') && !is_text(index);
         source.take_if(|source| {

@@ -211,7 +211,7 @@ impl Doc {
         self.replace_in_row(counter, label, amount, &[])
     }
 
-    /// Unlike [`record`](Self::record), this does not read the row.
+    /// Unlike [`tombstone`](Self::tombstone), this does not read the row.
     fn replace_in_row(
         &mut self,
         counter: &Path,
@@ -221,10 +221,10 @@ impl Doc {
     ) -> Result<(), DocError> {
         let row = row_path(counter, self.store.replica());
         let (at, payload) = (label.to_time(), &amount.to_le_bytes());
-        let kills = replaced.iter().map(|event| event.dot).collect();
+        let removes = replaced.iter().map(|event| event.dot).collect();
         if let Some(dot) = self
             .store
-            .record_superseding(at, &row, Some(payload), kills)?
+            .record_superseding(at, &row, Some(payload), removes)?
         {
             self.revision += 1;
             for event in replaced {

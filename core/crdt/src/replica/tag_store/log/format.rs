@@ -165,11 +165,14 @@ impl<'a> Replay<'a> {
             .get_or_insert_with(|| Store::new(ReplicaId::default()));
         let mut pieces = self.pieces.drain(..).map(Piece::decode);
         let Some(Piece::Begin {
-            since, upto, floor, ..
+            since,
+            upto,
+            horizon,
+            ..
         }) = pieces.next().transpose()?
         else {
             return Err(Reader::bad_value(0, "the start of a snapshot").into());
         };
-        Merger::begin(store, since, upto, &floor)?.merge_all(store, pieces)
+        Merger::begin(store, since, upto, &horizon)?.merge_all(store, pieces)
     }
 }

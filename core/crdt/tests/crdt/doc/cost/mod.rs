@@ -35,9 +35,9 @@ fn serve(Case { server, update }: Case) -> (SyncedDoc, Result<(), SyncError>) {
 }
 
 fn version_of(update: &[u8]) -> VersionVector {
-    let news =
-        Answer::decode(update).map_or_else(|_| News::decode(update), |answer| Ok(answer.news));
-    news.unwrap().context().clone()
+    let update =
+        Answer::decode(update).map_or_else(|_| Update::decode(update), |answer| Ok(answer.update));
+    update.unwrap().context().clone()
 }
 
 type Build = fn(usize) -> Case;

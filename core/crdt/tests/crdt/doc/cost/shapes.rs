@@ -2,7 +2,7 @@
 
 use quorate::codec::{put_bytes, put_varint};
 use quorate::crdt::doc::{Doc, Held, Key, Place, Shape};
-use quorate::crdt::{Delta, Dot, LiveEvent, Path, Record, ReplicaId, Replicated, VersionVector};
+use quorate::crdt::{Delta, Dot, LiveEvent, Path, ReplicaId, Replicated, Tombstone, VersionVector};
 use quorate::{Micros, NodeId, Random};
 
 use super::super::marks::model::attribute;
@@ -66,7 +66,7 @@ fn crowd(base: &Doc, nodes: impl Iterator<Item = usize>, edit: impl Fn(&mut Doc,
         let delta = author.delta_since(base.context()).unwrap();
         all.upto.join(&delta.upto);
         all.live.extend(delta.live);
-        all.records.extend(delta.records);
+        all.tombstones.extend(delta.tombstones);
     }
     all
 }
@@ -301,15 +301,15 @@ pub(super) fn one_large_value_removed_by_many(n: usize) -> Case {
         .put(NOW, &map, Key::Name("k"), Held::Bytes(&vec![7; 20 * n]))
         .unwrap();
     let mut client = copy(&server, 2);
-    let removal = |counter| Record {
+    let removal = |counter| Tombstone {
         dot: Dot::new(replica(2), counter),
         path: Path::of(["m", "M", "k"]),
-        kills: Dot::new(replica(1), 1).into(),
+        removes: Dot::new(replica(1), 1).into(),
         at: NOW,
     };
     let mut delta = client.delta_since(server.context()).unwrap();
     delta.upto.raise(replica(2), n as u64);
-    delta.records = (1..=n as u64).map(removal).collect();
+    delta.tombstones = (1..=n as u64).map(removal).collect();
     client = copy(&server, 3);
     client.apply(&delta).unwrap();
     upload(server, &client)
@@ -453,10 +453,10 @@ pub(super) fn typing_and_deleting(n: usize) -> Case {
 }
 
 pub(super) fn a_tombstone_of_many_dots(n: usize) -> Case {
-    let removal = Record {
+    let removal = Tombstone {
         dot: Dot::new(replica(2), n as u64 + 1),
         path: Path::of(["m", "M"]),
-        kills: (1..=n as u64)
+        removes: (1..=n as u64)
             .map(|counter| Dot::new(replica(2), counter))
             .collect(),
         at: NOW,
@@ -466,7 +466,7 @@ pub(super) fn a_tombstone_of_many_dots(n: usize) -> Case {
         doc(1),
         &Delta {
             upto,
-            records: vec![removal],
+            tombstones: vec![removal],
             ..Delta::default()
         },
     )
@@ -489,13 +489,13 @@ pub(super) fn overwrites_of_a_long_key(n: usize) -> Case {
     (0..2).for_each(|_| set(&mut client, &top("m", Shape::Map), &key));
     let mut delta = client.delta_since(&VersionVector::new()).unwrap();
     let path = delta.live.remove(0).path;
-    let overwrite = |counter| Record {
+    let overwrite = |counter| Tombstone {
         dot: Dot::new(replica(2), counter),
         path: path.clone(),
-        kills: Dot::new(replica(2), counter - 1).into(),
+        removes: Dot::new(replica(2), counter - 1).into(),
         at: NOW,
     };
-    delta.records = (2..=n as u64).map(overwrite).collect();
+    delta.tombstones = (2..=n as u64).map(overwrite).collect();
     delta.upto.raise(replica(2), n as u64);
     send(doc(1), &delta)
 }

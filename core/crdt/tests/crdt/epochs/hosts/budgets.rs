@@ -27,7 +27,7 @@ pub(super) fn check(
             "{held} bytes and {kept} records under a budget of {budget}"
         );
     }
-    let brings_a_floor = |change: &Change| {
+    let brings_a_horizon = |change: &Change| {
         matches!(
             change,
             Change::Full(_) | Change::Entered { .. } | Change::Readmitted { .. }
@@ -36,11 +36,11 @@ pub(super) fn check(
     let persist = effects.persist.iter();
     if persist
         .flat_map(|persist| &persist.changes)
-        .any(brings_a_floor)
+        .any(brings_a_horizon)
     {
         return;
     }
-    let new = ledger.killers(store) - ledger.killers(before);
+    let new = ledger.removers(store) - ledger.removers(before);
     let forgotten = before.journal_len() + new - store.journal_len();
     let reported = effects
         .pruned
@@ -53,7 +53,7 @@ pub(super) fn check(
     let is_owed = forgotten > 0 && store.table().is_managed();
     assert_eq!(effects.certificate.is_some(), is_owed);
     if let Some(certificate) = &effects.certificate {
-        check_ranges(certificate, before.floor(), store.floor());
+        check_ranges(certificate, before.horizon(), store.horizon());
     }
 }
 

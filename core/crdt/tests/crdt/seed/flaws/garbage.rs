@@ -107,9 +107,9 @@ fn pruning_only_lasts_if_all_prune_together() {
     forget_all(&mut left, Micros(3));
     left.merge(&unpruned).unwrap();
     left.apply_full(&unpruned.full_state()).unwrap();
-    assert_eq!(unpruned.store().journal().count(), 100);
+    assert_eq!(unpruned.store().tombstones().count(), 100);
     assert_eq!(
-        left.store().journal().count(),
+        left.store().tombstones().count(),
         0,
         "forgotten once is forgotten"
     );
@@ -216,7 +216,7 @@ fn the_maximum_is_never_read() {
 
     let report = set.prune(MINUTE, &at_most_one);
     assert_eq!(report.tags_removed, 9);
-    assert_eq!(set.store().journal().count(), 1);
+    assert_eq!(set.store().tombstones().count(), 1);
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn forget_all(set: &mut OrSet<String>, now: Micros) {
         ..PruneOptions::default()
     };
     set.prune(now, &everything);
-    assert_eq!(set.store().journal().count(), 0);
+    assert_eq!(set.store().tombstones().count(), 0);
 }
 
 /// Both learn what the other has, by delta where there is one and by full state otherwise.

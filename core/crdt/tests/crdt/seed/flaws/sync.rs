@@ -62,5 +62,5 @@ fn every_element_is_sent_once() {
     right.apply(&delta).unwrap();
     assert_eq!(right.len(), items);
     let nothing = left.delta_since(right.context()).unwrap();
-    assert!(nothing.live.is_empty() && nothing.records.is_empty());
+    assert!(nothing.live.is_empty() && nothing.tombstones.is_empty());
 }

@@ -136,7 +136,7 @@ impl Subject for EwFlag {
     }
 
     fn check(&self, seen: &Seen<'_, Raise>) {
-        let left = seen.survivors(|killer, _| *killer == Raise::Disable);
+        let left = seen.survivors(|remover, _| *remover == Raise::Disable);
         let is_up = left.iter().any(|done| done.op == Raise::Enable);
         assert_eq!(self.is_enabled(), is_up);
         let newest = seen.survivors(|_, victim| *victim == Raise::Enable);
@@ -186,7 +186,7 @@ impl Subject for OrSet<u32> {
     }
 
     fn check(&self, seen: &Seen<'_, Change>) {
-        let removes = |killer: &Change, victim: &Change| match (killer, victim) {
+        let removes = |remover: &Change, victim: &Change| match (remover, victim) {
             (Change::Remove(removed), Change::Add(added)) => removed == added,
             (Change::Clear, Change::Add(_)) => true,
             _ => false,
@@ -200,8 +200,8 @@ impl Subject for OrSet<u32> {
         assert!(self.iter().eq(expected.iter().copied()), "add wins");
         assert_eq!(self.len(), expected.len());
         assert_eq!(self.is_empty(), expected.is_empty());
-        let newest = seen.survivors(|killer, victim| {
-            removes(killer, victim) || matches!(killer, Change::Add(_)) && killer == victim
+        let newest = seen.survivors(|remover, victim| {
+            removes(remover, victim) || matches!(remover, Change::Add(_)) && remover == victim
         });
         for element in 0..3 {
             assert_eq!(self.contains(&element), expected.contains(&element));

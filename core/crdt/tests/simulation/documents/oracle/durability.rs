@@ -153,7 +153,7 @@ impl Ledger {
         let lost = before
             .writes()
             .find(is_lost)
-            .filter(|_| before.version.covers(&after.floor));
+            .filter(|_| before.version.covers(&after.horizon));
         Property::Durability.require(lost.is_none(), || {
             format!(
                 "the server no longer has {:?}",

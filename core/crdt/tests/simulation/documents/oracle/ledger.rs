@@ -94,7 +94,7 @@ pub(super) struct Ledger {
 pub(in super::super) struct View {
     pub(super) version: VersionVector,
     /// The pruning horizon.
-    pub(super) floor: VersionVector,
+    pub(super) horizon: VersionVector,
     /// By write: whether the document holds it.
     pub(super) held: Vec<bool>,
     /// What it shows for each counter.
@@ -181,7 +181,7 @@ impl Ledger {
             )?);
         }
         let (version, mut held) = (doc.context().clone(), vec![false; self.records.len()]);
-        self.pruned.join(doc.store().floor());
+        self.pruned.join(doc.store().horizon());
         for id in ids {
             held[id] = true;
         }
@@ -198,7 +198,7 @@ impl Ledger {
         Ok(View {
             counts: self.counters.keys().map(count).collect(),
             changes: self.changes.iter().map(has).collect(),
-            floor: doc.store().floor().clone(),
+            horizon: doc.store().horizon().clone(),
             version,
             held,
         })

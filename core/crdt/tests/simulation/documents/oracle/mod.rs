@@ -133,7 +133,7 @@ impl Oracle {
     ) -> Verdict<bool> {
         if doc.revision() == witness.revision {
             // Pruning makes no new revision.
-            self.ledger.pruned.join(doc.store().floor());
+            self.ledger.pruned.join(doc.store().horizon());
             if let Call::Edit(edit) = call {
                 self.ledger
                     .check_edit(edit, &witness.view, &witness.view, None)?;

@@ -1,8 +1,7 @@
-//! The journal: all tombstones of a store, sorted by dot.
+//! All tombstones of a store, sorted by dot.
 //!
 //! Each author has its own list, called a *row*. Tombstones arrive in counter order and leave in the same order,
-//! because pruning always removes a prefix of the row. A [`Record`] is one tombstone, and its `kills` are the dots that
-//! it removes.
+//! because pruning always removes a prefix of the row.
 
 use core::mem;
 
@@ -12,18 +11,18 @@ use super::blocks::Blocks;
 use crate::collections::by_replica::add_rows;
 use crate::collections::stepwise::stepwise;
 use crate::version_vector::position;
-use crate::{Dot, Record, ReplicaId, VersionVector};
+use crate::{Dot, ReplicaId, Tombstone, VersionVector};
 
 /// The tombstones that have not been pruned.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Journal {
+pub(super) struct Tombstones {
     /// Each author's tombstones, sorted by author. No row is empty.
     rows: Vec<(ReplicaId, Blocks)>,
     len: usize,
     bytes: usize,
 }
 
-impl Journal {
+impl Tombstones {
     pub(super) fn len(&self) -> usize {
         self.len
     }
@@ -35,7 +34,7 @@ impl Journal {
     }
 
     /// Returns all tombstones, sorted by dot.
-    pub(super) fn iter(&self) -> impl Iterator<Item = &Record> + Clone + '_ {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Tombstone> + Clone + '_ {
         stepwise(self.rows.iter().flat_map(|(_, row)| row.iter()))
     }
 
@@ -44,28 +43,28 @@ impl Journal {
         &self,
         replica: ReplicaId,
         since: u64,
-    ) -> impl Iterator<Item = &Record> + Clone + '_ {
+    ) -> impl Iterator<Item = &Tombstone> + Clone + '_ {
         let row = self.row(replica).ok().map(|index| &self.rows[index].1);
         stepwise(row.into_iter().flat_map(move |row| row.above(since)))
     }
 
     /// Returns the tombstone that the event `dot` left.
-    pub(super) fn get(&self, dot: Dot) -> Option<&Record> {
+    pub(super) fn get(&self, dot: Dot) -> Option<&Tombstone> {
         let row = &self.rows[self.row(dot.replica).ok()?].1;
-        let record = row.first_above(dot.counter.checked_sub(1)?);
-        record.filter(|record| record.dot == dot)
+        let tombstone = row.first_above(dot.counter.checked_sub(1)?);
+        tombstone.filter(|tombstone| tombstone.dot == dot)
     }
 
     /// Returns a recent tombstone that removes `dot`, or `None` if there is no recent one.
     ///
     /// Searches the last 64 events of each author first, and then the last 2,048. `context` is the store's version
     /// vector, which gives each author's last counter.
-    pub(super) fn recent_removal(&self, dot: Dot, context: &VersionVector) -> Option<&Record> {
+    pub(super) fn recent_removal(&self, dot: Dot, context: &VersionVector) -> Option<&Tombstone> {
         for &events in &[64, 2_048] {
             for &(replica, _) in &self.rows {
-                for record in self.above(replica, context.get(replica).saturating_sub(events)) {
-                    if record.kills.binary_search(&dot).is_ok() {
-                        return Some(record);
+                for tombstone in self.above(replica, context.get(replica).saturating_sub(events)) {
+                    if tombstone.removes.binary_search(&dot).is_ok() {
+                        return Some(tombstone);
                     }
                 }
             }
@@ -74,39 +73,39 @@ impl Journal {
     }
 
     /// Appends a tombstone. Its counter must be greater than every counter in its author's row.
-    pub(super) fn push(&mut self, record: Record) {
-        let index = self.row_or_new(record.dot.replica);
+    pub(super) fn push(&mut self, tombstone: Tombstone) {
+        let index = self.row_or_new(tombstone.dot.replica);
         self.len += 1;
-        self.bytes += bytes(&record);
-        self.rows[index].1.push(record);
+        self.bytes += bytes(&tombstone);
+        self.rows[index].1.push(tombstone);
     }
 
     /// Removes and returns the newest tombstone of `replica`.
-    pub(super) fn pop(&mut self, replica: ReplicaId) -> Option<Record> {
+    pub(super) fn pop(&mut self, replica: ReplicaId) -> Option<Tombstone> {
         let index = self.row(replica).ok()?;
-        let record = self.rows[index].1.pop()?;
+        let tombstone = self.rows[index].1.pop()?;
         if self.rows[index].1.is_empty() {
             self.rows.remove(index);
         }
         self.len -= 1;
-        self.bytes -= bytes(&record);
-        Some(record)
+        self.bytes -= bytes(&tombstone);
+        Some(tombstone)
     }
 
     /// Appends copies of tombstones, like [`push`](Self::push). Consecutive tombstones of one author share a row
     /// lookup.
-    pub(super) fn extend<'a>(&mut self, records: impl Iterator<Item = &'a Record> + Clone) {
-        let replicas = &mut records.clone().map(|record| record.dot.replica);
+    pub(super) fn extend<'a>(&mut self, tombstones: impl Iterator<Item = &'a Tombstone> + Clone) {
+        let replicas = &mut tombstones.clone().map(|tombstone| tombstone.dot.replica);
         add_rows(&mut self.rows, replicas);
-        let mut records = records.peekable();
-        while let Some(first) = records.peek() {
+        let mut tombstones = tombstones.peekable();
+        while let Some(first) = tombstones.peek() {
             let replica = first.dot.replica;
             let index = self.row_or_new(replica);
             let row = &mut self.rows[index].1;
-            while let Some(record) = records.next_if(|next| next.dot.replica == replica) {
+            while let Some(tombstone) = tombstones.next_if(|next| next.dot.replica == replica) {
                 self.len += 1;
-                self.bytes += bytes(record);
-                row.push(record.clone());
+                self.bytes += bytes(tombstone);
+                row.push(tombstone.clone());
             }
         }
     }
@@ -120,9 +119,9 @@ impl Journal {
         let theirs = &other.rows[theirs].1;
         if theirs.first_above(since).is_some() {
             let index = self.row_or_new(replica);
-            self.rows[index].1.extend_above(theirs, since, |record| {
+            self.rows[index].1.extend_above(theirs, since, |tombstone| {
                 self.len += 1;
-                self.bytes += bytes(record);
+                self.bytes += bytes(tombstone);
             });
         }
     }
@@ -132,9 +131,9 @@ impl Journal {
     pub(super) fn prune(&mut self, upto: &dyn Fn(ReplicaId) -> Option<u64>) {
         self.rows.retain_mut(|(replica, row)| {
             if let Some(upto) = upto(*replica) {
-                row.prune(upto, |record| {
+                row.prune(upto, |tombstone| {
                     self.len -= 1;
-                    self.bytes -= bytes(record);
+                    self.bytes -= bytes(tombstone);
                 });
             }
             !row.is_empty()
@@ -153,22 +152,22 @@ impl Journal {
     }
 }
 
-impl PartialEq for Journal {
+impl PartialEq for Tombstones {
     fn eq(&self, other: &Self) -> bool {
         self.len == other.len && self.iter().eq(other.iter())
     }
 }
 
-impl Eq for Journal {}
+impl Eq for Tombstones {}
 
 /// Returns the size of a tombstone in bytes.
-pub(super) fn bytes(record: &Record) -> usize {
-    let dots = match record.kills.len() {
+pub(super) fn bytes(tombstone: &Tombstone) -> usize {
+    let dots = match tombstone.removes.len() {
         // A single dot is stored inline, so `TOMBSTONE_BYTES` already counts it.
         1 => 0,
         many => many * mem::size_of::<Dot>(),
     };
-    TOMBSTONE_BYTES + record.path.as_bytes().len() + dots
+    TOMBSTONE_BYTES + tombstone.path.as_bytes().len() + dots
 }
 
 /// The fixed size of a tombstone on a 64-bit machine. All platforms count this size, so that a limit on the store's
