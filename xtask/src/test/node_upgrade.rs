@@ -1,11 +1,11 @@
-//! Runs the tests of `quorate-node` with TLS, and starts their drill on processes of earlier releases.
+//! Runs the tests of `quorate-node` with TLS, and starts their drill on processes of the oldest supported release.
 
 use super::context::{Context, Ran, before_counting};
 use crate::counts::Counts;
 use crate::process;
 
-/// The commits of versions 0.2.0 and 0.3.0.
-const RELEASES: [&str; 2] = ["4ff385a6", "e60f87ff"];
+/// The commit of version 0.7.0.
+const RELEASE: &str = "6014f79b";
 
 /// The test program of a release also serves as its node process.
 const SCRIPT: &str = r#"set -e
@@ -19,17 +19,13 @@ export QUORATE_RELEASED_NODE
 cargo test --locked --package=quorate-node --features=tls --test=node"#;
 
 pub(super) fn run(context: &Context) -> Ran {
-    let mut counts = Counts::default();
-    for commit in RELEASES {
-        let directory = context.workspace.target().join("released-node");
-        let mut shell = context.in_background("sh");
-        shell
-            .args(["-c", SCRIPT])
-            .current_dir(context.workspace.root())
-            .env("COMMIT", commit)
-            .env("RELEASED", directory.join(commit));
-        process::run(&mut shell).map_err(before_counting)?;
-        counts += Counts::one(true);
-    }
-    Ok(counts)
+    let directory = context.workspace.target().join("released-node");
+    let mut shell = context.in_background("sh");
+    shell
+        .args(["-c", SCRIPT])
+        .current_dir(context.workspace.root())
+        .env("COMMIT", RELEASE)
+        .env("RELEASED", directory.join(RELEASE));
+    process::run(&mut shell).map_err(before_counting)?;
+    Ok(Counts::one(true))
 }
