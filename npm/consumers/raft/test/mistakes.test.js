@@ -163,24 +163,19 @@ test("a node warns before its certificate expires", LIMIT, async (t) => {
   await nodes.warning(/expires in 48 hours/);
 });
 
-test("a second parameter of `apply` keeps its default, unless it is the context", LIMIT, async (t) => {
+test("a second parameter of `apply` with a default needs `usesContext`", LIMIT, async (t) => {
   const state = { count: 7 };
-  const destructuring = (_, c = {}) => {
-    const { position } = c;
-    c.log?.();
-    return position;
-  };
-  for (const [apply, expected] of [
-    [(_, s = state) => s.count, 7],
-    [({ a = 1, b = 2 }, factor = 2) => (a + b) * factor, 6],
-    [(_, context = state) => context.position, 0],
-    [(_, context = {}) => context["position"], 0],
-    [(_, { position } = {}) => position, 0],
-    [destructuring, 0],
+  const nodes = await Nodes.start(t, 1);
+  await nodes.all[0].close();
+  for (const apply of [
+    (_, s = state) => s.count,
+    ({ a = 1, b = 2 }, factor = 2) => (a + b) * factor,
+    (_, context = {}) => context.position,
+    (_, { position } = {}) => position,
+    (_ /* ) */, s = state) => s.count,
   ]) {
-    const nodes = await Nodes.start(t, 1, { machine: { ...counter(), apply } });
-    assert.equal(await nodes.all[0].propose({}), expected);
-    await nodes.warning(/second parameter.*usesContext/);
+    const opened = nodes.open(1, { machine: { ...counter(), apply } });
+    await assert.rejects(opened, { code: "bad-argument", message: /must set `usesContext`/ });
   }
 });
 
@@ -190,6 +185,8 @@ test("`usesContext` decides whatever the source of `apply` says", LIMIT, async (
     [false, (_, player = state) => player.position, 7],
     [true, (_, s = state) => s.count ?? 0, 0],
     [undefined, (...all) => all[1].position, 0],
+    [undefined, ({ a = 1, b = 2 }) => a + b, 3],
+    [undefined, (_, { position }, offset = 1) => position + offset, 1],
   ]) {
     const { all } = await Nodes.start(t, 1, { machine: { ...counter(), apply, usesContext }, warn: assert.fail });
     assert.equal(await all[0].propose({}), expected);

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 
 import { QuorateError } from "../../error.js";
 import { checkSeed } from "../../quorate_host.js";
-import { execute, isError, requireChunk, requireMethods } from "./commands.js";
+import { execute, isError, requireChunk, requireMachine } from "./commands.js";
 import { loadHost } from "./module.js";
 import { refuse } from "./options.js";
 
@@ -46,7 +46,7 @@ function seedRange(options) {
   const { machine, commands, seeds = 100 } = options;
   refuse(typeof machine !== "function", "options.machine must be a function that returns a new state machine");
   refuse(typeof commands !== "function", "options.commands must be a function that returns a command");
-  requireMethods(machine(), "the result of options.machine");
+  requireMachine(machine(), "the result of options.machine");
   const [from, to] = Array.isArray(seeds) ? seeds : [0, seeds];
   const isRange = Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
   refuse(!isRange, "options.seeds must be a number of seeds, or [from, to] with `from` less than `to`");

@@ -1,7 +1,7 @@
 // What `RaftNode` and `checkMachine` ask of a state machine, and how both execute a command.
 
 import { QuorateError } from "../../error.js";
-import { getsContext } from "./second-parameter.js";
+import { hasDefaultParameter } from "./default-parameter.js";
 
 /**
  * Where and when a command is executed. It is the same on every node, also after a restart.
@@ -10,7 +10,7 @@ import { getsContext } from "./second-parameter.js";
  * @property {number} index The index of the log entry. Concurrent commands can share an entry.
  * @property {number} position The position of the command in its entry, from 0.
  * @property {import("../../types.js").Micros} time The leader's time since the Unix epoch. It never goes back, and is 0
- *   while the group has members of version 0.2.0 or earlier.
+ *   for the commands in a log that precede the ID of the group, as those of Quorate 0.2.0 do.
  */
 /**
  * The state machine to replicate. All methods must be synchronous, and `apply` must be deterministic.
@@ -20,8 +20,8 @@ import { getsContext } from "./second-parameter.js";
  * @property {Apply<Command, Result>} apply Executes a command. Commands and results are JSON values. To reject
  *   a command, throw deterministically before you change the state. If your storage fails, throw a `QuorateError`
  *   with the code `storage-failed`, which stops this node.
- * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. Without it, the node
- *   guesses from the source of an `apply` whose second parameter has a default.
+ * @property {boolean} [usesContext] Whether `apply` gets the context as its second argument. It does by default.
+ *   You must set this if the second parameter has a default value.
  * @property {() => Uint8Array} snapshot Serializes the whole state.
  * @property {(state: Uint8Array) => void} restore Replaces the state with a snapshot.
  */
@@ -54,12 +54,13 @@ export const ASYNCHRONOUS = "`machine.apply` must not be asynchronous";
 /**
  * Executes a command, and returns an `Answer` as JSON.
  *
- * @param {{ apply: Apply<any, unknown> }} machine @param {unknown} command @param {ApplyContext} context
+ * @param {{ apply: Apply<any, unknown>, usesContext?: boolean }} machine
+ * @param {unknown} command @param {ApplyContext} context
  */
 export function execute(machine, command, context) {
   let executed;
   try {
-    const value = getsContext(machine) ? machine.apply(command, context) : machine.apply(command);
+    const value = machine.usesContext === false ? machine.apply(command) : machine.apply(command, context);
     executed = true;
     if (value instanceof Promise) throw new Error(ASYNCHRONOUS);
     return JSON.stringify({ value });
@@ -75,11 +76,20 @@ export function isError(answer) {
   return answer.startsWith('{"error"');
 }
 
-/** Throws unless `machine` has the methods of a state machine. @param {unknown} machine @param {string} name */
-export function requireMethods(machine, name) {
+/** Throws unless `machine` is a state machine. @param {unknown} machine @param {string} name */
+export function requireMachine(machine, name) {
   const methods = "snapshotStream" in Object(machine) ? ["snapshotStream", "restoreStream"] : ["snapshot", "restore"];
   const missing = ["apply", ...methods].find((method) => typeof Object(machine)[method] !== "function");
   if (missing) throw new QuorateError("bad-argument", `${name} must have a method \`${missing}\``);
+  const { apply, usesContext } = Object(machine);
+  if (typeof usesContext !== "boolean" && hasDefaultParameter(apply)) {
+    throw new QuorateError(
+      "bad-argument",
+      `${name} must set \`usesContext\`, because the second parameter of its \`apply\` has a default value. ` +
+        "Set it to true to pass the context there, or to false to keep the default. " +
+        "If the group has run with Quorate 0.7.0, choose what its warning reported, or the nodes will diverge.",
+    );
+  }
 }
 
 /** Throws unless a state machine may put `chunk` into its snapshot. @param {unknown} chunk */

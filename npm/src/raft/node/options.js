@@ -1,8 +1,7 @@
 // What a node is told when it starts.
 
 import { QuorateError } from "../../error.js";
-import { requireMethods } from "./commands.js";
-import { warningAboutGuess } from "./second-parameter.js";
+import { requireMachine } from "./commands.js";
 
 /**
  * @template Command, Result
@@ -99,9 +98,7 @@ export function checked(options) {
   requireVersion(version, "options.version");
   const isMode = isWhole(fileMode) && fileMode >= 0o600 && fileMode <= 0o777;
   refuse(!isMode, "options.fileMode must let the owner read and write, as 0o640 does");
-  requireMethods(machine, "options.machine");
-  const warning = warningAboutGuess(machine);
-  if (warning) all.warn(warning);
+  requireMachine(machine, "options.machine");
   for (const key of /** @type {const} */ (["port", "timeout", "electionTimeout", "snapshotBytes"])) {
     if (key === "timeout" && all.timeout === Infinity) continue;
     refuse(!isWhole(all[key]), `options.${key} must be a whole number, not ${all[key]}`);
