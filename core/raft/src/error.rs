@@ -250,13 +250,6 @@ pub enum StepError {
     /// This node cannot campaign, because it is a learner or a witness, was removed, or is installing a snapshot.
     #[error("this node is not eligible to lead")]
     NotElectable,
-    /// A deprecated error that is never returned. It remains so that existing `match` expressions compile.
-    #[error("membership change {index} is committed but not applied")]
-    #[deprecated(since = "0.1.0", note = "never returned; see `MembershipPending`")]
-    ChangeUnapplied {
-        /// The log index of the membership change.
-        index: u64,
-    },
     /// This node cannot campaign or forget the leader until the leader's lease expires.
     #[error("cannot campaign until the leader's lease ends at {until} s")]
     LeaseHeld {

@@ -161,6 +161,7 @@ mod membership;
 mod message;
 mod progress;
 mod quiesce;
+// The simulator and its page use `majority`.
 #[doc(hidden)]
 pub mod quorum;
 mod reads;

@@ -21,7 +21,7 @@ pub const fn majority(voters: usize) -> usize {
 /// # Panics
 ///
 /// If `values` is empty.
-pub fn reached_by_majority(values: &mut [u64]) -> u64 {
+fn reached_by_majority(values: &mut [u64]) -> u64 {
     values.sort_unstable();
     values[values.len() - majority(values.len())]
 }
@@ -51,7 +51,7 @@ impl AsMut<[u64]> for VoterValues {
 /// 6).
 ///
 /// An empty set is ignored, as in a configuration that is not joint. If both sets are empty, the result is zero.
-pub fn reached_by_both(incoming: &mut [u64], outgoing: &mut [u64]) -> u64 {
+pub(super) fn reached_by_both(incoming: &mut [u64], outgoing: &mut [u64]) -> u64 {
     match (incoming.is_empty(), outgoing.is_empty()) {
         (true, true) => 0,
         (false, true) => reached_by_majority(incoming),
@@ -62,7 +62,7 @@ pub fn reached_by_both(incoming: &mut [u64], outgoing: &mut [u64]) -> u64 {
 
 /// The status of an election: undecided, won or lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tally {
+pub(super) enum Tally {
     /// The election is undecided until more voters reply.
     Open,
     /// A majority of the voters granted their vote.
@@ -73,7 +73,7 @@ pub enum Tally {
 
 /// Returns the status of an election, given the numbers of voters, granted votes and refusals. An election without
 /// voters is lost.
-pub const fn tally(voters: usize, granted: usize, refused: usize) -> Tally {
+const fn tally(voters: usize, granted: usize, refused: usize) -> Tally {
     let needed = majority(voters);
     if granted >= needed {
         Tally::Won
@@ -88,7 +88,7 @@ pub const fn tally(voters: usize, granted: usize, refused: usize) -> Tally {
 ///
 /// Both sets must have voters, because the [`tally`] of an empty set is [`Tally::Lost`]. If one set might be empty, use
 /// [`tally_halves`].
-pub const fn tally_both(incoming: Tally, outgoing: Tally) -> Tally {
+const fn tally_both(incoming: Tally, outgoing: Tally) -> Tally {
     match (incoming, outgoing) {
         (Tally::Won, Tally::Won) => Tally::Won,
         (Tally::Lost, _) | (_, Tally::Lost) => Tally::Lost,
@@ -98,28 +98,19 @@ pub const fn tally_both(incoming: Tally, outgoing: Tally) -> Tally {
 
 /// The vote counts in one voter set (the old or the new) of a configuration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Half {
+pub(super) struct Half {
     /// The number of voters in the set.
-    pub voters: usize,
+    pub(super) voters: usize,
     /// The number of voters that granted their vote.
-    pub granted: usize,
+    pub(super) granted: usize,
     /// The number of voters that refused their vote.
-    pub refused: usize,
+    pub(super) refused: usize,
 }
 
 /// Returns the status of an election, given the vote counts of the new and the old voter set.
 ///
 /// An empty set is ignored, as in a configuration that is not joint. If both sets are empty, the election is lost.
-///
-/// ```
-/// use quorate::raft::quorum::{Half, Tally, tally_halves};
-///
-/// let incoming = Half { voters: 3, granted: 2, refused: 0 };
-/// assert_eq!(tally_halves(incoming, Half::default()), Tally::Won);
-/// let outgoing = Half { voters: 2, granted: 1, refused: 0 };
-/// assert_eq!(tally_halves(incoming, outgoing), Tally::Open);
-/// ```
-pub const fn tally_halves(incoming: Half, outgoing: Half) -> Tally {
+pub(super) const fn tally_halves(incoming: Half, outgoing: Half) -> Tally {
     let (new, old) = (incoming.tally(), outgoing.tally());
     match (incoming.voters, outgoing.voters) {
         (0, _) => old,

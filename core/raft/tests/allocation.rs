@@ -1,4 +1,4 @@
-//! What a group of Raft nodes takes from the allocator: nothing to stay alive, nothing to replicate
+//! The allocations of a group of Raft nodes: nothing to stay alive, nothing to replicate
 //! but the entries, and a bounded number of bytes for each of those.
 //!
 //! Alone in its program, because the count is of the whole process.

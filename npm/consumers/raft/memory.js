@@ -28,7 +28,7 @@ export class Member {
   }
 }
 
-/** Delivers messages until none is under way. */
+/** Delivers messages until none is in flight. */
 export function settle(members, now) {
   for (let sent = [true]; sent.length > 0; ) {
     sent = [...members.values()].flatMap((member) => member.sent.splice(0));

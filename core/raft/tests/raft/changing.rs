@@ -144,7 +144,7 @@ fn compact(cluster: &mut Cluster, random: &mut Random, id: NodeId) -> Result<Eff
     cluster.compact(id, index.saturating_sub(random.below(4)))
 }
 
-/// The host tells how the sending of every snapshot that is under way ended. How many those are.
+/// The host tells how the sending of every snapshot that is in flight ended. How many those are.
 fn report_snapshots(
     cluster: &mut Cluster,
     id: NodeId,
@@ -180,7 +180,7 @@ pub(crate) fn heal(cluster: &mut Cluster, what: &str) {
         let to = n(0);
         cluster.input(id, Input::TransferLeadership { to }).ok();
     }
-    // The hosts tell what became of the snapshots that were under way: nothing.
+    // The hosts tell what became of the snapshots that were in flight: nothing.
     for _ in 0..3 {
         cluster.run(Micros::from_secs(2));
         for id in cluster.leaders() {

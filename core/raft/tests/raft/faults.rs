@@ -1,4 +1,4 @@
-//! What happens to a group by chance: messages are lost, repeated and reordered, links are cut, nodes
+//! Random faults: messages are lost, repeated and reordered, links are cut, nodes
 //! crash in the middle of a write and come back.
 
 use quorate::raft::{Input, Message};

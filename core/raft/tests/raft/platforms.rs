@@ -1,4 +1,4 @@
-//! What has to come out the same natively, in Node and in a browser.
+//! Results that must be the same natively, in Node and in a browser.
 
 use super::{changing, test};
 

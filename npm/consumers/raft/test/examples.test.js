@@ -50,8 +50,8 @@ test("the example service counts on every node", LIMIT, async (t) => {
   const env = { ...process.env, RAFT_PORTS: (await freePorts(3)).join(" "), HTTP_PORT: "0" };
   const nodes = ["1", "2", "3"].map((id) => fork(file, [id], { cwd, env, silent: true }));
   t.after(() => Promise.all(nodes.map((node) => [once(node, "exit"), node.kill("SIGKILL")][0])));
-  const doors = await Promise.all(nodes.map((node) => once(createInterface(node.stdout), "line")));
-  const urls = doors.map(([line]) => line.match(/http:\S+/)[0]);
+  const firstLines = await Promise.all(nodes.map((node) => once(createInterface(node.stdout), "line")));
+  const urls = firstLines.map(([line]) => line.match(/http:\S+/)[0]);
   const ask = async (url, method) => (await fetch(url, { method })).text();
   for (const [at, url] of urls.entries()) assert.equal(await ask(url, "POST"), `${at + 1}\n`);
   for (const url of urls) assert.equal(await ask(url, "GET"), "3\n");

@@ -61,15 +61,15 @@ test("a member goes on from its disk, and a new journal says the same as the old
   member.step({ do: "snapshot_taken", index: 4 }, 3_000);
   member.step({ do: "compact", index: 3 }, 3_000);
   const old = new Member({ id: 1 }, Buffer.concat(member.disk));
-  const anew = new Member({ id: 1 }, member.raft.journal());
-  for (const { raft } of [old, anew]) {
+  const restarted = new Member({ id: 1 }, member.raft.journal());
+  for (const { raft } of [old, restarted]) {
     const { term, lastIndex, membership } = raft.status();
     assert.deepEqual([term, lastIndex, membership], [before.term, before.lastIndex, before.membership]);
   }
-  for (const member of [old, anew]) member.step({ do: "campaign" }, 1_000);
+  for (const member of [old, restarted]) member.step({ do: "campaign" }, 1_000);
   // The first entry is one of the kernel. The new journal begins behind the snapshot.
-  assert.deepEqual([old.applied.join(""), anew.applied.join("")], ["abcdef", "def"]);
-  assert.equal(anew.raft.status().snapshotIndex, 4);
+  assert.deepEqual([old.applied.join(""), restarted.applied.join("")], ["abcdef", "def"]);
+  assert.equal(restarted.raft.status().snapshotIndex, 4);
 });
 
 test("the torn end of the last write is told, and damage is an error with its byte", () => {

@@ -1,4 +1,4 @@
-//! Settings and disks that make no sense.
+//! Invalid settings and invalid stored state.
 
 use quorate::raft::{
     Boundary, Config, ConfigError, Entry, EntryKind, Membership, Raft, ReadPolicy, Restored,

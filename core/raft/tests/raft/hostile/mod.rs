@@ -1,4 +1,4 @@
-//! What a node refuses: what no correct node says, and what no host can want.
+//! Invalid messages and inputs, which a node must refuse.
 
 mod arguments;
 mod memberships;

@@ -38,23 +38,19 @@ fn place(error: &StepError) -> usize {
         StepError::NotAProposal { .. } => 20,
         StepError::NotTransferable { .. } => 21,
         StepError::NotElectable => 22,
-        #[expect(deprecated, reason = "the match must be exhaustive")]
-        StepError::ChangeUnapplied { .. } => CHANGE_UNAPPLIED,
-        StepError::LeaseHeld { .. } => 24,
-        StepError::NotIdle => 25,
-        StepError::QuiescedBeyondLog { .. } => 26,
-        StepError::SnapshotOutOfRange { .. } => 27,
-        StepError::CompactsBeyondSnapshot { .. } => 28,
-        StepError::UnknownPeer { .. } => 29,
-        StepError::UnknownIo { .. } => 30,
-        StepError::AppliedOutOfRange { .. } => 31,
+        StepError::LeaseHeld { .. } => 23,
+        StepError::NotIdle => 24,
+        StepError::QuiescedBeyondLog { .. } => 25,
+        StepError::SnapshotOutOfRange { .. } => 26,
+        StepError::CompactsBeyondSnapshot { .. } => 27,
+        StepError::UnknownPeer { .. } => 28,
+        StepError::UnknownIo { .. } => 29,
+        StepError::AppliedOutOfRange { .. } => 30,
     }
 }
 
-/// The place of a variant that is there for programs that match it.
-const CHANGE_UNAPPLIED: usize = 23;
 /// How many places there are.
-const PLACES: usize = 32;
+const PLACES: usize = 31;
 
 /// An input, the node that refuses it, and what that says.
 struct Case {
@@ -103,11 +99,7 @@ fn every_refusal_is_reached_and_reads_well() {
         reached[place(&error)] = true;
     }
     let missed: Vec<_> = (0..PLACES).filter(|place| !reached[*place]).collect();
-    assert_eq!(
-        missed,
-        [CHANGE_UNAPPLIED],
-        "the places of variants that nothing reaches"
-    );
+    assert!(missed.is_empty(), "nothing reaches the variants {missed:?}");
 }
 
 /// An input to a node of the group.

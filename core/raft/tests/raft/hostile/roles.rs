@@ -146,7 +146,7 @@ fn joint_and_removed() -> [Posed; 4] {
         Posed::of("joint leader", &joint, 1),
         Posed::of("joint follower", &joint, 2),
         // What is left of 3 learns that it was removed, as it would by a snapshot or an append that
-        // was under way.
+        // was in flight.
         Posed::of("removed", &group, 3),
         Posed::of("demoted", &group, 2),
     ]

@@ -1,4 +1,4 @@
-//! Messages that make no sense, to nodes in every role.
+//! Invalid messages, sent to nodes in every role.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What a script can tell the world to do.
+//! The commands of a script.
 
 use std::sync::Arc;
 

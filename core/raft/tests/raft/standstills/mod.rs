@@ -1,10 +1,10 @@
-//! While a majority of the voters lives and is connected, one of them leads.
+//! While a majority of the voters is running and connected, one of them leads.
 //!
 //! A change of membership has moments at which the leader knows more than the others. The tests here take every
 //! such moment of small groups, stop the leader there, and wait for another one. Others bring back a voter without
-//! its disk, and upgrade a group node by node.
+//! its disk, and change the membership twice.
 
 mod empty_disk;
 mod moments;
 #[cfg(feature = "mutants")]
-mod upgrade;
+mod two_changes;

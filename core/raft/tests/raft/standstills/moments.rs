@@ -32,7 +32,7 @@ enum End {
     LastWords,
     /// They are lost.
     Silence,
-    /// They are lost, and the others start anew: they have forgotten what is committed.
+    /// They are lost, and the others restart: they have forgotten what is committed.
     Outage,
 }
 

@@ -85,15 +85,15 @@ fn records_make_the_disk_that_they_describe() {
     assert_eq!((all.boundary.index, all.entries.len()), (2, 1));
     assert_eq!(all.hard_state, hard_state(1, 2));
 
-    // A journal that was written anew says the same in fewer records.
-    let anew = [
+    // A journal that was rewritten says the same in fewer records.
+    let rewritten = [
         Record::Compaction(all.boundary),
         Record::Snapshot(all.snapshot.clone()),
         records[4].clone(),
         Record::HardState(all.hard_state),
     ];
     assert_eq!(
-        restored(&anew),
+        restored(&rewritten),
         Restored {
             applied_index: 0,
             ..all

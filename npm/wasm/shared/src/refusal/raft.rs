@@ -39,7 +39,6 @@ impl From<StepError> for QuorateError {
     }
 }
 
-#[expect(deprecated, reason = "the match must cover `ChangeUnapplied`")]
 fn code(error: &StepError) -> Code {
     match error {
         StepError::NoLeader => Code::NoLeader,
@@ -57,7 +56,6 @@ fn code(error: &StepError) -> Code {
         | StepError::Membership(_)
         | StepError::NotTransferable { .. }
         | StepError::NotElectable
-        | StepError::ChangeUnapplied { .. }
         | StepError::LeaseHeld { .. }
         | StepError::NotIdle => Code::ActionRefused,
         // A member that follows the protocol never sends such a message.

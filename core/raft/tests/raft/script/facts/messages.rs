@@ -1,4 +1,4 @@
-//! What can be seen of a message.
+//! The properties of a message that a script can check.
 
 use quorate::raft::{
     Body, Boundary, Cause, EntryKind, MemberChange, MembershipChange, Message, Snapshot,

@@ -1,4 +1,4 @@
-//! What can be seen of a node, its disk and a message, as scripts name it.
+//! The properties of a node, its disk and a message that a script can check.
 //!
 //! A fact is a key and its value: `term 2`, `log 1-3@1 4@2`, or the key alone: `leader`. What a
 //! script expects has to be among the facts.
