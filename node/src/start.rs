@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::machine::{Executor, StateStore, decode, encode_command};
+use quorate_host::machine::{Executor, StateStore};
 use quorate_host::{self as host, OpenError, Options, Stop};
 use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, mpsc, watch};
@@ -40,7 +40,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
     mode: Mode,
     initial: Initial<M>,
 ) -> Result<Shared<M>, StartError> {
-    let options = options::<M>(&config)?;
+    let options = options(&config)?;
     // A wrong certificate must be refused before a restore writes to the directory.
     #[cfg(feature = "tls")]
     let tls = Tls::new(
@@ -135,7 +135,7 @@ pub(crate) async fn start<M: StateStore + Send + 'static>(
     }
 }
 
-fn options<M: StateStore>(config: &Config) -> Result<Options, StartError> {
+fn options(config: &Config) -> Result<Options, StartError> {
     if config
         .secrets
         .iter()
@@ -144,13 +144,7 @@ fn options<M: StateStore>(config: &Config) -> Result<Options, StartError> {
         return Err(StartError::ShortSecret);
     }
     let seed = getrandom::u64().map_err(|error| StartError::System(error.into()))?;
-    let mut options = config.options(seed);
-    options.legacy_command = Some(|bytes| {
-        decode::<M::Command>(bytes)
-            .and_then(|command| encode_command(&command))
-            .map_err(|error| error.to_string())
-    });
-    Ok(options)
+    Ok(config.options(seed))
 }
 
 /// Recovers the directory together with the store, if that is durable.

@@ -7,7 +7,7 @@ use quorate::raft::sessions::{Call, Command};
 use quorate::raft::{Config, Input, MemberChange, Membership, MembershipChange, Raft, Restored};
 use quorate::{Micros, NodeId};
 use quorate_host::Framing;
-use quorate_host::machine::encode_named;
+use quorate_host::machine::encode;
 use serde_json::json;
 
 use crate::common::{folder, json, quorate, refusal};
@@ -32,7 +32,7 @@ fn journal() -> Vec<u8> {
             payload: [&[0; 8], &*call.encode()].concat().into(),
         }
     };
-    let named = encode_named(&BTreeMap::from([(7, String::from("\u{202e}"))])).unwrap();
+    let named = encode(&BTreeMap::from([(7, String::from("\u{202e}"))])).unwrap();
     let change = MembershipChange::one(MemberChange::AddLearner(NodeId(2)));
     let now = Micros::from_secs(1);
     for mut input in [

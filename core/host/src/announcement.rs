@@ -17,15 +17,16 @@ pub struct Announcement {
     pub(crate) group: Option<u64>,
     /// Its applied index if the receiver is its leader, and otherwise 0.
     pub(crate) applied: u64,
-    /// Whether it leads a group that has to keep the formats of version 0.2.0.
-    pub(crate) is_legacy: bool,
+    /// Whether it leads a group without an ID, and has put off proposing one. Only Quorate 0.7.0 does that.
+    pub(crate) postpones_group_id: bool,
     pub(crate) is_saving_snapshot: bool,
     /// Whether its state machine or its disk is so far behind that it wants no more entries.
     pub(crate) is_backlogged: bool,
     /// Whether it has seen the group's version lowered, and has not been restarted since.
     pub(crate) awaits_rollback: bool,
-    /// Its application version and its system clock. Quorate 0.3.0 sends neither.
-    pub(crate) version: Option<u32>,
+    /// Its application version.
+    pub(crate) version: u32,
+    /// Its system clock, once its driver has set that.
     pub(crate) clock: Option<Micros>,
 }
 
@@ -33,11 +34,12 @@ impl Announcement {
     pub(crate) fn encode_into(&self, out: &mut Vec<u8>) {
         let flags = [
             self.group.is_some(),
-            self.is_legacy,
+            self.postpones_group_id,
             self.is_saving_snapshot,
             self.is_backlogged,
             self.awaits_rollback,
-            self.version.is_some(),
+            // The version follows.
+            true,
             self.clock.is_some(),
         ];
         out.push(
@@ -47,9 +49,7 @@ impl Announcement {
         );
         put_varint(out, self.group.unwrap_or(0));
         put_varint(out, self.applied);
-        if let Some(version) = self.version {
-            put_varint(out, version.into());
-        }
+        put_varint(out, self.version.into());
         if let Some(clock) = self.clock {
             put_varint(out, clock.0);
         }
@@ -61,13 +61,13 @@ impl Announcement {
         Ok(Self {
             group: (flags & 1 != 0).then_some(reader.varint()?),
             applied: reader.varint()?,
-            is_legacy: flags & 2 != 0,
+            postpones_group_id: flags & 2 != 0,
             is_saving_snapshot: flags & 4 != 0,
             is_backlogged: flags & 8 != 0,
             awaits_rollback: flags & 16 != 0,
             version: match flags & 32 {
-                0 => None,
-                _ => reader.varint()?.try_into().ok(),
+                0 => 0,
+                _ => reader.varint()?.try_into().unwrap_or(0),
             },
             clock: match flags & 64 {
                 0 => None,

@@ -45,11 +45,7 @@ impl Backup {
 
 impl Stored {
     /// Checks the contents of [`Backup::JOURNAL`]. `snapshots` are the indexes of the snapshot files beside it.
-    ///
-    /// # Errors
-    ///
-    /// If the backup is damaged or incomplete.
-    pub fn read_backup(
+    fn read_backup(
         contents: &[u8],
         snapshots: impl IntoIterator<Item = u64>,
     ) -> Result<Self, OpenError> {

@@ -13,7 +13,7 @@ const FOUNDING: u8 = 4;
 const RAISE_VERSION: u8 = 5;
 const LOWER_VERSION: u8 = 6;
 
-/// A checkpoint closes a session that cannot exist, which has no effect on a node that predates checkpoints.
+/// The entry of a checkpoint. It closes a session that cannot exist, so it does not change the state.
 pub const CHECKPOINT: Command<'static> = Command::Close { session: 1 };
 
 /// A decoded log entry.

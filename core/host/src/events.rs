@@ -27,8 +27,6 @@ pub struct Identity {
     pub disk: DiskId,
     /// A hash of its group's initial voters. A joining node learns it from the leader that adds it.
     pub group: Option<u64>,
-    /// Whether it understands [`Frame::Batch`].
-    pub batches: bool,
 }
 
 /// An event that you pass to [`Node::handle`](crate::Node::handle).

@@ -55,7 +55,7 @@
 //!             node.handle(now, Input::Stored(job.id));
 //!         }
 //!         Some(Output::Task(Task::Apply(batch))) => {
-//!             let echo = |commands: &[u8]| Ok(Execution { replies: commands.to_vec(), digest: None });
+//!             let echo = |commands: &[u8], _| Ok(Execution { replies: commands.to_vec(), digest: None });
 //!             let report: Report = replicated.apply(&batch, echo)?;
 //!             node.handle(now, Input::Report(report));
 //!         }
@@ -91,6 +91,7 @@ extern crate std;
 mod announcement;
 mod backup;
 mod bookmark;
+// `quorate inspect` and the simulation read entries. A driver has no need to.
 #[doc(hidden)]
 pub mod entry;
 mod error;

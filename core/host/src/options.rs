@@ -1,8 +1,5 @@
 //! The settings of a node, and the rules that a mutation test can make it break.
 
-use alloc::string::String;
-use alloc::vec::Vec;
-
 use quorate_base::{Micros, NodeId, Random};
 use quorate_raft::Config;
 
@@ -43,8 +40,6 @@ pub struct Options {
     /// The size of the committed but unapplied entries at which the node asks for no more: 64 MiB by default, and at
     /// least the size of the previous snapshot. A leader keeps as much for a member that is catching up.
     pub max_backlog_bytes: u64,
-    /// Converts each command while the group has members of version 0.2.0.
-    pub legacy_command: Option<Conversion>,
     /// The settings with which `quorate-sim` runs the node.
     #[doc(hidden)]
     pub laboratory: Option<Laboratory>,
@@ -52,8 +47,6 @@ pub struct Options {
     #[cfg(feature = "mutants")]
     pub broken_rule: Option<Rule>,
 }
-
-type Conversion = fn(&[u8]) -> Result<Vec<u8>, String>;
 
 /// The settings of a node in `quorate-sim`. Such a node has no roster and proposes no checkpoints. It has a link to
 /// every peer, with the ID of that peer.
@@ -91,7 +84,6 @@ impl Options {
             max_log_bytes: u64::MAX,
             piece_bytes: 8 << 10,
             max_backlog_bytes: 64 << 20,
-            legacy_command: None,
             laboratory: None,
             #[cfg(feature = "mutants")]
             broken_rule: None,

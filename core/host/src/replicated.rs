@@ -34,7 +34,7 @@ pub struct Context {
     /// The time since the Unix epoch at which the leader received the command. It never goes back, unless a
     /// restore resets it. A minority of wrong clocks can advance it by at most a second.
     ///
-    /// It is zero while the group has members of version 0.2.0.
+    /// It is zero for the commands in a log that precede the ID of the group, as those of Quorate 0.2.0 do.
     pub time: Micros,
 }
 
@@ -113,25 +113,13 @@ impl Default for Replicated {
 }
 
 impl Replicated {
-    /// Applies a batch, and calls `execute` with each [list of commands](crate::Framing) that is not a duplicate.
+    /// Applies a batch. Calls `execute` with each [list of commands](crate::Framing) that is not a duplicate, and with
+    /// the context of its first command.
     ///
     /// # Errors
     ///
     /// If an entry cannot be decoded, or `execute` fails. Stop the node, and discard this table.
     pub fn apply(
-        &mut self,
-        batch: &Batch,
-        mut execute: impl FnMut(&[u8]) -> Result<Execution, String>,
-    ) -> Result<Report, ApplyError> {
-        self.apply_with_context(batch, |commands, _| execute(commands))
-    }
-
-    /// Applies a batch like [`Replicated::apply`], and also passes the context of the first command of each list.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Replicated::apply`].
-    pub fn apply_with_context(
         &mut self,
         batch: &Batch,
         mut execute: impl FnMut(&[u8], Context) -> Result<Execution, String>,

@@ -123,9 +123,6 @@ pub enum Refusal {
     /// The snapshot of a checkpoint could not be written, or could not be read again.
     #[error("the snapshot failed, so the log was kept: {0}")]
     SnapshotFailed(String),
-    /// The command cannot be sent in the encoding of version 0.2.0, which some members still need.
-    #[error("the command cannot be sent until all members are upgraded: {0}")]
-    NeedsUpgrade(String),
     /// Raft rejected the membership change or the leadership transfer.
     #[error(transparent)]
     Invalid(StepError),

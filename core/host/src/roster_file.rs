@@ -1,7 +1,7 @@
 //! The format of `node.json`.
 //!
-//! `id`, `disk` and `peers` are what version 0.1.0 reads. `peers` maps each node to its disk, or to `null` if it was
-//! removed. The other fields came later, and may be missing.
+//! `peers` maps each node to its disk, or to `null` if it was removed. A file of Quorate 0.1.0 has only `id`, `disk`
+//! and `peers`, so every other field may be missing.
 
 use alloc::format;
 use alloc::string::String;
@@ -26,7 +26,7 @@ pub(crate) struct RosterFile {
     pub(crate) removed: Vec<NodeId>,
     /// Whether the journal has ever held a record.
     pub(crate) has_log: bool,
-    /// Whether only the log decides the application version. Quorate 0.3.0 derives it from the profiles.
+    /// Whether only the log decides the application version. Otherwise it is derived from the profiles.
     pub(crate) commits_version: bool,
     /// Whether the last start had a durable state, so that the snapshot may have no file.
     pub(crate) has_durable_state: bool,

@@ -10,7 +10,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use quorate_base::NodeId;
-use quorate_host::machine::{StateStore, decode, encode_named};
+use quorate_host::machine::{StateStore, decode, encode};
 use quorate_host::{Change, Divergence, Input, Refusal, Request, Status, Stop, Uncertainty};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
@@ -53,7 +53,7 @@ impl<M: StateStore> Node<M> {
     /// If no majority answers in time, the queue is full, the command is too large, or the node stops. The command may
     /// still be executed, unless [`Error::had_no_effect`] says otherwise.
     pub async fn propose(&self, command: M::Command) -> Result<M::Reply, Error> {
-        let command = encode_named(&command).map_err(Error::InvalidCommand)?;
+        let command = encode(&command).map_err(Error::InvalidCommand)?;
         self.execute(Request::Propose(command)).await
     }
 
@@ -86,7 +86,7 @@ impl<M: StateStore> Node<M> {
         let request = Request::Call {
             session: session.0,
             sequence,
-            command: encode_named(&command).map_err(Error::InvalidCommand)?,
+            command: encode(&command).map_err(Error::InvalidCommand)?,
         };
         self.execute(request).await
     }

@@ -105,7 +105,6 @@ fn identity(hello: Hello) -> Identity {
         id: NodeId(id),
         disk: DiskId(disk),
         group: (has_group != 0).then_some(group),
-        batches: true,
     }
 }
 
@@ -131,7 +130,6 @@ mod tests {
             id: NodeId(id),
             disk: DiskId(id + 10),
             group,
-            batches: true,
         }
     }
 

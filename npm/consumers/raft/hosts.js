@@ -53,12 +53,12 @@ export class Hosts {
   now = 0;
 
   /** Starts a group of two, and waits until it has its ID and is idle. */
-  static pair(t, { batches = true } = {}) {
+  static pair(t) {
     const hosts = new Hosts();
     t.mock.method(performance, "now", () => hosts.now);
     const [a, b] = (hosts.members = [new Member(1), new Member(2)]);
     hosts.settle();
-    for (const [own, other] of [[a, b], [b, a]]) own.host.connected(own.link, other.id, other.host.disk, batches);
+    for (const [own, other] of [[a, b], [b, a]]) own.host.connected(own.link, other.id, other.host.disk);
     for (; a.host.group === undefined || b.host.group === undefined; hosts.settle()) hosts.now += 10;
     const [leader, follower] = a.host.status().role === "leader" ? [a, b] : [b, a];
     return { hosts, leader, follower };

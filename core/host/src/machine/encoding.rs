@@ -1,6 +1,5 @@
 //! Encodes commands and replies. Each value shows which of the two encodings it has.
 
-use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use std::io;
@@ -30,39 +29,13 @@ impl EncodingError {
 /// Encodes a command or a reply with its field and variant names, and checks that it can be decoded. In the log, a
 /// command that cannot would stop every node. If the type cannot read the names that it writes, they are left out.
 ///
-/// Version 0.2.0 cannot read the result, so set [`Options::legacy_command`](crate::Options::legacy_command).
-///
 /// # Errors
 ///
 /// If the value cannot be encoded, or cannot be decoded again.
-pub fn encode_named<T: Serialize + DeserializeOwned>(value: &T) -> Result<Vec<u8>, EncodingError> {
+pub fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Result<Vec<u8>, EncodingError> {
     let stack = Stack::of_caller();
     let bytes = named(value, stack).map_err(EncodingError::of)?;
     Ok(replacement(value, &bytes, stack)?.unwrap_or(bytes))
-}
-
-/// Encodes a command or a reply without names, as version 0.2.0 did. A changed type can misread the result.
-///
-/// # Errors
-///
-/// If the value's `Serialize` implementation fails.
-pub fn encode<T: Serialize>(value: &T) -> Result<Vec<u8>, EncodingError> {
-    positional::encode(value, Stack::of_caller()).map_err(EncodingError::of)
-}
-
-/// Encodes a command like [`encode`], and checks that it can be decoded.
-///
-/// # Errors
-///
-/// If the command cannot be encoded, or cannot be decoded again.
-pub fn encode_command<T: Serialize + DeserializeOwned>(
-    value: &T,
-) -> Result<Vec<u8>, EncodingError> {
-    let bytes = encode(value)?;
-    match decode::<T>(&bytes) {
-        Ok(_) => Ok(bytes),
-        Err(error) => Err(EncodingError(format!("{error}{}", positional::ATTRIBUTES))),
-    }
 }
 
 /// Decodes a command or a reply in either encoding.
@@ -95,7 +68,10 @@ pub(super) struct EncodedReply {
     pub(super) compared: Vec<u8>,
 }
 
-/// Encodes a reply as its command was encoded, if its type allows that, so that version 0.2.0 can read it.
+/// Encodes a reply as its command was encoded, if its type allows that.
+///
+/// The size of a reply counts against the limits of its session, so every node that replays a command without names
+/// must produce the same reply, whatever its release.
 pub(super) fn encode_reply<T: Serialize + DeserializeOwned>(
     reply: &T,
     command: &[u8],

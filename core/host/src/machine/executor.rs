@@ -97,13 +97,13 @@ impl<M: StateStore> Executor<M> {
     }
 
     /// Makes later snapshots check all names, and omit them if necessary. Returns whether that is a change.
-    #[doc(hidden)]
+    ///
+    /// Call it when [`Executor::check_snapshot`] fails with an [unknown name](super::is_unknown_name).
     pub fn check_names(&mut self) -> bool {
         !core::mem::replace(&mut self.checks_names, true)
     }
 
     /// Returns the application version that the state needs.
-    #[doc(hidden)]
     pub fn version(&self) -> u32 {
         self.sessions.version
     }
@@ -113,32 +113,22 @@ impl<M: StateStore> Executor<M> {
         &self.machine
     }
 
-    /// Performs [`Task::Apply`](crate::Task::Apply).
-    ///
-    /// # Errors
-    ///
-    /// If a command cannot be decoded, the state machine fails or panics, or a reply cannot be encoded.
-    pub fn apply(&mut self, batch: &Batch) -> Result<Report, ApplyError> {
-        self.apply_with_progress(batch, || {})
-    }
-
-    /// Applies a batch like [`Executor::apply`], and calls `executed` after each command, so that you can
+    /// Performs [`Task::Apply`](crate::Task::Apply). Calls `executed` after each command, so that you can
     /// [report progress](crate::Node::report_progress).
     ///
     /// # Errors
     ///
-    /// As for [`Executor::apply`].
-    pub fn apply_with_progress(
+    /// If a command cannot be decoded, the state machine fails or panics, or a reply cannot be encoded.
+    pub fn apply(
         &mut self,
         batch: &Batch,
         mut executed: impl FnMut(),
     ) -> Result<Report, ApplyError> {
         self.is_dirty |= !batch.entries.is_empty();
         let machine = &mut self.machine;
-        self.sessions
-            .apply_with_context(batch, |commands, context| {
-                execute(machine, commands, context, &mut executed)
-            })
+        self.sessions.apply(batch, |commands, context| {
+            execute(machine, commands, context, &mut executed)
+        })
     }
 
     /// Returns a copy for [`Task::Snapshot`](crate::Task::Snapshot), if the state machine supplies one.
@@ -230,7 +220,6 @@ fn execute<M: StateStore>(
 }
 
 /// Returns the message in the payload of a panic.
-#[doc(hidden)]
 pub fn panic_message(payload: &dyn core::any::Any) -> &str {
     let formatted = payload.downcast_ref::<String>().map(String::as_str);
     formatted

@@ -20,9 +20,9 @@ use serde::de::DeserializeOwned;
 use crate::replicated::Context;
 
 pub use cbor::is_unknown_name;
-pub use encoding::{EncodingError, decode, encode, encode_command, encode_named};
+pub use encoding::{EncodingError, decode, encode};
 pub use executor::{Executor, Frozen, panic_message};
-pub use snapshot_file::{HASH_BYTES, verify_snapshot};
+pub use snapshot_file::verify_snapshot;
 pub use stack::STACK_BYTES;
 pub use store::StateStore;
 
@@ -81,7 +81,7 @@ pub trait StateMachine: Default + Snapshot {
 ///
 /// Every type that implements `Serialize` and `Deserialize` has this trait, and a node stores it with its field and
 /// variant names. To choose your own format, implement this trait in place of those two. Do not build that format on
-/// these methods of a serde type, which keep the encoding of version 0.2.0, without names.
+/// these methods of a serde type, which store no names.
 pub trait Snapshot: Sized {
     /// Writes the whole state.
     ///
@@ -97,7 +97,7 @@ pub trait Snapshot: Sized {
     /// If `input` fails, or does not hold a state. The node then stops.
     fn read_snapshot(input: &mut dyn Read) -> io::Result<Self>;
 
-    /// Writes the state of a group whose members all read names.
+    /// Writes the state of a group that has an ID.
     #[doc(hidden)]
     fn write_named(&self, out: &mut dyn Write) -> io::Result<()> {
         self.write_snapshot(out)
@@ -122,14 +122,16 @@ impl<T: Serialize + DeserializeOwned> Snapshot for T {
     }
 
     fn read_snapshot(input: &mut dyn Read) -> io::Result<Self> {
-        positional::read(input, stack::Stack::for_reading()).map_err(|error| match error.raw_os_error() {
-            Some(_) => error,
-            None => io::Error::new(
-                error.kind(),
-                alloc::format!(
-                    "{error}; only the type that wrote a snapshot without names, as of version 0.2.0, can read it"
+        positional::read(input, stack::Stack::for_reading()).map_err(|error| {
+            match error.raw_os_error() {
+                Some(_) => error,
+                None => io::Error::new(
+                    error.kind(),
+                    alloc::format!(
+                        "{error}; only the type that wrote a snapshot without names can read it"
+                    ),
                 ),
-            ),
+            }
         })
     }
 

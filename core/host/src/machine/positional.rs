@@ -1,4 +1,6 @@
-//! The encoding of version 0.2.0: `postcard`, which stores no names.
+//! The encoding without names: `postcard`.
+//!
+//! It is used for types that cannot read the names that they write, and for the data of a group that has no ID yet.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -92,7 +94,7 @@ fn cause(failure: Option<io::Error>, error: postcard::Error) -> io::Error {
 }
 
 const BUFFER_BYTES: usize = 1 << 20;
-pub(super) const ATTRIBUTES: &str =
+const ATTRIBUTES: &str =
     "; check its serde attributes, because `skip_serializing_if`, for example, is not supported";
 
 /// Unlike `postcard::to_io`, this keeps the I/O error, and needs no dynamic call for each byte.

@@ -9,7 +9,7 @@ use super::StateStore;
 use crate::replicated::Replicated;
 
 /// The size of the hash at the start of a snapshot file.
-pub const HASH_BYTES: usize = 32;
+const HASH_BYTES: usize = 32;
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// Checks the hash of a snapshot file, rewinds the file, and returns its size.
@@ -44,7 +44,7 @@ pub(super) fn write(
     match sessions.group() {
         Some(_) if checks_names => state.write_checked_state(&mut out)?,
         Some(_) => state.write_state(&mut out)?,
-        None => state.write_legacy_state(&mut out)?,
+        None => state.write_positional_state(&mut out)?,
     }
     let Hashing(hash, _) = out.into_inner().map_err(io::IntoInnerError::into_error)?;
     let bytes = file.stream_position()?;
@@ -68,9 +68,9 @@ pub(super) fn read<M: StateStore>(
     let sessions = Replicated::decode(&sessions).map_err(invalid)?;
     match (store, sessions.group()) {
         (Some(store), Some(_)) => store.restore_state(&mut input)?,
-        (Some(store), None) => store.restore_legacy_state(&mut input)?,
+        (Some(store), None) => store.restore_positional_state(&mut input)?,
         (None, Some(_)) => M::check_state(&mut input)?,
-        (None, None) => M::check_legacy_state(&mut input)?,
+        (None, None) => M::check_positional_state(&mut input)?,
     }
     if input.read(&mut [0])? > 0 {
         return Err(invalid(

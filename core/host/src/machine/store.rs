@@ -116,21 +116,21 @@ pub trait StateStore: Sized {
         self.write_state(out)
     }
 
-    /// Writes the state of a group that still has the encoding of version 0.2.0.
+    /// Writes the state of a group that has no ID yet. A reader takes such a snapshot to have no names.
     #[doc(hidden)]
-    fn write_legacy_state(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn write_positional_state(&self, out: &mut dyn Write) -> io::Result<()> {
         self.write_state(out)
     }
 
-    /// Restores what `write_legacy_state` wrote.
+    /// Restores what `write_positional_state` wrote.
     #[doc(hidden)]
-    fn restore_legacy_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
+    fn restore_positional_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
         self.restore_state(input)
     }
 
-    /// Checks what `write_legacy_state` wrote.
+    /// Checks what `write_positional_state` wrote.
     #[doc(hidden)]
-    fn check_legacy_state(input: &mut dyn Read) -> io::Result<()> {
+    fn check_positional_state(input: &mut dyn Read) -> io::Result<()> {
         Self::check_state(input)
     }
 }
@@ -169,15 +169,15 @@ impl<M: StateMachine> StateStore for M {
         self.write_checked(out)
     }
 
-    fn write_legacy_state(&self, out: &mut dyn Write) -> io::Result<()> {
+    fn write_positional_state(&self, out: &mut dyn Write) -> io::Result<()> {
         self.write_snapshot(out)
     }
 
-    fn restore_legacy_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
+    fn restore_positional_state(&mut self, input: &mut dyn Read) -> io::Result<()> {
         M::read_snapshot(input).map(|state| *self = state)
     }
 
-    fn check_legacy_state(input: &mut dyn Read) -> io::Result<()> {
+    fn check_positional_state(input: &mut dyn Read) -> io::Result<()> {
         M::read_snapshot(input).map(drop)
     }
 }

@@ -43,7 +43,6 @@ impl Node {
         if self.may_talk() {
             self.send_roster(id);
         }
-        self.send_all_digests(id);
         if self.raft.leader().is_none_or(|leader| leader == peer.id) {
             self.resend();
         }
@@ -168,7 +167,7 @@ impl Node {
             _ if !self.options.keeps(Rule::IgnoresStrangers) => true,
             // Only members learn the ID. This node may not have heard yet that the peer was added.
             Some(id) if link.group() == Some(id) => true,
-            // No member of a group with an ID has an earlier version.
+            // Every member announces itself first. A peer that does not is left over from a group of an old release.
             Some(_) => is_listed && link.announced.is_some(),
             None => is_listed,
         }

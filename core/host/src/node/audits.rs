@@ -53,19 +53,11 @@ impl Node {
 
     /// Returns whether a correct peer has the same digests as this node. Otherwise an upgrade would look like a fault.
     pub(super) fn is_comparable(&self, link: LinkId) -> bool {
-        let Some(link) = self.peers.link(link) else {
-            return false;
-        };
-        let announced = link.announced.and_then(|it| it.version);
-        if self.options.framing == Framing::Binary {
-            // These digests ignore empty fields and the order of fields, but those of Quorate 0.3.0 do not.
-            return announced.is_some();
-        }
-        let stored = self
-            .group
-            .profile(link.sender.id)
-            .map_or(0, |it| it.version);
-        announced.unwrap_or(stored) == self.options.version
+        let announced = self.peers.link(link).and_then(|link| link.announced);
+        // The digests of binary values ignore empty fields and the order of fields. Those of JSON values do not.
+        announced.is_some_and(|it| {
+            self.options.framing == Framing::Binary || it.version == self.options.version
+        })
     }
 
     pub(super) fn compare(&mut self, kind: AuditKind, node: NodeId, digest: Digest) {

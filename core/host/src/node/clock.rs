@@ -98,7 +98,7 @@ impl Node {
         });
     }
 
-    /// Adds the time to an entry, if this node will append it and all members can read that.
+    /// Adds the time to an entry, if this node will append it. Only a group with an ID stores its time in snapshots.
     pub(super) fn stamp(&self, entry: &mut Arc<[u8]>) {
         // A follower can apply the ID of the group, and send commands, before the leader has applied it.
         let knows_group = |link: &Link| link.is_trusted && link.group().is_some();
@@ -167,14 +167,12 @@ impl Node {
         let mut clocks = Vec::with_capacity(voters.len());
         for voter in &voters {
             if *voter == self.identity.id || !self.options.keeps(Rule::StampsMajorityTime) {
-                clocks.push(Some(own));
+                clocks.push(own);
             } else if let Some(link) = self.peers.heard(*voter) {
-                clocks.push(link.clock.reading.map(|it| it.advanced_to(self.now)));
+                clocks.extend(link.clock.reading.map(|it| it.advanced_to(self.now)));
             }
         }
-        // Quorate 0.3.0 announces no clock. Such a voter counts as agreeing with the slowest one that does.
-        let slowest = clocks.iter().flatten().copied().min().unwrap_or(own);
-        let times = || clocks.iter().map(|clock| clock.unwrap_or(slowest));
+        let times = || clocks.iter().copied();
         let is_reached =
             |time: &Micros| 2 * times().filter(|other| other >= time).count() > voters.len();
         let agreed = times().filter(is_reached).max()?;

@@ -1,17 +1,17 @@
 //! The group's random ID, and what its members know about each other: conditions, addresses and versions.
 //!
-//! A leader proposes the ID in the first entry of a new group. In a group from version 0.2.0, it waits until every
-//! member has sent an announcement, because that entry also switches on formats which the old version cannot read.
+//! A leader whose group has no ID proposes one. That is the first command of a new group. A group that Quorate 0.2.0 or
+//! earlier has stored gets its ID in the same way, later in its log.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate_base::{Micros, NodeId};
-use quorate_raft::{self as raft, EntryKind, Role};
+use quorate_raft::{self as raft, Role};
 
 use super::Node;
 use crate::announcement::{Announcement, Profile};
-use crate::entry::{encode_founding, founded_group};
+use crate::entry::encode_founding;
 use crate::events::Output;
 use crate::frame::Frame;
 use crate::options::Rule;
@@ -109,7 +109,11 @@ impl Node {
     }
 
     pub(super) fn propose_group_id(&mut self) {
-        if self.lacks_group_id() && self.can_found() {
+        if self.group.id.is_none()
+            && self.raft.role() == Role::Leader
+            && self.group.proposed_in_term != self.raft.term()
+            && self.options.keeps(Rule::RandomGroupId)
+        {
             let payload = encode_founding(self.group.candidate);
             if self.step(raft::Input::Propose { payload }).is_ok() {
                 self.group.proposed_in_term = self.raft.term();
@@ -117,27 +121,28 @@ impl Node {
         }
     }
 
-    /// Returns whether the leader keeps the old formats. Unless it does, commands wait for the ID of the group.
-    pub(super) fn is_legacy(&self) -> bool {
-        let leader = self
-            .raft
-            .leader()
-            .and_then(|leader| self.peers.heard(leader));
-        match leader {
-            Some(link) => link.announced.is_none_or(|it| it.is_legacy),
-            None => self.lacks_group_id() && !self.can_found(),
-        }
+    /// Returns whether commands have to wait. Before the ID, they would get no time, and session IDs that another group
+    /// also uses.
+    pub(super) fn awaits_group_id(&self) -> bool {
+        // A leader with Quorate 0.7.0 gives a stored group no ID while a member is down, however long that lasts.
+        let is_postponed = |leader| {
+            let announced = self.peers.heard(leader).and_then(|link| link.announced);
+            announced.is_some_and(|it| it.postpones_group_id)
+        };
+        self.group.id.is_none()
+            && self.options.keeps(Rule::RandomGroupId)
+            && !self.raft.leader().is_some_and(is_postponed)
     }
 
     pub(super) fn announcement(&self) -> Announcement {
         Announcement {
             group: self.group.id,
             applied: 0,
-            is_legacy: self.lacks_group_id() && !self.can_found(),
+            postpones_group_id: false,
             is_saving_snapshot: self.snapshots.is_saving(),
             is_backlogged: self.backlog.is_full || self.stalls.is_hung(),
             awaits_rollback: self.version.awaits_rollback,
-            version: Some(self.options.version),
+            version: self.options.version,
             clock: self.clock.system_time(self.now),
         }
     }
@@ -170,31 +175,5 @@ impl Node {
                 });
             }
         }
-    }
-
-    /// Returns whether this node leads a group without an ID, and has not proposed one.
-    fn lacks_group_id(&self) -> bool {
-        self.group.id.is_none()
-            && self.raft.role() == Role::Leader
-            && self.group.proposed_in_term != self.raft.term()
-    }
-
-    fn can_found(&self) -> bool {
-        let log = self.raft.log();
-        let first_command = log
-            .range(log.first_index()..log.last_index() + 1)
-            .find(|(_, entry)| entry.kind() == EntryKind::Command);
-        let is_new = self.raft.snapshot().position.index == 0
-            && first_command.is_none_or(|(_, entry)| founded_group(entry.payload()).is_some());
-        // A new group does not wait for a founder that has not started yet.
-        let is_upgraded = |member: &NodeId| match self.peers.heard(*member) {
-            Some(link) => link.announced.is_some(),
-            None => is_new || *member == self.identity.id,
-        };
-        // Until an entry of this term is applied, the list of members may be incomplete.
-        let is_current = log.term_at(self.applier.applied) == Some(self.raft.term());
-        self.options.keeps(Rule::RandomGroupId)
-            && (is_new || is_current)
-            && self.raft.membership().members().iter().all(is_upgraded)
     }
 }

@@ -230,8 +230,7 @@ impl Node {
     fn has_applied(&self, node: NodeId, index: u64) -> bool {
         match self.peers.heard(node) {
             _ if !self.options.keeps(Rule::PromotesAfterLoading) => true,
-            // Version 0.2.0 does not report its progress.
-            Some(link) => link.announced.is_none_or(|it| it.applied >= index),
+            Some(link) => link.announced.is_some_and(|it| it.applied >= index),
             None => false,
         }
     }

@@ -174,7 +174,7 @@ impl Node {
         };
         let raft = Raft::new(options.raft.clone(), stored.restored, now)?;
         let mut roster = Roster::new(&raft, disk);
-        // Since 0.3.0, a program may restore without declaring a version.
+        // A program may restore without declaring a version.
         options.ignores_version =
             options.version == 0 && stored.roster.is_none() && random_id.is_some();
         let mut version = Version::recover(&raft, &options)?;
@@ -192,12 +192,7 @@ impl Node {
             }
         }
         let mut node = Self {
-            identity: Identity {
-                id,
-                disk,
-                group,
-                batches: true,
-            },
+            identity: Identity { id, disk, group },
             now,
             phase: Phase::Opening,
             needs_turn: stored.is_new_group,

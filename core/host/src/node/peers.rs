@@ -35,18 +35,15 @@ pub(super) struct Peers {
 }
 
 #[derive(Clone, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Link {
     pub(super) sender: Sender,
     /// The peer's hash of the initial voters.
     pub(super) founders: Option<u64>,
-    batches: bool,
     is_congested: bool,
-    /// The last announcement in each direction. A peer that has spoken without one has version 0.2.0 or earlier.
+    /// The last announcement in each direction.
     pub(super) announced: Option<Announcement>,
     pub(super) told: Announcement,
     pub(super) clock: PeerClock,
-    has_spoken: bool,
     pub(super) is_trusted: bool,
     /// What the peer has sent, until it is trusted.
     pub(super) disks: Vec<(NodeId, Disk)>,
@@ -63,12 +60,10 @@ impl Link {
                 disk: peer.disk,
             },
             founders: peer.group,
-            batches: peer.batches,
             is_congested: false,
             announced: None,
             told,
             clock: PeerClock::default(),
-            has_spoken: false,
             is_trusted: false,
             disks: Vec::new(),
             profiles: Vec::new(),
@@ -145,14 +140,12 @@ impl Peers {
         self.links.iter_mut().find(|link| link.sender.link == id)
     }
 
-    /// Returns the newest link on which a peer has sent anything.
-    ///
-    /// The two ends can disagree on which link is the newest, and version 0.1.0 never speaks on the others. Waiting
-    /// for a frame on the newest link would then block requests for as long as both links last.
+    /// Returns the newest link on which a peer has announced itself. The announcement on a newer link may still be in
+    /// flight.
     pub(super) fn heard(&self, peer: NodeId) -> Option<&Link> {
         self.links
             .iter()
-            .rfind(|link| link.sender.id == peer && link.has_spoken)
+            .rfind(|link| link.sender.id == peer && link.announced.is_some())
     }
 
     fn newest(&self, peer: NodeId) -> Option<&Link> {
@@ -216,11 +209,7 @@ impl Node {
                 (None, None) => failures.push(raft::Input::Unreachable { peer }),
                 (Some(link), Some(index)) => offers.push((link.sender.link, index, message)),
                 (Some(link), None) => {
-                    let whole = if link.announced.is_some() || self.group.id.is_some() {
-                        link.pieces.offer(message, piece_bytes)
-                    } else {
-                        Some(message)
-                    };
+                    let whole = link.pieces.offer(message, piece_bytes);
                     batches.entry(link.sender.link).or_default().extend(whole);
                 }
             }
@@ -249,7 +238,6 @@ impl Node {
             return self.dismiss(id, Some(&frame));
         };
         let sender = link.sender;
-        link.has_spoken = true;
         match frame {
             Frame::Message(message) => self.receive_plain(sender, message),
             Frame::Batch(messages) => {
@@ -387,10 +375,7 @@ impl Node {
 
     fn send_batch(&mut self, link: LinkId, messages: Vec<Message>) {
         let bytes: usize = messages.iter().map(approximate_bytes).sum();
-        if messages.len() > 1
-            && bytes <= BATCH_BYTES
-            && self.peers.link(link).is_some_and(|it| it.batches)
-        {
+        if messages.len() > 1 && bytes <= BATCH_BYTES {
             return self.send(link, Frame::Batch(messages));
         }
         for message in messages {

@@ -16,7 +16,7 @@ use crate::request::{Refusal, Request, RequestError, RequestId, Uncertainty};
 pub(super) struct Requests {
     open: BTreeMap<RequestId, Open>,
     deadlines: BTreeSet<(Micros, RequestId)>,
-    /// The requests that wait for the formats of the group, a pause or the disk, and the size of their commands.
+    /// The requests that wait for the ID of the group, a pause or the disk, and the size of their commands.
     held: Vec<(RequestId, Request)>,
     held_bytes: usize,
     /// The requests of `Node::drain`. They stay here when they have ended.
@@ -96,9 +96,7 @@ impl Node {
         }
         self.requests.insert(id, deadline);
         let needs_entry = is_command(&request) || request == Request::Checkpoint;
-        if needs_entry
-            && (self.group.id.is_none() || self.delays_commands() || !self.requests.held.is_empty())
-        {
+        if needs_entry && (self.delays_commands() || !self.requests.held.is_empty()) {
             self.requests.held_bytes += command_bytes(&request);
             self.requests.held.push((id, request));
         } else {
@@ -107,21 +105,15 @@ impl Node {
     }
 
     fn delays_commands(&self) -> bool {
-        self.throttle.until.is_some() || self.stalls.is_hung()
+        self.awaits_group_id() || self.throttle.until.is_some() || self.stalls.is_hung()
     }
 
     /// Starts the requests that were held, and ends those that waited for the others.
     pub(super) fn release_requests(&mut self) {
-        if !self.requests.held.is_empty()
-            && !self.delays_commands()
-            && (self.group.id.is_some() || self.is_legacy())
-        {
+        if !self.requests.held.is_empty() && !self.delays_commands() {
             self.requests.held_bytes = 0;
-            for (id, mut request) in core::mem::take(&mut self.requests.held) {
-                match self.convert(&mut request) {
-                    Ok(()) => self.start_request(id, request),
-                    Err(refusal) => self.fail(id, refusal.into()),
-                }
+            for (id, request) in core::mem::take(&mut self.requests.held) {
+                self.start_request(id, request);
             }
         }
         let is_draining = self
@@ -137,16 +129,6 @@ impl Node {
                 self.succeed(id, Output::Done(id));
             }
         }
-    }
-
-    fn convert(&self, request: &mut Request) -> Result<(), Refusal> {
-        if self.group.id.is_none()
-            && let Some(convert) = self.options.legacy_command
-            && let Request::Propose(command) | Request::Call { command, .. } = request
-        {
-            *command = convert(command).map_err(Refusal::NeedsUpgrade)?;
-        }
-        Ok(())
     }
 
     fn start_request(&mut self, id: RequestId, request: Request) {

@@ -29,11 +29,9 @@ pub struct Status {
     pub membership: Membership,
     /// The peers to which it has a link, in ascending order.
     pub connected: Vec<NodeId>,
-    /// The random ID of the group. It is missing at the first start, and while a member has version 0.2.0.
+    /// The random ID of the group. It is missing until the first leader has committed it.
     pub group: Option<u64>,
     /// The application version that the group has committed. It rises once all members are running a higher one.
-    ///
-    /// While a member has Quorate 0.3.0, it is the lowest version that the members have announced.
     pub version: u32,
     /// The other members, if this node leads.
     pub followers: Vec<Follower>,

@@ -12,7 +12,7 @@ use crate::entry::{self, Contents, Entry};
 use crate::error::{Outdated, Warning};
 use crate::events::Output;
 use crate::options::{Options, Rule};
-use crate::request::{Refusal, RequestId};
+use crate::request::RequestId;
 use crate::task::Applied;
 
 #[derive(Clone, Debug, Default)]
@@ -26,7 +26,8 @@ pub(super) struct Version {
     proposed: (u64, u64),
     /// Whether the version was lowered while this process ran. It must not rise again before the rollback.
     pub(super) awaits_rollback: bool,
-    /// Whether a member may run Quorate 0.3.0 or earlier, so that the version can only be derived from the profiles.
+    /// Whether the node reports the lowest version among the profiles, because the log has none yet. That is so for a
+    /// directory of Quorate 0.3.0, which committed no version, and after a deferral.
     pub(super) is_derived: bool,
     /// See [`Node::defer_version`].
     is_deferred: bool,
@@ -73,14 +74,9 @@ impl Node {
     ///
     /// The version can rise again once all members have been restarted.
     pub fn lower_version(&mut self, id: RequestId, version: u32, deadline: Micros) {
-        if !self.open_request(id, deadline) {
-            return;
+        if self.open_request(id, deadline) {
+            self.submit_contents(&entry::lower_version(version), Waiter::Checkpoint(id));
         }
-        if self.version.committed == 0 && self.announced_version().is_none() {
-            let reason = "the group has not committed a version".into();
-            return self.fail(id, Refusal::NeedsUpgrade(reason).into());
-        }
-        self.submit_contents(&entry::lower_version(version), Waiter::Checkpoint(id));
     }
 
     /// While this is set, the node proposes no first version for its group, and reports the lowest among the members.
@@ -125,7 +121,7 @@ impl Node {
     }
 
     pub(super) fn advance_version(&mut self) {
-        self.track_old_members();
+        self.stop_deriving_version();
         let (term, applied) = (self.raft.term(), self.applier.applied);
         // Until an entry of this term is applied, the list of members and the version may be out of date.
         if self.options.version > self.version.committed
@@ -144,18 +140,14 @@ impl Node {
         }
     }
 
-    fn track_old_members(&mut self) {
-        let is_derived = if self.version.committed > 0 {
-            false
-        } else if self.version.is_derived {
-            // A higher version stays derived until it is committed, so that the status does not fall in between.
-            self.announced_version() != Some(0)
-        } else {
-            let mut members = self.peers.links.iter().filter(|link| link.is_trusted);
-            members.any(|link| link.announced.is_some_and(|it| it.version.is_none()))
-        };
-        self.group.has_changed |= is_derived != self.version.is_derived;
-        self.version.is_derived = is_derived;
+    fn stop_deriving_version(&mut self) {
+        // A version above 0 stays derived until it is committed, so that the status does not fall in between.
+        if self.version.is_derived
+            && (self.version.committed > 0 || self.announced_version() == Some(0))
+        {
+            self.version.is_derived = false;
+            self.group.has_changed = true;
+        }
     }
 
     fn is_rollback_awaited(&self) -> bool {
@@ -164,17 +156,18 @@ impl Node {
         self.version.awaits_rollback || announcements.any(|it| it.awaits_rollback)
     }
 
-    /// Returns the lowest version among the members, if all are connected and can read a version in the log.
+    /// Returns the lowest version among the members, if all are connected.
     ///
     /// A stored profile is not enough, because a member that is down may have been rolled back.
     fn announced_version(&self) -> Option<u32> {
+        // The snapshot of a group without an ID has no place for a version.
         self.group.id?;
         let members = self.raft.membership().members();
         let versions = members.iter().map(|id| {
             if *id == self.identity.id || !self.options.keeps(Rule::RaisesVersionWithAll) {
                 return Some(self.options.version);
             }
-            self.peers.heard(*id)?.announced?.version
+            Some(self.peers.heard(*id)?.announced?.version)
         });
         versions.min().flatten()
     }

@@ -101,7 +101,7 @@ fn a_crash_before_the_first_commit_of_a_restore_leaves_a_node_that_can_start() {
 #[cfg(feature = "mutants")]
 #[test]
 fn a_group_that_has_just_got_its_id_is_not_taken_for_a_restored_one() {
-    let mut old = Driver::legacy(options(1));
+    let mut old = Driver::without_group_id(options(1));
     (0..10).for_each(|_| old.write(1));
     old.request(Request::Checkpoint);
     let mut upgraded = old.restart(options(1));

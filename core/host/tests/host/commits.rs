@@ -167,7 +167,7 @@ fn longest_batch(restarted: Driver, is_slow: bool) -> usize {
                 if is_slow {
                     node.report_progress();
                 }
-                let execute = |_: &[u8]| {
+                let execute = |_: &[u8], _| {
                     Ok(Execution {
                         replies: Vec::new(),
                         digest: None,

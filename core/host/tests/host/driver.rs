@@ -99,9 +99,9 @@ impl Driver {
         Self::unstarted(node.unwrap(), self.files.clone())
     }
 
-    /// The leader of a group of one that has no ID, as in version 0.2.0.
+    /// The leader of a group of one that has no ID, like a group that Quorate 0.2.0 has stored.
     #[cfg(feature = "mutants")]
-    pub(crate) fn legacy(mut options: Options) -> Self {
+    pub(crate) fn without_group_id(mut options: Options) -> Self {
         options.broken_rule = Some(quorate_host::Rule::RandomGroupId);
         Self::leader(options)
     }
@@ -163,14 +163,12 @@ impl Driver {
                 }
                 Output::Task(_) if self.is_stuck => continue,
                 Output::Task(Task::Apply(batch)) => {
-                    let report = self
-                        .sessions
-                        .apply_with_context(&batch, |commands, context| {
-                            self.time = context.time;
-                            self.executions += 1;
-                            let (replies, digest) = (commands.to_vec(), self.digests[0]);
-                            Ok(Execution { replies, digest })
-                        });
+                    let report = self.sessions.apply(&batch, |commands, context| {
+                        self.time = context.time;
+                        self.executions += 1;
+                        let (replies, digest) = (commands.to_vec(), self.digests[0]);
+                        Ok(Execution { replies, digest })
+                    });
                     Input::Report(report.unwrap())
                 }
                 Output::Task(Task::Snapshot { file, .. }) if !self.holds_snapshots => {

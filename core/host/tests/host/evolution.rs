@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::net::IpAddr;
 
-use quorate_host::machine::{STACK_BYTES, Snapshot, decode, encode, encode_named};
+use quorate_host::machine::{STACK_BYTES, Snapshot, decode, encode};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -28,7 +28,7 @@ enum Command {
 }
 
 fn keeps<T: Serialize + DeserializeOwned + PartialEq + Debug>(value: &T) {
-    assert_eq!(&decode::<T>(&encode_named(value).unwrap()).unwrap(), value);
+    assert_eq!(&decode::<T>(&encode(value).unwrap()).unwrap(), value);
 }
 
 #[test]
@@ -86,10 +86,7 @@ fn the_stored_bytes_are_cbor() {
         attempts: -7,
         ..Job::default()
     };
-    assert_eq!(
-        encode_named(&(job, Command::Wrap(Some(())))).unwrap(),
-        expected
-    );
+    assert_eq!(encode(&(job, Command::Wrap(Some(())))).unwrap(), expected);
     assert!((0..expected.len()).all(|end| decode::<(Job, Command)>(&expected[..end]).is_err()));
 }
 
@@ -100,7 +97,7 @@ fn ordinary_changes_keep_the_value() {
         json!({ "tries": 7, "retired": ["anything"] }),
         json!({ "added": null, "attempts": 7, "later": 0 }),
     ] {
-        let job: Job = decode(&encode_named(&stored).unwrap()).unwrap();
+        let job: Job = decode(&encode(&stored).unwrap()).unwrap();
         assert_eq!((job.attempts, job.weight), (7, None));
     }
 }
@@ -139,7 +136,7 @@ fn any_other_change_names_the_field() {
         (json!("Pause"), "unknown variant `Pause`"),
         (json!(0), "invalid type"),
     ] {
-        let error = decode::<Command>(&encode_named(&stored).unwrap()).unwrap_err();
+        let error = decode::<Command>(&encode(&stored).unwrap()).unwrap_err();
         assert!(error.to_string().contains(expected), "{stored}: {error}");
     }
 }
@@ -147,15 +144,15 @@ fn any_other_change_names_the_field() {
 #[test]
 fn an_unknown_field_with_some_zero_is_not_taken_for_a_default() {
     let stored = BTreeMap::from([(String::from("limit"), Some(0))]);
-    let error = decode::<Job>(&encode_named(&stored).unwrap()).unwrap_err();
+    let error = decode::<Job>(&encode(&stored).unwrap()).unwrap_err();
     assert!(error.to_string().starts_with("at /limit: "), "{error}");
 }
 
 /// Stored UUIDs and addresses depend on this.
 #[test]
 fn types_use_their_human_readable_form() {
-    let bytes = encode_named(&String::from("127.0.0.1")).unwrap();
-    assert_eq!(encode_named(&decode::<IpAddr>(&bytes).unwrap()), Ok(bytes));
+    let bytes = encode(&String::from("127.0.0.1")).unwrap();
+    assert_eq!(encode(&decode::<IpAddr>(&bytes).unwrap()), Ok(bytes));
 }
 
 #[test]
@@ -204,15 +201,14 @@ fn no_command_overflows_the_stack_of_its_caller() {
     enum Tagged {
         Not { inner: Option<Box<Self>> },
     }
-    assert!(encode_named(&list(300)).is_ok());
-    assert!(is_too_deep(encode_named(&list(200_000))));
+    assert!(encode(&list(300)).is_ok());
     assert!(is_too_deep(encode(&list(200_000))));
     assert!(is_too_deep(decode::<List>(&vec![1; 200_000])));
     let mut tagged = None;
-    while encode_named(&tagged).is_ok() {
+    while encode(&tagged).is_ok() {
         tagged = (0..20).fold(tagged, |inner, _| Some(Box::new(Tagged::Not { inner })));
     }
-    assert!(is_too_deep(encode_named(&tagged)));
+    assert!(is_too_deep(encode(&tagged)));
 }
 
 #[test]
@@ -222,6 +218,7 @@ fn no_state_overflows_the_stack_of_a_node() {
         list(6000).write_named(&mut snapshot).unwrap();
         assert!(List::read_named(&mut &*snapshot).is_ok());
         assert!(is_too_deep(list(1_000_000).write_named(&mut snapshot)));
+        assert!(is_too_deep(list(1_000_000).write_snapshot(&mut snapshot)));
     };
     let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
     thread.spawn(run).unwrap().join().unwrap();

@@ -189,19 +189,40 @@ fn a_lost_proposal_is_sent_again_within_three_election_timeouts() {
 }
 
 #[test]
-fn commands_wait_for_a_proposed_group_id_although_an_old_member_appears() {
-    let mut group =
-        Group::connected(|options| options.legacy_command = Some(|_| Err("old".into())));
-    // The leader proposes the ID while node 2 is silent, and no node applies it.
+fn commands_wait_for_a_proposed_group_id() {
+    let mut group = Group::connected(|_| {});
+    // The leader proposes the ID, and no node applies it.
     group.nodes.iter_mut().for_each(|it| it.is_stuck = true);
+    group.run(3_000);
+    assert!(group.nodes[0].node.status().leader.is_some());
+    let last_index = group.nodes[0].node.raft().last_index();
+    for driver in &mut group.nodes {
+        driver.enqueue(Request::OpenSession);
+    }
+    assert_eq!(group.run(200), []);
+    assert_eq!(group.nodes[0].node.raft().last_index(), last_index);
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn a_stored_group_without_an_id_gets_one_although_a_member_is_down() {
+    let mut old =
+        Group::new(|options| options.broken_rule = Some(quorate_host::Rule::RandomGroupId));
+    old.write(1, 3);
+    assert_eq!(old.nodes[0].node.status().group, None);
+
+    let mut group = Group::of([0, 1, 2].map(|id| {
+        let mut driver = old.nodes[usize::try_from(id).unwrap()].restart(options(id));
+        driver.settle();
+        driver
+    }));
     group.loses = |from, _| from == 2;
     group.run(3_000);
-    // Version 0.2.0 sends no announcements.
-    group.loses = |from, frame| from == 2 && matches!(frame, Frame::Announcement(_));
-    group.run(1_000);
-    let leader = group.nodes[0].node.status().leader.unwrap();
-    group.nodes[usize::from(leader == NodeId(0))].enqueue(Request::Propose(vec![0]));
-    assert_eq!(group.run(200), []);
+    let id = group.nodes[0].node.status().group;
+    assert!(id.is_some());
+    assert_eq!(group.nodes[1].node.status().group, id);
+    assert!(matches!(group.write(1, 1)[..], [Output::Executed { .. }]));
+    assert_eq!(group.nodes[1].executions, 4);
 }
 
 /// Lets node 2 compute other digests of one kind, and returns how many nodes find themselves outvoted.

@@ -64,31 +64,35 @@ fn a_joining_node_believes_only_the_group_that_adds_it() {
 }
 
 #[test]
-fn commands_reach_an_old_leader_that_is_silent_on_one_of_two_links() {
-    for spoken_on in [LINK, LinkId(2)] {
-        let (mut driver, peer) = (Driver::create(options(1), &[1, 2]), identity(2, &[1, 2]));
+fn commands_wait_for_the_group_id_unless_the_leader_postpones_it() {
+    // Quorate 0.7.0 sets the flag 2 while a member of a stored group without an ID is down.
+    for (flags, is_sent) in [(32, false), (32 | 2, true)] {
         for link in [LINK, LinkId(2)] {
-            driver.handle(Input::Connected { link, peer });
-        }
-        let body = Body::Commit { commit_index: 0 };
-        driver.handle(Input::Frame {
-            link: spoken_on,
-            frame: Frame::Message(Message { body, ..message(2) }),
-        });
-        assert_eq!(driver.node.status().leader, Some(NodeId(2)));
+            let (mut driver, peer) = (Driver::create(options(1), &[1, 2]), identity(2, &[1, 2]));
+            for link in [LINK, LinkId(2)] {
+                driver.handle(Input::Connected { link, peer });
+            }
+            let announcement = Frame::decode(7, &[flags, 0, 0, 0]).unwrap().unwrap();
+            let body = Body::Commit { commit_index: 0 };
+            for frame in [announcement, Frame::Message(Message { body, ..message(2) })] {
+                driver.handle(Input::Frame { link, frame });
+            }
+            assert_eq!(driver.node.status().leader, Some(NodeId(2)));
 
-        let is_proposal = |output: &Output| match output {
-            Output::Send {
-                frame: Frame::Message(message),
-                ..
-            } => matches!(message.body, Body::Propose { .. }),
-            _ => false,
-        };
-        let outputs = driver.request(Request::Propose(vec![1]));
-        assert!(
-            outputs.iter().any(is_proposal),
-            "{spoken_on:?}: {outputs:?}"
-        );
+            let is_proposal = |output: &Output| match output {
+                Output::Send {
+                    frame: Frame::Message(message),
+                    ..
+                } => matches!(message.body, Body::Propose { .. }),
+                _ => false,
+            };
+            let outputs = driver.request(Request::Propose(vec![1]));
+            assert_eq!(
+                outputs.iter().any(is_proposal),
+                is_sent,
+                "{link:?}: {outputs:?}"
+            );
+        }
     }
 }
 
@@ -192,9 +196,9 @@ fn frames_have_the_bytes_of_earlier_releases() {
 
 #[test]
 fn an_announcement_keeps_each_flag_and_ignores_the_fields_of_later_releases() {
-    for flags in 0..128 {
-        let mut bytes = vec![flags, 9 * (flags & 1), 5];
-        bytes.extend((flags & 32 != 0).then_some(3));
+    // The flag 32 says that there is a version, and is always set.
+    for flags in (0..128).filter(|flags| flags & 32 != 0) {
+        let mut bytes = vec![flags, 9 * (flags & 1), 5, 3];
         bytes.extend((flags & 64 != 0).then_some(4));
         let later = [&[flags | 128], &bytes[1..], &[6]].concat();
         for contents in [&bytes, &later] {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Cursor;
 use std::path::PathBuf;
 
-use quorate_host::machine::{Executor, Snapshot, StateMachine, encode, encode_command};
+use quorate_host::machine::{Executor, Snapshot, StateMachine, encode};
 use quorate_host::{Batch, Framing, Report};
 use quorate_raft::sessions::{Call, Command};
 use serde::{Deserialize, Serialize};
@@ -44,7 +44,7 @@ fn batch(command: &[u8]) -> Batch {
 fn with(key: &str, value: String) -> Executor<Store> {
     let mut executor = Executor::default();
     let command = encode(&Change::Put(key.into(), value)).unwrap();
-    executor.apply(&batch(&command)).unwrap();
+    executor.apply(&batch(&command), || {}).unwrap();
     executor
 }
 
@@ -81,11 +81,15 @@ fn any_damaged_byte_of_a_snapshot_is_detected() {
 
 #[test]
 fn a_command_of_a_later_version_is_never_skipped() {
-    let put = encode(&Change::Put("a".into(), "x".into())).unwrap();
+    // `Change::Put("a", "x")` without names.
+    let put = b"\0\x01a\x01x".to_vec();
+    Executor::<Store>::default()
+        .apply(&batch(&put), || {})
+        .unwrap();
     let (new_variant, new_field) = (vec![1], [&*put, &[1]].concat());
     for command in [new_variant, new_field] {
         let error = Executor::<Store>::default()
-            .apply(&batch(&command))
+            .apply(&batch(&command), || {})
             .unwrap_err();
         assert_eq!(error.index, 2);
         assert!(error.reason.ends_with("upgrade this node"), "{error}");
@@ -95,11 +99,26 @@ fn a_command_of_a_later_version_is_never_skipped() {
 #[test]
 fn a_command_that_no_node_could_decode_is_refused() {
     #[derive(Serialize, Deserialize)]
+    enum OneWay {
+        Readable,
+        #[serde(skip_deserializing)]
+        Unreadable,
+    }
+    assert!(encode(&OneWay::Readable).is_ok());
+    let error = encode(&OneWay::Unreadable).unwrap_err();
+    assert!(error.to_string().contains("Unreadable"), "{error}");
+}
+
+#[test]
+fn a_state_that_needs_names_is_not_written_without_them() {
+    #[derive(Serialize, Deserialize)]
     #[serde(untagged)]
     enum Loose {
         Number(u64),
     }
-    let error = encode_command(&Loose::Number(1)).unwrap_err();
+    let error = Loose::Number(1)
+        .write_snapshot(&mut Vec::new())
+        .unwrap_err();
     assert!(error.to_string().contains("self-describing"), "{error}");
 }
 

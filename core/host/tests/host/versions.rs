@@ -2,14 +2,13 @@
 
 use quorate_base::{Micros, NodeId};
 use quorate_host::{
-    Change, File, Frame, Input, Laboratory, LinkId, Node, Output, Refusal, Request, RequestError,
-    RequestId, Stored,
+    Change, File, Frame, Input, Laboratory, LinkId, Node, Output, Refusal, Request, RequestId,
+    Stored,
 };
 
 use crate::driver::{Driver, Files, options, read, release};
 
 /// Encoded announcements: flags, group, applied index and version.
-const OF_QUORATE_0_3: &[u8] = &[0, 0, 0];
 const AT_VERSION_1: &[u8] = &[32, 0, 0, 1];
 const AT_VERSION_2: &[u8] = &[32, 0, 0, 2];
 const AWAITING_ROLLBACK: &[u8] = &[48, 0, 0, 2];
@@ -47,6 +46,29 @@ fn announce(driver: &mut Driver, id: u64, announcement: &[u8]) {
     driver.settle();
 }
 
+/// Restarts a node whose learner was at `version`, with `node.json` as Quorate 0.3.0 wrote it.
+fn stored_without_a_committed_version(version: u8) -> Driver {
+    let mut old = Driver::leader(release(0));
+    old.request(Request::ChangeMembers(Change::Learner(NodeId(LEARNER))));
+    announce(&mut old, LEARNER, AT_VERSION_1);
+    let (link, kind) = (LinkId(LEARNER), Frame::Profiles(Vec::new()).kind());
+    let profiles = format!(r#"[[2,1,{version},""]]"#);
+    let frame = Frame::decode(kind, profiles.as_bytes()).unwrap().unwrap();
+    old.handle(Input::Frame { link, frame });
+    old.handle(Input::Frame {
+        link,
+        frame: Frame::Roster(Vec::new()),
+    });
+
+    let roster = old.files.get_mut(&File::Roster).unwrap();
+    *roster = String::from_utf8_lossy(roster)
+        .replace(r#","commitsVersion":true"#, "")
+        .into();
+    let mut driver = old.restart(release(version.into()));
+    driver.settle();
+    driver
+}
+
 fn is_derived(driver: &Driver) -> bool {
     !String::from_utf8_lossy(&driver.files[&File::Roster]).contains("commitsVersion")
 }
@@ -78,23 +100,29 @@ fn a_deferred_version_is_reported_and_does_not_fall_while_it_is_committed() {
 }
 
 #[test]
-fn the_version_is_derived_and_cannot_be_lowered_while_a_member_cannot_read_one() {
-    let mut driver = with_learner();
-    announce(&mut driver, LEARNER, AWAITING_ROLLBACK);
-    announce(&mut driver, STRANGER, OF_QUORATE_0_3);
-    assert!(!is_derived(&driver));
-    announce(&mut driver, LEARNER, OF_QUORATE_0_3);
+fn a_stored_version_is_derived_until_it_is_committed() {
+    let mut driver = stored_without_a_committed_version(2);
     assert!(is_derived(&driver));
-    driver.node.lower_version(RequestId(99), 0, Micros::MAX);
-    assert!(matches!(
-        driver.settle()[..],
-        [Output::Failed {
-            error: RequestError::Refused(Refusal::NeedsUpgrade(_)),
-            ..
-        }]
-    ));
+    assert_eq!(driver.node.status().version, 2);
     announce(&mut driver, LEARNER, AT_VERSION_2);
     assert!(!is_derived(&driver));
+    assert_eq!(driver.node.status().version, 2);
+}
+
+/// No entry commits that version.
+#[test]
+fn a_stored_version_of_zero_is_no_longer_derived_once_every_member_is_connected() {
+    let mut driver = stored_without_a_committed_version(0);
+    announce(&mut driver, LEARNER, AT_VERSION_1);
+    assert!(!is_derived(&driver));
+}
+
+#[test]
+fn a_rollback_can_be_prepared_before_a_version_is_committed() {
+    let mut driver = with_learner();
+    driver.node.lower_version(RequestId(99), 0, Micros::MAX);
+    assert_eq!(driver.settle(), [Output::Done(RequestId(99))]);
+    assert_eq!(driver.node.status().version, 0);
 }
 
 #[test]
@@ -124,7 +152,10 @@ fn a_committed_version_can_be_lowered_while_a_member_is_down() {
 #[cfg(feature = "mutants")]
 #[test]
 fn a_group_without_an_id_commits_no_version() {
-    assert_eq!(Driver::legacy(release(2)).node.status().version, 0);
+    assert_eq!(
+        Driver::without_group_id(release(2)).node.status().version,
+        0
+    );
 }
 
 #[test]
@@ -137,16 +168,6 @@ fn the_entries_of_a_laboratory_are_never_read_as_versions() {
         keep_entries: 0,
     });
     assert!(Node::open(options, read(&old.files).unwrap(), Micros::ZERO).is_ok());
-}
-
-#[test]
-fn a_version_of_zero_is_no_longer_derived_once_every_member_can_read_one() {
-    let mut driver = Driver::leader(release(0));
-    driver.request(Request::ChangeMembers(Change::Learner(NodeId(LEARNER))));
-    for (announcement, expected) in [(OF_QUORATE_0_3, true), (AT_VERSION_1, false)] {
-        announce(&mut driver, LEARNER, announcement);
-        assert_eq!(is_derived(&driver), expected);
-    }
 }
 
 #[test]

@@ -87,6 +87,8 @@ async fn check(stored: &Path) {
         let next = nodes[0].call(session, 2, take_ticket()).await;
         assert_eq!(next.unwrap(), expected.apply(take_ticket()));
     }
+    // The oldest directories have no group ID.
+    wait_for(&nodes[0], |it| it.group.is_some()).await;
     close(nodes).await;
 
     // They must also open after this version has written to them.

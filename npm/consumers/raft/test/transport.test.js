@@ -98,15 +98,13 @@ test("a later snapshot cancels one that is in flight", LIMIT, async () => {
   assert.deepEqual(stored, [[8, true]]);
 });
 
-test("only a peer that announces batches is sent one", (t) => {
-  for (const [batches, expected] of [[true, [BATCH]], [false, [MESSAGE, MESSAGE]]]) {
-    const { hosts, follower } = Hosts.pair(t, { batches });
-    for (const id of [1, 2]) follower.host.openSession(id, Infinity);
-    follower.turn();
-    assert.deepEqual(follower.sent.map(({ type }) => type), expected);
-    hosts.settle();
-    assert.deepEqual(follower.resolved, [1, 2]);
-  }
+test("the messages of one turn travel in one batch", (t) => {
+  const { hosts, follower } = Hosts.pair(t);
+  for (const id of [1, 2]) follower.host.openSession(id, Infinity);
+  follower.turn();
+  assert.deepEqual(follower.sent.map(({ type }) => type), [BATCH]);
+  hosts.settle();
+  assert.deepEqual(follower.resolved, [1, 2]);
 });
 
 test("messages to a peer that does not read are dropped until it reads again", (t) => {

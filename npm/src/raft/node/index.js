@@ -54,8 +54,7 @@ const TIMEOUTS = {
 /** @typedef {import("../types.js").RaftStatus} RaftStatus */
 /**
  * @typedef {object} GroupStatus
- * @property {string} [group] The random ID of the group. It is missing at the first start, and while a member has
- *   version 0.2.0 or earlier.
+ * @property {string} [group] The random ID of the group. It is missing until the first leader has committed it.
  * @property {number} version The application version that the group has committed.
  * @property {Micros} [diskStall] How long the disk has kept a write waiting. It is 0 on a healthy disk.
  * @property {{ node: number, lag: number, applyLag?: number }[]} followers On the leader, the committed entries that

@@ -43,7 +43,7 @@ export class Link {
    * @type {{ bytesRead: number, localAddress?: string, servername?: string } | undefined}
    */
   stream;
-  /** @type {Identity & { batches: boolean } | undefined} */
+  /** @type {Identity | undefined} */
   peer;
 
   /**
@@ -57,6 +57,7 @@ export class Link {
     this.#secrets = secrets;
     this.#isDialer = isDialer;
     const random = randomBytes(16).toString("hex");
+    // Without `batches`, a peer with Quorate 0.7.0 would send each message in a frame of its own.
     this.#handshake = JSON.stringify({ version: VERSION, ...own, batches: true, random });
     if (isDialer) socket.on("open", () => socket.send(this.#handshake));
     else socket.send(this.#handshake);
@@ -81,10 +82,10 @@ export class Link {
   /** @param {string} handshake */
   #receiveHandshake(handshake) {
     if (this.peer) throw new Error("the peer sent a second handshake");
-    const { version, id, disk, batches } = JSON.parse(handshake);
+    const { version, id, disk } = JSON.parse(handshake);
     if (version !== VERSION) throw new Error(`the peer uses protocol version ${version}, not ${VERSION}`);
     if (!Number.isSafeInteger(id) || typeof disk !== "string") throw new Error("the peer's handshake is invalid");
-    this.peer = { id, disk, batches: batches === true };
+    this.peer = { id, disk };
     const both = this.#isDialer ? [this.#handshake, handshake] : [handshake, this.#handshake];
     const text = JSON.stringify(both);
     this.#peerKeys = this.#secrets.map((secret) => createSecretKey(createHmac("sha256", secret).update(text).digest()));

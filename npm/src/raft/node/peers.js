@@ -47,7 +47,7 @@ export class Peers {
     const { host, files, schedule } = this.#parts;
     const [id, transfer] = [++this.#lastId, new Transfer(link, files, this.#options.electionTimeout / 1000 / 5)];
     this.#connections.set(id, { peer, link, transfer, isCongested: false });
-    host.connected(id, peer, BigInt(`0x${disk}`), link.peer?.batches === true);
+    host.connected(id, peer, BigInt(`0x${disk}`));
     schedule();
     return {
       frame: (type, contents) => this.#receive(id, transfer, type, contents),

@@ -26,12 +26,11 @@ impl Host {
     }
 
     /// Reports an authenticated link, with what the peer has presented.
-    pub fn connected(&self, link: f64, peer: f64, disk: u64, batches: bool) {
+    pub fn connected(&self, link: f64, peer: f64, disk: u64) {
         let peer = Identity {
             id: NodeId(whole(peer)),
             disk: DiskId(disk),
             group: None,
-            batches,
         };
         let link = LinkId(whole(link));
         self.handle(Input::Connected { link, peer });

@@ -88,7 +88,7 @@ impl Host {
             let voters = settings.voters().into_iter().map(whole).map(NodeId);
             let voters: Vec<_> = voters.collect();
             Node::create(options, stored, &voters, now()).map(|mut node| {
-                // Since 0.3.0, a group that grows from one node accepts members of any version.
+                // A group that grows from one node accepts members of any version.
                 if voters.len() <= 1 {
                     node.defer_version(true);
                 }

@@ -93,16 +93,16 @@ impl Host {
 
     fn apply(&self, driver: &Driver, batch: &Batch) -> Result<Report, JsValue> {
         let mut thrown = None;
-        let report =
-            self.tasks
-                .sessions
-                .borrow_mut()
-                .apply_with_context(batch, |commands, context| {
-                    execute(driver, commands, context).map_err(|error| {
-                        thrown = Some(error);
-                        String::new()
-                    })
-                });
+        let report = self
+            .tasks
+            .sessions
+            .borrow_mut()
+            .apply(batch, |commands, context| {
+                execute(driver, commands, context).map_err(|error| {
+                    thrown = Some(error);
+                    String::new()
+                })
+            });
         report.map_err(|error| thrown.unwrap_or_else(|| bad_bytes(error).into()))
     }
 

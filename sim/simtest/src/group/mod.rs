@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use quorate_base::Random;
 use quorate_host::Context;
-use quorate_host::machine::{Snapshot, StateMachine, decode, encode_named, panic_message};
+use quorate_host::machine::{Snapshot, StateMachine, decode, encode, panic_message};
 
 use crate::check::{Failure, Problem, Subject, check, check_long};
 use crate::faults::{Faults, Setup};
@@ -169,7 +169,7 @@ where
         random: &mut Random,
     ) -> Result<Vec<u8>, String> {
         let command = (self.0)(random, &replica.machine);
-        encode_named(&command).map_err(|error| format!("{command:?}: {error}"))
+        encode(&command).map_err(|error| format!("{command:?}: {error}"))
     }
 
     fn start(&mut self) -> Result<Replica<M>, String> {
@@ -188,7 +188,7 @@ where
                 "the result of `freeze` has changed: it must share no mutable state".into(),
             );
         }
-        encode_named(&reply).map_err(|error| format!("the reply {reply:?} cannot be sent: {error}"))
+        encode(&reply).map_err(|error| format!("the reply {reply:?} cannot be sent: {error}"))
     }
 
     fn apply_in(

@@ -9,7 +9,7 @@ use std::fmt::Debug;
 use quorate_base::Micros;
 use quorate_base::codec::{DecodeError, Reader, put_bytes, put_varint};
 use quorate_host::Context;
-use quorate_host::machine::{StateMachine, decode, encode_named};
+use quorate_host::machine::{StateMachine, decode, encode};
 
 use super::{Generator, Replica, load, save};
 use crate::check::failure::excerpts;
@@ -80,7 +80,7 @@ where
     let mut run = |step: Step<'_>| -> Result<(), Box<dyn Error>> {
         let command = step.command.to_vec();
         let reply = subject.apply_in(&mut replica, &command, step.context)?;
-        let expected = encode_named(&decode::<M::Reply>(step.reply)?)?;
+        let expected = encode(&decode::<M::Reply>(step.reply)?)?;
         if reply != expected {
             let what = format!("replies to {}", subject.describe_command(&command));
             return Err(difference(

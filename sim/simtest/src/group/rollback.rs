@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use quorate_base::codec::hash;
-use quorate_host::machine::{Snapshot, StateMachine, decode, encode_named};
+use quorate_host::machine::{Snapshot, StateMachine, decode, encode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -110,7 +110,7 @@ fn samples<M: StateMachine>(steps: &[recording::Step<'_>]) -> Vec<Sample> {
 }
 
 fn rewrite<T: Serialize + DeserializeOwned>(item: &Item) -> Option<Item> {
-    let run = || decode(&encode_named(&decode::<T>(&encode_named(item)?)?)?);
+    let run = || decode(&encode(&decode::<T>(&encode(item)?)?)?);
     guard("serde", run).ok()?.ok()
 }
 

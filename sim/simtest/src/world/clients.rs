@@ -1,7 +1,7 @@
 //! Clients that write and read through random nodes. Some keep a session, and repeat a command until it is answered.
 
 use quorate_base::{Micros, NodeId};
-use quorate_host::{Input, Refusal, Request, RequestError, RequestId, Uncertainty};
+use quorate_host::{Input, Request, RequestError, RequestId, Uncertainty};
 
 use super::drawn::note_variant;
 use super::machine::{decode_list, encode_item};
@@ -21,8 +21,8 @@ pub(super) struct Client {
     session: Option<(u64, u64)>,
     /// The command in flight.
     command: Option<usize>,
-    /// The oracle's floor when the request in flight began.
-    floor: usize,
+    /// The value of `Oracle::observed` when the request in flight began.
+    observed: usize,
     final_requests: usize,
 }
 
@@ -46,7 +46,7 @@ pub(super) enum Caller {
     Fault,
     /// It must see at least this many commands.
     LocalRead {
-        floor: usize,
+        observed: usize,
     },
 }
 
@@ -90,7 +90,7 @@ impl World {
         let client = &mut self.clients[number];
         if client.command.is_none() {
             let can_write = client.session.is_some() || !client.wants_session;
-            client.floor = self.oracle.floor;
+            client.observed = self.oracle.observed;
             client.command =
                 (can_write && self.random.chance(700)).then(|| self.oracle.new_command());
             self.oracle
@@ -192,7 +192,7 @@ impl World {
             }
             (Caller::Operator, _) => self.finish_change(false),
             (Caller::Order(order), _) => return self.finish_order(life, order, &outcome),
-            (Caller::LocalRead { floor }, _) if matches!(outcome, Outcome::Read(seen) if seen < floor) =>
+            (Caller::LocalRead { observed }, _) if matches!(outcome, Outcome::Read(seen) if seen < observed) =>
             {
                 return Err(format!(
                     "{} answered a local read before it had the state",
@@ -221,12 +221,12 @@ impl World {
         let client = &mut self.clients[number];
         match (outcome, client.command) {
             (Outcome::Executed(position), Some(command)) => {
-                self.oracle.replied(command, position, client.floor)?;
+                self.oracle.replied(command, position, client.observed)?;
                 client.session = client.session.map(|(id, sequence)| (id, sequence + 1));
                 client.command = None;
             }
             (Outcome::Read(executed), None) => {
-                self.oracle.read(executed, client.floor)?;
+                self.oracle.read(executed, client.observed)?;
                 self.coverage.reads += 1;
             }
             (Outcome::Session(session), None) => client.session = Some((session, 1)),
@@ -238,9 +238,6 @@ impl World {
                         ),
                         _,
                     ) => return Err(format!("a correct client lost its session: {error}")),
-                    (RequestError::Refused(error @ Refusal::NeedsUpgrade(_)), _) => {
-                        return Err(error.to_string());
-                    }
                     // In a session, an earlier attempt may still be executed.
                     (RequestError::Refused(_), Some(command)) if client.session.is_none() => {
                         self.oracle.refused(command)?;

@@ -212,7 +212,7 @@ impl World {
         let (framing, now) = (self.framing, self.now);
         let machine = &mut self.process(life).expect("it runs").machine;
         let (instance, first, mut commands) = (machine.instance, machine.executed, Vec::new());
-        let report = machine.sessions.apply_with_context(batch, |list, context| {
+        let report = machine.sessions.apply(batch, |list, context| {
             let start = first + commands.len();
             commands.extend(
                 decode_list(list)?

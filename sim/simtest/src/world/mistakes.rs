@@ -98,17 +98,17 @@ impl World {
 
     /// Sends a local read to a node whose journal has this commit index.
     pub(super) fn read_at_start(&mut self, node: NodeId, commit_index: u64) {
-        let floor = self
+        let observed = self
             .oracle
             .executed_at(commit_index)
-            .max(self.server(node).floor);
-        self.read_locally(node, floor);
+            .max(self.server(node).observed);
+        self.read_locally(node, observed);
     }
 
-    pub(super) fn read_locally(&mut self, node: NodeId, floor: usize) {
+    pub(super) fn read_locally(&mut self, node: NodeId, observed: usize) {
         self.call(
             node,
-            Caller::LocalRead { floor },
+            Caller::LocalRead { observed },
             |process, id, deadline| {
                 op!(process.node, read_local(id, deadline));
             },

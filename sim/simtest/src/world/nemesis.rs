@@ -34,8 +34,8 @@ pub(super) struct Nemesis {
     pub(super) members: Vec<NodeId>,
     changes: VecDeque<Change>,
     is_changing: bool,
-    /// The oracle's floor when the first of the changes was planned.
-    floor: usize,
+    /// The value of `Oracle::observed` when the first of the changes was planned.
+    observed: usize,
     /// Whether the run ends with a restore.
     pub(super) restores: bool,
     pub(super) has_slow_clock: bool,
@@ -140,7 +140,7 @@ impl Nemesis {
             members: (1..=setup.nodes as u64).map(NodeId).collect(),
             changes: VecDeque::new(),
             is_changing: false,
-            floor: 0,
+            observed: 0,
             has_slow_clock: false,
             is_lowering: false,
             ambush_permille: [0, 200, 700][random.index(3)],
@@ -194,8 +194,8 @@ impl World {
                 process.machine.slow_entries = [Micros::from_millis(100); 3].into();
             }
             (Fault::LocalRead, Some(process)) => {
-                let floor = process.machine.executed;
-                self.read_locally(node, floor);
+                let observed = process.machine.executed;
+                self.read_locally(node, observed);
             }
             (Fault::Pause | Fault::SlowMachine | Fault::LocalRead, None) => {}
             (Fault::SlowDisk, _) => {
@@ -301,7 +301,7 @@ impl World {
     pub(super) fn check_change(&mut self, life: Life) -> Checked {
         let (node, standing) = match self.nemesis.changes.front() {
             Some(&Change::Voter(node)) => {
-                self.oracle.promoted(node, self.nemesis.floor)?;
+                self.oracle.promoted(node, self.nemesis.observed)?;
                 (node, Standing::Voter)
             }
             Some(&Change::Learner(node)) => (node, Standing::Learner),
@@ -324,7 +324,7 @@ impl World {
     }
 
     fn add_successor(&mut self) -> NodeId {
-        self.nemesis.floor = self.oracle.floor;
+        self.nemesis.observed = self.oracle.observed;
         let node = self.add_server();
         self.server_mut(node).release = [Release::New, Release::RolledBack][self.random.index(2)];
         node
@@ -345,7 +345,7 @@ impl World {
     fn demote(&mut self, node: NodeId) {
         let members = &self.nemesis.members;
         if self.nemesis.is_idle() && members.len() > 1 && members.contains(&node) {
-            self.nemesis.floor = self.oracle.floor;
+            self.nemesis.observed = self.oracle.observed;
             self.nemesis.changes = [Change::Learner(node), Change::Voter(node)].into();
         }
     }

@@ -15,7 +15,7 @@ use super::{Checked, ELECTION_TIMEOUT, World};
 pub(super) enum Order {
     /// The snapshot must have at least this many commands.
     Checkpoint {
-        floor: usize,
+        observed: usize,
     },
     /// The target must lead in this term or a later one.
     Transfer {
@@ -31,13 +31,13 @@ pub(super) enum Order {
 impl World {
     pub(super) fn checkpoint(&mut self, node: NodeId) {
         if self.server(node).database.is_durable() && self.random.chance(500) {
-            let caller = Caller::Order(Order::Checkpoint { floor: 0 });
+            let caller = Caller::Order(Order::Checkpoint { observed: 0 });
             return self.call(node, caller, |process, id, deadline| {
                 op!(process.node, prepare_backup(id, deadline));
             });
         }
         let order = Order::Checkpoint {
-            floor: self.oracle.floor,
+            observed: self.oracle.observed,
         };
         self.begin_action(Action::Checkpoint);
         self.request(node, Request::Checkpoint, Caller::Order(order));
@@ -120,9 +120,9 @@ impl World {
         let server = self.server(node);
         let process = server.process.as_ref().expect("it has answered");
         let holds = match order {
-            Order::Checkpoint { floor } if is_done => {
+            Order::Checkpoint { observed } if is_done => {
                 let index = process.node.raft().snapshot().position.index;
-                self.oracle.executed_at(index) >= floor
+                self.oracle.executed_at(index) >= observed
                     && (index == 0 || server.disk.read_durable(File::Snapshot(index)).is_some())
             }
             Order::Transfer { to: Some(to), term } if is_done => {

@@ -23,14 +23,12 @@ pub(super) struct Oracle {
     /// By command number.
     fates: Vec<Fate>,
     /// The most executed commands that any finished request has seen. No later request may see fewer.
-    pub(super) floor: usize,
+    pub(super) observed: usize,
     /// The commands that only the new release understands, and the position of the first that was executed.
     pub(super) new_commands: BTreeSet<usize>,
     first_new: Option<usize>,
     /// The index of the entry that first lowered the version. The state is in the old format from there on.
     lowered_at: Option<u64>,
-    /// Whether the entry with the ID of the group was applied.
-    pub(super) is_founded: bool,
     /// The last index that a group may have used after the backup from which it was restored.
     pub(super) lost_index: u64,
     spans: Vec<Span>,
@@ -72,10 +70,8 @@ impl Oracle {
 
     pub(super) fn applying(&mut self, batch: &Batch) {
         for (index, entry) in &batch.entries {
-            match Entry::decode(entry).map(|it| it.contents) {
-                Some(Contents::LowerVersion(_)) => _ = self.lowered_at.get_or_insert(*index),
-                Some(Contents::Founding(_)) => self.is_founded = true,
-                _ => {}
+            if let Some(Contents::LowerVersion(_)) = Entry::decode(entry).map(|it| it.contents) {
+                self.lowered_at.get_or_insert(*index);
             }
         }
     }
@@ -113,11 +109,11 @@ impl Oracle {
         }
     }
 
-    pub(super) fn promoted(&self, node: NodeId, floor: usize) -> Checked {
+    pub(super) fn promoted(&self, node: NodeId, observed: usize) -> Checked {
         if self
             .spans
             .iter()
-            .any(|span| span.node == node && span.end >= floor)
+            .any(|span| span.node == node && span.end >= observed)
         {
             return Ok(());
         }
@@ -175,24 +171,24 @@ impl Oracle {
         }
     }
 
-    /// `floor` is the value of [`Oracle::floor`] when the command was first sent.
-    pub(super) fn replied(&mut self, command: usize, position: usize, floor: usize) -> Checked {
-        if self.order.get(position) != Some(&command) || position < floor {
+    /// `observed` is the value of [`Oracle::observed`] when the command was first sent.
+    pub(super) fn replied(&mut self, command: usize, position: usize, observed: usize) -> Checked {
+        if self.order.get(position) != Some(&command) || position < observed {
             return Err(format!(
                 "the reply to command {command} is not linearizable"
             ));
         }
-        self.floor = self.floor.max(position + 1);
+        self.observed = self.observed.max(position + 1);
         Ok(())
     }
 
-    pub(super) fn read(&mut self, executed: usize, floor: usize) -> Checked {
-        if executed < floor {
+    pub(super) fn read(&mut self, executed: usize, observed: usize) -> Checked {
+        if executed < observed {
             return Err(format!(
-                "a read saw {executed} commands, although an earlier request had seen {floor}"
+                "a read saw {executed} commands, although an earlier request had seen {observed}"
             ));
         }
-        self.floor = self.floor.max(executed);
+        self.observed = self.observed.max(executed);
         Ok(())
     }
 

@@ -28,15 +28,12 @@ pub(super) struct Life {
 }
 
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Server {
     pub(super) disk: Disk,
     pub(super) database: Database,
     pub(super) release: Release,
-    /// The oracle's floor when it was set up.
-    pub(super) floor: usize,
-    /// Whether the group already had its ID then, and so the current formats.
-    is_after_founding: bool,
+    /// The value of `Oracle::observed` when it was set up.
+    pub(super) observed: usize,
     pub(super) process: Option<Process>,
     /// Whether the group may exclude it, because it has lost its disk or is being removed.
     pub(super) is_doomed: bool,
@@ -85,8 +82,7 @@ impl World {
     pub(super) fn add_server(&mut self) -> NodeId {
         self.servers.push(Server {
             database: Database::new(self.random.chance(self.nemesis.durable_permille)),
-            floor: self.oracle.floor,
-            is_after_founding: self.oracle.is_founded,
+            observed: self.oracle.observed,
             ..Server::default()
         });
         let node = NodeId(self.servers.len() as u64);
@@ -357,9 +353,6 @@ impl World {
         options.piece_bytes = [48, 8 << 10][self.random.index(2)];
         options.max_backlog_bytes = self.nemesis.backlog_bytes[self.random.index(2)];
         options.max_log_bytes = self.nemesis.max_log_bytes;
-        if self.server(id).is_after_founding {
-            options.legacy_command = Some(|_| Err("the group has the current formats".into()));
-        }
         options.max_command_bytes = MAX_COMMAND_BYTES;
         if self.random.chance(100) {
             (options.max_requests, options.max_queued_bytes) = (4, 3);

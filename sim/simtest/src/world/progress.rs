@@ -30,9 +30,9 @@ fn calm(seed: u64, is_durable: bool) -> World {
 impl World {
     /// Runs until a second of the run, and returns the number of commands that were answered meanwhile.
     fn run_to(&mut self, second: u64) -> usize {
-        let before = self.oracle.floor;
+        let before = self.oracle.observed;
         self.run_until(Micros::from_secs(second)).unwrap();
-        self.oracle.floor - before
+        self.oracle.observed - before
     }
 
     fn status(&self, node: NodeId) -> Status {

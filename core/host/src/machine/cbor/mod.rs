@@ -26,7 +26,6 @@ pub(super) const OMITTED: u8 = 0xf7;
 const PATH_BYTES: usize = 200;
 
 /// Returns whether reading failed because the type has other field or variant names than the data.
-#[doc(hidden)]
 pub fn is_unknown_name(error: &io::Error) -> bool {
     error.kind() == io::ErrorKind::Unsupported && error.raw_os_error().is_none()
 }
