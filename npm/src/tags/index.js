@@ -209,7 +209,7 @@ export class TagClient {
   /**
    * Yields the keys that change, and reconnects until you abort. After a `reset`, which also comes first, read
    * everything again. Read with this client, which waits on any node for what the events have reported.
-   * It cannot resume, so prefer `follow` unless the nodes are older than version 0.7.0.
+   * It cannot resume, so prefer `follow`.
    * @param {{ signal?: Signal }} [options]
    * @returns {AsyncGenerator<{ type: "reset" } | { type: "change", keys: string[] }>}
    */

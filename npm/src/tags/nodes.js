@@ -19,8 +19,6 @@ const BALANCED_WAIT_MS = 1_000;
 const SILENCE_MS = 15_000;
 /** How long a node may hold a request for the next page. Proxies allow that by default. */
 const POLL_SECONDS = 10;
-/** A node before 0.7.0 has no `POST /changes`. It also takes that request for a write, which a read token forbids. */
-const UNSUPPORTED = ["no_route", "forbidden"];
 /** The events that are read while the program is busy. The node resets a stream whose reader leaves them unread. */
 const READ_AHEAD_BYTES = 64 << 20;
 const DEFAULT_TIMEOUT_MS = 10_000;
@@ -125,16 +123,16 @@ export class Nodes {
         this.tokens.noteAnswer();
         const ahead = new TransformStream({}, new ByteLengthQueuingStrategy({ highWaterMark: READ_AHEAD_BYTES }));
         const reader = response.body.pipeThrough(ahead).pipeThrough(new TextDecoderStream()).getReader();
-        // Without the events' tokens, a read may lack a reported change, so start again with a reset. Version 0.5.0
-        // sends none, and there the reads must go to the same node.
+        // Start again with a reset if the client has given up the events' tokens, because a read may then lack a
+        // reported change. Do the same if a request has left this node, which may be cut off and miss the writes.
         for (let rest = ""; url === this.#url && losses === this.tokens.losses; ) {
           const { value, done } = await inTime(reader.read());
           if (done) break;
           const events = (rest + value).split("\n\n");
           rest = events.pop() ?? "";
           for (const { type, keys, tokens } of events.flatMap(parseEvent)) {
-            if (tokens) this.tokens.addRead(tokens, covered);
-            covered = tokens ?? covered;
+            this.tokens.addRead(tokens, covered);
+            covered = tokens;
             yield { type, keys };
           }
         }
@@ -177,21 +175,15 @@ export class Nodes {
    */
   async #nextPage(query, seconds, signal) {
     const forgetMs = this.#options.forgetReadsMs ?? DEFAULT_FORGET_READS_MS;
-    let [body, supportedAt, behindSince] = [encode(query), performance.now(), Infinity];
+    let [body, behindSince] = [encode(query), Infinity];
     for (let attempt = 1; !signal?.aborted; attempt++) {
       const [url, start] = [this.#url, performance.now()];
       const limit = either(AbortSignal.timeout(SILENCE_MS), signal);
       const outcome = await this.#attempt(`${url}/changes?timeout=${seconds}`, body, limit);
       if (signal?.aborted) break;
       if (!(outcome instanceof TagError)) return /** @type {FeedPage} */ (outcome);
-      if (!UNSUPPORTED.includes(outcome.code)) {
-        supportedAt = performance.now();
-        const mayPass = this.tokens.giveUpReads(outcome.code, start) || outcome.code === "unknown_outcome";
-        if (!mayPass && !isRefusal(outcome)) throw outcome;
-      } else if (attempt >= this.#urls.length && performance.now() - supportedAt >= this.#timeoutMs) {
-        // Behind a load balancer, only time can show that no node has the route.
-        throw new TagError(outcome.code, `no node serves POST /changes, which needs version 0.7.0: ${outcome.message}`);
-      }
+      const mayPass = this.tokens.giveUpReads(outcome.code, start) || outcome.code === "unknown_outcome";
+      if (!mayPass && !isRefusal(outcome)) throw outcome;
       if (outcome.code === "behind") {
         behindSince = Math.min(behindSince, start);
         // The cursor may have seen a write whose only node is lost. Without a cursor, the next page has `reset`.
@@ -266,12 +258,12 @@ export class Nodes {
   }
 }
 
-/** @type {(text: string) => { type: string, keys: string[], tokens?: string[] }[]} A comment gives no event. */
+/** @type {(text: string) => { type: string, keys: string[], tokens: string[] }[]} A comment gives no event. */
 function parseEvent(text) {
   const [, type, data] = text.match(/^event: (\w+)\ndata: (.*)/s) ?? [];
   if (!type || !data) return [];
   const { keys = [], token } = JSON.parse(data);
-  return [{ type, keys, tokens: token?.split(",") }];
+  return [{ type, keys, tokens: token.split(",") }];
 }
 
 /** @type {(error: TagError) => boolean} */

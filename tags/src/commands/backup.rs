@@ -57,7 +57,7 @@ impl Download {
             )
             .into());
         }
-        let mut body = Checked::new(self.target.connect()?.download(path)?);
+        let mut body = Checked::new(self.target.connect()?.download(path)?)?;
         if is_printed {
             return match io::copy(&mut body, &mut io::stdout().lock()) {
                 Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
@@ -79,7 +79,7 @@ impl Download {
     }
 }
 
-/// A body that fails if it ends before the size that its node has announced. Version 0.5.0 announces none.
+/// A body that fails if it ends before the size that its node has announced.
 struct Checked {
     body: BodyReader<'static>,
     missing_lines: usize,
@@ -87,13 +87,20 @@ struct Checked {
 }
 
 impl Checked {
-    fn new(response: Response<Body>) -> Self {
+    fn new(response: Response<Body>) -> Result<Self> {
         let number = |name| response.headers().get(name)?.to_str().ok()?.parse().ok();
-        Self {
-            missing_lines: number(headers::OBJECTS).unwrap_or(0),
-            missing_bytes: number(headers::BYTES).unwrap_or(0),
-            body: response.into_body().into_reader(),
+        let (lines, bytes) = (number(headers::OBJECTS), number(headers::BYTES));
+        // Without a size, a body that a proxy has ended early would pass for a complete one.
+        if lines.is_none() && bytes.is_none() {
+            return Err(
+                "the download has no size; let your proxy pass the headers Quorate-Objects and Quorate-Bytes".into(),
+            );
         }
+        Ok(Self {
+            missing_lines: lines.unwrap_or(0),
+            missing_bytes: bytes.unwrap_or(0),
+            body: response.into_body().into_reader(),
+        })
     }
 }
 
@@ -158,8 +165,30 @@ pub(super) fn explain(error: TagError) -> String {
              or use `restore --fork` to found a new cluster from it"
         ),
         TagError::Store(TagStoreError::UnnamedLog) => {
-            "the log is from version 0.4.0; use `restore --fork` to name it".into()
+            "the log has no cluster name; use `restore --fork` to name it".into()
         }
         error => error.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn download(header: &str, size: usize) -> Result<String> {
+        let body = Body::builder().data("a\nb\n");
+        let response = Response::builder().header(header, size).body(body)?;
+        Ok(io::read_to_string(Checked::new(response)?)?)
+    }
+
+    #[test]
+    fn a_download_must_announce_its_size_and_reach_it() {
+        for (header, size) in [("quorate-objects", 2), ("quorate-bytes", 4)] {
+            assert_eq!(download(header, size).unwrap(), "a\nb\n");
+            let error = download(header, size + 1).unwrap_err();
+            assert!(error.to_string().contains("ended early"), "{error}");
+        }
+        let error = download("content-length", 4).unwrap_err();
+        assert!(error.to_string().contains("has no size"), "{error}");
     }
 }

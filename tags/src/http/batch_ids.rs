@@ -2,7 +2,6 @@
 //!
 //! They are the elements of one set. An ID with a lifetime has a second element, its *timer*: a zero byte, the time of
 //! the expiry, and the ID. No ID starts with that byte, so the timers come first, in the order in which they expire.
-//! A node of version 0.5.0 therefore recognizes every ID, and counts no further object.
 
 use std::convert::Infallible;
 use std::time::{Duration, UNIX_EPOCH};

@@ -8,7 +8,7 @@ use super::Server;
 /// The size of a download. A proxy can drop `Content-Length`, and can end a broken body as if it were complete.
 pub(crate) const OBJECTS: HeaderName = HeaderName::from_static("quorate-objects");
 pub(crate) const BYTES: HeaderName = HeaderName::from_static("quorate-bytes");
-/// It is not in the body, where the client of version 0.5.0 would take it for the token of a write.
+/// The tokens of a read. They are not in the body, where a client would take them for the token of a write.
 const TOKEN: HeaderName = HeaderName::from_static("quorate-token");
 
 pub(super) fn add(server: &Server, shows_tags: bool, response: &mut Response) {

@@ -196,7 +196,7 @@ test("behind HAProxy, a filtered reader and the mirror follow through restarts a
   for (const { resets, starts } of [await filtered, await mirrored]) assert.deepEqual([resets, starts > 3], [1, true]);
 });
 
-test("a reader finds the one upgraded node among released ones, and its copy ends equal to an export", async (t) => {
+test("a reader moves between upgraded and released nodes, and its copy ends equal to an export", async (t) => {
   const nodes = await distantCluster(t, 3, {}, RELEASED);
   const connect = () => new TagClient(nodes.map((node) => node.url), { copies: 2, timeoutMs: 30_000 });
   nodes[2].program = PROGRAM;

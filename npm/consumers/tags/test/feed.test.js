@@ -99,26 +99,24 @@ test("a node that lacks what a cursor has seen refuses, and the client starts ag
   assert.deepEqual([value.reset, value.objects], [true, []]);
 });
 
-test("the client passes over nodes without the route, and says so if none has it", async (t) => {
+test("follow() ends when it is aborted, and throws an error that no other node would avoid", async (t) => {
   const [node] = await cluster(t, 1);
   await write(node, [{ key: "a", ...LABEL }]);
-  const old = ["no_route", "forbidden"].map((code) => `http://127.0.0.1:1/${code}`);
-  const answer = (url) => Response.json({ code: url.split("/")[3], message: "refused" }, { status: 405 });
-  const options = { timeoutMs: 0, fetch: (url, init) => (url.startsWith(node.url) ? fetch(url, init) : answer(url)) };
   const stop = new AbortController();
-  const pages = new TagClient([...old, node.url], options).follow({}, { signal: stop.signal });
+  const pages = new TagClient(node.url).follow({}, { signal: stop.signal });
   assert.deepEqual(keysOf((await pages.next()).value), ["a"]);
   const next = pages.next();
   stop.abort();
   assert.equal((await next).done, true);
 
-  await assert.rejects(new TagClient(old, options).follow().next(), { message: /no node serves POST \/changes/ });
+  await assert.rejects(new TagClient(`${node.url}/wrong`).follow().next(), { code: "no_route" });
   await assert.rejects(new TagClient(node.url).follow({ where: {} }).next(), { code: "invalid" });
   await assert.rejects(new TagClient(node.url).follow({ limit: 1 }).next(), { message: /unknown option "limit"/ });
 });
 
 test("changes() reads its stream while the program is busy", async () => {
-  const event = new TextEncoder().encode(`event: change\ndata: ${JSON.stringify({ keys: ["k".repeat(1_000)] })}\n\n`);
+  const data = JSON.stringify({ keys: ["k".repeat(1_000)], token: "c-1-a-1-0" });
+  const event = new TextEncoder().encode(`event: change\ndata: ${data}\n\n`);
   let sent = 0;
   const pull = (stream) => (++sent < 10_000 ? stream.enqueue(event) : stream.close());
   const fetch = async () => new Response(new ReadableStream({ pull }));
