@@ -21,9 +21,43 @@ const EVENT_STEPS: usize = 8;
 /// The steps for finding an object in the store, apart from reading it.
 const OBJECT_STEPS: usize = 96;
 
-/// A reader's filter, which is the same for all of its pages.
+/// A feed of the objects that match a filter, with which a reader keeps its own copy of them up to date.
+///
+/// The first pages have all matching objects, and later pages those that have changed. The reader keeps a cursor, from
+/// which any node of the cluster can continue. Set [`history`](crate::ClusterConfig::history), so that a reader that was
+/// away does not have to start again.
+///
+/// ```
+/// use std::collections::BTreeSet;
+///
+/// use quorate::crdt::keyspace::{Operation, Query, TagName};
+/// use quorate::crdt::{ClusterConfig, Feed, Mutation, TagStore};
+/// use quorate::{Micros, NodeId};
+///
+/// let config = ClusterConfig::new("production", [NodeId(1)]);
+/// let mut store = TagStore::open_named(config, NodeId(1), &[], Micros(1), [7; 8])?;
+/// let name = TagName::new("storage:tier")?;
+/// let feed = Feed::new("production", Vec::new(), Query::equals(name.clone(), "cold"));
+/// let (mut copy, mut cursor) = (BTreeSet::new(), None);
+///
+/// for tier in ["cold", "hot"] {
+///     let operation = Operation::Tag { name: name.clone(), value: tier.into(), source: "scanner".into() };
+///     store.apply(Micros(2), &[Mutation::Apply { key: "photo.jpg".into(), operation }])?;
+///
+///     let page = feed.page(&store.search(100_000), cursor.as_ref(), 10_000, |key| Some((key.to_vec(), 1)))?;
+///     if page.reset.is_some() {
+///         copy.clear();
+///     }
+///     copy.extend(page.objects);
+///     for key in &page.removed {
+///         copy.remove(key);
+///     }
+///     cursor = Some(page.cursor);
+///     assert_eq!(copy.len(), usize::from(tier == "cold"));
+/// }
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct Feed {
     prefix: Vec<u8>,
@@ -34,7 +68,6 @@ pub struct Feed {
 
 /// A reader's position in a [`Feed`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct FeedCursor {
     /// The version of the node that made the last page.
@@ -47,7 +80,6 @@ pub struct FeedCursor {
 
 /// The result of [`Feed::page`].
 #[derive(Debug)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct FeedPage<T> {
     /// If this is set, the reader must clear its copy before it applies the page.
@@ -64,7 +96,6 @@ pub struct FeedPage<T> {
 
 /// The reason why a reader must start again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum FeedReset {
     /// The reader has no valid cursor.
@@ -76,13 +107,14 @@ pub enum FeedReset {
 }
 
 /// The reason why a node cannot return a page now.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum FeedError {
     /// The node lacks an event that an earlier page has shown. Wait for it, or ask another node.
+    #[error("this node lacks a write that the cursor has seen; wait, or use another node")]
     Behind,
-    /// The search of the index has exceeded its limit. Repeat it on a snapshot. Only the pass uses the index.
+    /// The search of the index has exceeded its limit. Repeat it on a snapshot. Only the first pages use it.
+    #[error("the search has exceeded its limit of steps; repeat it on a snapshot")]
     OutOfSteps,
 }
 
