@@ -1,4 +1,4 @@
-//! What the worker publishes after each commit, so that a request can have it without waiting for the store.
+//! The state that the worker publishes after each commit, so that a request can read it without waiting for the store.
 
 use quorate_base::NodeId;
 use quorate_crdt::{TagStatus, WriteToken};

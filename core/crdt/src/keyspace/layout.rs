@@ -71,9 +71,7 @@ impl Layout for Keyspace<'_> {
 
 /// Returns whether CRDT events at this store path carry a [`HybridClock`] timestamp, as writes to registers and
 /// metadata tags do.
-///
-/// Pass this function to [`newest_stamp`](crate::newest_stamp) to check a message for clock skew.
-pub fn is_stamped(path: PathRef<'_>) -> bool {
+pub(crate) fn is_stamped(path: PathRef<'_>) -> bool {
     let mut segments = path.segments();
     segments.next();
     match segments.next().and_then(|kind| KeyKind::of_segment(&kind)) {
@@ -106,4 +104,59 @@ pub fn observe(clock: &mut HybridClock, live: &[LiveEvent]) {
 /// How many maps a path goes through: a key and a kind for each, and one for the value within.
 fn depth(path: PathRef<'_>) -> usize {
     path.segments().count() / 2
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec::Vec;
+
+    use super::*;
+    use crate::Micros;
+    use crate::keyspace::{Operation, Registry, apply};
+
+    #[test]
+    fn only_registers_and_tags_have_timestamps() {
+        let write = || Operation::Write { value: Vec::new() };
+        let count = || Operation::Increment { by: 1 };
+        let field = |kind, operation: Operation| Operation::Field {
+            key: "f".into(),
+            kind,
+            operation: operation.into(),
+        };
+        let tag = Operation::Tag {
+            name: "a:b".parse().unwrap(),
+            value: "c".into(),
+            source: "test".into(),
+        };
+        for (kind, operation, expected) in [
+            (KeyKind::Register, write(), true),
+            (KeyKind::Set, tag, true),
+            (KeyKind::Map, field(Kind::Register, write()), true),
+            (KeyKind::Map, field(Kind::Counter, count()), false),
+            (KeyKind::MultiRegister, write(), false),
+            (KeyKind::Counter, count(), false),
+            (KeyKind::ResettableCounter, count(), false),
+            (KeyKind::Flag, Operation::Enable, false),
+            (
+                KeyKind::Set,
+                Operation::Add {
+                    element: "e".into(),
+                },
+                false,
+            ),
+        ] {
+            let registry = Registry::new().key("k", kind).unwrap();
+            let (mut store, mut clock) = (Store::new(ReplicaId::default()), HybridClock::new());
+            let event = apply(
+                &registry,
+                &mut store,
+                &mut clock,
+                Micros(1),
+                b"k",
+                &operation,
+            );
+            let path = event.unwrap().unwrap().path;
+            assert_eq!(is_stamped(path.as_ref()), expected, "{path}");
+        }
+    }
 }

@@ -14,8 +14,7 @@
 //!   resolves conflicts between them.
 //! - A [`Query`] finds objects by their tags, with a scan or a [`TagIndex`].
 //!
-//! Registers and tags take their timestamps from one clock per keyspace. See [`clock_of`], [`observe`] and
-//! [`is_stamped`].
+//! Registers and tags take their timestamps from one clock per keyspace. See [`clock_of`] and [`observe`].
 
 mod apply;
 mod encoding;
@@ -36,7 +35,7 @@ mod value;
 pub use apply::apply;
 pub use error::KeyspaceError;
 pub use kind::KeyKind;
-pub use layout::{clock_of, is_stamped, observe};
+pub use layout::{clock_of, observe};
 pub use operation::{Operation, OperationName};
 pub use paths::value_path;
 pub use query::{Query, TagIndex, ValueRange};
@@ -48,6 +47,7 @@ pub use tags::{
 };
 pub use value::Value;
 
+pub(crate) use layout::is_stamped;
 pub(crate) use place::object_at;
 pub(crate) use query::{Search, Steps, matches};
 pub(crate) use rehearsal::{Rehearsal, Written};

@@ -1,8 +1,7 @@
-//! What can be done to an object.
+//! The operations on an object.
 //!
-//! Typed handles are good in a program and no good at a door: a mutation that comes over a wire, or
-//! has to be written down before it is done, is data. So here it is data that owns its parts; which
-//! of them fit the key's kind is checked before anything is done.
+//! An operation is plain data that owns its parts, so that it can be sent or logged before it is applied. Applying it
+//! first checks that it fits the key's kind.
 
 use alloc::boxed::Box;
 use alloc::string::String;

@@ -1,4 +1,4 @@
-//! What a path of a keyspace leads to.
+//! Finding the part of a keyspace that a store path belongs to.
 
 use super::kind::KeyKind;
 use super::paths::is_reserved;

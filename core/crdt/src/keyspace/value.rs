@@ -1,7 +1,6 @@
-//! What a key holds, as a whole and without the store.
+//! The whole value of a key, copied out of the store.
 //!
-//! A program that knows its keys asks with types. A user interface, or a program that prints a keyspace,
-//! does not know them and wants everything at once.
+//! A program that knows its keys reads them by type. This form is for one that does not, such as a user interface.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;

@@ -1,4 +1,4 @@
-//! What a membership table says of one replica.
+//! The status of one replica in a membership table.
 
 use core::fmt;
 

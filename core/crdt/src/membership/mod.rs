@@ -1,31 +1,26 @@
-//! Who takes part, as a function of a log.
+//! Cluster membership, as a function of a log.
 //!
-//! # The idea
+//! Every replica that ever made an event has an entry in every version vector. To drop the entry of a retired replica,
+//! the members *agree* on it: every replica in an epoch has seen exactly its first `n` events, so only the [`Table`]
+//! stores `n`. Omitting it from vectors is then lossless, and merges need no special case. Safety depends only on that
+//! agreement being true.
 //!
-//! Replicas come and go, and every one that ever made an event has an entry in every version
-//! vector. The entry of a retired replica is not forgotten, it is *agreed*: every replica in an
-//! epoch has seen exactly the first `n` of its events, so `n` is written down only in the
-//! [`Table`]. Leaving it out of vectors is lossless compression; joins stay plain joins, and all
-//! safety lies in making the agreement true.
+//! # Why the agreement needs a log
 //!
-//! # Why the naive way fails
+//! Simply dropping the entry of a long-absent replica makes two histories look alike. In one, its last add never
+//! arrived, and must be kept. In the other, the add arrived and was removed, and must stay removed. If one member took
+//! its own count for the agreed one, the events that only another member had would be lost.
 //!
-//! Dropping the entry of a replica that was away for long makes two histories look alike: one in
-//! which its last add never arrived and must be kept, and one in which it arrived, was removed
-//! and must stay removed. Taking "all I have seen" as the agreement loses what only another replica
-//! had. So a table changes only by an [`Entry`] of a linearizable log, in two steps. A *fence*
-//! stops the replica: nothing of it enters the group any more, whose members go on exchanging
-//! what they hold of it. A *close* follows when all of them reported, durably and from within
-//! the current epoch, the same number: [`Acks::closable`](super::Acks::closable).
+//! A table therefore changes only by an [`Entry`] of a linearizable log, and a replica retires in two steps:
 //!
-//! A replica that returns is *readmitted*: closed replicas of which it holds more are reopened
-//! where they were closed, and the events travel under their own dots.
+//! 1. A *fence* excludes it. The members accept nothing more from it, but keep exchanging the events that they have.
+//! 2. A *close* follows when all members have durably reported the same count in the current epoch. See
+//!    [`Acks::closable`](super::Acks::closable).
 //!
-//! A table says nothing about who votes in a consensus group; that is another configuration.
+//! A replica that returns is *readmitted*. If it has more events of a closed replica, that one is reopened at its
+//! agreed count, and the events keep their dots.
 //!
-//! # Who needs which types
-//!
-//! Hosts of groups whose members come and go. A fixed group, or documents that are handed on, need no table.
+//! A table does not say who votes in a consensus group. A fixed cluster, or a document, needs no table.
 
 mod entry;
 mod epoch;

@@ -1,4 +1,4 @@
-//! What can be asked of tags.
+//! Query expressions over tags.
 
 use alloc::boxed::Box;
 use alloc::vec;

@@ -1,4 +1,4 @@
-//! What is said of an object, beside whatever it holds.
+//! Tags: the metadata of an object, which is separate from its value.
 //!
 //! The usual collection of tags has a set of names, a map of values and a version vector, for every
 //! object. Names and values then merge apart, so that a name can be there without its value; the

@@ -1,4 +1,4 @@
-//! What a tag says.
+//! The value of a tag.
 
 use alloc::vec::Vec;
 use core::fmt;

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate::crdt::keyspace::{
-    KeyKind, Keyspace, KeyspaceError, Operation, OperationName, Value, is_stamped,
-};
+use quorate::crdt::keyspace::{KeyKind, Keyspace, KeyspaceError, Operation, OperationName, Value};
 use quorate::crdt::{Kind, Layout, Path, Stamp};
 use quorate::{Micros, NodeId};
 
@@ -329,8 +327,6 @@ fn what_is_no_part_of_a_keyspace_is_told_from_what_is() {
     objects.set_mode(1, &scope, Some(quorate::crdt::keyspace::MergeMode::Union));
     for live in objects.store.iter() {
         assert!(Keyspace::fits(live.path, live.payload), "{}", live.path);
-        let is_counted = !live.payload.is_empty() && live.payload.len() < 13;
-        assert!(!is_counted || !is_stamped(live.path));
     }
     let fits = |path: &[&[u8]], payload: &[u8]| Keyspace::fits(Path::of(path).as_ref(), payload);
     let stamped = |rest: &[u8]| [&[0; 12], rest].concat();
