@@ -14,7 +14,7 @@ use quorate::crdt::keyspace::{
     Keyspace, Operation, Query, Registry, TagIndex, TagName, TagValue, apply,
 };
 use quorate::crdt::{
-    ChangeLog, HybridClock, Mutation, OrSet, ReplicaConfig, ReplicaId, Replicated, Store,
+    ChangeLog, ClusterConfig, HybridClock, Mutation, OrSet, ReplicaId, Replicated, Store,
     TagSearch, TagStore, VersionVector,
 };
 use quorate::{Micros, NodeId, Random};
@@ -180,14 +180,9 @@ fn cutting_a_state_into_batches_takes_linear_time() {
 }
 
 fn open(store: &Store) -> TagStore {
-    TagStore::open(
-        ReplicaConfig::default(),
-        NodeId(1),
-        &ChangeLog::start(store),
-        Micros(2),
-        [0; 8],
-    )
-    .unwrap()
+    let log = TagStore::fork(&ChangeLog::start(store), "test").unwrap();
+    let config = ClusterConfig::new("test", [NodeId(1)]);
+    TagStore::open_named(config, NodeId(1), &log, Micros(2), [0; 8]).unwrap()
 }
 
 fn write(store: &mut TagStore, key: String, value: TagValue) {

@@ -1,29 +1,28 @@
-//! The logs of tag stores with and without a name, each written by two sessions.
+//! The log of a tag store, written by two sessions. Releases up to 0.7.0 also wrote one without a name.
 
 use std::convert::Infallible;
 
 use quorate::crdt::keyspace::{Operation, Query, TagName};
-use quorate::crdt::{ClusterConfig, LogWrite, Mutation, ReplicaConfig, TagStore};
+use quorate::crdt::{ClusterConfig, LogWrite, Mutation, TagStore};
 use quorate::{Micros, NodeId};
 use serde_json::{Value, json};
 
 use crate::files::{Reader, Sample};
 
 pub(crate) const READERS: &[Reader] = &[
-    ("tag-log", |log| tiers(&open(log, 9))),
-    ("named-tag-log", |log| tiers(&open_named(log, 9))),
+    ("tag-log", |log| {
+        tiers(&open(&TagStore::fork(log, "photos").unwrap(), 9))
+    }),
+    ("named-tag-log", |log| tiers(&open(log, 9))),
 ];
 
 const NOW: Micros = Micros(1_750_000_000_000_000);
 
 pub(crate) fn samples() -> Vec<Sample> {
-    vec![
-        sample("photos.tag-log", open),
-        sample("photos.named-tag-log", open_named),
-    ]
+    vec![sample()]
 }
 
-fn sample(file: &'static str, open: fn(&[u8], u8) -> TagStore) -> Sample {
+fn sample() -> Sample {
     let tag = |value: i64| Operation::Tag {
         name: tier(),
         value: value.into(),
@@ -53,7 +52,7 @@ fn sample(file: &'static str, open: fn(&[u8], u8) -> TagStore) -> Sample {
         }
     }
     Sample {
-        file,
+        file: "photos.named-tag-log",
         bytes: log,
         says: json!([["a.jpg", "3", 2], ["c.jpg", "1", 1], ["d.jpg", "2", 1]]),
     }
@@ -77,10 +76,6 @@ fn tiers(store: &TagStore) -> Value {
 }
 
 fn open(log: &[u8], session: u8) -> TagStore {
-    TagStore::open(ReplicaConfig::default(), NodeId(1), log, NOW, [session; 8]).unwrap()
-}
-
-fn open_named(log: &[u8], session: u8) -> TagStore {
     let config = ClusterConfig::new("photos", [NodeId(1)]);
     TagStore::open_named(config, NodeId(1), log, NOW, [session; 8]).unwrap()
 }

@@ -96,6 +96,10 @@ pub enum Kind {
     RaftSessions = 15,
     /// A snapshot of your own state machine.
     HostState = 16,
+    /// A record in the change log of a replica or a tag store. It has its length and a second checksum before its body.
+    ChangeRecord = 17,
+    /// A message between the nodes of a tag store.
+    TagEnvelope = 18,
 }
 
 impl Kind {
@@ -116,7 +120,9 @@ impl Kind {
             | Self::Raft
             | Self::RaftRecord
             | Self::RaftSessions
-            | Self::HostState => 1,
+            | Self::HostState
+            | Self::ChangeRecord
+            | Self::TagEnvelope => 1,
         }
     }
 }

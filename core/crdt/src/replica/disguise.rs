@@ -2,7 +2,6 @@
 //!
 //! [`SyncMessage`] cannot gain variants. A signal therefore travels as a [`Digest`] with a reserved context hash, which
 //! an older version answers with a harmless acknowledgement, and a partial state as a full one with an extra event.
-//! [`HELLO`] is the last disguise: it negotiates the envelope in `tag_store`, which has room for all later messages.
 
 use super::{Digest, Message, Signal, SyncMessage};
 use crate::Epoch;
@@ -12,13 +11,6 @@ const PONG: u64 = u64::from_le_bytes(*b"QRsignl1");
 const OFFER: u64 = u64::from_le_bytes(*b"QRsignl2");
 const ACCEPT: u64 = u64::from_le_bytes(*b"QRsignl3");
 const DONE: u64 = u64::from_le_bytes(*b"QRsignl4");
-
-/// Says that its sender reads envelopes. To a peer that does not, it is an ordinary digest.
-pub(super) const HELLO: SyncMessage = SyncMessage::Digest(Digest {
-    epoch: Epoch(0),
-    context: u64::from_le_bytes(*b"QRsignl5"),
-    live: 0,
-});
 
 impl From<SyncMessage> for Message {
     fn from(message: SyncMessage) -> Self {

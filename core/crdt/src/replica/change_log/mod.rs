@@ -146,18 +146,11 @@ impl ChangeLog {
     pub fn record<'a>(persists: impl IntoIterator<Item = &'a Persist>) -> Vec<u8> {
         let persists = persists.into_iter();
         let changes: Vec<_> = persists.flat_map(|persist| &persist.changes).collect();
-        let mut encoded = Vec::new();
-        for change in &changes {
-            put_change(&mut encoded, change);
-        }
-        Self::record_of(changes.len(), &encoded)
-    }
-
-    /// The record for a number of encoded changes.
-    pub(super) fn record_of(count: usize, changes: &[u8]) -> Vec<u8> {
         let mut content = Vec::from([CHANGES]);
-        put_varint(&mut content, count as u64);
-        content.put(changes);
+        put_varint(&mut content, changes.len() as u64);
+        for change in changes {
+            put_change(&mut content, change);
+        }
         record(&content)
     }
 

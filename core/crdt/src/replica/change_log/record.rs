@@ -1,19 +1,17 @@
-//! The frame of a record: bytes that say how long they are, and prove it.
+//! The frame of a record, with a length that has its own checksum.
 //!
-//! What a crash leaves of the last write has to be told apart from damage: the former ends a change log, and
-//! after the latter everything that follows would be lost without a word. A length alone cannot tell them
-//! apart, because a damaged length also points beyond the end. So the head has a checksum of its own. If
-//! it fits, the record was begun like this, and what is missing was never written.
+//! A reader must tell a torn last write from damage. The first ends a change log. If it took the second for an end, it
+//! would silently lose all later records. A length alone is not enough, because a damaged length also points beyond
+//! the end of the file. If the checksum of the length matches, the missing bytes were never written.
 
 use alloc::vec::Vec;
 
-use crate::codec::{self, DecodeError, Reader, Sink as _, put_varint};
+use crate::codec::{self, DecodeError, Kind, Reader, Sink as _, put_varint};
 
-/// A frame like all others, `QR`, kind and version. [`Kind`](crate::codec::Kind) was released without room
-/// to grow, so the number of this kind is here.
+/// The header that every frame has.
 const HEAD: [u8; 4] = [b'Q', b'R', KIND, VERSION];
-const KIND: u8 = 17;
-const VERSION: u8 = 1;
+const KIND: u8 = Kind::ChangeRecord as u8;
+const VERSION: u8 = Kind::ChangeRecord.version();
 /// The low 32 bits of the XXH3 of all before, little endian.
 const CHECK: usize = 4;
 

@@ -21,7 +21,7 @@ pub struct ChangedKeys {
     pub keys: Vec<Vec<u8>>,
     /// If `false`, `keys` is empty and any object may have changed, so read everything again.
     ///
-    /// That happens above about 50,000 keys, when a merge mode changes, and when an unnamed peer sends its state.
+    /// That happens above about 50,000 keys, and when a merge mode changes.
     pub is_complete: bool,
 }
 

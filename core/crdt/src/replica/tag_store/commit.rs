@@ -114,7 +114,7 @@ impl TagStore {
     fn run_timers(&mut self, now: Micros) {
         let round = self.replica.round();
         self.act(now, |replica| replica.tick(now));
-        if self.replica.round() > round && self.config.is_named() {
+        if self.replica.round() > round {
             if round.is_multiple_of(SETTLING_ROUNDS) {
                 self.settled.swap(0, 1);
                 self.settled[1].clone_from(self.replica.durable());
@@ -158,13 +158,9 @@ impl TagStore {
         if is_stored {
             self.act(now, Replica::all_persisted);
         }
-        // A connection replaces an acknowledgement with the durable version. An unnamed peer would get it as it is.
+        // These may leave early, because a connection replaces an acknowledgement with the durable version.
         for held in self.replica.take_unpersisted_messages() {
-            if let Some(peer) = self
-                .peers
-                .get_mut(&held.to.node)
-                .filter(|peer| !peer.is_unnamed())
-            {
+            if let Some(peer) = self.peers.get_mut(&held.to.node) {
                 peer.queue(held.message);
             }
         }

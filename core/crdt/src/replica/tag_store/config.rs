@@ -16,11 +16,6 @@ pub struct ClusterConfig {
     pub name: String,
     /// All nodes of the cluster, including this one. Messages from any other are refused.
     pub members: Vec<NodeId>,
-    /// Whether to accept a log without a name, and members without one. The default is `false`.
-    ///
-    /// Set it to name an existing cluster one node at a time, and unset it afterwards. Until every node has the name,
-    /// messages can be of any size, and a write can become visible in parts.
-    pub adopts_unnamed: bool,
     /// The silence after which a peer raises an alarm, and a transfer moves to another. The default is 15 seconds.
     pub peer_timeout: Micros,
     /// The limit for a key, and for the operation on it, such as a tag's value. The default is 64 KiB.
@@ -44,7 +39,6 @@ impl ClusterConfig {
         Self {
             name: name.into(),
             members: members.into_iter().collect(),
-            adopts_unnamed: false,
             peer_timeout: Micros::from_secs(15),
             max_value_bytes: 64 << 10,
             max_message_bytes: 1 << 20,
@@ -64,10 +58,6 @@ impl ClusterConfig {
             return Ok(());
         };
         Err(TagStoreError::Config { rule })
-    }
-
-    pub(super) fn is_named(&self) -> bool {
-        !self.name.is_empty()
     }
 
     /// How long to wait for a peer whose work another can do.

@@ -1,18 +1,17 @@
-//! The message of a named cluster: an envelope with any number of parts.
+//! The message between two nodes: an envelope with any number of parts.
 //!
 //! Each part has a kind and a length. A reader skips the kinds that it does not know, and any fields after those that
-//! it does. A heartbeat lists the kinds that its sender reads. So a later release can add both without a disguise.
+//! it does. A heartbeat lists the kinds that its sender reads. So a later release can add both.
 
 use alloc::vec::Vec;
 
-use crate::codec::{self, DecodeError, Reader, put_bytes, put_varint};
+use crate::codec::{self, DecodeError, Kind, Reader, put_bytes, put_varint};
 use crate::encoding::{put_vector, read_hash, read_vector};
 use crate::replica::change_log::checksum;
 use crate::{Delta, Digest, EncodingError, Epoch, VersionVector};
 
-/// The start of a frame of kind 18. [`Kind`](codec::Kind) cannot gain variants.
-const FRAME: [u8; 3] = [b'Q', b'R', 18];
-const FORMAT: u8 = 1;
+/// The size of a frame's header and checksum.
+const FRAME_BYTES: usize = 8;
 
 const HEARTBEAT: u64 = 0;
 const REPORT: u64 = 1;
@@ -107,6 +106,7 @@ pub(super) struct Fragment<'a> {
 
 /// Puts parts into as few envelopes as their size allows.
 pub(super) struct Packer {
+    /// The cluster's name and the connection ID.
     header: Vec<u8>,
     open: Vec<u8>,
     usual_bytes: usize,
@@ -114,27 +114,8 @@ pub(super) struct Packer {
 }
 
 impl<'a> Unpacked<'a> {
-    /// Returns `None` for another kind of frame.
-    pub(super) fn decode(bytes: &'a [u8]) -> Result<Option<Self>, EncodingError> {
-        let Some((body, trailer)) = bytes
-            .split_last_chunk()
-            .filter(|_| bytes.starts_with(&FRAME))
-        else {
-            return Ok(None);
-        };
-        let mut reader = Reader::new(body);
-        reader.take(FRAME.len())?;
-        match reader.byte()? {
-            FORMAT if *trailer == checksum(body) => {}
-            FORMAT => return Err(DecodeError::Checksum.into()),
-            found => {
-                return Err(DecodeError::UnknownVersion {
-                    found,
-                    newest: FORMAT,
-                }
-                .into());
-            }
-        }
+    pub(super) fn decode(bytes: &'a [u8]) -> Result<Self, EncodingError> {
+        let mut reader = codec::unframe(Kind::TagEnvelope, bytes)?;
         let mut envelope = Self {
             cluster: reader.bytes()?,
             connection: [0; 4],
@@ -149,7 +130,7 @@ impl<'a> Unpacked<'a> {
                 Reader::new(reader.bytes()?),
             )?);
         }
-        Ok(Some(envelope))
+        Ok(envelope)
     }
 }
 
@@ -295,8 +276,6 @@ impl<'a> Part<'a> {
 impl Packer {
     pub(super) fn new(cluster: &str, connection: ConnectionId, usual_bytes: usize) -> Self {
         let mut header = Vec::with_capacity(cluster.len() + 16);
-        header.extend(FRAME);
-        header.push(FORMAT);
         put_bytes(&mut header, cluster.as_bytes());
         header.extend(connection);
         Self {
@@ -309,7 +288,7 @@ impl Packer {
 
     /// The size of an envelope without its parts.
     pub(super) fn overhead(&self) -> usize {
-        self.header.len() + codec::TRAILER
+        FRAME_BYTES + self.header.len()
     }
 
     /// Adds encoded parts, which stay together.
@@ -323,9 +302,10 @@ impl Packer {
     pub(super) fn close(&mut self) {
         if !self.open.is_empty() {
             let mut envelope = Vec::with_capacity(self.overhead() + self.open.len());
-            envelope.extend_from_slice(&self.header);
-            envelope.append(&mut self.open);
-            envelope.extend(checksum(&envelope));
+            codec::frame_into(&mut envelope, Kind::TagEnvelope, |out| {
+                out.extend_from_slice(&self.header);
+                out.append(&mut self.open);
+            });
             self.closed.push(envelope);
         }
     }

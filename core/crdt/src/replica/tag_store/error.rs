@@ -42,8 +42,10 @@ pub enum TagStoreError {
         /// The name in the log.
         name: String,
     },
-    /// The log has no name, and [`adopts_unnamed`](crate::ClusterConfig::adopts_unnamed) is not set.
-    #[error("the log has no cluster name; if it belongs to this cluster, set `adopts_unnamed`")]
+    /// The log has no cluster name. [`fork`](crate::TagStore::fork) gives it one.
+    #[error(
+        "the log has no cluster name; if it belongs to this cluster, name it with `TagStore::fork`"
+    )]
     UnnamedLog,
     /// A message comes from another cluster.
     #[error(
@@ -56,10 +58,8 @@ pub enum TagStoreError {
         /// The name in the message.
         name: String,
     },
-    /// A message has no name, and [`adopts_unnamed`](crate::ClusterConfig::adopts_unnamed) is not set.
-    #[error(
-        "{node} has no cluster name; if it belongs to this cluster, set `adopts_unnamed` until it has"
-    )]
+    /// A message comes from a node without a cluster name, such as a plain [`Replica`](crate::Replica).
+    #[error("{node} has no cluster name; if it belongs to this cluster, stop it and fork its log")]
     #[non_exhaustive]
     UnnamedPeer {
         /// The sender.

@@ -5,9 +5,10 @@
 //! - `history` keeps tombstones for the readers of the feed.
 //! - `peer` knows who is at the other end, `connection` what that process has, and `envelope` the messages.
 //! - `fill` merges a peer's snapshot, which arrives as a `stream`, into a `staging` copy.
+//! - `migrations` reads the logs and the messages that only earlier releases write.
 //!
-//! Nodes with a name never split a write: a delta is sent whole, and a snapshot is merged into a copy. So each version
-//! of such a node is a union of versions that nodes had between two writes. Tokens and atomic writes rest on that.
+//! Nodes never split a write: a delta is sent whole, and a snapshot is merged into a copy. So each version
+//! of a node is a union of versions that nodes had between two writes. Tokens and atomic writes rest on that.
 
 mod changes;
 mod commit;
@@ -19,6 +20,7 @@ mod feed;
 mod fill;
 mod history;
 mod log;
+mod migrations;
 mod network;
 mod peer;
 mod read;
@@ -43,7 +45,7 @@ pub use status::{PeerStatus, TagStatus};
 pub use token::WriteToken;
 pub use write::WriteReceipt;
 
-use super::{Alarm, Change, Replica, ReplicaConfig, ReplicaError};
+use super::{Alarm, Change, Replica, ReplicaError};
 use crate::keyspace::TagIndex;
 use crate::store::Repacker;
 use crate::{Dot, Micros, NodeId, ReplicaId, Store, VersionVector};
@@ -94,7 +96,6 @@ use peer::Peer;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct TagStore {
-    /// Its name is empty after [`open`](Self::open).
     config: ClusterConfig,
     replica: Replica,
     index: TagIndex,
@@ -125,14 +126,15 @@ pub struct TagStore {
 }
 
 impl TagStore {
-    /// Opens a node of a named cluster from the contents of its log, which are empty for a new node.
+    /// Opens a node of a cluster from the contents of its log, which are empty for a new node.
     ///
     /// The log may be a backup of any age, from any node of this cluster. Pass new random bytes on every start. A new
     /// node refuses writes until it [is ready](TagStatus::is_ready).
     ///
     /// # Errors
     ///
-    /// Fails if the configuration is invalid, or the log is damaged, in a newer format or from another cluster.
+    /// Fails if the configuration is invalid, or the log is damaged, in a newer format, from another cluster or without
+    /// a name. [`fork`](Self::fork) gives a log a name.
     pub fn open_named(
         config: ClusterConfig,
         node: NodeId,
@@ -141,44 +143,47 @@ impl TagStore {
         random: [u8; 8],
     ) -> Result<Self, TagStoreError> {
         config.check()?;
-        let members = config.members.clone();
-        let mut store = Self::start(config, node, log, now, random)?;
-        store.set_members(members)?;
-        Ok(store)
-    }
-
-    /// Opens a node of a cluster without a name, as version 0.4.0 did. Prefer [`open_named`](Self::open_named).
-    ///
-    /// Such a node merges any unnamed log and any sender's messages, has no limits, and pauses for large transfers and
-    /// to rewrite its log. Pass new random bytes on every start. List the cluster's nodes in
-    /// [`ReplicaConfig::contacts`], as [`ReplicaId::first`].
-    ///
-    /// # Errors
-    ///
-    /// Fails if the log is damaged, is in a newer format, or has a name or a membership table.
-    pub fn open(
-        mut config: ReplicaConfig,
-        node: NodeId,
-        log: &[u8],
-        now: Micros,
-        random: [u8; 8],
-    ) -> Result<Self, TagStoreError> {
-        config.fanout = config.fanout.max(config.contacts.len());
-        let members = config.contacts.iter().map(|contact| contact.node).collect();
-        let config = ClusterConfig {
-            replica: config,
-            members,
-            ..ClusterConfig::new("", [])
+        let id = ReplicaId::first(node);
+        let (log, mut store, torn) = Log::open(&config, log)?;
+        // Nothing is written under this ID, so it is safe to take it from any state.
+        if !store.take_over(Dot::new(id, store.context().get(id))) {
+            return Err(TagStoreError::Managed);
+        }
+        let mut opened = Self {
+            index: TagIndex::build(&store),
+            settled: [store.context().clone(), store.context().clone()],
+            replica: history::start_replica(&config, store, now, random),
+            config,
+            repacker: Repacker::default(),
+            log,
+            peers: BTreeMap::new(),
+            early: Early::default(),
+            fill: Fill::default(),
+            transfers: 0,
+            unpushed_bytes: 0,
+            written: VersionVector::new(),
+            has_caught_up: false,
+            changes: Changes::default(),
+            alarms: (torn > 0)
+                .then_some(Alarm::TornLog { bytes: torn })
+                .into_iter()
+                .collect(),
+            uptime: Micros::ZERO,
+            committed_at: None,
+            failure: None,
+            pruned_at: now,
         };
-        let mut store = Self::start(config, node, log, now, random)?;
-        store.follow_members();
-        Ok(store)
+        opened.set_members(opened.config.members.clone())?;
+        Ok(opened)
     }
 
     /// Copies a log for a new cluster: to go back to a backup, or to run a copy for staging.
     ///
     /// Start at least one node of the new cluster from the result. The two clusters refuse each other's logs, messages
     /// and tokens, so a forgotten node cannot undo the rollback. Never use a name twice.
+    ///
+    /// This also names a [`ChangeLog`](crate::ChangeLog), or the log of a cluster without a name from version 0.7.0 or
+    /// earlier. Fork the log of each of that cluster's nodes with the same name, to keep the writes that only one has.
     ///
     /// # Errors
     ///
@@ -215,45 +220,6 @@ impl TagStore {
         &self.replica
     }
 
-    fn start(
-        config: ClusterConfig,
-        node: NodeId,
-        bytes: &[u8],
-        now: Micros,
-        random: [u8; 8],
-    ) -> Result<Self, TagStoreError> {
-        let id = ReplicaId::first(node);
-        let (log, mut store, torn) = Log::open(&config, bytes)?;
-        // Nothing is written under this ID, so it is safe to take it from any state.
-        if !store.take_over(Dot::new(id, store.context().get(id))) {
-            return Err(TagStoreError::Managed);
-        }
-        Ok(Self {
-            index: TagIndex::build(&store),
-            settled: [store.context().clone(), store.context().clone()],
-            replica: history::start_replica(&config, store, now, random),
-            config,
-            repacker: Repacker::default(),
-            log,
-            peers: BTreeMap::new(),
-            early: Early::default(),
-            fill: Fill::default(),
-            transfers: 0,
-            unpushed_bytes: 0,
-            written: VersionVector::new(),
-            has_caught_up: false,
-            changes: Changes::default(),
-            alarms: (torn > 0)
-                .then_some(Alarm::TornLog { bytes: torn })
-                .into_iter()
-                .collect(),
-            uptime: Micros::ZERO,
-            committed_at: None,
-            failure: None,
-            pruned_at: now,
-        })
-    }
-
     fn follow_members(&mut self) {
         let (own, members) = (self.node(), &self.config.members);
         self.peers.retain(|node, _| members.contains(node));
@@ -267,7 +233,7 @@ impl TagStore {
         for &node in members.iter().filter(|&&node| node != own) {
             self.peers
                 .entry(node)
-                .or_insert_with(|| Peer::new(&self.config, self.uptime));
+                .or_insert_with(|| Peer::new(self.uptime));
         }
         self.update_readiness();
     }
@@ -326,11 +292,11 @@ impl TagStore {
 
 /// Drops the tombstones and the removed values that were `stored` before. A late message could undo their erasure.
 fn drop_obsolete(change: &mut Change, store: &Store, stored: &VersionVector) {
-    let (live, tombstones) = match change {
-        Change::Delta(delta) => (&mut delta.live, &mut delta.tombstones),
-        Change::Full(state) => (&mut state.live, &mut state.tombstones),
-        _ => return,
-    };
-    live.retain(|event| !stored.contains(event.dot) || store.get(event.dot).is_some());
-    tombstones.retain(|tombstone| !stored.contains(tombstone.dot));
+    if let Change::Delta(delta) = change {
+        let is_new = |dot| !stored.contains(dot);
+        delta
+            .live
+            .retain(|event| is_new(event.dot) || store.get(event.dot).is_some());
+        delta.tombstones.retain(|tombstone| is_new(tombstone.dot));
+    }
 }

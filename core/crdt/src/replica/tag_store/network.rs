@@ -7,13 +7,13 @@ use core::mem;
 use super::connection::Own;
 use super::envelope::{Part, Report, Unpacked, connection_id};
 use super::fill::Cancellation;
-use super::{Peer, TagStore, TagStoreError};
-use crate::replica::disguise::HELLO;
+use super::{Peer, TagStore, TagStoreError, migrations};
+use crate::codec::DecodeError;
 use crate::replica::link::Release;
 use crate::replica::pending::Pending;
 use crate::replica::sync::check_maker;
 use crate::replica::{Message, Signal};
-use crate::{Alarm, Delta, Epoch, Micros, NodeId, ReplicaId, SyncMessage};
+use crate::{Alarm, Delta, EncodingError, Epoch, Micros, NodeId, ReplicaId};
 
 /// The size of [`Early`], in messages of the largest size.
 const EARLY_MESSAGES: usize = 16;
@@ -51,13 +51,13 @@ impl TagStore {
         from: NodeId,
         bytes: &[u8],
     ) -> Result<(), TagStoreError> {
-        let Some(envelope) = Unpacked::decode(bytes)? else {
-            return self.receive_unnamed(now, from, SyncMessage::decode(bytes)?);
+        let envelope = match Unpacked::decode(bytes) {
+            Err(EncodingError::Decode(DecodeError::WrongKind { .. })) => {
+                return migrations::check_bare_message(from, bytes);
+            }
+            result => result?,
         };
-        if let Some(peer) = self.peers.get_mut(&from).filter(|_| self.config.is_named()) {
-            peer.become_named(self.uptime);
-        }
-        if envelope.cluster != self.config.name.as_bytes() || !self.config.is_named() {
+        if envelope.cluster != self.config.name.as_bytes() {
             let name = String::from_utf8_lossy(envelope.cluster)
                 .chars()
                 .take(64)
@@ -89,47 +89,6 @@ impl TagStore {
             }
         }
         result
-    }
-
-    fn receive_unnamed(
-        &mut self,
-        now: Micros,
-        from: NodeId,
-        message: SyncMessage,
-    ) -> Result<(), TagStoreError> {
-        let (uptime, timeout) = (self.uptime, self.config.peer_timeout);
-        if !self.config.is_named() {
-            let sender = (from != self.node()).then(|| self.peers.entry(from));
-            if let Some(sender) = sender {
-                sender
-                    .or_insert_with(|| Peer::new(&self.config, uptime))
-                    .hear(uptime);
-            }
-        } else if message == HELLO {
-            self.peer(from)?.become_named(uptime);
-            return Ok(());
-        } else if !self.config.adopts_unnamed {
-            return Err(TagStoreError::UnnamedPeer { node: from });
-        } else {
-            let was_unnamed = self.peer(from)?.is_unnamed();
-            if self.is_stalled() || !self.peer(from)?.become_unnamed(uptime, timeout) {
-                return Ok(());
-            }
-            if !was_unnamed {
-                self.fill.cancel_from(from, Cancellation::Downgraded);
-                self.restart_link(from, Release::Unknown);
-            }
-        }
-        let id = ReplicaId::first(from);
-        self.step(now, |replica, _| replica.receive(now, id, message))?;
-        if let Some((peer, version)) = self
-            .peers
-            .get_mut(&from)
-            .zip(self.replica.link_to(from).acked())
-        {
-            peer.acknowledge_unnamed(version);
-        }
-        Ok(())
     }
 
     fn receive_part(
@@ -180,7 +139,9 @@ impl TagStore {
             peer.set_goal(&durable, report.is_ready);
         }
         if !(was_linked && has_link) {
-            self.restart_link(from, Release::Enveloped);
+            // The queued messages rely on what another process has acknowledged.
+            peer.clear_queue();
+            self.replica.restart_link(from, Release::Enveloped);
         }
         self.handle(
             now,
@@ -245,12 +206,6 @@ impl TagStore {
         self.step(now, |replica, _| {
             replica.handle(now, ReplicaId::first(from), message)
         })
-    }
-
-    /// Forgets what another process has acknowledged, and the messages that rely on it.
-    fn restart_link(&mut self, node: NodeId, release: Release) {
-        self.replica.restart_link(node, release);
-        self.peers.entry(node).and_modify(Peer::clear_queue);
     }
 
     pub(super) fn begin_round(&mut self) {

@@ -1,17 +1,16 @@
-//! The state of one peer: whether it has the cluster's name, which process it is, and whether it answers.
+//! The state of one peer: which process it is, and whether it answers.
 //!
 //! Each process has a random session ID, and sends heartbeats with it. The one that echoes our latest heartbeat is the
 //! one that receives our messages, so only it gets a [`Connection`]. A late message from before a restart, or one from
 //! a second process with the same node ID, can therefore never pass for an acknowledgement.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::ClusterConfig;
 use super::connection::{Connection, Own};
 use super::envelope::{Heartbeat, Packer, Part, connection_id};
 use crate::replica::Message;
-use crate::replica::disguise::HELLO;
 use crate::{Micros, VersionVector};
 
 /// The most processes to remember for one node ID.
@@ -22,7 +21,7 @@ const REMINDER: Micros = Micros::from_secs(10 * 60);
 /// All times are this node's uptime.
 #[derive(Debug)]
 pub(super) struct Peer {
-    state: State,
+    connection: Option<Box<Connection>>,
     /// When the peer last answered.
     heard_at: Micros,
     /// The silence at which the next alarm is due.
@@ -36,19 +35,6 @@ pub(super) struct Peer {
     processes: Vec<Process>,
     goal: Option<Goal>,
     outbox: Vec<Message>,
-}
-
-#[derive(Debug)]
-enum State {
-    /// The cluster is adopting its name, and the peer has not been heard. It is sent only [`HELLO`].
-    Unknown,
-    /// It speaks the protocol of version 0.4.0, and has acknowledged this version.
-    Unnamed(Option<VersionVector>),
-    /// It has a name, which it last showed at `seen_at`.
-    Named {
-        seen_at: Micros,
-        connection: Option<alloc::boxed::Box<Connection>>,
-    },
 }
 
 #[derive(Debug)]
@@ -71,19 +57,9 @@ pub(super) struct Goal {
 }
 
 impl Peer {
-    pub(super) fn new(config: &ClusterConfig, now: Micros) -> Self {
-        let state = if !config.is_named() {
-            State::Unnamed(None)
-        } else if config.adopts_unnamed {
-            State::Unknown
-        } else {
-            State::Named {
-                seen_at: now,
-                connection: None,
-            }
-        };
+    pub(super) fn new(now: Micros) -> Self {
         Self {
-            state,
+            connection: None,
             heard_at: now,
             alarm_after: Micros::ZERO,
             duplicate_alarm_at: now,
@@ -103,10 +79,7 @@ impl Peer {
 
     /// The events that the peer has stored.
     pub(super) fn version(&self) -> Option<&VersionVector> {
-        match &self.state {
-            State::Unnamed(version) => version.as_ref(),
-            _ => self.connection()?.version(),
-        }
+        self.connection()?.version()
     }
 
     pub(super) fn goal(&self) -> Option<&Goal> {
@@ -115,10 +88,6 @@ impl Peer {
 
     pub(super) fn session(&self) -> Option<u64> {
         self.connection().map(Connection::session)
-    }
-
-    pub(super) fn is_unnamed(&self) -> bool {
-        matches!(self.state, State::Unnamed(_))
     }
 
     pub(super) fn has_offered(&self) -> bool {
@@ -130,17 +99,11 @@ impl Peer {
     }
 
     fn connection(&self) -> Option<&Connection> {
-        match &self.state {
-            State::Named { connection, .. } => connection.as_deref(),
-            _ => None,
-        }
+        self.connection.as_deref()
     }
 
     pub(super) fn connection_mut(&mut self) -> Option<&mut Connection> {
-        match &mut self.state {
-            State::Named { connection, .. } => connection.as_deref_mut(),
-            _ => None,
-        }
+        self.connection.as_deref_mut()
     }
 
     pub(super) fn queue(&mut self, message: Message) {
@@ -157,37 +120,6 @@ impl Peer {
 
     pub(super) fn hear(&mut self, now: Micros) {
         (self.heard_at, self.alarm_after) = (now, Micros::ZERO);
-    }
-
-    /// Records that the peer has a name, even if it is not ours: its unnamed messages must not be merged.
-    pub(super) fn become_named(&mut self, now: Micros) {
-        match &mut self.state {
-            State::Named { seen_at, .. } => *seen_at = now,
-            state => {
-                *state = State::Named {
-                    seen_at: now,
-                    connection: None,
-                };
-                self.is_heartbeat_due = true;
-            }
-        }
-    }
-
-    /// Handles a message without a name, and returns whether to merge it.
-    pub(super) fn become_unnamed(&mut self, now: Micros, timeout: Micros) -> bool {
-        match self.state {
-            // The message is probably late. If the peer was downgraded, it will keep sending them.
-            State::Named { seen_at, .. } if now.since(seen_at) < timeout => return false,
-            State::Named { .. } | State::Unknown => self.state = State::Unnamed(None),
-            State::Unnamed(_) => {}
-        }
-        self.hear(now);
-        true
-    }
-
-    pub(super) fn acknowledge_unnamed(&mut self, version: &VersionVector) {
-        self.state = State::Unnamed(Some(version.clone()));
-        self.set_goal(version, true);
     }
 
     pub(super) fn set_goal(&mut self, version: &VersionVector, is_ready: bool) {
@@ -229,10 +161,7 @@ impl Peer {
         self.hear(now);
         let is_new = self.session() != Some(beat.session);
         if is_new {
-            self.state = State::Named {
-                seen_at: now,
-                connection: Some(Connection::new(beat.session).into()),
-            };
+            self.connection = Some(Connection::new(beat.session).into());
             self.is_heartbeat_due = true;
         }
         is_new
@@ -266,9 +195,8 @@ impl Peer {
         if !self.processes.is_empty()
             && !self.processes.iter().any(is_current)
             && self.silence(now) >= timeout
-            && let State::Named { connection, .. } = &mut self.state
         {
-            *connection = None;
+            self.connection = None;
         }
         // After a restart, late messages make two processes overlap, but only briefly.
         let [.., earlier, latest] = &self.processes[..] else {
@@ -298,16 +226,7 @@ impl Peer {
     /// Returns the messages to the peer.
     pub(super) fn flush(&mut self, own: &mut Own<'_>) -> Vec<Vec<u8>> {
         let (config, outbox) = (own.config, mem::take(&mut self.outbox));
-        let beats = mem::take(&mut self.is_heartbeat_due) && config.is_named();
-        if !matches!(self.state, State::Named { .. }) {
-            let messages = outbox.into_iter().filter(|_| self.is_unnamed());
-            return beats
-                .then_some(HELLO)
-                .into_iter()
-                .chain(messages.map(Message::disguise))
-                .map(|it| it.encode())
-                .collect();
-        }
+        let beats = mem::take(&mut self.is_heartbeat_due);
         // A silent peer is sent only heartbeats. If its link works one way, it thus notices the failure too.
         let session = self.session().filter(|_| self.alarm_after == Micros::ZERO);
         let id = session.map(|session| connection_id(own.session, session));

@@ -112,10 +112,8 @@ impl Staging {
                 }
                 report
             }
-            Change::Full(mut state) => {
-                self.changes.note_everything();
-                let omissions = state.take_omissions();
-                store.apply_state(&state, omissions.as_ref())?
+            Change::Full(_) | Change::Readmitted { .. } => {
+                unreachable!("no envelope carries a state")
             }
             change => return crate::Replica::redo(store, &change),
         };

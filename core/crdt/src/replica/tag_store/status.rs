@@ -23,7 +23,7 @@ pub struct TagStatus {
     /// It waits a third of [`peer_timeout`](crate::ClusterConfig::peer_timeout) for a peer's first answer. A node that
     /// reaches no peer then counts as caught up, until one answers. Otherwise this stays `true` until the next start.
     pub is_caught_up: bool,
-    /// Whether the last commit has failed. Until one succeeds, a named node takes no writes from clients or peers.
+    /// Whether the last commit has failed. Until one succeeds, the node takes no writes from clients or peers.
     pub is_read_only: bool,
     /// Whether the log may still have values that [`TagStore::erase`] is to remove.
     pub is_erasing: bool,
@@ -47,8 +47,6 @@ pub struct PeerStatus {
     pub lag: Option<u64>,
     /// The time since the member last answered, or since this node started.
     pub silence: Micros,
-    /// Whether the member is known to have the cluster's name.
-    pub is_named: bool,
 }
 
 /// How a node that has started compares with its peers.
@@ -66,14 +64,14 @@ impl TagStore {
     pub fn status(&self) -> TagStatus {
         let own = self.store().context();
         let mut reported = own.clone();
-        self.members()
-            .filter_map(|(_, peer)| peer.version())
+        self.peers
+            .values()
+            .filter_map(Peer::version)
             .for_each(|version| reported.join(version));
-        let status = |(node, peer): (NodeId, &Peer)| PeerStatus {
+        let status = |(&node, peer): (&NodeId, &Peer)| PeerStatus {
             node,
             lag: peer.version().map(|version| own.excess_over(version)),
             silence: peer.silence(self.uptime),
-            is_named: peer.session().is_some(),
         };
         TagStatus {
             is_ready: self.log.is_filled(),
@@ -84,13 +82,11 @@ impl TagStore {
             behind: reported.excess_over(own),
             transfer: self.fill.progress(),
             cancelled_transfer: self.fill.last_cancelled(),
-            peers: self.members().map(status).collect(),
+            peers: self.peers.iter().map(status).collect(),
         }
     }
 
     /// Returns a problem that needs an operator. After each commit, call it until it returns `None`.
-    ///
-    /// A store without a name keeps only its latest alarm.
     pub fn take_alarm(&mut self) -> Option<Alarm> {
         self.alarms.pop_front()
     }
@@ -104,16 +100,8 @@ impl TagStore {
             _ => (mem::discriminant(alarm), None),
         };
         self.alarms
-            .retain(|earlier| self.config.is_named() && problem(earlier) != problem(&alarm));
+            .retain(|earlier| problem(earlier) != problem(&alarm));
         self.alarms.push_back(alarm);
-    }
-
-    /// The other members. A store without a name also answers nodes that are none.
-    pub(super) fn members(&self) -> impl Iterator<Item = (NodeId, &Peer)> {
-        self.peers
-            .iter()
-            .filter(|(node, _)| self.config.members.contains(node))
-            .map(|(&node, peer)| (node, peer))
     }
 
     pub(super) fn update_readiness(&mut self) {

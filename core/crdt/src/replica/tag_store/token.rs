@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::fmt;
 use core::str::FromStr;
 
-use super::{TagStore, TagStoreError};
+use super::{Peer, TagStore, TagStoreError};
 use crate::{Dot, NodeId, ReplicaId, codec};
 
 /// Stands for a write, and for everything that its node had when it made the write.
@@ -38,7 +38,7 @@ impl TagStore {
     /// Fails if the token is from another cluster.
     pub fn copies(&self, token: WriteToken) -> Result<usize, TagStoreError> {
         let dot = self.dot_of(token)?;
-        let others = self.members().filter_map(|(_, peer)| peer.version());
+        let others = self.peers.values().filter_map(Peer::version);
         Ok(others
             .chain([self.replica.durable()])
             .filter(|version| version.contains(dot))
@@ -81,10 +81,7 @@ impl TagStore {
     }
 
     fn dot_of(&self, token: WriteToken) -> Result<Dot, TagStoreError> {
-        // While a cluster adopts its name, tokens pass between nodes with and without it.
-        let is_mixed = !self.config.is_named()
-            || self.config.adopts_unnamed && token.cluster == codec::hash(b"") >> 32;
-        (is_mixed || token.cluster == self.cluster())
+        (token.cluster == self.cluster())
             .then_some(token.dot)
             .ok_or(TagStoreError::ForeignToken)
     }

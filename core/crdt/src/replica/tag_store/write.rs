@@ -26,7 +26,7 @@ pub struct WriteReceipt {
 impl TagStore {
     /// Applies mutations in order, as one write. Reads show it at once, and the next commit makes it durable.
     ///
-    /// Every node of a named cluster receives and stores all of the write or none of it. Concurrent writes still merge
+    /// Every node receives and stores all of the write or none of it. Concurrent writes still merge
     /// tag by tag. Without mutations, the call only returns a token for what this node shows.
     ///
     /// # Errors
@@ -70,9 +70,6 @@ impl TagStore {
             .count();
         if additions > 0 {
             self.replica.check_budget(additions)?;
-        }
-        if !self.config.is_named() {
-            return Ok(0);
         }
         // The writes would pile up in memory, and reads would show ever more that a crash takes back.
         if self.log.is_failing() {

@@ -5,7 +5,7 @@ use std::ops::Bound::{Excluded, Included, Unbounded};
 
 use quorate::crdt::keyspace::{MergeMode, Operation, Query, TagIndex, TagScope, TagValue};
 use quorate::crdt::{
-    ChangeLog, Event, Mutation, Path, Payload, ReplicaConfig, Replicated, TagStore, Write,
+    ChangeLog, ClusterConfig, Event, Mutation, Path, Payload, Replicated, TagStore, Write,
 };
 use quorate::{Micros, NodeId, Random};
 
@@ -355,9 +355,9 @@ fn random_store(random: &mut Random, objects: usize, mode: MergeMode) -> TagStor
     write(&mut |key, operation| drop(second.act(1, &key, &operation).unwrap()));
     first.merge(&second).unwrap();
     first.set_mode(2, &TagScope::Default, Some(mode));
-    let log = ChangeLog::start(&first.store);
-    let mut store =
-        TagStore::open(ReplicaConfig::default(), NodeId(1), &log, Micros(3), [0; 8]).unwrap();
+    let log = TagStore::fork(&ChangeLog::start(&first.store), "test").unwrap();
+    let config = ClusterConfig::new("test", [NodeId(1)]);
+    let mut store = TagStore::open_named(config, NodeId(1), &log, Micros(3), [0; 8]).unwrap();
     write(&mut |key, operation| {
         store
             .write(

@@ -7,7 +7,7 @@ use quorate::crdt::{Dot, Mutation, TagSnapshot, TagStoreError, VersionVector, Wr
 use quorate_testing::{note_variant, op};
 
 use super::ledger::calls_in;
-use super::world::{Naming, World};
+use super::world::World;
 use super::{apply, name, version};
 
 type Contents = BTreeMap<Vec<u8>, (Value, Option<Tag>)>;
@@ -53,7 +53,7 @@ impl World {
         }
         let is_invalid = self.random.chance(50);
         if is_invalid {
-            mutations.extend(self.invalid_mutations(at));
+            mutations.extend(self.invalid_mutations());
         }
         let node = &mut self.nodes[at];
         let (now, before) = (node.clock + self.elapsed, version(&node.store).clone());
@@ -96,7 +96,7 @@ impl World {
         self.check_promises(at);
     }
 
-    fn invalid_mutations(&mut self, at: usize) -> Vec<Mutation> {
+    fn invalid_mutations(&mut self) -> Vec<Mutation> {
         let write = |bytes| {
             apply(
                 "register",
@@ -105,10 +105,7 @@ impl World {
                 },
             )
         };
-        match self
-            .random
-            .below(if self.nodes[at].is_named { 6 } else { 4 })
-        {
+        match self.random.below(6) {
             0 => vec![apply("\0reserved", Operation::Untag { name: name() })],
             1 => vec![apply("set", Operation::Enable)],
             2 => vec![apply("count", Operation::Delete)],
@@ -161,9 +158,7 @@ impl World {
         let common = others()
             .map(|node| node.reader.owed.as_ref().unwrap_or(&node.on_disk).clone())
             .reduce(|a, b| a.meet(&b));
-        let common = common.filter(|_| {
-            self.naming == Naming::Named && others().any(|node| node.reader.owed.is_none())
-        });
+        let common = common.filter(|_| others().any(|node| node.reader.owed.is_none()));
         let node = &mut self.nodes[at];
         self.ledger.check(&node.store);
         node.reader.mirror = contents(node.store.keyspace());
@@ -227,10 +222,7 @@ impl World {
         let recent = self.clients.tokens.iter().rev().nth(self.random.index(30));
         if let Some((token, dot, needed)) = recent {
             let store = &self.nodes[at].store;
-            assert!(
-                self.naming != Naming::Named
-                    || store.has(*token) == Ok(version(store).covers(needed))
-            );
+            assert_eq!(store.has(*token), Ok(version(store).covers(needed)));
             let holders = self
                 .nodes
                 .iter()
@@ -241,9 +233,6 @@ impl World {
 
     /// A node has the tokens of a read exactly if it has everything that the read showed.
     fn check_read_tokens(&mut self, at: usize) {
-        if self.naming != Naming::Named {
-            return;
-        }
         let store = &self.nodes[at].store;
         for (tokens, shown) in self.clients.reads.values() {
             let has_all = tokens.iter().all(|&token| store.has(token) == Ok(true));
@@ -257,7 +246,7 @@ impl World {
     fn check_version(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         let version = version(&node.store);
-        if self.naming == Naming::Named && *version != node.reader.checked {
+        if *version != node.reader.checked {
             for dot in last_dots(version) {
                 let write = self
                     .clients

@@ -1,4 +1,4 @@
-//! A named cluster on links that keep their order, as TCP does, and that have a latency and a bandwidth.
+//! A cluster on links that keep their order, as TCP does, and that have a latency and a bandwidth.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -72,7 +72,7 @@ impl Cluster {
 
     pub(super) fn open(&mut self, at: usize, log: Vec<u8>) -> Node {
         Node {
-            store: open(&self.config, true, at, &log, self.now, &mut self.random).unwrap(),
+            store: open(&self.config, at, &log, self.now, &mut self.random).unwrap(),
             disk: Disk::new(log, 0),
             is_down: false,
             bandwidth: usize::MAX,
@@ -156,7 +156,7 @@ impl Cluster {
         let (node, kinds) = (&mut self.nodes[to], kinds_of(&bytes));
         let size_if = |kind| usize::from(kinds.contains(&kind)) * bytes.len();
         node.bytes += bytes.len();
-        node.event_bytes += size_if("fragment") + size_if("named delta");
+        node.event_bytes += size_if("fragment") + size_if("delta");
         node.transfer_bytes += size_if("fragment");
         let link = self.links.entry((from, to)).or_default();
         let start = link

@@ -2,10 +2,10 @@
 
 use quorate::Micros;
 use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, Delta, SyncMessage, TagStore, VersionVector};
+use quorate::crdt::{Alarm, Delta, TagStore};
 
 use super::cluster::Cluster;
-use super::wire::{NAMED, edit, edit_pieces, kinds_of};
+use super::wire::{KINDS, edit, edit_pieces, kinds_of};
 use super::{START, YEAR, apply, id, key, name, tag, untag, version};
 
 /// Enough for a transfer, which takes many commits if messages are small.
@@ -141,36 +141,26 @@ fn a_node_does_not_wait_for_an_author_that_has_lost_its_events() {
 
 #[test]
 fn an_event_that_vanishes_at_the_end_of_a_transfer_is_reported_as_a_change() {
-    for is_state in [false, true] {
-        let mut cluster = Cluster::with(0, 3, |it| {
-            it.max_message_bytes = 4 << 10;
-            it.adopts_unnamed = true;
-        });
-        cluster.write(2, tag(OBJECTS, 0));
-        cluster.converge();
-        cluster.nodes[2].is_down = true;
-        cluster.write(0, untag(OBJECTS));
-        cluster.load(OBJECTS);
-        cluster.wipe(1);
-        cluster.until(|it| progress(it) > Some(10));
+    let mut cluster = with_small_messages(3);
+    let object = 10 * OBJECTS;
+    cluster.write(2, tag(object, 0));
+    cluster.converge();
+    cluster.nodes[2].is_down = true;
+    cluster.write(0, untag(object));
+    cluster.load(object);
+    cluster.wipe(1);
+    cluster.until(|it| progress(it) > Some(0));
 
-        let outdated = cluster.nodes[2].store.replica().store();
-        let late = if is_state {
-            SyncMessage::Full(outdated.full_state())
-        } else {
-            SyncMessage::Delta(outdated.delta_since(&VersionVector::new()).unwrap())
-        };
-        let store = &mut cluster.nodes[1].store;
-        store
-            .receive(cluster.now, id(2).node, &late.encode())
-            .unwrap();
-        assert!(store.keyspace().contains(key(OBJECTS)));
-        store.take_changes();
+    // This node has missed the removal, and sends the tag in a delta.
+    cluster.cut = Some([0, 2]);
+    cluster.nodes[2].is_down = false;
+    cluster.until(|it| it.nodes[1].store.keyspace().contains(key(object)));
+    assert!(progress(&cluster).is_some());
+    cluster.nodes[1].store.take_changes();
 
-        cluster.until(|it| !it.nodes[1].store.keyspace().contains(key(OBJECTS)));
-        let changes = cluster.nodes[1].store.take_changes();
-        assert!(!changes.is_complete || changes.keys.contains(&key(OBJECTS)));
-    }
+    cluster.until(|it| !it.nodes[1].store.keyspace().contains(key(object)));
+    let changes = cluster.nodes[1].store.take_changes();
+    assert!(changes.keys.contains(&key(object)));
 }
 
 #[test]
@@ -209,7 +199,7 @@ fn with_early_deltas() -> Cluster {
         messages.extend(sender.store.commit_to(cluster.now, &mut sender.disk).1);
     }
     let first = edit(&messages.remove(0).1, |parts| parts.push((6, Vec::new())));
-    assert!(kinds_of(&first).contains(&"named offer"));
+    assert!(kinds_of(&first).contains(&"offer"));
     for (_, message) in messages {
         receiver
             .store
@@ -331,7 +321,7 @@ fn fragments_from_another_node_do_not_enter_a_transfer() {
     cluster.write(2, tag(0, 1));
     cluster.until(|it| !it.links[&(2, 1)].is_empty());
     let own = cluster.links[&(2, 1)][0].1.clone();
-    let is_fragment = |kind: usize| NAMED[kind] == "fragment";
+    let is_fragment = |kind: usize| KINDS[kind] == "fragment";
     let mut forged = Vec::new();
     cluster.until(|it| {
         for (_, message) in &it.links[&(0, 1)] {
@@ -353,30 +343,6 @@ fn fragments_from_another_node_do_not_enter_a_transfer() {
     cluster.until(|it| progress(it).is_none());
     assert_eq!(cluster.nodes[1].store.keyspace().keys().count(), OBJECTS);
     assert!(cluster.nodes[1].alarms.is_empty());
-}
-
-#[test]
-fn a_transfer_is_cancelled_if_its_sender_returns_to_an_earlier_release() {
-    let mut cluster = Cluster::with(0, 2, |it| {
-        it.max_message_bytes = 4 << 10;
-        it.adopts_unnamed = true;
-    });
-    cluster.load(10 * OBJECTS);
-    cluster.wipe(1);
-    cluster.until(|it| progress(it) > Some(0));
-    cluster.nodes[0].is_down = true;
-    let sender = cluster.nodes[0].store.replica().store();
-    let unnamed = SyncMessage::Delta(sender.delta_since(sender.context()).unwrap()).encode();
-    cluster.until(|it| {
-        let receiver = &mut it.nodes[1].store;
-        receiver.receive(it.now, id(0).node, &unnamed).unwrap();
-        progress(it).is_none()
-    });
-    let cancelled = cluster.nodes[1].store.status().cancelled_transfer;
-    assert_eq!(
-        cancelled,
-        Some((id(0).node, "the sender no longer has the cluster's name"))
-    );
 }
 
 #[test]

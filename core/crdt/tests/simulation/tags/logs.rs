@@ -3,37 +3,15 @@
 use std::io::Write as _;
 
 use quorate::crdt::keyspace::Operation;
-use quorate::crdt::{Alarm, ChangeLog, ReplicaConfig, Store, Table, TagStore, TagStoreError};
+use quorate::crdt::{Alarm, ChangeLog, ClusterConfig, Store, Table, TagStore, TagStoreError};
 
 use super::cluster::{Cluster, Node};
 use super::wire::fields_of;
 use super::{START, apply, id, tag, untag};
 
-#[test]
-fn the_log_stays_near_the_size_of_the_state_and_is_rarely_rewritten() {
-    let mut config = ReplicaConfig::default();
-    config.prune.max_tombstones = 100;
-    let mut store = TagStore::open(config, id(0).node, &[], START, [0; 8]).unwrap();
-    let (mut length, mut longest, mut total) = (0, 0, 0);
-    for write in 0..12_000 {
-        store.write(START, tag(write % 3_000, write)).unwrap();
-        let committed = store.commit(START, |write| {
-            length = write.bytes.len() + if write.replaces { 0 } else { length };
-            longest = longest.max(length);
-            total += write.bytes.len();
-            Ok::<_, ()>(())
-        });
-        committed.unwrap();
-    }
-    assert!(
-        longest <= store.replica().store().encode().len() * 9 / 4,
-        "{longest}"
-    );
-    assert!(total <= 12_000 * 250, "{total}");
-}
-
 fn open(log: &[u8]) -> Result<TagStore, TagStoreError> {
-    TagStore::open(ReplicaConfig::default(), id(0).node, log, START, [0; 8])
+    let config = ClusterConfig::new("test", [id(0).node]);
+    TagStore::open_named(config, id(0).node, log, START, [0; 8])
 }
 
 fn new_log() -> Vec<u8> {
@@ -60,7 +38,7 @@ fn a_torn_record_is_reported() {
 }
 
 #[test]
-fn a_named_log_is_rewritten_in_pieces_and_shrinks_with_its_store() {
+fn a_log_is_rewritten_in_pieces_and_shrinks_with_its_store() {
     let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 16 << 10);
     let copy = cluster.load(3_000);
     cluster.restart(0);
@@ -171,7 +149,7 @@ fn a_rewrite_that_does_not_fit_frees_its_space_and_stops_no_write() {
 }
 
 #[test]
-fn a_named_log_that_is_cut_within_its_snapshot_or_joined_to_another_is_refused() {
+fn a_log_that_is_cut_within_its_snapshot_or_joined_to_another_is_refused() {
     let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
     cluster.load(40);
     let log = TagStore::fork(&cluster.nodes[0].disk.log, "other").unwrap();
@@ -222,23 +200,6 @@ fn a_truncated_backup_is_not_forked_and_commits_after_a_torn_record_are_not_drop
         [0; 8],
     );
     assert!(matches!(opened, Err(TagStoreError::Log(_))));
-}
-
-#[test]
-fn an_unnamed_log_opens_up_to_a_torn_record_and_is_replaced_by_the_first_commit() {
-    let (mut store, mut records) = (open(&[]).unwrap(), Vec::new());
-    for objects in [1, 100, 1] {
-        (0..objects).for_each(|object| store.write(START, tag(object, 0)).unwrap());
-        let mut record = Vec::new();
-        store
-            .commit(START, |write| record.write_all(write.bytes))
-            .unwrap();
-        records.push(record);
-    }
-    records[1].truncate(100);
-    let mut store = open(&records.concat()).unwrap();
-    assert_eq!(store.keyspace().keys().count(), 1);
-    assert_eq!(store.commit(START, |write| Err(write.replaces)), Err(true));
 }
 
 #[test]
@@ -405,7 +366,7 @@ fn a_draft_is_emptied_if_a_closure_has_finished_its_rewrite() {
 }
 
 #[test]
-fn a_named_log_that_lacks_whole_records_is_refused() {
+fn a_log_that_lacks_whole_records_is_refused() {
     let mut cluster = Cluster::with(0, 1, |it| it.max_message_bytes = 4 << 10);
     cluster.load(1_000);
     begin_rewrite(&mut cluster);
@@ -425,21 +386,6 @@ fn a_named_log_that_lacks_whole_records_is_refused() {
         let opened = TagStore::open_named(cluster.config.clone(), id(0).node, &rest, START, [0; 8]);
         assert!(matches!(opened, Err(TagStoreError::Log(_))), "{missing:?}");
     }
-}
-
-#[test]
-fn an_unnamed_log_keeps_the_name_that_it_adopts_and_its_fork_is_ready() {
-    let mut cluster = Cluster::new(0, 2);
-    cluster.nodes[1].is_down = true;
-    cluster.config.adopts_unnamed = true;
-    cluster.nodes[0] = cluster.open(0, new_log());
-    cluster.tick();
-    cluster.config.adopts_unnamed = false;
-    cluster.restart(0);
-    assert!(!cluster.nodes[0].store.status().is_ready);
-
-    cluster.nodes[0] = cluster.open(0, TagStore::fork(&new_log(), "test").unwrap());
-    assert!(cluster.nodes[0].store.status().is_ready);
 }
 
 #[test]

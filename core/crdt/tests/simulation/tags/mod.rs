@@ -12,6 +12,7 @@ mod mistakes;
 mod network;
 mod operator;
 mod readers;
+mod released;
 mod replicas;
 mod transfers;
 mod wire;
@@ -37,12 +38,7 @@ fn every_public_operation_is_drawn_and_a_fault_strikes_at_every_kind_of_message(
         "quorate::crdt::TagStore",
         "quorate::crdt::keyspace::Operation",
     ]);
-    expected.extend(
-        [wire::UNNAMED, wire::NAMED]
-            .concat()
-            .into_iter()
-            .map(String::from),
-    );
+    expected.extend(wire::KINDS.map(String::from));
     assert_all_drawn(expected, 400, world::run);
 }
 

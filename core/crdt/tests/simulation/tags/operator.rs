@@ -4,7 +4,7 @@ use quorate::crdt::{Alarm, TagStore, TagStoreError, VersionVector};
 use quorate_testing::op;
 
 use super::disk::Disk;
-use super::world::{Naming, World, open};
+use super::world::{World, open};
 use super::{START, id, untag, version};
 
 /// A process that must not affect the cluster. It removes tags, and reaches every node.
@@ -18,7 +18,6 @@ pub(super) struct Intruder {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Mistake {
     OtherName,
-    NoName,
     NoMember,
     UsedId,
 }
@@ -32,14 +31,9 @@ impl World {
                 disk.capacity = disk.log.len() + [0, 300, disk.log.len() / 3][self.random.index(3)];
             }
             4 => self.exclude(at, Some((at + 1) % self.nodes.len())),
-            5 if self.naming == Naming::Named => {
-                let mistakes = [
-                    Mistake::OtherName,
-                    Mistake::NoName,
-                    Mistake::NoMember,
-                    Mistake::UsedId,
-                ];
-                let mistake = mistakes[self.random.index(4)];
+            5 => {
+                let mistakes = [Mistake::OtherName, Mistake::NoMember, Mistake::UsedId];
+                let mistake = mistakes[self.random.index(3)];
                 self.start_intruder(at, mistake);
             }
             6 => self.intruder = None,
@@ -75,30 +69,20 @@ impl World {
                 config.name = "staging".into();
                 log = TagStore::fork(&log, "staging").unwrap_or_default();
             }
-            Mistake::NoName => log.clear(),
             Mistake::NoMember => {
                 node = self.nodes.len();
                 config.members.push(id(node).node);
             }
             Mistake::UsedId => _ = self.cloned.insert(at),
         }
-        let mut store = open(
-            &config,
-            mistake != Mistake::NoName,
-            node,
-            &log,
-            START,
-            &mut self.random,
-        )
-        .unwrap();
+        let mut store = open(&config, node, &log, START, &mut self.random).unwrap();
         let mut disk = Disk::new(log, 0);
         store.commit_to(START, &mut disk).0.unwrap();
         match (
             mistake,
-            open(&self.config, true, at, &disk.log, START, &mut self.random).err(),
+            open(&self.config, at, &disk.log, START, &mut self.random).err(),
         ) {
             (Mistake::OtherName, Some(TagStoreError::ForeignLog { .. }))
-            | (Mistake::NoName, Some(TagStoreError::UnnamedLog))
             | (Mistake::NoMember | Mistake::UsedId, None) => {}
             (Mistake::OtherName, None) if version(&store).is_empty() => {}
             outcome => panic!("{outcome:?}"),
@@ -133,7 +117,6 @@ impl World {
                     .err(),
             ) {
                 (Mistake::OtherName, Some(TagStoreError::ForeignPeer { .. }))
-                | (Mistake::NoName, Some(TagStoreError::UnnamedPeer { .. }))
                 | (Mistake::NoMember, Some(TagStoreError::NotMember { .. }))
                 | (Mistake::UsedId, None) => {}
                 (Mistake::UsedId, Some(TagStoreError::NotMember { .. }))
@@ -179,7 +162,7 @@ impl World {
     /// Goes back to a backup on one node, and wipes the others. One process of the old cluster is left running.
     pub(super) fn roll_back(&mut self) {
         let backup = self.backups.pop().unwrap();
-        let old = open(&self.config, true, 0, &backup, START, &mut self.random).unwrap();
+        let old = open(&self.config, 0, &backup, START, &mut self.random).unwrap();
         let forked = match TagStore::fork(&backup, "production-2") {
             Err(TagStoreError::TornBackup { whole, .. }) => {
                 TagStore::fork(&backup[..whole], "production-2")

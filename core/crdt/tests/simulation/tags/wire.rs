@@ -1,21 +1,16 @@
 //! The kinds of message, which are the steps of a transfer, read as the format's documentation describes them.
 
 use quorate::codec::Reader;
-use quorate::crdt::SyncMessage;
 
-/// The last six are in the order of their numbers.
-pub(super) const UNNAMED: [&str; 10] = [
-    "delta", "state", "digest", "ack", "ping", "pong", "offer", "accept", "done", "hello",
-];
 /// The parts of an envelope, in the order of their numbers.
-pub(super) const NAMED: [&str; 10] = [
+pub(super) const KINDS: [&str; 10] = [
     "heartbeat",
     "report",
-    "named digest",
-    "named delta",
-    "named ping",
-    "named pong",
-    "named offer",
+    "digest",
+    "delta",
+    "ping",
+    "pong",
+    "offer",
     "want",
     "fragment",
     "ended",
@@ -24,25 +19,8 @@ pub(super) const NAMED: [&str; 10] = [
 pub(super) type Part = (usize, Vec<u8>);
 
 pub(super) fn kinds_of(bytes: &[u8]) -> Vec<&'static str> {
-    let kind = match SyncMessage::decode(bytes) {
-        Err(_) => {
-            return split(bytes)
-                .1
-                .iter()
-                .map(|(kind, _)| NAMED[*kind])
-                .collect();
-        }
-        Ok(SyncMessage::Delta(_)) => 0,
-        Ok(SyncMessage::Full(_)) => 1,
-        Ok(SyncMessage::Digest(digest)) => {
-            match digest.context.to_le_bytes().strip_prefix(b"QRsignl") {
-                Some(&[number]) => 4 + usize::from(number - b'0'),
-                _ => 2,
-            }
-        }
-        Ok(_) => 3,
-    };
-    vec![UNNAMED[kind]]
+    let parts = split(bytes).1;
+    parts.iter().map(|(kind, _)| KINDS[*kind]).collect()
 }
 
 /// Returns an envelope with other parts.
@@ -98,5 +76,5 @@ pub(super) fn edit_pieces(
 /// Returns the fields of each part of one kind.
 pub(super) fn fields_of(envelope: &[u8], kind: &str) -> impl Iterator<Item = Vec<u8>> {
     let parts = split(envelope).1.into_iter();
-    parts.filter_map(move |(number, fields)| (NAMED[number] == kind).then_some(fields))
+    parts.filter_map(move |(number, fields)| (KINDS[number] == kind).then_some(fields))
 }

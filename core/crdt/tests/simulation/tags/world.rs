@@ -3,9 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate::crdt::{
-    Alarm, ChangeLog, ClusterConfig, ReplicaConfig, TagStore, TagStoreError, VersionVector,
-};
+use quorate::crdt::{Alarm, ClusterConfig, ReplicaConfig, TagStore, TagStoreError, VersionVector};
 use quorate::{Micros, Random};
 use quorate_testing::{note, op};
 
@@ -15,7 +13,7 @@ use super::feeds::Follower;
 use super::ledger::{Ledger, registry};
 use super::network::Network;
 use super::operator::Intruder;
-use super::wire::{NAMED, UNNAMED, kinds_of};
+use super::wire::{KINDS, kinds_of};
 use super::{START, YEAR, id, version};
 
 /// Runs one seed, and panics at a violation.
@@ -29,19 +27,9 @@ pub(super) fn run(seed: u64) {
     world.converge_around_cuts();
     world.finish();
     world.catch_up_followers();
-    if world.naming == Naming::Named {
-        world.check_alarms();
-        world.roll_back();
-        world.catch_up_followers();
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Naming {
-    Unnamed,
-    /// A node may take the name at any restart, and loses it with an old log.
-    Adopting,
-    Named,
+    world.check_alarms();
+    world.roll_back();
+    world.catch_up_followers();
 }
 
 /// A fault that waits for a message of one kind.
@@ -55,7 +43,6 @@ struct Trap {
 pub(super) struct Node {
     pub(super) store: TagStore,
     pub(super) disk: Disk,
-    pub(super) is_named: bool,
     /// The version of the last commit, or of the file at the last start.
     pub(super) on_disk: VersionVector,
     pub(super) uncommitted: Vec<usize>,
@@ -72,7 +59,6 @@ pub(super) struct Node {
 
 pub(super) struct World {
     pub(super) config: ClusterConfig,
-    pub(super) naming: Naming,
     pub(super) nodes: Vec<Node>,
     pub(super) backups: Vec<Vec<u8>>,
     pub(super) ledger: Ledger,
@@ -94,15 +80,12 @@ impl World {
     fn new(seed: u64) -> Self {
         let mut random = Random::new(seed);
         let count = 2 + random.index(3);
-        let naming = [Naming::Unnamed, Naming::Adopting, Naming::Named][random.index(4).min(2)];
         let mut config = ClusterConfig::new("production", (0..count).map(|it| id(it).node));
-        config.adopts_unnamed = naming == Naming::Adopting;
         config.peer_timeout = Micros::from_secs(3);
         config.max_message_bytes = [4 << 10, 16 << 10, 1 << 20][random.index(3)];
         config.max_value_bytes = 300;
         config.replica = ReplicaConfig {
             registry: registry(),
-            contacts: (0..count).map(id).collect(),
             batch_events: [7, 100, 4_096][random.index(3)],
             pending_events: [0, 20, 4_096][random.index(3)],
             seed,
@@ -117,11 +100,9 @@ impl World {
         let mut network = Network::new(seed);
         network.jitter = Micros::from_millis([0, 50, 1_000][random.index(3)]);
         network.loss_permille = [0, 20, 200][random.index(3)];
-        let is_named = naming == Naming::Named;
         let node = |node| Node {
-            store: open(&config, is_named, node, &[], START, &mut random).unwrap(),
+            store: open(&config, node, &[], START, &mut random).unwrap(),
             disk: Disk::new(Vec::new(), random.next_u64()),
-            is_named,
             on_disk: VersionVector::new(),
             uncommitted: Vec::new(),
             reader: Reader::default(),
@@ -134,7 +115,6 @@ impl World {
         Self {
             nodes: (0..count).map(node).collect(),
             config,
-            naming,
             backups: vec![Vec::new()],
             ledger: Ledger::default(),
             clients: Clients::default(),
@@ -207,12 +187,7 @@ impl World {
     }
 
     fn set_trap(&mut self, only_cuts: bool) {
-        let kinds = if self.nodes.iter().all(|node| node.is_named) {
-            &NAMED[..]
-        } else {
-            &UNNAMED
-        };
-        let kind = kinds[self.random.index(kinds.len())];
+        let kind = KINDS[self.random.index(KINDS.len())];
         self.trap = Some(Trap { kind, only_cuts });
     }
 
@@ -249,15 +224,15 @@ impl World {
             let (result, messages) = op!(node.store, commit_to(now, &mut node.disk));
             (result.is_ok(), messages)
         };
-        node.reader.is_read_only = !is_stored && node.is_named;
+        node.reader.is_read_only = !is_stored;
         for (to, bytes) in messages.into_iter().filter(|_| !node.is_cut_off) {
-            assert!(self.naming != Naming::Named || bytes.len() <= self.config.max_message_bytes);
+            assert!(bytes.len() <= self.config.max_message_bytes);
             self.network.send(self.elapsed, at, to, &bytes);
         }
         while let Some(alarm) = op!(node.store, take_alarm()) {
             match alarm {
                 Alarm::ClockSkew { .. } | Alarm::TornLog { .. } | Alarm::RewriteFailed { .. } => {}
-                Alarm::SilentPeer { .. } if node.is_named => node.alarms.push(alarm),
+                Alarm::SilentPeer { .. } => node.alarms.push(alarm),
                 Alarm::DuplicateNode { node: clone, .. }
                     if self.cloned.iter().any(|&it| id(it).node == clone) =>
                 {
@@ -286,29 +261,8 @@ impl World {
     pub(super) fn restart(&mut self, at: usize) {
         let node = &mut self.nodes[at];
         node.disk.crash();
-        if self.naming == Naming::Adopting {
-            node.is_named = self.random.chance(500);
-        }
-        let mut start = |is_named| {
-            open(
-                &self.config,
-                is_named,
-                at,
-                &node.disk.log,
-                node.clock + self.elapsed,
-                &mut self.random,
-            )
-        };
-        let mut store = start(node.is_named);
-        if self.naming == Naming::Adopting && matches!(store, Err(TagStoreError::ForeignLog { .. }))
-        {
-            (store, node.is_named) = (start(true), true);
-        }
-        node.store = store.unwrap();
-        if self.naming == Naming::Unnamed && !node.disk.log.is_empty() {
-            let log = ChangeLog::read(&node.disk.log).expect("version 0.4.0 cannot read the log");
-            assert_eq!(log.store.context(), version(&node.store));
-        }
+        let now = node.clock + self.elapsed;
+        node.store = open(&self.config, at, &node.disk.log, now, &mut self.random).unwrap();
         assert!(
             version(&node.store).covers(&node.on_disk),
             "a crash lost a commit"
@@ -334,15 +288,13 @@ impl World {
             if node.is_cut_off || self.cuts.contains(&(from, to)) {
                 continue;
             }
-            let is_stranger = node.is_named && node.excluded == Some(from);
+            let is_stranger = node.excluded == Some(from);
             match op!(
                 node.store,
                 receive(node.clock + self.elapsed, id(from).node, &bytes)
             ) {
                 Ok(()) => assert!(!is_stranger),
                 Err(TagStoreError::NotMember { .. }) if is_stranger => {}
-                Err(TagStoreError::ForeignPeer { .. })
-                    if self.naming == Naming::Adopting && !node.is_named => {}
                 Err(error) => panic!("{error}"),
             }
             self.check_promises(to);
@@ -437,7 +389,6 @@ impl World {
 
     fn has_settled(&self, node: &Node) -> bool {
         let status = node.store.status();
-        let is_named = |peer| node.is_named && self.nodes[usize::try_from(peer).unwrap()].is_named;
         node.store.replica().store().journal_len() == 0
             && (
                 status.is_ready,
@@ -447,26 +398,18 @@ impl World {
             ) == (true, false, 0, None)
             && status.is_caught_up
             && status.peers.len() + 1 == self.nodes.len()
-            && status
-                .peers
-                .iter()
-                .all(|peer| peer.lag == Some(0) && peer.is_named == is_named(peer.node.0))
+            && status.peers.iter().all(|peer| peer.lag == Some(0))
             && node.store.replica().next_deadline() > node.clock + self.elapsed
     }
 }
 
 pub(super) fn open(
     config: &ClusterConfig,
-    is_named: bool,
     node: usize,
     log: &[u8],
     now: Micros,
     random: &mut Random,
 ) -> Result<TagStore, TagStoreError> {
     let (node, random) = (id(node).node, random.next_u64().to_le_bytes());
-    if is_named {
-        TagStore::open_named(config.clone(), node, log, now, random)
-    } else {
-        TagStore::open(config.replica.clone(), node, log, now, random)
-    }
+    TagStore::open_named(config.clone(), node, log, now, random)
 }

@@ -1,18 +1,16 @@
-//! The records of a named log, and reading any log of a tag store.
+//! The records of a log, and reading them.
 //!
-//! A named log is a change log whose records hold *entries*. It begins with its names and a snapshot in pieces. A
-//! snapshot from a peer is stored in the same way, between other entries, and takes effect with its last piece. A log
-//! that has adopted a name begins with the records of an unnamed one.
+//! A log is a change log whose records hold *entries*. It begins with its names and a snapshot in pieces. A snapshot
+//! from a peer is stored in the same way, between other entries, and takes effect with its last piece.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::codec::{Reader, put_bytes};
-use crate::replica::change_log::{
-    ends_with_record, put_change, read_change, read_record, read_records, record,
-};
+use crate::replica::change_log::{ends_with_record, put_change, read_change, read_records, record};
+use crate::replica::tag_store::migrations;
 use crate::store::{Merger, Piece};
-use crate::{Change, ChangeLog, ChangeLogError, EncodingError, Replica, ReplicaId, Store};
+use crate::{Change, ChangeLogError, EncodingError, Replica, ReplicaId, Store};
 
 /// The first byte of a record with entries. Lower numbers are those of a change log, and of changes as entries.
 const ENTRIES: u8 = 9;
@@ -24,7 +22,6 @@ const PIECE: u8 = 12;
 #[derive(Debug, Default)]
 pub(super) struct Entries {
     bytes: Vec<u8>,
-    changes: usize,
     has_filled: bool,
 }
 
@@ -73,7 +70,6 @@ impl Entries {
 
     pub(super) fn add_change(&mut self, change: &Change) {
         put_change(&mut self.bytes, change);
-        self.changes += 1;
     }
 
     pub(super) fn add_piece(&mut self, piece: &[u8]) {
@@ -81,14 +77,12 @@ impl Entries {
         put_bytes(&mut self.bytes, piece);
     }
 
-    /// Returns nothing if there are no entries. Those of an unnamed log are all changes.
-    pub(super) fn to_record(&self, is_named: bool) -> Vec<u8> {
+    /// Returns nothing if there are no entries.
+    pub(super) fn to_record(&self) -> Vec<u8> {
         if self.is_empty() {
             Vec::new()
-        } else if is_named {
-            record(&[&[ENTRIES], &self.bytes[..]].concat())
         } else {
-            ChangeLog::record_of(self.changes, &self.bytes)
+            record(&[&[ENTRIES], &self.bytes[..]].concat())
         }
     }
 }
@@ -115,8 +109,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<(Header, Store, usize), ChangeLogErro
 impl<'a> Replay<'a> {
     fn record(&mut self, mut reader: Reader<'a>, offset: usize) -> Result<(), ChangeLogError> {
         if reader.ahead().first() != Some(&ENTRIES) {
-            self.store = Some(read_record(reader, self.store.take(), offset)?);
-            return Ok(());
+            return migrations::replay_plain_record(&mut self.store, reader, offset);
         }
         let damaged = |why| ChangeLogError::Damaged { offset, why };
         reader.byte().map_err(|why| damaged(why.into()))?;

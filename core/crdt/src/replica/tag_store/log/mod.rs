@@ -27,8 +27,6 @@ pub(super) struct Log {
     header: Header,
     unwritten: Entries,
     end: End,
-    /// The length of the log after its last rewrite.
-    rewritten_len: u64,
     rewrite: Option<Rewrite>,
     draft: Draft,
     /// The uptime before which no rewrite starts.
@@ -90,16 +88,13 @@ impl Log {
         match log.header.names.last() {
             Some(name) if *name == config.name => {}
             Some(name) => return Err(TagStoreError::ForeignLog { name: name.clone() }),
-            None if !config.is_named() => log.header.is_filled = true,
-            None if whole > 0 && !config.adopts_unnamed => return Err(TagStoreError::UnnamedLog),
+            None if whole > 0 => return Err(TagStoreError::UnnamedLog),
             None => {
                 log.header.names.push(config.name.clone());
-                log.header.is_filled = !store.context().is_empty();
                 log.unwritten = Entries::of(&log.header);
             }
         }
-        // A host of version 0.4.0 can rely on the first commit to create its file.
-        if config.is_named() && whole > 0 {
+        if whole > 0 {
             log.end = if whole < bytes.len() {
                 End::Torn(whole as u64)
             } else {
@@ -225,7 +220,7 @@ impl Log {
             self.draft = Draft::File;
             self.drop_rewrite(files);
         }
-        let record = self.unwritten.to_record(config.is_named());
+        let record = self.unwritten.to_record();
         if let Some(rewrite) = &mut self.rewrite {
             rewrite.follow(&record);
         } else if self.must_be_replaced()
@@ -263,12 +258,8 @@ impl Log {
             return true;
         };
         let size = store.size();
-        let limit = if self.header.names.is_empty() {
-            self.rewritten_len + self.rewritten_len.max(SMALL_LOG)
-        } else {
-            // This is well above the size of a snapshot, needs no record of the last one, and falls with deletions.
-            SMALL_LOG + (size.total() + size.content / 2 + size.context) as u64
-        };
+        // This is well above the size of a snapshot, needs no record of the last one, and falls with deletions.
+        let limit = SMALL_LOG + (size.total() + size.content / 2 + size.context) as u64;
         len + record.len() as u64 > limit || self.erasures.done < self.erasures.begun
     }
 
@@ -327,7 +318,6 @@ impl Log {
         // After a failure, the log may be either file, and a crash may still change which.
         self.end = End::Unknown;
         files.install_draft()?;
-        self.rewritten_len = rewrite.len();
         self.end = End::Whole(rewrite.len());
         self.erasures.done = self.erasures.begun;
         self.rewrite = None;

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::format::{Entries, Header};
+use crate::Store;
 use crate::store::Cutter;
-use crate::{ChangeLog, Store};
 
 #[derive(Debug)]
 pub(super) struct Rewrite {
@@ -21,20 +21,12 @@ pub(super) struct Rewrite {
 
 impl Rewrite {
     pub(super) fn of(header: &Header, snapshot: Store) -> Self {
-        let mut rewrite = Self {
-            header: Entries::default(),
-            cutter: None,
+        Self {
+            header: Entries::of(header),
+            cutter: Some(Cutter::for_empty_store(snapshot)),
             tail: VecDeque::new(),
             len: 0,
-        };
-        if header.names.is_empty() {
-            // Version 0.4.0 can read this, but it is one piece.
-            rewrite.tail.push_back(ChangeLog::start(&snapshot));
-        } else {
-            rewrite.header = Entries::of(header);
-            rewrite.cutter = Some(Cutter::for_empty_store(snapshot));
         }
-        rewrite
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -59,7 +51,7 @@ impl Rewrite {
             entries.add_piece(&piece.encode());
         }
         self.cutter.take_if(|cutter| cutter.is_done());
-        let mut bytes = entries.to_record(true);
+        let mut bytes = entries.to_record();
         // The cutter leaves a budget only when it is done.
         while budget > 0
             && let Some(record) = self.tail.pop_front()
