@@ -77,17 +77,14 @@ fn main() -> ExitCode {
 }
 
 fn measure(workload: &Workload, plan: &Plan, report: &mut Report) -> Result<(), String> {
-    // A session connects two replicas, so it applies only to `add`.
-    let mut crowd = plan.clone();
-    crowd.subjects.retain(|&it| it != Name::QuorateInSession);
     let figures = &mut report.figures;
     match workload {
-        Workload::Churn { operations } => churn::run(&crowd, *operations, figures),
+        Workload::Churn { operations } => churn::run(plan, *operations, figures),
         Workload::Add { elements } => add::run(plan, *elements, figures),
-        Workload::Merge { elements } => merge::run(&crowd, *elements, figures),
-        Workload::Begin { elements } => begin::run(&crowd, *elements, figures),
-        Workload::Prune { removals } => prune::run(&crowd, *removals, figures),
-        Workload::Memory { elements } => memory::run(&crowd, elements, figures)?,
+        Workload::Merge { elements } => merge::run(plan, *elements, figures),
+        Workload::Begin { elements } => begin::run(plan, *elements, figures),
+        Workload::Prune { removals } => prune::run(plan, *removals, figures),
+        Workload::Memory { elements } => memory::run(plan, elements, figures)?,
         Workload::Growth { up_to, svg, points } => {
             let measured = growth::run(plan.effort, *up_to)?;
             let json = |point| serde_json::to_value(point).expect("a point has only numbers");

@@ -9,7 +9,7 @@ use std::hint::black_box;
 use std::process::ExitCode;
 
 use quorate::autoscale::{Guards, Policy, Strategy};
-use quorate::crdt::{Delta, FullState, OrSet, ReplicaId, Replicated, Session};
+use quorate::crdt::{Delta, FullState, OrSet, ReplicaId, Replicated};
 use quorate::{Micros, NodeId, Random};
 use quorate_advisor::{Model, PolicyScaler, replay};
 use quorate_bench_measure::sample::{Samples, timed};
@@ -93,18 +93,12 @@ fn set_add(size: usize) {
     let mut here = set(1, size);
     let mut there = OrSet::new(ReplicaId::first(NodeId(2)));
     there.merge(&here).expect("both are in one epoch");
-    let (mut sending, mut receiving) = (Session::new(1), Session::new(1));
-    let mut delta = Delta::default();
     counted(|| {
         for added in 0..500 {
             here.add(Micros(size as u64), &name(2 * (added * 17 % size) + 1))
                 .expect("no id is used twice");
-            let message = sending
-                .encode_since(here.store(), there.context())
-                .expect("nothing was pruned");
-            receiving
-                .decode_into(&message, &mut delta)
-                .expect("no message was lost");
+            let message = here.store().update_since(Some(there.context())).bytes;
+            let delta = Delta::decode(&message).expect("nothing was pruned");
             there
                 .apply(&delta)
                 .expect("the receiver's version was asked for");

@@ -8,7 +8,6 @@ mod crdts;
 mod crdts_operations;
 mod loro;
 mod quorate;
-mod quorate_in_session;
 #[cfg(test)]
 mod tests;
 mod yrs;
@@ -17,7 +16,6 @@ pub use self::crdts::Orswot;
 pub use self::crdts_operations::OrswotOperations;
 pub use self::loro::Loro;
 pub use self::quorate::Quorate;
-pub use self::quorate_in_session::QuorateInSession;
 pub use self::yrs::Yrs;
 
 use bincode::Options;
@@ -118,8 +116,6 @@ pub trait Subject: Sized {
 pub enum Name {
     /// Quorate's `OrSet`.
     Quorate,
-    /// Quorate's `OrSet` with a `Session` between two replicas. Only `add` measures it.
-    QuorateInSession,
     /// crdts `Orswot`, joining states.
     Crdts,
     /// crdts `Orswot`, sending operations.
@@ -154,7 +150,6 @@ impl Name {
     pub fn accept(self, visitor: &mut impl Visitor) {
         match self {
             Self::Quorate => visitor.visit::<Quorate>(),
-            Self::QuorateInSession => visitor.visit::<QuorateInSession>(),
             Self::Crdts => visitor.visit::<Orswot>(),
             Self::CrdtsOperations => visitor.visit::<OrswotOperations>(),
             Self::Yrs => visitor.visit::<Yrs>(),

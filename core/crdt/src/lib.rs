@@ -120,7 +120,7 @@ use quorate_base::{Micros, NodeId, Random, codec};
 pub use delta::{ApplyError, Delta, FullState, LiveEvent};
 pub use doc::Doc;
 pub use dot::{Dot, ReplicaId};
-pub use encoding::{EncodingError, Session, SessionError, UpdateBytes};
+pub use encoding::{EncodingError, UpdateBytes};
 pub use event::{Event, ForeignEvent, Live, Payload, Removes, Tombstone, Write};
 pub use greeting::{Answer, AnswerError, Greeting, ReconcileError, Update};
 pub use membership::*;

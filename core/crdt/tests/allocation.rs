@@ -11,8 +11,8 @@ use std::alloc::System;
 use std::fs;
 use std::path::Path as File;
 
-use quorate::codec::{Assembler, Fragments, Kind, Limits, Sink, frame, put_varint};
-use quorate::crdt::{Delta, FullState, Path, ReplicaId, Session, Store, VersionVector, Write};
+use quorate::codec::{Kind, Sink, frame, put_varint};
+use quorate::crdt::{Delta, FullState, Path, ReplicaId, Store, VersionVector, Write};
 use quorate::{Micros, NodeId, Random};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
@@ -49,12 +49,6 @@ fn check_all(what: &str, body: &[u8]) {
     });
     check(what, &framed(Kind::FullState), |bytes| {
         drop(FullState::decode(bytes));
-    });
-    check(what, &framed(Kind::Session), |bytes| {
-        drop(Session::new(0).decode(bytes));
-    });
-    check(what, &framed(Kind::Fragment), |bytes| {
-        drop(Assembler::new(Limits::default()).accept(bytes));
     });
 }
 
@@ -113,21 +107,9 @@ fn long_prefixes() {
     });
 }
 
-/// What is announced is not reserved.
-fn fragments() {
-    let message = vec![7; 100_000];
-    let mut assembler = Assembler::new(Limits::default());
-    for fragment in Fragments::new(1, &message, 1_000).unwrap() {
-        check("a fragment", &fragment, |bytes| {
-            drop(assembler.accept(bytes));
-        });
-    }
-}
-
 #[test]
 fn what_is_allocated_is_justified_by_the_input() {
     announcements();
     disturbed_corpus();
     long_prefixes();
-    fragments();
 }

@@ -7,10 +7,10 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use quorate::codec::{Assembler, Kind, Limits, Sink, frame, put_bytes};
+use quorate::codec::{Kind, Sink, frame, put_bytes};
 use quorate::crdt::keyspace::Operation;
 use quorate::crdt::{
-    Answer, Delta, Entry, FullState, Greeting, PruneCertificate, Session, Store, SyncMessage, Table,
+    Answer, Delta, Entry, FullState, Greeting, PruneCertificate, Store, SyncMessage, Table,
 };
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -19,28 +19,25 @@ fuzz_target!(|input: &[u8]| {
         return;
     };
     let framed = |kind| frame(kind, |out| out.put(body));
-    match selector % 16 {
+    match selector % 13 {
         0 => image(&framed(Kind::Image)),
         1 => delta(&framed(Kind::Delta)),
         2 => full_state(&framed(Kind::FullState)),
-        3 => drop(Session::new(0).decode(&framed(Kind::Session))),
-        4 => session(body),
-        5 => drop(Assembler::new(Limits::default()).accept(&framed(Kind::Fragment))),
-        6 => same(&framed(Kind::Table), |bytes| {
+        3 => same(&framed(Kind::Table), |bytes| {
             Some(Table::decode(bytes).ok()?.encode())
         }),
-        7 => same(&framed(Kind::MembershipEntry), |bytes| {
+        4 => same(&framed(Kind::MembershipEntry), |bytes| {
             Some(Entry::decode(bytes).ok()?.encode())
         }),
-        8 => same(&framed(Kind::Certificate), |bytes| {
+        5 => same(&framed(Kind::Certificate), |bytes| {
             Some(PruneCertificate::decode(bytes).ok()?.encode())
         }),
-        9 => old_image(&of_version(1, Kind::Image, body)),
-        10 => drop(Delta::decode(&of_version(1, Kind::Delta, body))),
-        11 => drop(FullState::decode(&of_version(1, Kind::FullState, body))),
-        12 => message(&framed(Kind::Sync)),
-        13 => message_around_frames(body),
-        14 => old_image(&of_version(2, Kind::Image, body)),
+        6 => old_image(&of_version(1, Kind::Image, body)),
+        7 => drop(Delta::decode(&of_version(1, Kind::Delta, body))),
+        8 => drop(FullState::decode(&of_version(1, Kind::FullState, body))),
+        9 => message(&framed(Kind::Sync)),
+        10 => message_around_frames(body),
+        11 => old_image(&of_version(2, Kind::Image, body)),
         _ => same(&framed(Kind::Operation), |bytes| {
             Some(Operation::decode(bytes).ok()?.encode())
         }),
@@ -63,18 +60,6 @@ fn delta(bytes: &[u8]) {
 
 fn full_state(bytes: &[u8]) {
     same(bytes, |bytes| Some(FullState::decode(bytes).ok()?.encode()));
-}
-
-/// A delta, through a session, twice.
-fn session(body: &[u8]) {
-    let Ok(first) = Delta::decode(&frame(Kind::Delta, |out| out.put(body))) else {
-        return;
-    };
-    let [mut sender, mut receiver] = [0; 2].map(Session::new);
-    for _ in 0..2 {
-        let decoded = receiver.decode(&sender.encode(&first));
-        assert_eq!(decoded.as_ref(), Ok(&first));
-    }
 }
 
 fn message(bytes: &[u8]) {

@@ -2,7 +2,7 @@
 //!
 //! To save or send a built-in type, call its own `encode` method, such as
 //! `crdt::Replicated::encode`. Use this module to encode your own data in the same
-//! format, or to split and authenticate messages.
+//! format, or to authenticate messages.
 //!
 //! The format is canonical: equal values have equal bytes. Integers are minimal LEB128 varints, collections are
 //! sorted, and optional values have a tag. Each encoded value is wrapped in a *frame*:
@@ -35,14 +35,12 @@
 //! A [`Reader`] is safe to use on untrusted input. It checks counts against the remaining input before you allocate,
 //! rejects integers that are not minimal, and reports the offset of each error.
 //!
-//! [`Fragments`] splits a message that is too large for its transport, and an [`Assembler`] joins the pieces. With
-//! the feature `hmac`, the module `seal` authenticates messages.
+//! With the feature `hmac`, the module `seal` authenticates messages.
 
 mod compact;
 #[doc(hidden)]
 pub mod entropy;
 mod error;
-mod fragments;
 mod reader;
 #[cfg(feature = "hmac")]
 pub mod seal;
@@ -55,7 +53,6 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 #[doc(hidden)]
 pub use compact::{compact, expand, expand_within};
 pub use error::DecodeError;
-pub use fragments::{Assembler, FragmentError, Fragments, Limits};
 pub use reader::Reader;
 pub use sink::{Count, Sink, put_bytes, put_varint};
 
@@ -66,7 +63,7 @@ pub use sink::{Count, Sink, put_bytes, put_varint};
 pub enum Kind {
     /// A replica's CRDT state: its live entries and its causal context.
     State = 1,
-    /// A complete saved replica: its ID, state, tombstone journal and pruning horizon.
+    /// A complete saved replica: its ID, state, tombstones and pruning horizon.
     Image = 2,
     /// An incremental CRDT update.
     Delta = 3,
@@ -80,10 +77,7 @@ pub enum Kind {
     MembershipEntry = 7,
     /// A prune certificate.
     Certificate = 8,
-    /// A message in a sync session: a delta that is encoded relative to the previous message.
-    Session = 9,
-    /// One fragment of a message that is too large for its transport.
-    Fragment = 10,
+    // Kinds 9 and 10 are reserved: earlier releases could write them.
     /// A message of the sync protocol between replicas.
     Sync = 11,
     /// An operation on an object of a keyspace.
@@ -113,8 +107,6 @@ impl Kind {
             | Self::Table
             | Self::MembershipEntry
             | Self::Certificate
-            | Self::Session
-            | Self::Fragment
             | Self::Sync
             | Self::Operation
             | Self::Raft
@@ -216,52 +208,31 @@ pub fn unframe_packed_as(kind: u8, bytes: &[u8]) -> Result<Option<Reader<'_>>, D
     if !content.starts_with(&[MAGIC[0], MAGIC[1], kind, version]) {
         return Ok(None);
     }
-    Ok(Some(
-        Frame {
-            version,
-            content,
-            trailer,
-        }
-        .verify(0)?
-        .0,
-    ))
+    let frame = Frame {
+        version,
+        content,
+        trailer,
+    };
+    frame.verify().map(Some)
 }
 
 /// Encodes a binary frame: a header with the type and format version, the body that `write_body` writes, and a
 /// checksum. See the [module](self) for an example.
 pub fn frame(kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> Vec<u8> {
-    frame_after(0, kind, write_body).0
-}
-
-/// Returns a frame whose checksum is chained to earlier frames, and the hash that seeds the next frame.
-///
-/// `seed` is the hash of the preceding data. Only a receiver that has that data can verify the frame.
-#[doc(hidden)]
-pub fn frame_after(seed: u64, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) -> (Vec<u8>, u64) {
     let mut bytes = Vec::with_capacity(SMALL_FRAME);
-    let hash = add_frame(&mut bytes, seed, kind, write_body);
-    (bytes, hash)
+    frame_into(&mut bytes, kind, write_body);
+    bytes
 }
 
 /// Appends a binary frame to `bytes`: a header with the type and format version, the body that `write_body` writes, and
 /// a checksum. Reuse the buffer to avoid allocations.
 pub fn frame_into(bytes: &mut Vec<u8>, kind: Kind, write_body: impl FnOnce(&mut Vec<u8>)) {
-    add_frame(bytes, 0, kind, write_body);
-}
-
-fn add_frame(
-    bytes: &mut Vec<u8>,
-    seed: u64,
-    kind: Kind,
-    write_body: impl FnOnce(&mut Vec<u8>),
-) -> u64 {
     let start = bytes.len();
     bytes.extend_from_slice(&MAGIC);
     bytes.extend_from_slice(&[kind as u8, kind.version()]);
     write_body(bytes);
-    let hash = hash_with_seed(&bytes[start..], seed);
-    bytes.extend_from_slice(&trailer(hash));
-    hash
+    let checksum = trailer(hash(&bytes[start..]));
+    bytes.extend_from_slice(&checksum);
 }
 
 /// Checks the kind, version and checksum of a frame, and returns a reader for its body.
@@ -276,7 +247,7 @@ pub fn unframe(kind: Kind, bytes: &[u8]) -> Result<Reader<'_>, DecodeError> {
     if frame.version != kind.version() {
         return Err(frame.unknown_version(kind));
     }
-    Ok(frame.verify(0)?.0)
+    frame.verify()
 }
 
 /// Checks a frame of the current or an older version, and returns its version and a reader for its body.
@@ -287,7 +258,7 @@ pub fn unframe(kind: Kind, bytes: &[u8]) -> Result<Reader<'_>, DecodeError> {
 #[doc(hidden)]
 pub fn unframe_any(kind: Kind, bytes: &[u8]) -> Result<(u8, Reader<'_>), DecodeError> {
     let frame = Frame::open(kind, bytes)?;
-    Ok((frame.version, frame.verify(0)?.0))
+    Ok((frame.version, frame.verify()?))
 }
 
 /// A frame with a valid header, whose checksum has not been verified yet.
@@ -342,16 +313,10 @@ impl<'a> Frame<'a> {
         }
     }
 
-    /// Verifies the frame's checksum, using `seed` as the hash seed, and returns a reader for the body and the hash of
-    /// the whole frame. See [`frame_after`].
-    ///
-    /// # Errors
-    ///
-    /// If the checksum does not match.
-    pub fn verify(&self, seed: u64) -> Result<(Reader<'a>, u64), DecodeError> {
-        let hash = hash_with_seed(self.content, seed);
-        if trailer(hash) == self.trailer {
-            Ok((self.unverified(), hash))
+    /// Verifies the checksum, and returns a reader for the body.
+    fn verify(&self) -> Result<Reader<'a>, DecodeError> {
+        if trailer(hash(self.content)) == self.trailer {
+            Ok(self.unverified())
         } else {
             Err(DecodeError::Checksum)
         }

@@ -110,28 +110,6 @@ pub(super) fn read_live<'a, 'message: 'a>(
     })
 }
 
-/// Like [`read_live`], but returns owned events. Use `read_live` if tombstones follow, because their decoder needs the
-/// borrowed list to look up paths.
-pub(super) fn read_owned_events(
-    reader: &mut Reader<'_>,
-    table: &mut DecodedTable,
-    since: &VersionVector,
-    time_base: &mut TimeBase,
-) -> Result<Vec<LiveEvent>, DecodeError> {
-    if is_at_single_event(reader) {
-        let offset = reader.offset();
-        let single = SingleEvent::read(reader, table.len() > 1, time_base)?;
-        let replica = table.get(single.index, offset)?;
-        let event = single.into_event(replica, since.get(replica));
-        return Ok(vec![
-            event.ok_or(Reader::bad_value(offset, "a 64-bit counter"))?,
-        ]);
-    }
-    let mut paths = DecodedPaths::default();
-    let live = read_live(reader, &mut paths, table, since, time_base)?;
-    Ok(live.to_events())
-}
-
 impl<'a> LiveEvents<'a> {
     /// Collects events that are sorted by dot.
     pub(super) fn of(mut live: impl Iterator<Item = Live<'a>>) -> Self {

@@ -1,4 +1,4 @@
-//! The canonical binary encoding of stores, deltas, full states and session messages.
+//! The canonical binary encoding of stores, deltas and full states.
 //!
 //! A *live* event is one that has not been removed or superseded. Written row by row, each would take about fifteen
 //! bytes for its lengths, replica index, counter and time, although most of these barely differ from the previous row.
@@ -14,21 +14,18 @@
 //! `docs/reference/formats/crdt.md` specifies the formats.
 
 mod columns;
-mod compat;
 mod delta_view;
 mod error;
 mod few_events;
-mod follow_up;
 mod greeting;
 mod live;
 mod membership;
-mod numbering;
+mod migrations;
 mod one_event;
 mod outgoing;
 mod paths;
 mod piece;
 mod replicas;
-mod session;
 mod single;
 mod sync;
 mod times;
@@ -39,7 +36,6 @@ use alloc::vec::Vec;
 
 pub use error::EncodingError;
 pub use outgoing::UpdateBytes;
-pub use session::{Session, SessionError};
 
 pub(super) use greeting::count_named_replicas;
 pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
@@ -47,10 +43,10 @@ pub(super) use replicas::{put_replica, put_vector, read_replica, read_vector};
 pub(super) use columns::{unzigzag, zigzag};
 pub(super) use sync::read_hash;
 
-use compat::version_1;
 use delta_view::DeltaView;
 use live::{LiveEvents, put_live, read_live};
 use membership::{put_membership_table, read_membership_table};
+use migrations::version_1;
 use paths::DecodedPaths;
 use replicas::{DecodedTable, ReplicaTable, put_counters};
 use times::TimeBase;
@@ -263,7 +259,7 @@ impl Store {
 }
 
 impl Delta {
-    /// Encodes the delta as a self-contained message. A [`Session`] encodes a stream of deltas in fewer bytes.
+    /// Encodes the delta as a self-contained message.
     pub fn encode(&self) -> Vec<u8> {
         self.encode_with_fast_path(|_, _| None)
     }

@@ -5,8 +5,7 @@
 //! that replica's dots can still occur in live events and in tombstones.
 //!
 //! The table has two sorted parts. The *main* replicas occur in a version vector or in a live event. The *extra*
-//! replicas occur only in tombstones. (A [`Session`](super::Session) message after the first lists all its replicas as
-//! main.)
+//! replicas occur only in tombstones.
 
 use alloc::vec::Vec;
 
@@ -38,7 +37,7 @@ pub(super) struct DecodedTable {
 
 /// An entry of a decoded table, and whether the message has referred to it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct TableEntry {
+struct TableEntry {
     replica: ReplicaId,
     is_used: bool,
 }
@@ -48,15 +47,6 @@ impl ReplicaTable {
         let mut table = Self::default();
         table.add(replicas);
         table
-    }
-
-    /// Creates a table from replicas that are already sorted.
-    pub(super) fn of_sorted(replicas: impl Iterator<Item = ReplicaId>) -> Self {
-        let replicas: Vec<ReplicaId> = replicas.collect();
-        Self {
-            main_len: replicas.len(),
-            replicas,
-        }
     }
 
     /// Adds main replicas. Call this before [`add_extras`](Self::add_extras).
@@ -71,11 +61,6 @@ impl ReplicaTable {
         let mut extras = Self::of(replicas).replicas;
         extras.retain(|&replica| index_of(&self.replicas, replica).is_none());
         self.replicas.extend(extras);
-    }
-
-    /// Returns all replicas in index order.
-    pub(super) fn replicas(&self) -> &[ReplicaId] {
-        &self.replicas
     }
 
     /// Returns the number of main replicas.

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use quorate::codec::{Assembler, Fragments, Kind, Limits, Sink, frame};
+use quorate::codec::{Kind, Sink, frame};
 use quorate::crdt::keyspace::{Operation, TagName, TagValue};
 use quorate::crdt::{
-    Answer, Delta, Digest, Entry, Epoch, FullState, Greeting, Path, ReplicaId, Session, Store,
-    SyncMessage, Table, VersionVector, Write,
+    Answer, Delta, Digest, Entry, Epoch, FullState, Greeting, Path, ReplicaId, Store, SyncMessage,
+    Table, VersionVector, Write,
 };
 use quorate::{Micros, NodeId};
 
@@ -146,8 +146,6 @@ pub fn samples() -> Vec<Sample> {
             again: Box::new(|bytes| Some(FullState::decode(bytes).ok()?.encode())),
         },
     ];
-    samples.extend(session(&b));
-    samples.push(fragment(&a.encode()));
     samples.extend(messages(&a, &delta));
     samples.extend(greeting_and_answers(&a, &b));
     samples.extend(operations());
@@ -245,69 +243,6 @@ fn image(name: &'static str, store: &Store, committed: &'static [u8]) -> Sample 
         bytes: store.encode(),
         committed,
         again: Box::new(|bytes| Some(Store::decode(bytes).ok()?.encode())),
-    }
-}
-
-/// A start and the message after it.
-fn session(store: &Store) -> [Sample; 2] {
-    let half = VersionVector::from_iter([(A, 15), (B, 1)]);
-    let first = Delta {
-        upto: half.clone(),
-        live: Vec::new(),
-        tombstones: Vec::new(),
-        ..store.delta_since(&VersionVector::new()).unwrap()
-    };
-    let mut sender = Session::new(0);
-    let start = sender.encode(&first);
-    let mut receiver = Session::new(0);
-    assert_eq!(receiver.decode(&start), Ok(first));
-    let before = sender.clone();
-    let next = sender.encode(&store.delta_since(&half).unwrap());
-    [
-        Sample {
-            name: "session-start",
-            kind: Kind::Session,
-            bytes: start,
-            committed: include_bytes!("fixtures/session-start.bin"),
-            again: Box::new(|bytes| {
-                let delta = Session::new(0).decode(bytes).ok()?;
-                Some(Session::new(generation(bytes)).encode(&delta))
-            }),
-        },
-        Sample {
-            name: "session-next",
-            kind: Kind::Session,
-            bytes: next,
-            committed: include_bytes!("fixtures/session-next.bin"),
-            again: Box::new(move |bytes| {
-                let mut receiver = receiver.clone();
-                let delta = receiver.decode(bytes).ok()?;
-                Some(before.clone().encode(&delta))
-            }),
-        },
-    ]
-}
-
-/// The number of a start, which is its second integer.
-fn generation(start: &[u8]) -> u64 {
-    let frame = quorate::codec::Frame::open(Kind::Session, start).unwrap();
-    let mut reader = frame.unverified();
-    reader.varint().unwrap();
-    reader.varint().unwrap()
-}
-
-fn fragment(message: &[u8]) -> Sample {
-    let fragment = Fragments::new(7, message, 100).unwrap().last().unwrap();
-    Sample {
-        name: "fragment",
-        kind: Kind::Fragment,
-        bytes: fragment,
-        committed: include_bytes!("fixtures/fragment.bin"),
-        again: Box::new(|bytes| {
-            let mut assembler = Assembler::new(Limits::default());
-            assembler.accept(bytes).ok()?;
-            Some(bytes.to_vec())
-        }),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Stores, deltas, full states, sessions and fragments as bytes.
+//! Stores, deltas and full states as bytes.
 //!
 //! The modules marked *shared* also run in WebAssembly, where `test` is another attribute.
 
@@ -7,11 +7,9 @@ pub use std::prelude::v1::test;
 mod compact;
 /// Shared: one of everything, byte for byte, and every damage to it.
 pub mod corpus;
-mod fragments;
 mod operations;
 mod retired;
 mod round_trips;
-mod sessions;
 mod sizes;
 mod sync;
 mod version_1;

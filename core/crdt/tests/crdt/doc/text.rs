@@ -2,7 +2,7 @@
 
 use quorate::crdt::doc::{Cursor, DocError, Stick, TextOp};
 use quorate::crdt::sync::{Event, HistoryOptions, Origin, SyncedDoc};
-use quorate::crdt::{Delta, Session, Store, VersionVector};
+use quorate::crdt::{Delta, Store, VersionVector};
 use quorate_testing::scaled;
 
 use super::peers::{Steps, at, events, sync, updates};
@@ -291,14 +291,6 @@ fn only_frames_with_text_have_a_new_version_and_a_bare_store_refuses_them() {
     let mut store = Store::new(ReplicaId::first(NodeId(2)));
     assert!(Store::decode(&doc.encode()).is_err() && store.merge(doc.store()).is_err());
     assert!(store.apply_full(&doc.full_state()).is_err() && store.context().is_empty());
-
-    let message = Session::new(0)
-        .encode_since(doc.store(), store.context())
-        .unwrap();
-    assert_eq!(
-        Session::new(0).decode(&message).ok(),
-        doc.delta_since(store.context())
-    );
 }
 
 #[test]
