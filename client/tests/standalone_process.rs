@@ -26,7 +26,7 @@ struct Type<T> {
 
 const SET: Type<OrSet<String>> = Type {
     new: OrSet::new,
-    decode: OrSet::decode,
+    decode: OrSet::load_as_saved,
     edit: |set, now, method, element| {
         match method {
             "add" => drop(set.add(now, element)?),
@@ -39,14 +39,14 @@ const SET: Type<OrSet<String>> = Type {
 
 const G_COUNTER: Type<GCounter> = Type {
     new: GCounter::new,
-    decode: GCounter::decode,
+    decode: GCounter::load_as_saved,
     edit: |counter, now, _, by| Ok(counter.increment(now, by.parse()?).map(drop)?),
     show: |counter| json!(counter.value()),
 };
 
 const PN_COUNTER: Type<PnCounter> = Type {
     new: PnCounter::new,
-    decode: PnCounter::decode,
+    decode: PnCounter::load_as_saved,
     edit: |counter, now, method, by| {
         match method {
             "increment" => drop(counter.increment(now, by.parse()?)?),
@@ -59,7 +59,7 @@ const PN_COUNTER: Type<PnCounter> = Type {
 
 const REGISTER: Type<LwwRegister<String>> = Type {
     new: LwwRegister::new,
-    decode: LwwRegister::decode,
+    decode: LwwRegister::load_as_saved,
     edit: |register, now, method, value| {
         match method {
             "set" => drop(register.set(now, value)?),

@@ -72,12 +72,11 @@ export class GCounter extends generated.GCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("./types.js").DecodeOptions} [options]
    * @returns {GCounter}
    */
-  static decode(bytes, options) {
+  static decode(bytes) {
     module.require("GCounter.decode");
-    return Object.setPrototypeOf(super.decode(bytes, options), GCounter.prototype);
+    return Object.setPrototypeOf(super.decode(bytes), GCounter.prototype);
   }
 }
 

@@ -42,17 +42,6 @@ export interface ReplicaOptions {
   incarnation?: number;
 }
 
-/** Options for loading a saved set, counter or register. */
-export interface DecodeOptions {
-  /**
-   * Keeps the saved replica ID. You must guarantee that no other tab, process or copy ever loads these bytes, and that
-   * they contain every event that this replica sent.
-   *
-   * By default the state gets a new ID. Each session that writes then adds about 5 bytes to a set and 25 to a counter.
-   */
-  exclusive?: boolean;
-}
-
 /** The limits of automatic pruning. */
 export interface AutoPruneOptions {
   /** An edit or a merge that leaves more tombstones prunes down to seven eighths of this. 10,000 by default. */
@@ -68,7 +57,7 @@ export interface SetOptions extends ReplicaOptions {
 }
 
 /** Options for loading a saved `OrSet`. */
-export interface SetDecodeOptions extends DecodeOptions {
+export interface SetDecodeOptions {
   /** Prunes tombstones when an edit or a merge leaves too many. Off by default, and not part of the saved state. */
   autoPrune?: boolean | AutoPruneOptions;
 }

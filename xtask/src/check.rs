@@ -77,7 +77,8 @@ fn kernel_without_std(workspace: &Workspace, features: &str) -> Result<(), Error
     )
 }
 
-/// The scripts of the npm package, the site, its tests and the benchmarks. The package's build checks its types.
+/// The scripts of the npm package, the site, its tests, the benchmarks and the readers. The package's build checks
+/// its types.
 fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
     let directory = workspace.path("npm");
     tools.install_locked(&directory)?;
@@ -89,7 +90,7 @@ fn lint_scripts(workspace: &Workspace, tools: &Toolbox) -> Result<(), Error> {
                 "--config=npm/eslint.config.js",
                 "--ignore-pattern=bench/target",
             ])
-            .args(["npm", "bench", "web", "xtask/manual"])
+            .args(["npm", "bench", "web", "xtask/manual", "xtask/readers"])
             .current_dir(workspace.root()),
     )
 }

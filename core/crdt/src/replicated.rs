@@ -41,10 +41,6 @@ use crate::Micros;
 /// Two events must never get the same ID. Open a saved state with the type's `load(bytes, replica)` and an unused ID
 /// from [`ReplicaId::fresh`].
 ///
-/// `decode(bytes)` keeps the saved ID. That is safe only if no other program continues from the same state, and if
-/// every event was durable before you sent it to another replica. [`Replica`](super::Replica) enforces that order
-/// for you.
-///
 /// # Syncing
 ///
 /// Prefer [`greeting`](Self::greeting), [`answer`](Self::answer) and [`accept`](Self::accept), which detect a

@@ -14,12 +14,12 @@ use serde_json::{Value, json};
 use crate::files::{Reader, Sample};
 
 pub(crate) const READERS: &[Reader] = &[
-    ("or-set", |bytes| set(&OrSet::decode(bytes).unwrap())),
+    ("or-set", |bytes| set(&OrSet::load_as_saved(bytes).unwrap())),
     ("g-counter", |bytes| {
-        g_counter(&GCounter::decode(bytes).unwrap())
+        g_counter(&GCounter::load_as_saved(bytes).unwrap())
     }),
     ("pn-counter", |bytes| {
-        pn_counter(&PnCounter::decode(bytes).unwrap())
+        pn_counter(&PnCounter::load_as_saved(bytes).unwrap())
     }),
     ("keyspace", |bytes| objects(&Store::decode(bytes).unwrap())),
     ("document", |bytes| document(&Doc::decode(bytes).unwrap())),

@@ -77,12 +77,11 @@ export class GCounter extends generated.GCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {GCounter}
    */
-  static decode(bytes, options) {
+  static decode(bytes) {
     module.require("GCounter.decode");
-    return Object.setPrototypeOf(super.decode(bytes, options), GCounter.prototype);
+    return Object.setPrototypeOf(super.decode(bytes), GCounter.prototype);
   }
 }
 
@@ -116,12 +115,11 @@ export class PnCounter extends generated.PnCounter {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {PnCounter}
    */
-  static decode(bytes, options) {
+  static decode(bytes) {
     module.require("PnCounter.decode");
-    return Object.setPrototypeOf(super.decode(bytes, options), PnCounter.prototype);
+    return Object.setPrototypeOf(super.decode(bytes), PnCounter.prototype);
   }
 }
 
@@ -156,12 +154,11 @@ export class LwwRegister extends generated.LwwRegister {
   /**
    * @inheritdoc
    * @param {Uint8Array} bytes
-   * @param {import("../types.js").DecodeOptions} [options]
    * @returns {LwwRegister}
    */
-  static decode(bytes, options) {
+  static decode(bytes) {
     module.require("LwwRegister.decode");
-    return Object.setPrototypeOf(super.decode(bytes, options), LwwRegister.prototype);
+    return Object.setPrototypeOf(super.decode(bytes), LwwRegister.prototype);
   }
 }
 

@@ -1,4 +1,4 @@
-//! What must not be handed in: notes to oneself, switched-off tests, waiting by the clock, and
+//! What must not be handed in: notes to oneself, switched-off tests, deprecated items, waiting by the clock, and
 //! paths that exist on one machine only.
 
 use super::Problem;
@@ -25,7 +25,9 @@ const ANY: &[&str] = &[
     "rs", "toml", "md", "html", "css", "js", "mjs", "cjs", "ts", "mts", "sh",
 ];
 
-const LEFTOVERS: [Leftover; 10] = [
+const DELETE: &str = "delete the item, and give the upgrade step in CHANGELOG.md";
+
+const LEFTOVERS: [Leftover; 12] = [
     ("FIXME", ANY, "fix it"),
     ("XXX", ANY, "say what is meant"),
     ("TODO", ANY, "do it, or write it down where work is planned"),
@@ -50,6 +52,8 @@ const LEFTOVERS: [Leftover; 10] = [
         SCRIPT,
         "wait for the thing itself, not for time to pass",
     ),
+    ("#[deprecated", RUST, DELETE),
+    ("@deprecated", SCRIPT, DELETE),
     ("debugger;", SCRIPT, "remove it"),
     ("<<<<<<< ", ANY, "resolve the conflict"),
 ];

@@ -10,7 +10,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
 
 /// The length in bytes of the authentication code that [`seal`] appends.
-pub const MAC_BYTES: usize = 32;
+const MAC_BYTES: usize = 32;
 
 /// An error from signing or verifying a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -44,7 +44,7 @@ pub fn seal(secret: &[u8], mut message: Vec<u8>) -> Result<Vec<u8>, SealError> {
 ///
 /// # Errors
 ///
-/// If `secret` is empty, `sealed` is shorter than [`MAC_BYTES`], or the authentication code does not match.
+/// If `secret` is empty, `sealed` is shorter than the code's 32 bytes, or the authentication code does not match.
 pub fn open<'a>(secret: &[u8], sealed: &'a [u8]) -> Result<&'a [u8], SealError> {
     let bytes = sealed.len();
     let at = bytes

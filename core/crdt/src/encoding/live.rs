@@ -13,7 +13,7 @@ use core::mem;
 use super::columns::{Column, ColumnEncoder, put_padded, read_choices, read_column, read_padded};
 use super::paths::{DecodedPaths, PathsEncoder};
 use super::replicas::{DecodedTable, ReplicaTable};
-use super::single::{SingleEvent, is_at_single_event, put_single_event};
+use super::single::put_single_event;
 use super::times::{TimeBase, TimesDecoder, TimesEncoder};
 use crate::Micros;
 use crate::codec::{DecodeError, Reader, Sink, put_varint};

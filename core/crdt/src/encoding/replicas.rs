@@ -92,16 +92,12 @@ impl ReplicaTable {
 impl DecodedTable {
     pub(super) fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let offset = reader.offset();
-        Ok(Self::from_sorted(read_replicas(reader)?, offset))
-    }
-
-    /// Creates a table from sorted replicas that the caller has decoded at `offset`.
-    pub(super) fn from_sorted(replicas: Vec<TableEntry>, offset: usize) -> Self {
-        Self {
+        let replicas = read_replicas(reader)?;
+        Ok(Self {
             main_len: replicas.len(),
             replicas,
             offset,
-        }
+        })
     }
 
     /// Reads the extra replicas. Fails if the message has not yet used every main replica, because a replica that only

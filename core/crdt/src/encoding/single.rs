@@ -19,7 +19,7 @@ pub(super) struct SingleEvent {
     /// The index of the event's replica in the table, or zero if the table has only one replica.
     pub(super) index: u64,
     /// The number of counters between the replica's entry in `since` and this event. It is zero for the next event.
-    pub(super) skipped: u64,
+    skipped: u64,
     at: Micros,
     path: Path,
     payload: Payload,
@@ -67,20 +67,15 @@ impl SingleEvent {
         })
     }
 
-    /// Like [`into_event`](Self::into_event), but returns `None` unless the event's counter is `since_counter + 1`.
+    /// Builds the event, given its replica and that replica's counter in `since`. Returns `None` unless the event's
+    /// counter is `since_counter + 1`.
     #[inline]
     pub(super) fn into_next_event(
         self,
         replica: ReplicaId,
         since_counter: u64,
     ) -> Option<LiveEvent> {
-        (self.skipped == 0).then(|| self.into_event(replica, since_counter))?
-    }
-
-    /// Builds the event, given its replica and that replica's counter in `since`. Returns `None` if the event's counter
-    /// overflows.
-    pub(super) fn into_event(self, replica: ReplicaId, since_counter: u64) -> Option<LiveEvent> {
-        let counter = since_counter.checked_add(self.skipped)?.checked_add(1)?;
+        let counter = since_counter.checked_add(1).filter(|_| self.skipped == 0)?;
         Some(LiveEvent {
             dot: Dot { replica, counter },
             at: self.at,

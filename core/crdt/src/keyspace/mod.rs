@@ -3,9 +3,9 @@
 //! Use a keyspace to keep many objects of different types and find them by their tags. For other application data,
 //! use a [`Doc`](super::doc::Doc).
 //!
-//! All objects share one [`Store`](super::Store), with one version vector, one list of tombstones and one pruning horizon. An
-//! object therefore needs no version vector of its own, and a removed key leaves no permanent tombstone. An object
-//! consists of the live events under its key, and costs about one dot per element, value or tag.
+//! All objects share one [`Store`](super::Store), with one version vector, one list of tombstones and one pruning
+//! horizon. An object therefore needs no version vector of its own, and a removed key leaves no permanent tombstone. An
+//! object consists of the live events under its key, and costs about one dot per element, value or tag.
 //!
 //! - A [`Registry`] assigns a [`KeyKind`] to each key.
 //! - [`apply`] performs an [`Operation`], or returns a [`KeyspaceError`].

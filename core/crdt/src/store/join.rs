@@ -110,7 +110,8 @@ impl Store {
         let [tombstone] = &delta.tombstones[..] else {
             return None;
         };
-        let is_valid = matches!(tombstone.removes[..], [removed] if removed.counter > 0 && delta.since.contains(removed));
+        let is_valid =
+            matches!(tombstone.removes[..], [dot] if dot.counter > 0 && delta.since.contains(dot));
         let event = self
             .as_single_event(delta)
             .filter(|event| is_valid && event.dot == tombstone.dot)?;
@@ -351,8 +352,8 @@ impl Store {
         }
     }
 
-    /// Inserts live events. Each one replaces the events that it supersedes at its own path. `live` and `tombstones` must
-    /// be sorted by dot. Returns the tombstones that may still have events to remove.
+    /// Inserts live events. Each one replaces the events that it supersedes at its own path. `live` and `tombstones`
+    /// must be sorted by dot. Returns the tombstones that may still have events to remove.
     ///
     /// The caller applies the returned tombstones afterwards. If removals came first, a path could be empty for a
     /// moment, and would be reported as both removed and added.

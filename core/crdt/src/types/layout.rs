@@ -5,7 +5,7 @@
 //! add events that no method ever shows.
 //!
 //! Each type therefore describes its valid events in a [`Layout`], and all input is checked before any of it is merged.
-//! `load` and `decode` check saved states, and [`Replicated`](crate::Replicated) checks updates. Both live events and
+//! `load` checks saved states, and [`Replicated`](crate::Replicated) checks updates. Both live events and
 //! tombstones are checked.
 
 use crate::{

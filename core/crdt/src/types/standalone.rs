@@ -3,7 +3,7 @@
 //! The macros expect a field `store`. `impl_standalone!` also expects a function `from_store`, which wraps a store
 //! whose events are all valid for the type.
 
-/// Implements `load`, `decode` and equality for a standalone CRDT. Equality compares only the replicated state, and
+/// Implements `load` and equality for a standalone CRDT. Equality compares only the replicated state, and
 /// ignores other fields such as a clock.
 macro_rules! impl_standalone {
     ($type:ident $(<$element:ident>)?) => {
@@ -23,16 +23,10 @@ macro_rules! impl_standalone {
                 $crate::types::layout::load::<Self>(bytes, replica).map(Self::from_store)
             }
 
-            /// Loads a state that [`encode`](crate::Replicated::encode) saved, with the replica ID stored in it.
-            ///
-            /// **Deprecated for a state that may be opened twice,** because both copies would write under the same ID.
-            /// Use [`load`](Self::load) instead. [`Replicated`](crate::Replicated) explains when it is safe to keep the
-            /// ID.
-            ///
-            /// # Errors
-            ///
-            /// Fails if the bytes are damaged, in a newer format or of another type.
-            pub fn decode(bytes: &[u8]) -> Result<Self, $crate::LoadError> {
+            /// Loads a state under its saved replica ID, for bindings that choose the new ID from the state, and for
+            /// tests. Writing under that ID loses edits if another copy of the state has written too.
+            #[doc(hidden)]
+            pub fn load_as_saved(bytes: &[u8]) -> Result<Self, $crate::LoadError> {
                 $crate::types::layout::read::<Self>(bytes).map(Self::from_store)
             }
         }

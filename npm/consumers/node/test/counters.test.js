@@ -41,8 +41,8 @@ test("rows that were superseded are pruned, and the value stays", () => {
   for (let i = 0; i < 10; i += 1) counter.increment(1, 0);
   assert.equal(counter.prune({ now: 0, maxTombstones: 2 }).tagsRemoved, 7);
   assert.equal(counter.value, 10n);
-  const stored = GCounter.decode(counter.encode(), { exclusive: true });
+  const stored = GCounter.decode(counter.encode());
   assert.ok(stored instanceof GCounter);
-  assert.equal(stored.replica, counter.replica);
+  assert.notEqual(stored.replica, counter.replica);
   assert.equal(stored.value, 10n);
 });

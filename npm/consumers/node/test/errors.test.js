@@ -80,11 +80,8 @@ test("options, versions, elements and bytes of other types are refused", () => {
   const set = new OrSet({ node: 1 });
   const odd = [undefined, null, 1, "x", [], new Map(), () => {}, Symbol("x")];
   const saved = set.encode();
-  for (const exclusive of [null, 1, "true", {}]) {
-    assert.equal(refusal(() => OrSet.decode(saved, { exclusive })).code, "bad-argument");
-  }
-  const { message: unknown } = refusal(() => OrSet.decode(saved, { resume: true }));
-  assert.match(unknown, /no field `resume`; expected one of exclusive/);
+  const { message: unknown } = refusal(() => OrSet.decode(saved, { exclusive: true }));
+  assert.match(unknown, /no field `exclusive`; expected one of autoPrune/);
   for (const value of odd) {
     assert.equal(refusal(() => new OrSet(value)).code, "bad-argument");
     assert.equal(refusal(() => new GCounter(value)).code, "bad-argument");

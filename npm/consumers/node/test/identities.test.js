@@ -87,7 +87,7 @@ test("loading and reading leave the bytes as they are, until something changes",
 
 test("what was sent and never saved is no danger", () => {
   const { saved, server } = tent();
-  const yesterday = OrSet.decode(saved, { exclusive: true });
+  const yesterday = OrSet.decode(saved);
   yesterday.add("stove");
   send(yesterday, server);
   const today = OrSet.decode(saved);
@@ -97,11 +97,13 @@ test("what was sent and never saved is no danger", () => {
   assert.deepEqual([today.values(), server.values()], Array(2).fill(["rope", "stove", "tent"]));
 });
 
-test("a broken promise is noticed, and nothing is lost", () => {
-  const { saved, server, replica } = tent();
+test("a reused incarnation is noticed, and nothing is lost", () => {
+  const { server } = tent();
+  const replica = "n2~5";
   const [left, right, third] = ["stove", "rope", "lamp"].map((element) => {
-    const set = OrSet.decode(saved, { exclusive: true });
+    const set = new OrSet({ node: 2, incarnation: 5 });
     assert.equal(set.replica, replica);
+    tell(server, set);
     set.add(element);
     return set;
   });
@@ -122,10 +124,13 @@ test("a broken promise is noticed, and nothing is lost", () => {
 });
 
 test("a counter tells what it counted from what was counted under its id", () => {
-  const first = new GCounter({ node: 1 });
-  first.increment(10);
   const server = new GCounter({ node: 9 });
-  const [left, right] = [0, 1].map(() => GCounter.decode(first.encode(), { exclusive: true }));
+  const [left, right] = [0, 1].map(() => new GCounter({ node: 1, incarnation: 5 }));
+  for (const twin of [left, right]) {
+    twin.increment(10, 0);
+    tell(twin, server);
+    tell(server, twin);
+  }
   left.increment(5);
   for (let i = 0; i < 3; i += 1) right.increment();
   tell(left, server);
@@ -165,8 +170,8 @@ test("two thousand sessions cost less than in Yjs", () => {
 test("whatever the ids are, what was saved can be read again", () => {
   // Saved by the crate: node 2^64 - 1, incarnation 2^64 - 1, and an element of node 2^53 + 1.
   const saved = Buffer.from(LARGE_IDS, "base64");
-  const set = OrSet.decode(saved, { exclusive: true });
-  assert.equal(set.replica, "n18446744073709551615~18446744073709551615");
+  const set = OrSet.decode(saved);
+  assert.match(set.replica, /^n18446744073709551615~/);
   set.add("rope");
   const again = OrSet.decode(set.encode());
   assert.deepEqual(again.values(), ["rope", "tent"]);

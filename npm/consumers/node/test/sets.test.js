@@ -98,11 +98,11 @@ test("a fresh set is a replica of its own, and a stored one comes back whole", (
   assert.notEqual(new OrSet({ node: 7 }).replica, set.replica);
   set.add("a");
   set.add("ü\u0000𝄞");
-  const stored = OrSet.decode(set.encode(), { exclusive: true });
+  const stored = OrSet.decode(set.encode());
   assert.ok(stored instanceof OrSet);
-  assert.equal(stored.replica, set.replica);
+  assert.notEqual(stored.replica, set.replica);
   assert.deepEqual(stored.values(), ["a", "ü\u0000𝄞"]);
-  assert.equal(stored.add("b"), `${set.replica}·3`);
+  assert.equal(stored.add("b"), `${stored.replica}·1`);
 });
 
 test("one removal takes everything that was seen", () => {

@@ -23,7 +23,7 @@ pub use standalone::Standalone;
 pub const TYPES: &str = r#"
 import type { CounterMembers, SetMembers } from "./standalone-types.js";
 import type {
-  Bytes, CounterMergeReport, DecodeOptions, MergeReport, PruneOptions, PruneReport, ReplicaOptions, SetDecodeOptions,
+  Bytes, CounterMergeReport, MergeReport, PruneOptions, PruneReport, ReplicaOptions, SetDecodeOptions,
   SetOptions, Update, Version,
 } from "./types.js";
 

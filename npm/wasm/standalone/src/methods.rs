@@ -103,17 +103,13 @@ macro_rules! shared_methods {
 
             /// Loads a state that `encode` returned. It continues under a new replica ID, so you can load the same
             /// bytes any number of times. The new ID is saved with the first change.
-            ///
-            /// With `{ exclusive: true }`, it keeps its saved ID.
             // The public subclass declares that it returns its own type. TypeScript drops that if the types are equal.
             #[wasm_bindgen(unchecked_return_type = "object")]
             pub fn decode(
                 #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
-                #[wasm_bindgen(unchecked_optional_param_type = "DecodeOptions")] options: &JsValue,
             ) -> Result<$class, QuorateError> {
-                let (class, known) = (stringify!($class), &["exclusive"]);
-                let inner =
-                    $crate::Standalone::decode(class, bytes, options, known, <$value>::decode)?;
+                let read = <$value>::load_as_saved;
+                let inner = $crate::Standalone::decode(stringify!($class), bytes, read)?;
                 Ok(Self { inner })
             }
 

@@ -9,7 +9,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::strings::Strings;
 use crate::{Standalone, prune, shared_methods};
-use quorate_wasm::argument;
+use quorate_wasm::argument::{self, Fields};
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::QuorateError;
 use quorate_wasm::record::{number, record};
@@ -162,17 +162,17 @@ impl OrSet {
 
     /// Loads a saved set. It continues under a new replica ID, so you can load the same bytes any number of
     /// times. The new ID is saved with the first change.
-    ///
-    /// With `{ exclusive: true }`, the set keeps its saved ID.
     // The public subclass declares that it returns its own type. TypeScript drops that if the types are equal.
     #[wasm_bindgen(unchecked_return_type = "object")]
     pub fn decode(
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
         #[wasm_bindgen(unchecked_optional_param_type = "SetDecodeOptions")] options: &JsValue,
     ) -> Result<OrSet, QuorateError> {
-        let known = ["exclusive", "autoPrune"];
+        if !options.is_undefined() {
+            Fields::of(options, "options", &["autoPrune"])?;
+        }
         Ok(Self {
-            inner: Standalone::decode("OrSet", bytes, options, &known, crdt::OrSet::decode)?,
+            inner: Standalone::decode("OrSet", bytes, crdt::OrSet::load_as_saved)?,
             auto_prune: prune::automatic(options)?,
         })
     }

@@ -1,8 +1,8 @@
 //! Syncing, saving and pruning, for every standalone CRDT.
 //!
 //! A page that is opened twice loads one saved state twice. If both copies continued under the saved replica ID, two
-//! events would get the same ID. So a loaded value gets a new replica ID, unless the program promises that it is the
-//! only copy. Until the value changes, it is saved as it was loaded, so that opening it does not make it larger.
+//! events would get the same ID. So a loaded value gets a new replica ID. Until the value changes, it is saved as
+//! it was loaded, so that opening it does not make it larger.
 //!
 //! Code that does not depend on the type of the value is outside the generic methods, because the module contains
 //! those once for each type.
@@ -19,7 +19,7 @@ use crate::payload::Payload;
 use crate::prune;
 use crate::replica::{Draw, chosen};
 use crate::update::{Incoming, Outgoing};
-use quorate_wasm::argument::{self, Fields};
+use quorate_wasm::argument;
 use quorate_wasm::clock::moment;
 use quorate_wasm::error::{Code, QuorateError};
 use quorate_wasm::record::{number, record};
@@ -62,15 +62,13 @@ impl<T: Replicated> Standalone<T> {
         })
     }
 
-    /// Loads a saved value. `options` may have the fields `known`.
+    /// Loads a saved value, which continues under a new replica ID.
     pub fn decode(
         class: &'static str,
         bytes: &JsValue,
-        options: &JsValue,
-        known: &[&'static str],
         read: fn(&[u8]) -> Result<T, LoadError>,
     ) -> Result<Self, QuorateError> {
-        let (bytes, is_exclusive) = decode_arguments(bytes, options, known)?;
+        let bytes = argument::bytes(bytes, "bytes")?;
         let mut value = read(&bytes).map_err(|error| load_error(error, &bytes, class))?;
         let mut session = Session {
             unused: None,
@@ -78,7 +76,7 @@ impl<T: Replicated> Standalone<T> {
             offset: Draw::new().offset(),
         };
         // Under a membership table, a new ID could not write before it is admitted.
-        if !is_exclusive && !value.store().table().is_managed() {
+        if !value.store().table().is_managed() {
             session.take_new_id(value.store_mut(), &VersionVector::new());
             // `encode` returns what older versions can read, also after a compact state was loaded.
             let is_plain = Frame::open(Kind::Image, &bytes).is_ok();
@@ -234,21 +232,6 @@ impl Session {
         assert!(taken.is_ok(), "the id is unused, and there is no table");
         self.unused = Some(0);
     }
-}
-
-/// Reads the arguments of `decode`: the bytes, and the option `exclusive`.
-fn decode_arguments(
-    bytes: &JsValue,
-    options: &JsValue,
-    known: &[&'static str],
-) -> Result<(Vec<u8>, bool), QuorateError> {
-    let bytes = argument::bytes(bytes, "bytes")?;
-    if options.is_undefined() {
-        return Ok((bytes, false));
-    }
-    let options = Fields::of(options, "options", known)?;
-    let is_exclusive = argument::optional_flag(&options.get("exclusive")?, "options.exclusive")?;
-    Ok((bytes, is_exclusive))
 }
 
 fn load_error(error: LoadError, bytes: &[u8], class: &str) -> QuorateError {

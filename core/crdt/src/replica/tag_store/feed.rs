@@ -24,8 +24,8 @@ const OBJECT_STEPS: usize = 96;
 /// A feed of the objects that match a filter, with which a reader keeps its own copy of them up to date.
 ///
 /// The first pages have all matching objects, and later pages those that have changed. The reader keeps a cursor, from
-/// which any node of the cluster can continue. Set [`history`](crate::ClusterConfig::history), so that a reader that was
-/// away does not have to start again.
+/// which any node of the cluster can continue. Set [`history`](crate::ClusterConfig::history), so that a reader that
+/// was away does not have to start again.
 ///
 /// ```
 /// use std::collections::BTreeSet;

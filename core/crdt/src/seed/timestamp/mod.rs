@@ -99,7 +99,7 @@ impl Timestamp {
     /// Returns whether this timestamp is at least `age` after `earlier`, to the tick.
     ///
     /// Returns `false` if `earlier` is later, even for an `age` of zero.
-    pub const fn is_at_least_after(self, earlier: Self, age: Micros) -> bool {
+    pub(super) const fn is_at_least_after(self, earlier: Self, age: Micros) -> bool {
         match self.ticks.checked_sub(earlier.ticks) {
             Some(passed) => passed >= age.0.saturating_mul(TICKS_PER_MICRO),
             None => false,

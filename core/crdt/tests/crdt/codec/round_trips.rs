@@ -77,8 +77,11 @@ fn hostile_bytes_under_a_valid_checksum_never_panic() {
             bad[at] = random.next_u64().to_le_bytes()[0];
         }
         bad.extend_from_slice(&xxh3_64(&bad).to_le_bytes()[..4]);
-        if let Ok(set) = OrSet::<u64>::decode(&bad) {
-            assert_eq!(OrSet::<u64>::decode(&set.encode()).as_ref(), Ok(&set));
+        if let Ok(set) = OrSet::<u64>::load_as_saved(&bad) {
+            assert_eq!(
+                OrSet::<u64>::load_as_saved(&set.encode()).as_ref(),
+                Ok(&set)
+            );
         }
     }
 }

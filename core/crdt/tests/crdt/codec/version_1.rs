@@ -18,7 +18,7 @@ const COUNTER: &[u8] = include_bytes!("fixtures/v1-counter.bin");
 
 #[test]
 fn an_image_is_read_and_written_anew() {
-    let set = OrSet::<String>::decode(IMAGE).unwrap();
+    let set = OrSet::<String>::load_as_saved(IMAGE).unwrap();
     let elements: Vec<String> = set.iter().collect();
     assert_eq!(elements, ["butter", "milk", "milk tea", "z\0ero"]);
     let store = set.store();
@@ -34,9 +34,9 @@ fn an_image_is_read_and_written_anew() {
         tombstones,
         expected.map(|(replica, counter, at)| (Dot::new(replica, counter), Micros(at)))
     );
-    let again = OrSet::<String>::decode(&set.encode()).unwrap();
+    let again = OrSet::<String>::load_as_saved(&set.encode()).unwrap();
     assert_eq!(again, set);
-    assert_eq!(GCounter::decode(COUNTER).unwrap().value(), 42);
+    assert_eq!(GCounter::load_as_saved(COUNTER).unwrap().value(), 42);
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn deltas_and_full_states_are_read_and_joined() {
 #[test]
 fn damage_is_refused() {
     let refuses = |bytes: &[u8]| {
-        OrSet::<String>::decode(bytes).is_err()
+        OrSet::<String>::load_as_saved(bytes).is_err()
             && Delta::decode(bytes).is_err()
             && FullState::decode(bytes).is_err()
     };

@@ -28,7 +28,7 @@ impl Subject for OrSet<String> {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, random: &mut Random) {
         let _ = self.add(now, ["milk", "a\0b", ""][random.index(3)]);
@@ -43,7 +43,7 @@ impl Subject for GCounter {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, random: &mut Random) {
         let before = self.value();
@@ -58,7 +58,7 @@ impl Subject for PnCounter {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, random: &mut Random) {
         let before = self.value();
@@ -75,7 +75,7 @@ impl Subject for EwFlag {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, random: &mut Random) {
         let _ = match random.below(2) {
@@ -91,7 +91,7 @@ impl Subject for LwwRegister<String> {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, _: &mut Random) {
         let (before, last) = (self.clone(), self.last_stamp());
@@ -108,7 +108,7 @@ impl Subject for MvRegister<String> {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, _: &mut Random) {
         let _ = self.set(now, "x");
@@ -121,7 +121,7 @@ impl Subject for OrMap<String> {
         Self::new(replica)
     }
     fn read(bytes: &[u8]) -> Option<Self> {
-        Self::decode(bytes).ok()
+        Self::load_as_saved(bytes).ok()
     }
     fn use_it(&mut self, now: Micros, random: &mut Random) {
         let mut edit = self.edit(now);

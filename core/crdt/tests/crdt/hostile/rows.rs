@@ -64,10 +64,10 @@ where
 fn a_row_is_its_owners() {
     let mut grow_only = GCounter::new(OWNER);
     grow_only.increment(Micros(1), 3).unwrap();
-    refuses_rows_of_others(grow_only, &[9; 8], GCounter::decode);
+    refuses_rows_of_others(grow_only, &[9; 8], GCounter::load_as_saved);
     let mut counter = PnCounter::new(OWNER);
     counter.decrement(Micros(1), 3).unwrap();
-    refuses_rows_of_others(counter, &[9; 16], PnCounter::decode);
+    refuses_rows_of_others(counter, &[9; 16], PnCounter::load_as_saved);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn a_forged_row_says_what_is_wrong_with_it() {
     let row = row_of_owner(&Path::root());
     let write = Write::Put([9; 8].into());
     forger.record(Micros(1), &row, write).unwrap();
-    let refused = GCounter::decode(&forger.encode()).unwrap_err();
+    let refused = GCounter::load_as_saved(&forger.encode()).unwrap_err();
     assert_eq!(
         refused.to_string(),
         "n2·1 at `0x00000000000000010000000000000000` is not an event of the entry's owner"

@@ -29,7 +29,7 @@ fn saved() -> (Vec<u8>, Set) {
 fn under_one_id<const N: usize>(saved: &[u8], elements: [&str; N]) -> [Set; N] {
     let mut now = 10;
     elements.map(|element| {
-        let mut set = Set::decode(saved).unwrap();
+        let mut set = Set::load_as_saved(saved).unwrap();
         now += 1;
         set.add(Micros(now), element).unwrap();
         set
@@ -43,7 +43,7 @@ fn tabs_that_load_one_state_under_ids_of_their_own_lose_nothing() {
     let mut tabs = ["stove", "rope", "lamp"].map(|element| {
         session += 1;
         let mut tab = Set::load(&saved, fresh(session)).unwrap();
-        assert_eq!(tab.context(), Set::decode(&saved).unwrap().context());
+        assert_eq!(tab.context(), Set::load_as_saved(&saved).unwrap().context());
         tab.add(Micros(5), element).unwrap();
         tab
     });
@@ -137,7 +137,7 @@ fn one_name_for_two_events_is_noticed_and_nothing_is_lost() {
 #[test]
 fn a_removal_and_an_add_of_one_name_are_noticed() {
     let (saved, mut server) = saved();
-    let mut left = Set::decode(&saved).unwrap();
+    let mut left = Set::load_as_saved(&saved).unwrap();
     left.remove(Micros(10), "tent").unwrap();
     let [mut right] = under_one_id(&saved, ["rope"]);
     sync(&mut left, &mut server).unwrap();
@@ -221,7 +221,7 @@ fn a_removal_that_names_another_event_is_noticed() {
 #[test]
 fn a_save_that_is_too_old_loses_nothing() {
     let (saved, mut server) = saved();
-    let mut yesterday = Set::decode(&saved).unwrap();
+    let mut yesterday = Set::load_as_saved(&saved).unwrap();
     for element in ["stove", "lamp"] {
         yesterday.add(Micros(3), element).unwrap();
     }
@@ -238,7 +238,7 @@ fn a_save_that_is_too_old_loses_nothing() {
     );
 
     // Under the old one it is refused, until it goes on under another.
-    let mut today = Set::decode(&saved).unwrap();
+    let mut today = Set::load_as_saved(&saved).unwrap();
     today.add(Micros(9), "rope").unwrap();
     assert!(tell(&mut server, &mut today).is_err_and(|error| is_reuse(&error)));
     let used = today.reconcile(Micros(10), today.store().replica(), &server.full_state());

@@ -19,7 +19,7 @@ fn saved() -> (Vec<u8>, GCounter) {
 
 /// A counter that goes on from the save under its own id.
 fn twin(saved: &[u8], from: u64, amounts: &[u64]) -> GCounter {
-    let mut counter = GCounter::decode(saved).unwrap();
+    let mut counter = GCounter::load_as_saved(saved).unwrap();
     for (at, &by) in (from..).zip(amounts) {
         counter.increment(Micros(at), by).unwrap();
     }
@@ -95,7 +95,9 @@ fn what_others_have_confirmed_is_not_counted_again() {
 
     // A second server heard of the other one first.
     let mut second = GCounter::new(ReplicaId::first(NodeId(8)));
-    second.merge(&GCounter::decode(&saved).unwrap()).unwrap();
+    second
+        .merge(&GCounter::load_as_saved(&saved).unwrap())
+        .unwrap();
     sync(&mut right, &mut second).unwrap();
     assert!(sync(&mut left, &mut second).is_err_and(|error| is_reuse(&error)));
     let before = left.clone();
@@ -143,7 +145,7 @@ fn decrements_are_kept_apart_too() {
     let mut server = PnCounter::new(SERVER);
     server.merge(&first).unwrap();
     let [mut left, mut right] =
-        [first.clone(), first].map(|twin| PnCounter::decode(&twin.encode()).unwrap());
+        [first.clone(), first].map(|twin| PnCounter::load_as_saved(&twin.encode()).unwrap());
     left.decrement(Micros(2), 4).unwrap();
     right.decrement(Micros(3), 1).unwrap();
     right.increment(Micros(4), 2).unwrap();

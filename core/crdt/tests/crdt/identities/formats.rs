@@ -26,7 +26,7 @@ fn sessions_cost_less_than_in_yjs() {
             .unwrap();
         saved = set.encode();
     }
-    let mut set = OrSet::<String>::decode(&saved).unwrap();
+    let mut set = OrSet::<String>::load_as_saved(&saved).unwrap();
     let everything = PruneOptions {
         max_tombstones: 0,
         ..PruneOptions::default()

@@ -55,7 +55,7 @@ impl World {
         let id = self.fresh();
         let save = &self.saves[save];
         let session = if is_kept {
-            Set::decode(save)
+            Set::load_as_saved(save)
         } else {
             Set::load(save, id)
         };

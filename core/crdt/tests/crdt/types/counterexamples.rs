@@ -140,7 +140,7 @@ pub fn ce25_a_row_is_not_used_twice() {
     b.merge(&a).unwrap();
 
     // The crash: five of the seven are left. It counts one more before it hears of the others.
-    let mut rolled_back = PnCounter::decode(&saved).unwrap();
+    let mut rolled_back = PnCounter::load_as_saved(&saved).unwrap();
     rolled_back.increment(NOW, 1).unwrap();
     let refused = rolled_back.merge(&b);
     assert!(matches!(
@@ -161,7 +161,7 @@ pub fn ce25_a_row_is_not_used_twice() {
         ..id('A')
     });
     next_life
-        .merge(&PnCounter::decode(&saved).unwrap())
+        .merge(&PnCounter::load_as_saved(&saved).unwrap())
         .unwrap();
     next_life.increment(NOW, 1).unwrap();
     assert_eq!(next_life.value(), 6);
@@ -220,7 +220,7 @@ pub fn a_write_is_above_every_stamp_that_was_seen() {
     b.set(NOW, "behind").unwrap();
     assert!(b.winner().unwrap().stamp.time >= Micros(900));
 
-    let mut c = LwwRegister::<String>::decode(&a.encode()).unwrap();
+    let mut c = LwwRegister::<String>::load_as_saved(&a.encode()).unwrap();
     c.set(NOW, "behind").unwrap();
     assert!(c.winner().unwrap().stamp > a.winner().unwrap().stamp);
 }

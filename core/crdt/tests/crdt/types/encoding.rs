@@ -54,13 +54,13 @@ type Decode = fn(&[u8]) -> Option<LoadError>;
 /// The decoders, in the order of [`saved`].
 fn decoders() -> [Decode; 7] {
     [
-        |bytes| OrSet::<String>::decode(bytes).err(),
-        |bytes| GCounter::decode(bytes).err(),
-        |bytes| PnCounter::decode(bytes).err(),
-        |bytes| EwFlag::decode(bytes).err(),
-        |bytes| LwwRegister::<u32>::decode(bytes).err(),
-        |bytes| MvRegister::<u32>::decode(bytes).err(),
-        |bytes| OrMap::<String>::decode(bytes).err(),
+        |bytes| OrSet::<String>::load_as_saved(bytes).err(),
+        |bytes| GCounter::load_as_saved(bytes).err(),
+        |bytes| PnCounter::load_as_saved(bytes).err(),
+        |bytes| EwFlag::load_as_saved(bytes).err(),
+        |bytes| LwwRegister::<u32>::load_as_saved(bytes).err(),
+        |bytes| MvRegister::<u32>::load_as_saved(bytes).err(),
+        |bytes| OrMap::<String>::load_as_saved(bytes).err(),
     ]
 }
 
@@ -81,7 +81,7 @@ fn a_value_is_read_as_its_own_type_only() {
 fn a_foreign_event_is_named() {
     let mut set = OrSet::<String>::new(A);
     set.add(Micros(1), "milk").unwrap();
-    let refused = OrSet::<u64>::decode(&set.encode()).unwrap_err();
+    let refused = OrSet::<u64>::load_as_saved(&set.encode()).unwrap_err();
     let foreign = ForeignEvent {
         dot: Dot::new(A, 1),
         path: Path::of(["milk"]),
@@ -101,7 +101,7 @@ fn a_foreign_event_is_named() {
     assert_eq!(numbers.apply_full(&set.full_state()), refused);
     assert_eq!(numbers, before);
     assert_eq!(OrSet::<String>::check_delta(&delta), Ok(()));
-    let torn = EwFlag::decode(b"QR");
+    let torn = EwFlag::load_as_saved(b"QR");
     assert!(matches!(
         torn,
         Err(LoadError::Encoding(EncodingError::Decode(_)))
@@ -115,7 +115,7 @@ fn a_map_is_read_with_payloads_of_its_kinds_only() {
         let mut store = Store::new(A);
         let write = Write::Put(Box::from(payload));
         store.record(Micros(1), &Path::of(segments), write).unwrap();
-        OrMap::<String>::decode(&store.encode())
+        OrMap::<String>::load_as_saved(&store.encode())
     };
     let stamped = &[0; 12];
     for (kind, good, bad) in [
@@ -227,23 +227,23 @@ fn hostile_bytes_under_a_valid_checksum_never_panic() {
     for _ in 0..1_000 {
         for (_, good) in &saved {
             let bad = disturbed(good, &mut random);
-            if let Ok(mut set) = OrSet::<String>::decode(&bad) {
+            if let Ok(mut set) = OrSet::<String>::load_as_saved(&bad) {
                 let _ = (set.len(), set.iter().count());
                 let _ = set.add(Micros(9), "tea");
-                survives(&set, |bytes| OrSet::decode(bytes).ok());
+                survives(&set, |bytes| OrSet::load_as_saved(bytes).ok());
             }
-            if let Ok(mut counter) = PnCounter::decode(&bad) {
+            if let Ok(mut counter) = PnCounter::load_as_saved(&bad) {
                 let _ = (counter.value(), counter.increment(Micros(9), u64::MAX));
-                survives(&counter, |bytes| PnCounter::decode(bytes).ok());
+                survives(&counter, |bytes| PnCounter::load_as_saved(bytes).ok());
             }
-            if let Ok(mut register) = LwwRegister::<u32>::decode(&bad) {
+            if let Ok(mut register) = LwwRegister::<u32>::load_as_saved(&bad) {
                 let _ = (register.get(), register.set(Micros(9), &1));
-                survives(&register, |bytes| LwwRegister::decode(bytes).ok());
+                survives(&register, |bytes| LwwRegister::load_as_saved(bytes).ok());
             }
-            if let Ok(mut map) = OrMap::<String>::decode(&bad) {
+            if let Ok(mut map) = OrMap::<String>::load_as_saved(&bad) {
                 let _ = (map.view().fields().count(), map.view().counter("k"));
                 let _ = map.edit(Micros(9)).write("k", "y");
-                survives(&map, |bytes| OrMap::decode(bytes).ok());
+                survives(&map, |bytes| OrMap::load_as_saved(bytes).ok());
             }
         }
     }
@@ -345,7 +345,7 @@ fn saved_bytes_with_a_foreign_removal_are_refused() {
     let mut flag = EwFlag::new(A);
     flag.enable(Micros(1)).unwrap();
     flag.disable(Micros(2)).unwrap();
-    let refused = GCounter::decode(&flag.encode()).unwrap_err();
+    let refused = GCounter::load_as_saved(&flag.encode()).unwrap_err();
     assert!(matches!(refused, LoadError::Foreign(event) if event.dot == Dot::new(A, 2)));
-    assert_eq!(EwFlag::decode(&flag.encode()), Ok(flag));
+    assert_eq!(EwFlag::load_as_saved(&flag.encode()), Ok(flag));
 }

@@ -5,9 +5,9 @@ use quorate::crdt::{ClusterConfig, TagStore, TagStoreError};
 use super::cluster::Cluster;
 use super::{START, id, key, name, tag, version};
 
-/// The two nodes of a cluster without a name. Both have the objects up to 299 with the value 0, except that object 1 has
-/// the value 1 and object 7 was removed. The second node has learned that from a partial state. Afterwards, only the
-/// first has set object 2 to 2, and only the second has removed object 8.
+/// The two nodes of a cluster without a name. Both have the objects up to 299 with the value 0, except that object 1
+/// has the value 1 and object 7 was removed. The second node has learned that from a partial state. Afterwards, only
+/// the first has set object 2 to 2, and only the second has removed object 8.
 const UNNAMED: [&[u8]; 2] = [
     include_bytes!("released/unnamed-0.log"),
     include_bytes!("released/unnamed-1.log"),

@@ -4,7 +4,7 @@
 macro_rules! is_saved {
     () => {
         fn reload(&self) -> Self {
-            Self::decode(&self.encode()).unwrap()
+            Self::load_as_saved(&self.encode()).unwrap()
         }
 
         fn load(&self, replica: ReplicaId) -> Self {
