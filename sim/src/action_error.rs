@@ -3,6 +3,8 @@
 use quorate::NodeId;
 use quorate::raft::ConfigError;
 
+use crate::scenario::action::Target;
+
 /// The reason why a fault or an operation cannot be applied to the simulated cluster now, such as its target node not
 /// running. The run is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -25,6 +27,12 @@ pub enum ActionError {
     /// The node knows no leader to forward a write to.
     #[error("{0} knows no leader")]
     NoLeader(NodeId),
+    /// The node does not lead, so it cannot append to the log.
+    #[error("{0} is not the leader")]
+    NotLeader(NodeId),
+    /// The action names a role that no node has.
+    #[error("no node is {0}")]
+    Vacant(Target),
     /// The element is not in the node's set.
     #[error("the set at {0} does not contain the element")]
     NotThere(NodeId),

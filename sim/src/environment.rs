@@ -42,7 +42,7 @@ pub(crate) struct Environment {
     pub(crate) notices: Vec<Notice>,
     pub(crate) watcher: Option<Box<dyn Listener>>,
     pub(crate) election_watcher: Option<Box<dyn ElectionWatcher>>,
-    /// Whether the replicas are pruning all tombstones, because of an intervention.
+    /// Whether the replicas are pruning all tombstones, because of the action `prune_all`.
     pub(crate) is_pruning_forced: bool,
     /// When the sync message that a replica is taking was sent.
     pub(crate) sync_sent_at: Micros,

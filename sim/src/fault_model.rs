@@ -15,7 +15,7 @@ use quorate::{Micros, NodeId};
 use serde::{Deserialize, Serialize};
 
 use crate::observer::{Invariant, InvariantGroup};
-use crate::scenario::action::{Action, DiskChange};
+use crate::scenario::action::{Action, DiskChange, Target};
 use crate::scenario::{ClockSpec, Scenario};
 
 /// An assumption of the fault model, on which Quorate's guarantees depend.
@@ -191,7 +191,7 @@ impl Breach {
     }
 }
 
-impl Action {
+impl<N> Action<N> {
     /// Returns the assumption of the fault model that injecting this fault may break, or `None` if Quorate is designed
     /// to tolerate it.
     pub fn may_break(&self, clocks: &ClockSpec) -> Option<Assumption> {
@@ -230,14 +230,15 @@ impl Scenario {
         if self.disk.lying_permille > 0 {
             broken.insert(Assumption::SyncedIsDurable);
         }
-        let emptied: BTreeSet<NodeId> = actions
-            .filter_map(|action| match *action {
-                Action::LoseDisk { node } | Action::RestartEmpty { node } => Some(node),
-                _ => None,
-            })
-            .filter(|node| node.0 <= u64::from(self.voters))
-            .collect();
-        if emptied.len() > self.voters as usize / 2 {
+        let emptied = actions.filter_map(|action| match *action {
+            Action::LoseDisk { node } | Action::RestartEmpty { node } => Some(node),
+            _ => None,
+        });
+        let ids = emptied.clone().filter_map(Target::id);
+        let voters: BTreeSet<NodeId> = ids.filter(|id| id.0 <= u64::from(self.voters)).collect();
+        // Each mention of the leader may be another voter.
+        let roles = emptied.filter(|node| node.id().is_none()).count();
+        if voters.len() + roles > self.voters as usize / 2 {
             broken.insert(Assumption::QuorumKeepsItsDisks);
         }
         broken

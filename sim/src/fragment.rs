@@ -8,7 +8,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
-use crate::scenario::{MAX_BYTES, Scenario, ScenarioError};
+use crate::scenario::{MAX_BYTES, Opened, Scenario, ScenarioError};
 
 const PREFIX: &str = "v1.";
 /// The best compression: a link is made once and opened often.
@@ -42,6 +42,17 @@ impl Scenario {
     }
 
     /// Decodes a scenario from a URL fragment, with or without the `#`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the fragment has an unknown version, is damaged, or holds an invalid scenario.
+    pub fn from_fragment(fragment: &str) -> Result<Self, FragmentError> {
+        Opened::from_fragment(fragment).map(|opened| opened.scenario)
+    }
+}
+
+impl Opened {
+    /// Decodes a URL fragment as [`Scenario::from_fragment`] does.
     ///
     /// # Errors
     ///

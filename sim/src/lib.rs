@@ -24,8 +24,6 @@
 pub mod fuzz;
 #[cfg(feature = "mutants")]
 pub mod gallery;
-#[doc(hidden)]
-pub mod intervention;
 pub mod observer;
 pub mod presets;
 pub mod seeds;
@@ -35,6 +33,7 @@ pub mod shrink;
 pub mod watch;
 #[doc(hidden)]
 pub mod wire;
+pub mod writes;
 
 mod action_error;
 mod change;
@@ -62,6 +61,7 @@ mod scenario;
 mod service;
 mod situation;
 mod snapshot;
+mod totals;
 mod values;
 mod view;
 mod votes;
@@ -84,14 +84,15 @@ pub use machine::{Operation, Reply};
 pub use mutant::Mutant;
 pub use notice::{Notice, NoticeKind, Recording};
 pub use orders::{AbandonedOrder, Orders};
-pub use scenario::action::{Action, DiskChange, LinkChange, TimedAction};
+pub use scenario::action::{Action, DiskChange, LinkChange, Target, TimedAction, load_at};
 #[cfg(feature = "schema")]
 pub use scenario::schema::scenario_schema;
 pub use scenario::{
-    ClockSpec, DiskSpec, FaultSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, Scenario,
+    ClockSpec, DiskSpec, FaultSpec, NetworkSpec, Opened, PruneSpec, RaftSpec, ReadSpec, Scenario,
     ScenarioError, ServiceSpec, SetSpec, WorkloadSpec,
 };
 pub use situation::{Situation, Situations};
 pub use snapshot::*;
+pub use totals::{FleetSample, Totals};
 pub use view::Focus;
 pub use world::{Agreement, Outage, OutageCause, Scalings, World};

@@ -24,6 +24,8 @@ enum Broken {
     Sets(crdt::Rule),
     Scaling(autoscale::Rule),
     Host(HostRule),
+    /// No rule is broken, but the replicas start without a session. It is the control for [`NEED_OWN_IDS`].
+    OwnIds,
 }
 
 /// A rule of the host: the code of a node that connects the parts of the kernel.
@@ -53,6 +55,18 @@ const OF_CLUSTERS: [autoscale::Rule; 5] = [
     autoscale::Rule::BudgetShareIsOfTheStart,
 ];
 
+/// The rules that protect events under a replica's own ID. Stored data and peers of 0.7.0 have such events. A replica
+/// in a session makes none, so these mutants also start their replicas without a session.
+const NEED_OWN_IDS: [crdt::Rule; 7] = [
+    crdt::Rule::DurableBeforeShown,
+    crdt::Rule::CounterOutlivesEvents,
+    crdt::Rule::CloseNeedsEquality,
+    crdt::Rule::ReportsEndWithEpoch,
+    crdt::Rule::FreezeIsDurable,
+    crdt::Rule::FencedIsNotHeard,
+    crdt::Rule::ReadmittedKeepsDots,
+];
+
 impl Mutant {
     /// The unmodified program, without an injected bug.
     pub const NONE: Self = Self(None);
@@ -80,6 +94,7 @@ impl Mutant {
     pub fn name(self) -> String {
         let rule = match self.0 {
             None => return "none".into(),
+            Some(Broken::OwnIds) => return "own_ids".into(),
             Some(Broken::Consensus(rule)) => format!("{rule:?}"),
             Some(Broken::Sets(rule)) => format!("{rule:?}"),
             Some(Broken::Scaling(rule)) => format!("{rule:?}"),
@@ -93,6 +108,21 @@ impl Mutant {
             name.extend(letter.to_lowercase());
         }
         name
+    }
+
+    /// Returns the program that differs from this one only in that it keeps the rule.
+    #[must_use]
+    pub fn control(self) -> Self {
+        Self(self.writes_under_own_id().then_some(Broken::OwnIds))
+    }
+
+    /// Whether the replicas write under their own IDs instead of in sessions.
+    pub(crate) fn writes_under_own_id(self) -> bool {
+        match self.0 {
+            Some(Broken::Sets(rule)) => NEED_OWN_IDS.contains(&rule),
+            Some(Broken::OwnIds) => true,
+            _ => false,
+        }
     }
 
     /// Whether the nodes break this rule of the host.

@@ -3,7 +3,6 @@
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
-use crate::scenario::RESTARTS_UNDER_OLD_ID;
 use crate::scenario::action::{Action, TimedAction};
 use crate::scenario::{Scenario, threshold_policy};
 
@@ -98,8 +97,6 @@ fn preset(
     scenario: Scenario,
 ) -> Preset {
     let scenario = Scenario {
-        // A preset's name stands for one run in every release.
-        version: RESTARTS_UNDER_OLD_ID,
         name: title.into(),
         ..scenario
     };
@@ -300,10 +297,7 @@ fn bad_network() -> Scenario {
 }
 
 fn at(millis: u64, action: Action) -> TimedAction {
-    TimedAction {
-        at: Micros::from_millis(millis),
-        action,
-    }
+    TimedAction::new(Micros::from_millis(millis), action)
 }
 
 fn partition(groups: &[&[u64]]) -> Action {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use quorate::autoscale::controller::OrderId;
 use quorate::autoscale::{Metric, MetricName, NodeSample, NodeState, Observation};
-use quorate::crdt::Epoch;
+use quorate::crdt::{Epoch, VersionVector};
 use quorate::{Micros, NodeId};
 
 use crate::machine::{Fleet, WorkerState};
@@ -23,9 +23,9 @@ pub(crate) struct Report {
     /// The epoch of its replica; `None` while that is retired and waits to be admitted.
     pub(crate) epoch: Option<Epoch>,
     pub(crate) duty: Duty,
-    /// Set once it drains and has nothing left to do: the number of events it has ever made, and the order
+    /// Set once it drains and has nothing left to do: the events that it has ever made, and the order
     /// for which it was last asked to hand them over. It may have served between two orders.
-    pub(crate) drained: Option<(OrderId, u64)>,
+    pub(crate) drained: Option<(OrderId, VersionVector)>,
 }
 
 /// What a worker is for.

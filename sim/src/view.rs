@@ -363,8 +363,7 @@ impl World {
             ..ReplicaConfig::default()
         };
         let store = node.replica_disk.durable();
-        #[expect(deprecated, reason = "this replica never writes")]
-        let replica = Replica::new(config, store.clone(), self.now());
+        let replica = Replica::restart(config, store.clone(), self.now(), [0; 8]);
         (
             store,
             replica_view(self.now(), node, &replica, &VersionVector::new()),

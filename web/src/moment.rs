@@ -40,8 +40,6 @@ pub struct Moment {
     pub rule: Option<String>,
     /// The rows of its recorded load.
     pub load: Option<String>,
-    /// Its load changes, writes and forced prunings.
-    pub interventions: Option<String>,
 }
 
 /// The run that the part of an address after `#` asks for, and the moment.
@@ -80,6 +78,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
     let mut parts = fragment.split('&');
     let scenario = parts.next().unwrap_or_default().to_owned();
     let mut moment = Moment::default();
+    let mut old_actions = None;
     for (name, value) in parts.filter_map(|part| part.split_once('=')) {
         match name {
             "t" => moment.at = seconds(value),
@@ -90,7 +89,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
             "subject" => moment.subject = Subject::named(value),
             "rule" => moment.rule = Some(value.to_owned()),
             "load" => moment.load = Some(value.to_owned()),
-            "do" => moment.interventions = Some(value.to_owned()),
+            "do" => old_actions = Some(value.to_owned()),
             "guess" => moment.guess = value.parse().ok(),
             "decision" => moment.decision = value.parse().ok().map(Micros),
             "select" => moment.selection = selection(value),
@@ -108,7 +107,7 @@ pub fn parse(fragment: &str) -> (Link, Moment) {
         speed: moment.speed,
         rule: moment.rule.clone(),
         load: moment.load.clone(),
-        interventions: moment.interventions.clone(),
+        old_actions,
     };
     (link, moment)
 }
@@ -121,10 +120,6 @@ impl Moment {
             // Writing to a string cannot fail.
             let _ = write!(text, "&{name}={value}");
         };
-        // First, because a link that has lost them would silently show another run.
-        if let Some(interventions) = &self.interventions {
-            add("do", interventions);
-        }
         if let Some(Micros(at)) = self.at {
             let (seconds, micros) = (at / 1_000_000, at % 1_000_000);
             let exact = format!("{seconds}.{micros:06}");
@@ -211,9 +206,9 @@ mod tests {
                 decision: Some(Micros(45_000_000)),
                 rule: Some("vote_is_durable".into()),
                 load: Some("eJ-_".into()),
-                interventions: Some("5.load.640,9.prune.0".into()),
             };
-            let (link, read) = parse(&format!("v1.abc{}", moment.write()));
+            let (link, read) = parse(&format!("v1.abc&do=9.prune.0{}", moment.write()));
+            assert_eq!(link.old_actions.as_deref(), Some("9.prune.0"));
             assert_eq!(read, moment);
             assert_eq!((link.scenario.as_str(), link.at), ("v1.abc", moment.at));
         }

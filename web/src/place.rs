@@ -71,7 +71,6 @@ impl LabState {
             guess: self.guess.get_untracked(),
             rule: run.broken.clone(),
             load: run.linked_load.clone(),
-            interventions: run.interventions.clone(),
         };
         (!run.address.is_empty()).then(|| format!("{}{}", run.address, moment.write()))
     }

@@ -149,10 +149,9 @@ fn a_voter_with_an_empty_disk_is_an_expected_loss_with_a_remedy() {
     let mut scenario = quorate_sim::Scenario::quiet("An empty disk", 3);
     let node = NodeId(3);
     let actions = [Action::Crash { node }, Action::RestartEmpty { node }];
-    let timed = (10..).zip(actions).map(|(second, action)| TimedAction {
-        at: Micros::from_secs(second),
-        action,
-    });
+    let timed = (10..)
+        .zip(actions)
+        .map(|(second, action)| TimedAction::new(Micros::from_secs(second), action));
     scenario.actions = timed.collect();
     let path = file("empty-disk.json", &scenario.to_json());
     let ran = quorate(&["run", &path]);

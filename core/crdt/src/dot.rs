@@ -8,6 +8,8 @@ use crate::NodeId;
 const FRESH_LIMIT: u64 = 1 << 28;
 /// The first incarnation for sessions. Their range ends at twice this number.
 const FIRST_SESSION: u64 = 1 << 48;
+/// A simulation numbers its sessions from zero. Up to this many are written as those numbers, instead of 15 digits.
+const NUMBERED_SESSIONS: u64 = 1 << 10;
 
 /// The ID under which a replica writes: a node and an incarnation.
 ///
@@ -90,6 +92,11 @@ impl ReplicaId {
         }
     }
 
+    /// Turns random bits into a session's number. It is never a small one, so that its text identifies the session.
+    pub(crate) fn random_session_number(random: u64) -> u64 {
+        (random % FIRST_SESSION).max(NUMBERED_SESSIONS)
+    }
+
     pub(crate) const fn is_session(self) -> bool {
         self.incarnation / FIRST_SESSION == 1
     }
@@ -99,8 +106,12 @@ impl fmt::Display for ReplicaId {
     /// Writes `n3`, or `n3~2` for a later incarnation.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.node)?;
-        if self.incarnation > 0 {
-            write!(f, "~{}", self.incarnation)?;
+        let number = match self.incarnation.checked_sub(FIRST_SESSION) {
+            Some(session) if session < NUMBERED_SESSIONS => session,
+            _ => self.incarnation,
+        };
+        if number > 0 {
+            write!(f, "~{number}")?;
         }
         Ok(())
     }

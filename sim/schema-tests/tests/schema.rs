@@ -18,7 +18,7 @@ use quorate_testing::sampled;
 use serde_json::{Map, Value, json};
 
 /// What a schema cannot say: how one field relates to another, in the words of the program.
-const RELATIONS: [&str; 26] = [
+const RELATIONS: [&str; 27] = [
     "bands must be contiguous",
     "a band needs a lower or an upper bound",
     "a freeze window from",
@@ -33,6 +33,7 @@ const RELATIONS: [&str; 26] = [
     "must limit additions, removals or both",
     "min_nodes (5) alone costs more than",
     "must be at least latency_min",
+    "must be at least raft.election_timeout",
     "must be at least sync_min",
     "must be at least the number of voters",
     "_down (",

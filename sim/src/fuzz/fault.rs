@@ -253,7 +253,7 @@ impl Draw<'_> {
     }
 
     pub(super) fn push(&mut self, at: Micros, action: Action) {
-        self.actions.push(TimedAction { at, action });
+        self.actions.push(TimedAction::new(at, action));
     }
 
     pub(super) fn node(&mut self) -> NodeId {

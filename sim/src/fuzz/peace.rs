@@ -15,7 +15,7 @@ use quorate::{Micros, NodeId};
 use crate::node::Node;
 use crate::observer::Invariant;
 use crate::queue::RandomFault;
-use crate::scenario::action::Action;
+use crate::scenario::action::{Action, Target, TimedAction};
 use crate::scenario::{RaftSpec, Scenario};
 use crate::world::World;
 
@@ -199,8 +199,11 @@ fn unmerged(world: &World, seen: &Seen) -> Option<String> {
 
 /// When the last fault begins or ends; `None` if faults come by themselves for ever.
 fn last_fault(scenario: &Scenario) -> Option<Micros> {
-    let actions = &scenario.actions;
-    let last = actions.last().map_or(Micros::ZERO, |timed| timed.at);
+    let end = |timed: &TimedAction| match timed.action {
+        Action::DelaySync { by, .. } => timed.at + by,
+        _ => timed.at,
+    };
+    let last = scenario.actions.iter().map(end).max().unwrap_or_default();
     let faults = &scenario.faults;
     if !RandomFault::ALL
         .iter()
@@ -230,12 +233,16 @@ fn last_use(scenario: &Scenario) -> Micros {
 /// Whether the actions leave every node running and every link whole. An action that this does not
 /// know to be harmless breaks something that only a `heal` mends.
 fn leaves_all_whole(scenario: &Scenario) -> bool {
-    let mut down: BTreeSet<NodeId> = BTreeSet::new();
+    let mut down: BTreeSet<Target> = BTreeSet::new();
     let mut network_is_whole = true;
     for timed in &scenario.actions {
+        // From now on, no later action can name the old leader that is down.
+        if down.contains(&Target::OldLeader) && timed.action.names(Target::Leader) {
+            return false;
+        }
         match &timed.action {
             Action::Crash { node } | Action::Pause { node } | Action::LoseDisk { node } => {
-                down.insert(*node);
+                down.insert(node.id().map_or(Target::OldLeader, Target::Node));
             }
             Action::Restart { node } | Action::RestartEmpty { node } | Action::Resume { node } => {
                 down.remove(node);
@@ -252,7 +259,13 @@ fn leaves_all_whole(scenario: &Scenario) -> bool {
             | Action::Put { .. }
             | Action::Add { .. }
             | Action::Remove { .. }
-            | Action::Prune { .. } => {}
+            | Action::Prune { .. }
+            | Action::PruneAll
+            | Action::Write { .. }
+            | Action::SetLoad { .. }
+            | Action::Spike { .. }
+            | Action::ElectionTimeout { .. }
+            | Action::DelaySync { .. } => {}
             _ => network_is_whole = false,
         }
     }

@@ -3,16 +3,16 @@
 
 use std::collections::BTreeSet;
 
-use quorate::{Micros, NodeId, Random};
+use quorate::{Micros, Random};
 use quorate_traces::LoadSpec;
 use serde::{Deserialize, Serialize};
 
 use super::fault::{Draw, Fault};
 use super::{outside, peace};
-use crate::scenario::action::{Action, TimedAction};
+use crate::scenario::action::{Action, Target, TimedAction};
 use crate::scenario::{
-    ClockSpec, DiskSpec, NetworkSpec, PruneSpec, RESTARTS_UNDER_OLD_ID, RaftSpec, ReadSpec,
-    Scenario, SetSpec, WorkloadSpec, threshold_policy,
+    ClockSpec, DiskSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, Scenario, SetSpec,
+    WorkloadSpec, threshold_policy,
 };
 
 /// When faults begin: a leader should have been elected.
@@ -51,10 +51,6 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
     let troubled = Micros::from_secs(10 + random.below(31));
     let mut scenario = Scenario::quiet(&format!("Swarm {seed}"), voters);
     scenario.seed = seed;
-    // Released programs still restart with `Replica::new`, which needs every event of its ID.
-    if seed % 4 == 3 {
-        scenario.version = RESTARTS_UNDER_OLD_ID;
-    }
     scenario.autoscale = threshold_policy(voters, voters + workers);
     if workers > 0 {
         scenario.load = crowd(voters);
@@ -118,7 +114,7 @@ fn strike_all(draw: &mut Draw<'_>) {
 
 /// Heals the network and starts who is still down.
 fn make_peace(actions: &mut Vec<TimedAction>, at: Micros) {
-    let mut down: Vec<NodeId> = Vec::new();
+    let mut down: Vec<Target> = Vec::new();
     let (mut paused, mut slow) = (BTreeSet::new(), BTreeSet::new());
     for timed in &*actions {
         match &timed.action {

@@ -3,8 +3,7 @@
 use quorate::{Micros, NodeId};
 
 use super::{History, LaneRole, MarkKind};
-use crate::intervention::Intervention;
-use crate::notice::{Notice, NoticeKind};
+use crate::notice::Notice;
 use crate::scenario::action::{Action, LinkChange};
 use crate::{wire_enum, wire_struct};
 
@@ -84,23 +83,9 @@ impl History {
             | Action::Heal => self.network_changed(notice.at, action),
             _ => self.node_changed(notice, action),
         }
-        self.mark(notice, MarkKind::Action, action.to_string());
-    }
-
-    /// Marks an intervention, unless its event is recorded already.
-    pub(crate) fn intervened(&mut self, at: Micros, event: u64, intervention: Intervention) {
-        if event <= self.last_event {
-            return;
+        if !action.sets_timer() {
+            self.mark(notice, MarkKind::Action, action.to_string());
         }
-        let text = intervention.to_string();
-        // Only the time and the event of this notice are used.
-        let notice = Notice {
-            at,
-            event,
-            node: None,
-            kind: NoticeKind::Ready,
-        };
-        self.mark(&notice, MarkKind::Action, text);
     }
 
     fn node_changed(&mut self, notice: &Notice, action: &Action) {

@@ -7,7 +7,6 @@
 
 use std::sync::Arc;
 
-use crate::intervention::Timed;
 use crate::scenario::action::TimedAction;
 use crate::world::World;
 
@@ -55,12 +54,12 @@ impl Checkpoints {
     pub(super) fn latest(
         &self,
         is_before: impl Fn(&World) -> bool,
-        (actions, interventions): (&[TimedAction], &[Timed]),
+        actions: &[TimedAction],
     ) -> World {
         let later = self.later.iter().rev().map(|(world, _)| world);
         let latest = later.chain([&self.first]).find(|world| is_before(world));
         let mut world = World::clone(latest.unwrap_or(&self.first));
-        world.adopt_actions(actions, interventions);
+        world.adopt_actions(actions);
         world
     }
 

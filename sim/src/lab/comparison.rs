@@ -137,7 +137,7 @@ impl Lab {
     /// The world after an event that lies behind.
     fn world_at(&self, event: u64) -> World {
         let is_before = |world: &World| world.events() <= event;
-        let mut world = self.checkpoints.latest(is_before, self.script());
+        let mut world = self.checkpoints.latest(is_before, &self.scenario.actions);
         while world.events() < event && world.step() {}
         world
     }

@@ -7,8 +7,7 @@ use quorate::Micros;
 
 use super::Lab;
 use super::seek::Target;
-use crate::intervention::{Intervention, Timed};
-use crate::scenario::action::{Action, TimedAction};
+use crate::scenario::action::{self, Action, TimedAction};
 
 /// What was done, and what may be done again.
 #[derive(Clone, Debug, Default)]
@@ -20,46 +19,26 @@ pub(super) struct Edits {
 /// An action by hand.
 #[derive(Clone, Debug)]
 struct Edit {
-    change: Change,
+    action: Action<action::Target>,
     /// The last moment before it, and how many events had been by then.
     at: Micros,
     event: u64,
     /// The script without it, or with it if it was undone.
-    other: Script,
-}
-
-/// The actions and the interventions of a run.
-type Script = (Vec<TimedAction>, Vec<Timed>);
-
-/// What the user did.
-#[derive(Clone, Debug)]
-pub(super) enum Change {
-    Action(Action),
-    Intervention(Intervention),
-}
-
-impl Edit {
-    const fn action(&self) -> Option<&Action> {
-        match &self.change {
-            Change::Action(action) => Some(action),
-            Change::Intervention(_) => None,
-        }
-    }
-
-    fn describe(&self) -> String {
-        match &self.change {
-            Change::Action(action) => action.to_string(),
-            Change::Intervention(intervention) => intervention.to_string(),
-        }
-    }
+    other: Vec<TimedAction>,
 }
 
 impl Edits {
     /// Notes an action before it is done. What was undone before cannot be redone then.
-    pub(super) fn note(&mut self, change: Change, at: Micros, event: u64, before: Script) {
+    pub(super) fn note(
+        &mut self,
+        action: Action<action::Target>,
+        at: Micros,
+        event: u64,
+        before: Vec<TimedAction>,
+    ) {
         self.undone.clear();
         self.done.push(Edit {
-            change,
+            action,
             at,
             event,
             other: before,
@@ -70,26 +49,19 @@ impl Edits {
 impl Lab {
     /// Returns the manually injected fault or operation that [`undo`](Self::undo) would revert in this interactive
     /// simulation, if any.
-    pub fn undoable(&self) -> Option<&Action> {
-        self.edits.done.last().and_then(Edit::action)
+    pub fn undoable(&self) -> Option<&Action<action::Target>> {
+        self.edits.done.last().map(|edit| &edit.action)
     }
 
     /// Returns the undone fault or operation that [`redo`](Self::redo) would apply to this interactive simulation
     /// again, if any.
-    pub fn redoable(&self) -> Option<&Action> {
-        self.edits.undone.last().and_then(Edit::action)
+    pub fn redoable(&self) -> Option<&Action<action::Target>> {
+        self.edits.undone.last().map(|edit| &edit.action)
     }
 
-    /// Returns the time of the action or intervention that `undo` would revert.
-    #[doc(hidden)]
+    /// Returns the time of the action that [`undo`](Self::undo) would revert.
     pub fn undoable_at(&self) -> Option<Micros> {
         self.edits.done.last().map(|edit| edit.at + Micros(1))
-    }
-
-    /// Describes what `undo` and `redo` would do, for actions and interventions alike.
-    #[doc(hidden)]
-    pub fn describe_edits(&self) -> [Option<String>; 2] {
-        [&self.edits.done, &self.edits.undone].map(|edits| edits.last().map(Edit::describe))
     }
 
     /// Reverts the last fault or operation that was applied manually, and starts rewinding the simulation to the moment
@@ -122,16 +94,12 @@ impl Lab {
     /// Takes over the other list of actions. What was known of the time after the edit is forgotten.
     fn exchange(&mut self, edit: Edit) -> Edit {
         self.forget_after(edit.at, edit.event);
-        let other = (
-            std::mem::replace(&mut self.scenario.actions, edit.other.0),
-            std::mem::replace(&mut self.interventions, edit.other.1),
-        );
+        let other = std::mem::replace(&mut self.scenario.actions, edit.other);
         if self.world.events() <= edit.event {
-            self.world
-                .adopt_actions(&self.scenario.actions, &self.interventions);
+            self.world.adopt_actions(&self.scenario.actions);
         } else {
             let is_before = |world: &crate::World| world.events() <= edit.event;
-            self.world = self.checkpoints.latest(is_before, self.script());
+            self.world = self.checkpoints.latest(is_before, &self.scenario.actions);
         }
         Edit { other, ..edit }
     }

@@ -7,7 +7,6 @@
 mod checkpoints;
 mod comparison;
 mod edits;
-mod interventions;
 mod seek;
 
 use std::sync::Arc;
@@ -19,14 +18,13 @@ pub use comparison::{Comparison, Difference, Divergence, Happening};
 
 use self::checkpoints::Checkpoints;
 use self::comparison::Trail;
-use self::edits::{Change, Edits};
+use self::edits::Edits;
 use self::seek::{Seek, Target};
 use crate::action_error::ActionError;
 use crate::history::History;
-use crate::intervention::Timed;
 use crate::mutant::Mutant;
 use crate::notice::Recording;
-use crate::scenario::action::{Action, TimedAction};
+use crate::scenario::action::{self, Action};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::snapshot::Snapshot;
 use crate::view::{self, Focus};
@@ -60,7 +58,6 @@ pub struct Lab {
     trail: Trail,
     seek: Option<Seek>,
     scenario: Scenario,
-    interventions: Vec<Timed>,
     edits: Edits,
 }
 
@@ -125,7 +122,6 @@ impl Lab {
             world,
             seek: None,
             scenario,
-            interventions: Vec::new(),
             edits: Edits::default(),
         })
     }
@@ -160,7 +156,7 @@ impl Lab {
         if events == 0 {
             return install(&mut self.world);
         }
-        self.world = self.checkpoints.latest(|_| false, self.script());
+        self.world = self.checkpoints.latest(|_| false, &self.scenario.actions);
         while self.events() < events && self.step_once(Micros::MAX) {}
         self.world.pass_time(now);
     }
@@ -322,18 +318,24 @@ impl Lab {
     /// Fails if the action is invalid for the scenario, is impossible in the node's current state, or comes after the
     /// end of the run.
     pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
-        self.world.check_action(&action)?;
+        self.act_on(action.into())
+    }
+
+    /// Like [`act`](Self::act), for an action that may name a node by its role.
+    ///
+    /// # Errors
+    ///
+    /// Fails like `act`, and if no node has the role.
+    pub fn act_on(&mut self, action: Action<action::Target>) -> Result<(), ActionError> {
+        let at = self.world.moment_for(&action)?;
         let (now, events) = (self.world.now(), self.world.events());
         self.forget_after(now, events);
         self.world.set_recording(Recording::On);
-        self.world.act(action.clone())?;
+        self.world.act_on(action.clone())?;
         let edited = self.world.edited_scenario();
         let before = std::mem::replace(&mut self.scenario, edited).actions;
         // The action has a moment of its own, later than all that was before it.
-        let last = self.world.now() - Micros(1);
-        let before = (before, self.interventions.clone());
-        self.edits
-            .note(Change::Action(action), last, events, before);
+        self.edits.note(action, at - Micros(1), events, before);
         self.record();
         Ok(())
     }
@@ -344,13 +346,7 @@ impl Lab {
         let (now, events) = (self.now(), self.events());
         self.forget_after(now, events);
         self.scenario.actions.retain(|timed| timed.at <= now);
-        self.world
-            .adopt_actions(&self.scenario.actions, &self.interventions);
-    }
-
-    /// The actions and the interventions of the run.
-    fn script(&self) -> (&[TimedAction], &[Timed]) {
-        (&self.scenario.actions, &self.interventions)
+        self.world.adopt_actions(&self.scenario.actions);
     }
 
     /// Forgets what is known of the time after an event.
@@ -374,7 +370,7 @@ impl Lab {
         };
         let nearest = self.checkpoints.latest_events(is_before);
         if !is_before(&self.world) || self.world.events() < nearest {
-            self.world = self.checkpoints.latest(is_before, self.script());
+            self.world = self.checkpoints.latest(is_before, &self.scenario.actions);
         }
         self.seek = Some(Seek {
             target,
@@ -403,10 +399,6 @@ impl Lab {
     fn record(&mut self) {
         if let Some(merge) = self.world.set_activity().and_then(|it| it.merge.as_deref()) {
             self.history.record_merge(merge);
-        }
-        if let Some(intervention) = self.world.just_intervened() {
-            let (at, event) = (self.world.now(), self.world.events());
-            self.history.intervened(at, event, intervention);
         }
         for notice in self.world.notices() {
             self.history.record(notice);

@@ -146,7 +146,7 @@ impl fmt::Display for Command {
             },
             Self::Scaling(scaling) => scaling.fmt(f),
             Self::Stop { worker } => write!(f, "stop {worker}"),
-            Self::Write { value } => write!(f, "write {}", crate::intervention::letter(*value)),
+            Self::Write { value } => write!(f, "write {}", crate::writes::letter(*value)),
         }
     }
 }

@@ -65,7 +65,11 @@ impl Node {
     pub(crate) fn report(&self, capacity: u32) -> Option<Report> {
         let replica = self.replica.as_ref().filter(|_| self.can_step())?;
         let store = replica.store();
-        let made = store.table().expand(store.context()).get(replica.id());
+        // Each session of the node has its own ID.
+        let made = || {
+            let all = store.table().expand(store.context());
+            all.iter().filter(|(id, _)| id.node == self.id).collect()
+        };
         let duty = match self.process {
             Process::Draining => Duty::Drain,
             _ => Duty::Serve,
@@ -79,7 +83,7 @@ impl Node {
             queue: self.service.queue(),
             epoch: store.retired().is_none().then(|| store.epoch()),
             duty,
-            drained: (self.handover).filter(|_| is_done).map(|it| (it, made)),
+            drained: (self.handover).filter(|_| is_done).map(|it| (it, made())),
         })
     }
 }

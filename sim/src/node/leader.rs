@@ -3,7 +3,7 @@
 //! Nothing is changed here but the leader's own autoscaler. What it wants goes through the log.
 
 use quorate::autoscale::controller::{Controller, ControllerSettings, Effects, Input, OrderId};
-use quorate::crdt::{Member, ReplicaId};
+use quorate::crdt::{Member, ReplicaId, VersionVector};
 use quorate::raft::{MemberChange, Standing};
 use quorate::{Micros, NodeId};
 
@@ -111,17 +111,22 @@ impl Node {
         draining.map(|(worker, _)| worker).collect()
     }
 
-    /// How many events a worker had made when it had nothing left to do for this order. What it said before
+    /// The events that a worker had made when it had nothing left to do for this order. What it said before
     /// does not count: it may have been called back, and sent to drain again.
-    pub(crate) fn drained_at(&self, now: Micros, worker: NodeId, order: OrderId) -> Option<u64> {
+    pub(crate) fn drained_at(
+        &self,
+        now: Micros,
+        worker: NodeId,
+        order: OrderId,
+    ) -> Option<&VersionVector> {
         let report = self.reports.fresh(now, worker)?;
-        let (drained_for, made) = report.drained?;
-        (drained_for == order).then_some(made)
+        let (drained_for, made) = report.drained.as_ref()?;
+        (*drained_for == order).then_some(made)
     }
 
-    /// Whether all that take part durably hold the first so many events of a worker, as far as the
+    /// Whether all that take part durably hold these events of a worker, as far as the
     /// leader knows.
-    pub(crate) fn is_everywhere(&self, worker: NodeId, made: u64) -> bool {
+    pub(crate) fn is_everywhere(&self, worker: NodeId, made: &VersionVector) -> bool {
         let Some(replica) = &self.replica else {
             return false;
         };
@@ -130,7 +135,7 @@ impl Node {
         replica.store().retired().is_none()
             && table.active().filter(|other| *other != id).all(|other| {
                 let row = replica.acks().row(other);
-                row.is_some_and(|row| table.seen_upto(id, row) >= made)
+                row.is_some_and(|row| table.expand(row).covers(made))
             })
     }
 
@@ -210,6 +215,7 @@ mod tests {
     fn what_was_said_of_one_drain_does_not_count_for_the_next() {
         let scenario = Scenario::quiet("drains", 3);
         let mut leader = Node::absent(NodeId(1), &scenario, Mutant::NONE);
+        let made: VersionVector = [(ReplicaId::first(WORKER), 56)].into_iter().collect();
         let report = Report {
             node: WORKER,
             cpu_permille: 0,
@@ -217,10 +223,10 @@ mod tests {
             queue: 0,
             epoch: None,
             duty: Duty::Drain,
-            drained: Some((order(1), 56)),
+            drained: Some((order(1), made.clone())),
         };
         leader.reports.record(Micros::ZERO, report);
         let drained_at = |number| leader.drained_at(Micros::ZERO, WORKER, order(number));
-        assert_eq!([1, 2].map(drained_at), [Some(56), None]);
+        assert_eq!([1, 2].map(drained_at), [Some(&made), None]);
     }
 }

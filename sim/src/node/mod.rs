@@ -66,6 +66,8 @@ pub(crate) struct Node {
     pub(crate) process: Process,
     /// Counts the lives of the process: events set by an earlier life are ignored.
     pub(crate) life: u32,
+    /// How often the process has started. Each start has its own session.
+    pub(crate) starts: u64,
     /// Whether the process stands still, and what waits for it.
     pub(crate) pause: Pause,
     /// The clock of the machine, which all steps of the process are taken by.
@@ -106,6 +108,8 @@ pub(crate) struct Node {
     /// When the armed timers fire; the far future if none is armed.
     pub(crate) raft_timer: Micros,
     pub(crate) replica_timer: Micros,
+    /// The replica starts no sync round before this time.
+    pub(crate) no_sync_before: Micros,
     /// What a view wants to know of the recent past.
     pub(crate) last: LastSeen,
     /// The rule that its program breaks.
@@ -136,6 +140,7 @@ impl Node {
             id,
             process: Process::Absent,
             life: 0,
+            starts: 0,
             pause: Pause::default(),
             clock: Clock::new(0),
             disk: scenario.disk,
@@ -158,6 +163,7 @@ impl Node {
             service: Service::IDLE,
             raft_timer: Micros::MAX,
             replica_timer: Micros::MAX,
+            no_sync_before: Micros::ZERO,
             last: LastSeen::default(),
             mutant,
         }

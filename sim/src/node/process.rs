@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
+use quorate::Micros;
 use quorate::crdt::{Replica, ReplicaConfig, ReplicaId};
 use quorate::raft::ConfigError;
-use quorate::{Micros, Random};
 use quorate_host::OpenError;
 
 use super::{Node, Process};
@@ -28,8 +28,6 @@ impl Node {
     pub(crate) fn start(&mut self, env: &mut Environment) -> Result<(), ActionError> {
         self.note_lost_disks(env);
         let scenario = Arc::clone(&env.scenario);
-        // The first process has no past, so it keeps the short ID that the laboratory shows.
-        let has_session = self.life > 0 && scenario.restarts_in_sessions();
         self.life += 1;
         self.reports = Reports::new(scenario.service.report_interval, env.now);
         if self.id.0 <= u64::from(scenario.voters) || self.has_joined_group() {
@@ -53,18 +51,12 @@ impl Node {
         let durable = self.replica_disk.durable().clone();
         self.entered = durable.retired().unwrap_or_else(|| durable.epoch());
         let now = self.clock.local(env.now);
-        let mut replica = if has_session {
-            let random = Random::new(config.seed ^ self.id.0.rotate_left(32)).next_u64();
-            Replica::restart(config, durable, now, random.to_le_bytes())
-        } else {
-            #[expect(deprecated, reason = "released programs still start this way")]
-            Replica::new(config, durable, now)
-        };
-        if scenario.has_sets_of_0_3() {
-            replica.replay_version_0_3();
-        }
+        // Counted sessions keep dots short: `n1·2`, and `n1~1·2` after a restart.
+        let session = (!self.mutant.writes_under_own_id()).then_some(self.starts);
+        self.starts += 1;
+        let replica = Replica::simulated(config, durable, now, session);
         let (sets, ledger) = env.sets();
-        if has_session {
+        if session.is_some() {
             sets.session_begins(self.id);
         }
         sets.restarted(ledger, self.id, replica.store());
@@ -121,6 +113,7 @@ impl Node {
         self.pause = Pause::default();
         self.host = None;
         self.replica = None;
+        self.no_sync_before = Micros::ZERO;
         self.controller = None;
         self.driver = super::Driver::default();
         self.requests = super::Requests::default();
@@ -263,7 +256,21 @@ impl Node {
         self.rearm_timers(env);
     }
 
-    /// The clock has changed, and with it when the deadlines are.
+    /// Sets the length of the running election timer. A worker outside the Raft group has none.
+    pub(crate) fn set_election_timeout(&mut self, env: &mut Environment, timeout: Micros) {
+        if let Some(host) = &mut self.host {
+            host.set_election_timeout(timeout);
+        }
+        self.rearm_timers(env);
+    }
+
+    /// Lets the replica start no sync round for a while.
+    pub(crate) fn delay_sync(&mut self, env: &mut Environment, by: Micros) {
+        self.no_sync_before = env.now + by;
+        self.rearm_timers(env);
+    }
+
+    /// Sets both timers again, because their deadlines may have moved.
     fn rearm_timers(&mut self, env: &mut Environment) {
         self.raft_timer = Micros::MAX;
         self.replica_timer = Micros::MAX;

@@ -130,7 +130,8 @@ impl Node {
     /// Sets a timer, as for the consensus.
     pub(crate) fn arm_replica_timer(&mut self, env: &mut Environment) {
         let Some(replica) = &self.replica else { return };
-        let deadline = self.clock.world(replica.next_deadline()).max(env.now);
+        let deadline = self.clock.world(replica.next_deadline());
+        let deadline = deadline.max(env.now).max(self.no_sync_before);
         if deadline < self.replica_timer {
             self.replica_timer = deadline;
             self.schedule(env, deadline, NodeEvent::ReplicaTimer);

@@ -11,7 +11,7 @@ use super::limits::{
     OFTEN, PATIENCE, SHARE, SPAN, VOTERS,
 };
 use super::{DiskSpec, FaultSpec, NetworkSpec, Scenario, ScenarioError, VERSION, format};
-use crate::scenario::action::{Action, DiskChange, LinkChange};
+use crate::scenario::action::{Action, DiskChange, LinkChange, Target};
 
 impl Scenario {
     /// Validates every setting and action of this simulation scenario. [`Self::parse`] has done so already.
@@ -20,7 +20,6 @@ impl Scenario {
     ///
     /// Fails if the version is unsupported, or if a setting or an action is invalid.
     pub fn check(&self) -> Result<(), ScenarioError> {
-        // A program that was written for an older version may name that: it names every setting, too.
         if !(format::OLDEST..=VERSION).contains(&self.version) {
             let found = u64::from(self.version);
             return Err(ScenarioError::Version { found });
@@ -40,7 +39,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Returns a message if the action is invalid, for example because it names an unknown node.
-    pub fn check_action(&self, action: &Action) -> Result<(), String> {
+    pub fn check_action(&self, action: &Action<Target>) -> Result<(), String> {
         self.judge_action(action).map_err(|error| {
             // "must be at most 1000" needs its subject; who does not exist is named anyway.
             if error.what.starts_with("must be") {
@@ -135,7 +134,7 @@ impl Scenario {
         Ok(())
     }
 
-    fn judge_action(&self, action: &Action) -> Result<(), FieldError> {
+    fn judge_action(&self, action: &Action<Target>) -> Result<(), FieldError> {
         if let Some(node) = action.node() {
             self.require_node("node", node)?;
         }
@@ -189,33 +188,44 @@ impl Scenario {
                 let holds = ELEMENT_BYTES.contains(&element.len());
                 require("element", holds, "an element must have 1 to 64 bytes")?;
             }
+            Action::ElectionTimeout { timeout, .. } => {
+                // Only a timeout that the node could draw itself is not a fault.
+                let least = self.raft.election_timeout;
+                let what = "must be at least raft.election_timeout, and less than twice that";
+                require("timeout", (least..least + least).contains(timeout), what)?;
+            }
+            Action::DelaySync { by, .. } => span("by", *by)?,
             _ => {}
         }
         Ok(())
     }
 
-    fn require_node(&self, field: &str, node: NodeId) -> Result<(), FieldError> {
+    /// Here and below, a role passes. The node that has the role is checked when the action runs.
+    fn require_node(&self, field: &str, target: Target) -> Result<(), FieldError> {
+        let Some(node) = target.id() else {
+            return Ok(());
+        };
         let (_, max_nodes) = self.fleet_bounds();
         let what = format_args!("there is no {node}: nodes are n1 to n{max_nodes}");
         require(field, self.is_node(node), what)
     }
 
-    fn require_nodes(&self, field: &str, nodes: &[NodeId]) -> Result<(), FieldError> {
+    fn require_nodes(&self, field: &str, nodes: &[Target]) -> Result<(), FieldError> {
         for (at, &node) in nodes.iter().enumerate() {
             self.require_node(&format!("{field}[{at}]"), node)?;
         }
         Ok(())
     }
 
-    fn require_voter(&self, node: NodeId, what: &str) -> Result<(), FieldError> {
-        let votes = node.0 <= u64::from(self.voters);
+    fn require_voter(&self, node: Target, what: &str) -> Result<(), FieldError> {
+        let votes = node.id().is_none_or(|id| id.0 <= u64::from(self.voters));
         require("node", votes, format_args!("{node} {what}"))
     }
 
     /// The ends of a link are two different nodes or clients.
-    fn require_link(&self, a: (&str, NodeId), b: (&str, NodeId)) -> Result<(), FieldError> {
+    fn require_link(&self, a: (&str, Target), b: (&str, Target)) -> Result<(), FieldError> {
         for (field, end) in [a, b] {
-            if !CLIENT_IDS.contains(&end.0) {
+            if end.id().is_some_and(|id| !CLIENT_IDS.contains(&id.0)) {
                 self.require_node(field, end)?;
             }
         }
@@ -262,7 +272,7 @@ fn check_faults(faults: &FaultSpec) -> Result<(), FieldError> {
     span("faults.jump_max", faults.jump_max)
 }
 
-fn judge_link(change: &LinkChange) -> Result<(), FieldError> {
+fn judge_link(change: &LinkChange<Target>) -> Result<(), FieldError> {
     share("tail_permille", change.tail_permille)?;
     share("loss_permille", change.loss_permille)?;
     share("duplicate_permille", change.duplicate_permille)?;
@@ -278,7 +288,7 @@ fn judge_link(change: &LinkChange) -> Result<(), FieldError> {
     )
 }
 
-fn judge_disk(change: &DiskChange) -> Result<(), FieldError> {
+fn judge_disk(change: &DiskChange<Target>) -> Result<(), FieldError> {
     share("torn_permille", change.torn_permille)?;
     share("lying_permille", change.lying_permille)?;
     span("sync_min", change.sync_min)?;

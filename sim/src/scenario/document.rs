@@ -13,11 +13,20 @@ use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
-use super::{MAX_BYTES, Scenario, ScenarioError, versions};
+use super::{MAX_BYTES, Scenario, ScenarioError, migrations};
 use crate::scenario::action::TimedAction;
 
-impl Scenario {
-    /// Parses a scenario from JSON and validates every setting.
+/// A scenario that was read from a file or a link, and whether it had an earlier format version.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Opened {
+    /// The scenario, in the current version.
+    pub scenario: Scenario,
+    /// Whether an earlier release wrote it. That release may have produced another run from it.
+    pub is_migrated: bool,
+}
+
+impl Opened {
+    /// Reads JSON as [`Scenario::parse`] does.
     ///
     /// # Errors
     ///
@@ -31,9 +40,24 @@ impl Scenario {
             let what = json::without_position(&error);
             ScenarioError::Json { line, column, what }
         })?;
-        let scenario = Self::read(document.0)?;
+        let is_migrated = migrations::is_older(&document.0);
+        let scenario = Scenario::read(document.0)?;
         scenario.check()?;
-        Ok(scenario)
+        Ok(Self {
+            scenario,
+            is_migrated,
+        })
+    }
+}
+
+impl Scenario {
+    /// Parses a scenario from JSON and validates every setting.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is too large, is not JSON, has an unsupported version, or has an invalid field.
+    pub fn parse(json: &str) -> Result<Self, ScenarioError> {
+        Opened::parse(json).map(|opened| opened.scenario)
     }
 
     /// Serializes the scenario as JSON, with every setting written out.
@@ -46,7 +70,7 @@ impl Scenario {
     pub(crate) fn to_short_json(&self) -> String {
         let mut tree = serde_json::to_value(self).expect("plain data has a JSON form");
         let mut policy = json!({ "strategy": { "kind": tree["autoscale"]["strategy"]["kind"] } });
-        versions::spell_out(&mut policy);
+        migrations::spell_out(&mut policy);
         let policy = json::read::<Policy>(&policy);
         // Whatever has no short form stays as long as it is.
         let usual = Self {
@@ -68,7 +92,7 @@ impl Scenario {
     /// Reads the tree. Loads and actions come first: they know their fields better.
     fn read(tree: Value) -> Result<Self, ScenarioError> {
         let mut fields = json::object(tree)?;
-        versions::update(&mut fields)?;
+        migrations::update(&mut fields)?;
         if let Some(load) = fields.get("load") {
             tagged::read::<LoadSpec>(load.clone()).map_err(|error| error.within("load"))?;
         }

@@ -9,12 +9,12 @@ mod document;
 mod error;
 mod format;
 pub(crate) mod limits;
+mod migrations;
 #[cfg(feature = "schema")]
 pub(crate) mod restrictions;
 #[cfg(feature = "schema")]
 pub(crate) mod schema;
 mod specs;
-mod versions;
 
 use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold};
 use quorate::crdt::PruneOptions;
@@ -25,9 +25,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::action::TimedAction;
 
+pub use document::Opened;
 pub use error::ScenarioError;
 use format::VERSION;
-pub(crate) use format::{RESTARTS_UNDER_OLD_ID, SCALING_OF_0_5};
 pub use specs::{
     ClockSpec, DiskSpec, FaultSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, ServiceSpec,
     SetSpec, WorkloadSpec,
@@ -37,12 +37,12 @@ pub(crate) use format::MAX_BYTES;
 
 /// A complete description of a simulated run: the settings, a seed and timed actions.
 ///
-/// Every format version from 2 on is accepted. A scenario keeps its version, so that it replays the same run.
+/// Every format version from 2 on is accepted, and migrated to the current one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the scenario file format. Use 5. Earlier versions replay as in the releases that wrote them.
+    /// The version of the scenario file format. Use 6. Earlier versions are migrated when they are read.
     #[cfg_attr(feature = "schema", schemars(transform = restrictions::known_versions))]
     pub version: u32,
     /// The scenario's title, for display.
@@ -182,16 +182,6 @@ impl Scenario {
             && self.clocks.max_drift_ppm <= 1_000
             && by_chance.iter().all(|interval| *interval == Micros::ZERO)
             && round_trip + self.raft.heartbeat_interval < self.raft.election_timeout
-    }
-
-    /// Whether the sets behave as in release 0.3.0.
-    pub(crate) fn has_sets_of_0_3(&self) -> bool {
-        self.version == format::SETS_OF_0_3
-    }
-
-    /// Whether a restarted node writes to the sets in a new session, as the guide recommends.
-    pub(crate) fn restarts_in_sessions(&self) -> bool {
-        self.version > format::RESTARTS_UNDER_OLD_ID
     }
 
     /// The kernel's pruning options.

@@ -8,7 +8,7 @@ use schemars::{Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
 use super::limits::NODES;
-use super::{Scenario, versions};
+use super::{Scenario, migrations};
 
 /// Returns the JSON Schema of scenarios, as published in `docs/scenario.schema.json`.
 pub fn scenario_schema() -> Value {
@@ -45,7 +45,7 @@ fn name_strategies(definitions: &mut Map<String, Value>) {
 /// Says which settings of a strategy have another default in a scenario than in a policy by itself.
 fn as_in_a_scenario(kind: &Value, settings: &mut Value) {
     let mut policy = json!({ "strategy": { "kind": kind } });
-    versions::spell_out(&mut policy);
+    migrations::spell_out(&mut policy);
     let spelled_out = policy["strategy"].as_object().into_iter().flatten();
     for (name, default) in spelled_out.filter(|(name, _)| *name != "kind") {
         let Some(setting) = settings[name].as_object_mut() else {
@@ -73,16 +73,11 @@ fn complete(schema: &mut Schema) {
         "node" => (json!(NODES.start()), json!(NODES.end())),
         _ => (Value::Null, Value::Null),
     };
-    let is_node = format == Some("node");
     let is_other = format != Some("micros");
     let fields = schema.ensure_object();
     if !least.is_null() {
         if is_other {
             fields.shift_remove("format");
-        }
-        // The type of a node says zero, which is none.
-        if is_node && fields.get("minimum") == Some(&json!(0)) {
-            fields.shift_remove("minimum");
         }
         fields.entry("minimum").or_insert(least);
         fields.entry("maximum").or_insert(most);

@@ -1,13 +1,13 @@
 //! The passes of shrinking, from what removes most to what removes least.
 
-use quorate::{Micros, NodeId};
+use quorate::Micros;
 use quorate_traces::LoadSpec;
 
 use super::delta::{fewer_actions, without};
 use super::trial::{Control, NotFailing, Trial};
 use crate::fuzz::Violation;
 use crate::mutant::Mutant;
-use crate::scenario::action::Action;
+use crate::scenario::action::{Action, Target};
 use crate::scenario::{Scenario, threshold_policy};
 
 /// The default budget of runs for [`shrink`], which reduces a typical failure within a minute.
@@ -71,7 +71,7 @@ fn fewer_nodes(trial: &mut Trial<'_>) -> bool {
         for timed in &mut smaller.actions {
             if let Action::Partition { groups } = &mut timed.action {
                 for group in groups {
-                    group.retain(|node| node.0 <= u64::from(voters));
+                    group.retain(|node| node.id().is_none_or(|id| id.0 <= u64::from(voters)));
                 }
             }
         }
@@ -88,8 +88,8 @@ fn fewer_nodes(trial: &mut Trial<'_>) -> bool {
 
 /// Whether an action is about a node that is not there any more. A partition is not: its groups can
 /// do without.
-fn names_beyond(action: &Action, nodes: u64) -> bool {
-    let beyond = |node: NodeId| node.0 > nodes;
+fn names_beyond(action: &Action<Target>, nodes: u64) -> bool {
+    let beyond = |node: Target| node.id().is_some_and(|id| id.0 > nodes);
     let ends = match action {
         Action::Cut { a, b } | Action::Mend { a, b } | Action::Lossy { a, b, .. } => {
             [Some(*a), Some(*b)]

@@ -29,6 +29,12 @@ wire_enum!(Action {
     22 Add { node, element },
     23 Remove { node, element },
     24 Prune { node },
+    25 PruneAll,
+    26 Write { node },
+    27 SetLoad { requests_per_second },
+    28 Spike { requests_per_second },
+    29 ElectionTimeout { node, timeout },
+    30 DelaySync { node, by },
 });
 wire_struct!(LinkChange {
     from,
@@ -60,7 +66,7 @@ mod tests {
         let presets = presets::all().into_iter();
         let actions: Vec<_> = presets
             .flat_map(|preset| preset.scenario.actions)
-            .map(|timed| timed.action)
+            .filter_map(|timed| timed.action.try_map(|it| it.id().ok_or(())).ok())
             .collect();
         assert!(!actions.is_empty());
         assert_eq!(from_bytes(&to_bytes(&actions)), Ok(actions));

@@ -10,9 +10,6 @@ impl World {
         if let Some(next) = self.actions.next().filter(|next| next.at <= at) {
             return Some(next.action.to_string());
         }
-        if let Some((_, next)) = self.interventions.next().filter(|(due, _)| *due <= at) {
-            return Some(next.to_string());
-        }
         // Whether a timer is still awaited is asked at its time.
         let before = self.env.now;
         let mut next = None;

@@ -58,7 +58,7 @@ impl World {
     pub fn step_until(&mut self, until: Micros) -> bool {
         while let Some(at) = self.next_time().filter(|&at| at <= until) {
             self.env.now = at;
-            let event = if self.next_action_at().is_some_and(|due| due <= at) {
+            let event = if self.actions.next_at().is_some_and(|due| due <= at) {
                 Event::Action
             } else {
                 let next = self.env.queue.pop();
@@ -79,7 +79,7 @@ impl World {
         self.env.observer.advance(self.env.now);
         let node = self.dispatch(event);
         self.absorb(event, node);
-        if let (Some(_), Some(node)) = (self.interventions.writes.last(), node) {
+        if let (Some(_), Some(node)) = (self.latest_write(), node) {
             self.follow_writes(node);
         }
         self.env.report_violations();
@@ -112,13 +112,7 @@ impl World {
                 }
                 return Some(node);
             }
-            Event::Action if self.actions.next_at().is_none_or(|at| at > env.now) => {
-                return self.intervene();
-            }
-            Event::Action => {
-                let action = self.actions.take();
-                return action.and_then(|action| self.act_by_itself(action));
-            }
+            Event::Action => return self.do_next_action(),
             Event::RandomFault(kind) => return self.do_random_fault(kind),
             Event::Reunite { .. } => {
                 return self.act_by_itself(Action::Partition { groups: Vec::new() });

@@ -27,7 +27,6 @@ use crate::environment::SERVE_INTERVAL;
 use crate::machine::{Command, Scaling};
 use crate::network::Parcel;
 use crate::queue::Event;
-use crate::scenario::SCALING_OF_0_5;
 use crate::situation::Situation;
 use crate::snapshot::DecisionView;
 
@@ -79,10 +78,7 @@ impl World {
         let scenario = &self.env.scenario;
         let is_knative = matches!(scenario.autoscale.strategy(), Strategy::Kpa(_));
         let mut metrics = BTreeMap::new();
-        if is_knative
-            && scenario.version > SCALING_OF_0_5
-            && let Some(point) = self.platform.points.back()
-        {
+        if is_knative && let Some(point) = self.platform.points.back() {
             let work = point.rate_milli / u64::from(scenario.service.capacity_per_node);
             let name = MetricName::new(SERVED).expect("the kernel's own name is valid");
             metrics.insert(name, Metric::Fresh(i64::try_from(work).unwrap_or(i64::MAX)));
@@ -244,8 +240,7 @@ impl World {
     fn can_retire(&self, leader: NodeId) -> bool {
         let (scenario, node) = (&self.env.scenario, &self.nodes[leader]);
         let mut replicas = node.machine.table().active();
-        scenario.version <= SCALING_OF_0_5
-            || scenario.sets.fence_after > Micros::ZERO
+        scenario.sets.fence_after > Micros::ZERO
             || replicas.all(|it| node.reports.fresh(self.env.now, it.node).is_some())
     }
 

@@ -5,7 +5,7 @@
 //! - `environment`: what all nodes and clients share: time, events to come, the network, the observer.
 //! - [`Node`], `nodes`: nodes take their steps with the environment alone.
 //! - `clients`, `platform`, `random_faults`, `activity`: parts with fields of their own, as well.
-//! - `events`, `steps`, `leaders`, `faults`, `interventions`: what joins them. An event leads to a step of a node,
+//! - `events`, `steps`, `leaders`, `faults`, `writes`: what joins them. An event leads to a step of a node,
 //!   and that to what others have to do.
 //! - `progress`: which nodes and orders must make progress, and by when.
 //! - `reach`, `record`, `outage`, `agreement`, `description`: what is told of a run.
@@ -17,7 +17,6 @@ mod clients;
 mod description;
 mod events;
 mod faults;
-mod interventions;
 mod leaders;
 mod nodes;
 mod outage;
@@ -27,6 +26,7 @@ mod random_faults;
 mod reach;
 mod record;
 mod steps;
+mod writes;
 
 use std::sync::Arc;
 
@@ -43,23 +43,22 @@ use crate::clients::Operations;
 use crate::clock::Clock;
 use crate::digest::Digest;
 use crate::environment::Environment;
-use crate::intervention::Timed;
 use crate::mutant::Mutant;
 use crate::node::Node;
 use crate::notice::Recording;
 use crate::orders::Orders;
 use crate::queue::Event;
-use crate::scenario::action::{Action, TimedAction};
+use crate::scenario::action::{Action, Target, TimedAction, load_at};
 use crate::scenario::{Scenario, ScenarioError};
 use crate::situation::Situations;
 use action_list::ActionList;
 use activity::Activity;
 use clients::Clients;
-use interventions::Interventions;
 use nodes::Nodes;
 use platform::Platform;
 use progress::Progress;
 use random_faults::{RandomFaults, draw_drift};
+use writes::Writes;
 
 /// A deterministic simulation of a cluster: its nodes, network, disks, clients and event queue.
 ///
@@ -86,7 +85,7 @@ pub struct World {
     clients: Clients,
     pub(crate) platform: Platform,
     actions: ActionList,
-    interventions: Interventions,
+    writes: Writes,
     random_faults: RandomFaults,
     activity: Activity,
     progress: Progress,
@@ -137,11 +136,8 @@ impl World {
             nodes: scenario.node_ids().map(node).collect(),
             clients,
             platform: Platform::new(load),
-            actions: ActionList {
-                all: scenario.actions.clone(),
-                done: 0,
-            },
-            interventions: Interventions::default(),
+            actions: ActionList::new(scenario.actions.clone()),
+            writes: Writes::default(),
             random_faults: RandomFaults::new(seeds.next_u64()),
             activity: Activity::default(),
             progress: Progress::new(&scenario),
@@ -169,14 +165,14 @@ impl World {
 
     /// Returns the time of the next event, or `None` if that is after the end of the scenario.
     pub fn next_time(&self) -> Option<Micros> {
-        let next = earlier(self.env.queue.next_time(), self.next_action_at());
+        let next = earlier(self.env.queue.next_time(), self.actions.next_at());
         next.filter(|&at| at <= self.env.scenario.until)
     }
 
-    /// The time of the next action or intervention.
-    fn next_action_at(&self) -> Option<Micros> {
-        let intervention = self.interventions.next().map(|(at, _)| at);
-        earlier(self.actions.next_at(), intervention)
+    /// Returns the current load, in thousandths of a request per second.
+    pub(crate) fn load(&self) -> u64 {
+        let done = &self.actions.all[..self.actions.done];
+        load_at(done, self.now(), self.platform.load.rate_at(self.now()))
     }
 
     /// Returns the current simulated time.
@@ -268,18 +264,35 @@ impl World {
     /// Fails if the action is invalid for the scenario, is impossible in the node's current state, or comes after the
     /// end of the run.
     pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
-        self.check_action(&action)?;
-        let at = self.next_free_moment()?;
+        self.act_on(action.into())
+    }
+
+    /// Like [`act`](Self::act), for an action that may name a node by its role.
+    pub(crate) fn act_on(&mut self, action: Action<Target>) -> Result<(), ActionError> {
+        let at = self.moment_for(&action)?;
         self.actions.insert(at, action);
         self.step();
         Ok(())
     }
 
-    /// Takes over lists of actions and interventions that agree with this run's up to now.
-    #[doc(hidden)]
-    pub fn adopt_actions(&mut self, actions: &[TimedAction], interventions: &[Timed]) {
+    /// Checks that an action is possible now, and returns its time: the first moment after the latest event.
+    pub(crate) fn moment_for(&self, action: &Action<Target>) -> Result<Micros, ActionError> {
+        self.check_action(&self.actions.resolve(action.clone(), self.leader())?)?;
+        let at = self.env.now.max(self.last_event + Micros(1));
+        if at > self.env.scenario.until {
+            return Err(ActionError::AfterTheEnd);
+        }
+        Ok(at)
+    }
+
+    /// Replaces the run's actions. The new ones must be sorted by time, and equal the old ones up to now.
+    pub fn adopt_actions(&mut self, actions: &[TimedAction]) {
         self.actions.all = actions.to_vec();
-        self.interventions.all = interventions.to_vec();
+    }
+
+    /// Returns the actions whose time has come, with IDs in place of roles. An action is missing if no node had its role.
+    pub fn past_actions(&self) -> &[(Micros, Action)] {
+        &self.actions.past
     }
 
     /// Returns the scenario, including all manual actions.

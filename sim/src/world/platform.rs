@@ -14,7 +14,6 @@ use quorate_traces::LoadCurve;
 
 use super::nodes::Nodes;
 use crate::environment::Environment;
-use crate::intervention::{FleetSample, Totals};
 use crate::machine::Sizing;
 use crate::node::{DECISIONS, Process};
 use crate::notice::NoticeKind;
@@ -23,6 +22,7 @@ use crate::orders::{AbandonedOrder, Orders, Stage};
 use crate::queue::NodeEvent;
 use crate::situation::Situation;
 use crate::snapshot::{DecisionView, LoadPoint};
+use crate::totals::{FleetSample, Totals};
 
 /// How many samples of the load are kept for the chart.
 const POINTS: usize = 240;

@@ -93,7 +93,12 @@ impl Progress {
             self.whole_since = env.now;
         }
         let logs: Vec<NodeId> = healthy.logs(&env.scenario).map(|(id, _)| id).collect();
-        let sets: Vec<NodeId> = healthy.replicas().map(|node| node.id).collect();
+        let mut sets: Vec<NodeId> = healthy.replicas().map(|node| node.id).collect();
+        // Without sync rounds, a lost delta is not sent again, and a worker that leaves is not closed.
+        if healthy.replicas().any(|node| node.no_sync_before > env.now) {
+            sets.clear();
+            self.whole_since = env.now;
+        }
         self.deadlines.watch_only(&logs, &sets);
     }
 

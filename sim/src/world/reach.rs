@@ -69,7 +69,7 @@ pub(super) fn observe_leadership(env: &mut Environment, actions: &ActionList) {
         return;
     };
     let recent = actions.done_since(env.now - SERVE_INTERVAL);
-    let is_disturbed = |nodes: &[NodeId]| recent.iter().any(|timed| timed.action.disturbs(nodes));
+    let is_disturbed = |nodes: &[NodeId]| recent.iter().any(|(_, action)| action.disturbs(nodes));
     let (consensus, ledger) = env.consensus();
     consensus.check_waiting(ledger, patience, is_disturbed);
 }

@@ -4,12 +4,15 @@
 //! unless it is recorded: a run that is only checked, or repeated up to a known moment, says
 //! nothing but what broke.
 
+use quorate::Micros;
+
 use super::World;
 use crate::fault_model::{Breach, Verdict};
 use crate::notice::{Notice, Recording};
 use crate::observer::Invariant;
 use crate::sets::SetActivity;
-use crate::snapshot::InvariantView;
+use crate::snapshot::{FlightKind, InvariantView};
+use crate::totals::{FleetSample, Totals};
 
 impl World {
     /// Removes and returns the entries of the simulation's event log, such as messages sent, that were recorded since
@@ -22,6 +25,29 @@ impl World {
     /// world was created with [`Recording::Off`].
     pub fn set_activity(&self) -> Option<&SetActivity> {
         self.env.set_activity.as_ref()
+    }
+
+    /// Returns the number of ready nodes, from each second in which it changed.
+    pub fn ready_counts(&self) -> &[(Micros, u32)] {
+        &self.platform.ready_counts
+    }
+
+    /// Returns the state of the fleet, from each second in which it changed visibly.
+    pub fn fleet_samples(&self) -> &[(Micros, FleetSample)] {
+        &self.platform.samples
+    }
+
+    /// Returns the cost and the overload of the fleet so far.
+    pub fn totals(&self) -> Totals {
+        self.platform.totals
+    }
+
+    /// Returns whether a delta or a full state of the replicated set is on its way over a working link.
+    pub fn has_delta_in_flight(&self) -> bool {
+        let network = &self.env.network;
+        network.flights().into_iter().any(|(flight, parcel)| {
+            parcel.kind() == FlightKind::SetDelta && !network.is_cut(flight.from, flight.to)
+        })
     }
 
     /// What happened since it was last [forgotten](Self::forget_notices).

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use quorate::Micros;
 use quorate_sim::fuzz::{Peace, run, swarm};
 use quorate_sim::shrink::{NotFailing, shrink, story};
-use quorate_sim::{Action, Mutant, Scenario};
+use quorate_sim::{Action, Mutant, Scenario, Target};
 use quorate_testing::{scaled, sweep};
 use std::ops::ControlFlow;
 
@@ -26,7 +26,7 @@ fn seeds_differ_in_what_they_have() {
     let kinds: BTreeSet<Vec<bool>> = (0..100)
         .map(|seed| {
             let scenario = swarm(seed);
-            let has = |wanted: fn(&Action) -> bool| {
+            let has = |wanted: fn(&Action<Target>) -> bool| {
                 scenario.actions.iter().any(|timed| wanted(&timed.action))
             };
             vec![
@@ -68,7 +68,7 @@ fn peace_is_read_from_the_actions() {
     let node = quorate::NodeId(1);
     scenario.actions.push(quorate_sim::TimedAction {
         at: last,
-        action: Action::Crash { node },
+        action: Action::Crash { node }.into(),
     });
     assert!(Peace::of(&scenario).is_none());
 }

@@ -31,10 +31,7 @@ pub(crate) fn run(scenario: Scenario) -> World {
 }
 
 pub(crate) fn at(millis: u64, action: Action) -> TimedAction {
-    TimedAction {
-        at: Micros::from_millis(millis),
-        action,
-    }
+    TimedAction::new(Micros::from_millis(millis), action)
 }
 
 pub(crate) fn nodes(ids: &[u64]) -> Vec<NodeId> {

@@ -39,17 +39,3 @@ pub fn the_digest_of_the_fixed_run_is_the_same_everywhere() {
         "events {events}, digest {digest:#018x}"
     );
 }
-
-/// Release 0.3.0 computed these two numbers.
-#[test]
-pub fn a_link_of_version_2_replays_its_released_run() {
-    let released = Scenario {
-        version: 2,
-        ..presets::find("bad-network").unwrap().scenario
-    };
-    let world = first_minute(Scenario::from_fragment(&released.to_fragment()).unwrap());
-    assert_eq!(
-        (world.events(), world.digest()),
-        (17_292, 0x47c8_6a83_cd54_e0f6)
-    );
-}

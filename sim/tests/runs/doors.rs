@@ -34,7 +34,7 @@ fn settings_that_make_no_sense_are_named() {
     );
     assert_eq!(
         refused(|s| s["version"] = 7.into()),
-        "version: the scenario has version 7, but this release reads only up to version 5; \
+        "version: the scenario has version 7, but this release reads only up to version 6; \
          open it with a newer release"
     );
     let old = refused(|s| s["version"] = 1.into());

@@ -88,7 +88,7 @@ fn random_scenario(seed: u64) -> Scenario {
             let at = Micros::from_millis(random.below(58_000));
             TimedAction {
                 at,
-                action: random_fault(&mut random),
+                action: random_fault(&mut random).into(),
             }
         })
         .collect();
@@ -100,7 +100,9 @@ fn random_scenario(seed: u64) -> Scenario {
     });
     let restart = |node| TimedAction {
         at: peace,
-        action: Action::Restart { node: NodeId(node) },
+        action: Action::Restart {
+            node: NodeId(node).into(),
+        },
     };
     actions.extend((1..=5).map(restart));
     scenario.actions = actions;

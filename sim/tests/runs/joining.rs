@@ -11,10 +11,7 @@ use quorate_sim::{
 };
 
 fn at(seconds: u64, action: Action) -> TimedAction {
-    TimedAction {
-        at: Micros::from_secs(seconds),
-        action,
-    }
+    TimedAction::new(Micros::from_secs(seconds), action)
 }
 
 fn look(lab: &mut Lab, seconds: u64) -> Snapshot {

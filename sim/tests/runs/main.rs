@@ -9,6 +9,7 @@
 
 pub use std::prelude::v1::test;
 
+mod actions;
 mod clocks;
 mod cluster;
 /// Shared: the digest of one fixed scenario.

@@ -179,9 +179,8 @@ fn scenario(habit: Habit) -> Scenario {
     let rounds = (0..scaled(TIMES)).flat_map(|round| {
         let begins = (round + 1) * APART;
         let actions = habit(round).into_iter();
-        actions.map(move |(after, action)| TimedAction {
-            at: Micros::from_millis(begins + after),
-            action,
+        actions.map(move |(after, action)| {
+            TimedAction::new(Micros::from_millis(begins + after), action)
         })
     });
     scenario.actions = rounds.collect();
@@ -205,10 +204,7 @@ fn elected_late(after: u64) -> Option<u64> {
     let node = NodeId(3);
     let mut scenario = Scenario::quiet("late votes", 3);
     scenario.until = Micros::from_secs(330);
-    let timed = |millis, action| TimedAction {
-        at: Micros::from_millis(millis),
-        action,
-    };
+    let timed = |millis, action| TimedAction::new(Micros::from_millis(millis), action);
     let rounds = (0..300).map(|round| {
         let node = NodeId(1 + round % 2);
         timed(15_000 + round * 1_000, Action::Transfer { node })

@@ -39,11 +39,11 @@ fn scaling_goes_on_across_a_change_of_leader() {
         [
             TimedAction {
                 at: Micros::from_secs(at),
-                action: Action::Crash { node },
+                action: Action::Crash { node }.into(),
             },
             TimedAction {
                 at: Micros::from_secs(at + 30),
-                action: Action::Restart { node },
+                action: Action::Restart { node }.into(),
             },
         ]
     };
@@ -83,24 +83,10 @@ fn finished(scenario: Scenario) -> World {
 }
 
 #[test]
-fn knative_counts_requests_from_version_5_and_no_other_policy_changes() {
-    let totals = |kind| {
-        [4, 5].map(|version| {
-            finished(Scenario {
-                version,
-                ..step_in_load(kind)
-            })
-            .totals()
-        })
-    };
-    let [released, current] = totals("kpa");
+fn knative_counts_requests() {
+    let totals = finished(step_in_load("kpa")).totals();
     // Its panic window is 6 s, and a node boots for 20.
-    assert!(current.overloaded_seconds <= 27, "{current:?}");
-    assert_ne!(released, current);
-    for kind in ["threshold", "hpa", "quorate"] {
-        let [released, current] = totals(kind);
-        assert_eq!(released, current, "{kind}");
-    }
+    assert!(totals.overloaded_seconds <= 27, "{totals:?}");
 }
 
 #[test]
@@ -118,7 +104,7 @@ fn without_fencing_a_scale_in_is_abandoned_while_a_replica_is_down() {
     scenario.until = Micros::from_secs(900);
     scenario.actions.push(TimedAction {
         at: Micros::from_secs(80),
-        action: Action::Crash { node: NodeId(5) },
+        action: Action::Crash { node: NodeId(5) }.into(),
     });
     let world = finished(scenario);
     assert!(world.orders().abandoned() > 0);

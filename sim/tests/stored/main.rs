@@ -3,7 +3,7 @@
 //! A scenario leaves out what is as usual, and a link leaves out all of it that can be. So a default is part of
 //! everything that was ever stored: one that changes here would change what others wrote. If this fails for a
 //! setting that a file leaves out, the default stays for the version of that file: see
-//! `sim/src/scenario/versions.rs`.
+//! `sim/src/scenario/migrations.rs`.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,7 +1,6 @@
 //! Numbers, times and sizes in words, the same all over the page.
 
 use quorate::Micros;
-use quorate::crdt::Dot;
 use quorate_base::number::Grouped;
 
 /// `8412` as `8,412`.
@@ -156,15 +155,6 @@ pub fn seen(author: &dyn std::fmt::Display, edits: u64) -> String {
         1 => format!("{author}·1"),
         _ => format!("{author}·1–{edits}"),
     }
-}
-
-/// `n1·2`, with only the first digits of a session ID. All fifteen would leave no room for the name of the element.
-pub fn dot(dot: Dot) -> String {
-    if dot.replica.incarnation < 1_000 {
-        return dot.to_string();
-    }
-    let session = dot.replica.incarnation.to_string();
-    format!("{}~{session:.3}·{}", dot.replica.node, dot.counter)
 }
 
 #[cfg(test)]

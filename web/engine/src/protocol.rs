@@ -156,8 +156,8 @@ pub struct Link {
     pub rule: Option<String>,
     /// Its recorded load, as [`Run::linked_load`] writes it.
     pub load: Option<String>,
-    /// Its interventions, as [`Run::interventions`] writes them.
-    pub interventions: Option<String>,
+    /// The `&do=` of a link from a release up to 0.7.0.
+    pub old_actions: Option<String>,
 }
 
 /// Where in a trace a run begins, and how many times faster than recorded it is played.
@@ -280,8 +280,6 @@ pub struct Run {
     pub address: String,
     /// Its recorded load for a link, if it has one that is small enough.
     pub linked_load: Option<String>,
-    /// Its load changes, writes and forced prunings for a link, if it has any.
-    pub interventions: Option<String>,
     /// The future that an action in the past has replaced, if there is one.
     pub other: Option<OtherFuture>,
     /// What can be undone, and what can be redone.
@@ -389,7 +387,7 @@ wire_struct!(Link {
     speed,
     rule,
     load,
-    interventions,
+    old_actions,
 });
 wire_struct!(TracePlay { from, speed });
 wire_enum!(Direction {
@@ -444,7 +442,6 @@ wire_struct!(Run {
     trace,
     address,
     linked_load,
-    interventions,
     other,
     undo,
     redo,

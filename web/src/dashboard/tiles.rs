@@ -66,7 +66,6 @@ fn link(session: Session, subject: Subject) -> String {
         at: Some(session.with(|it| it.at)),
         speed: Some(Speed::REAL_TIME),
         subject: Some(subject),
-        interventions: address.interventions,
         ..Moment::default()
     };
     format!("lab.html#{}{}", address.scenario, moment.write())

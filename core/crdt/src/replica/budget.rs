@@ -65,7 +65,7 @@ impl Replica {
         };
         if trigger == PruneTrigger::Automatic {
             // Tombstones from a wrong clock would always count as the newest, and crowd out all others.
-            let limit = self.protocol.latest_tombstone(self, now);
+            let limit = now + self.config.max_clock_skew;
             for tombstone in self
                 .store
                 .tombstones()

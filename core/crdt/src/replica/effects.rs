@@ -8,7 +8,7 @@ use crate::Micros;
 use crate::keyspace::KeyspaceError;
 use crate::{
     ApplyError, Delta, EnterError, Entry, Epoch, Event, FullState, MergeReport, PruneCertificate,
-    PruneReport, ReadmitError, ReplicaId, Stamp, StoreError, Table, VersionVector,
+    PruneReport, ReadmitError, ReplicaId, StoreError, Table, VersionVector,
 };
 
 /// A state change that you must make durable, and replay after a restart.
@@ -20,8 +20,7 @@ pub enum Change {
     Delta(Delta),
     /// A full state that was merged.
     ///
-    /// After [`Replica::restart`](super::Replica::restart) it can be a partial state, which only
-    /// [`Replica::redo`](super::Replica::redo) can apply.
+    /// It can be a partial state, which only [`Replica::redo`](super::Replica::redo) can apply.
     Full(FullState),
     /// The new pruning horizon, after tombstones were pruned.
     Horizon(VersionVector),
@@ -117,19 +116,6 @@ pub enum ReplicaError {
     /// A step does not return this error for missing dependencies or a different epoch.
     #[error(transparent)]
     Apply(#[from] ApplyError),
-    /// A register timestamp in the message is too far ahead of the local clock.
-    ///
-    /// **Deprecated:** a replica merges such a message, and raises [`Alarm::ClockSkew`](super::Alarm::ClockSkew).
-    #[error(
-        "a register's timestamp, {} µs, is beyond the limit of {} µs; check the clocks",
-        .stamp.time.0, .limit.0
-    )]
-    ClockSkew {
-        /// The timestamp that is too far ahead.
-        stamp: Stamp,
-        /// The latest time that the replica currently accepts.
-        limit: Micros,
-    },
     /// The keyspace rejected a local mutation.
     #[error(transparent)]
     Keyspace(KeyspaceError),

@@ -69,7 +69,6 @@ impl Replica {
     pub(super) fn forget_conversations(&mut self) {
         self.pending.clear();
         self.reset_links();
-        self.answered.clear();
         self.proposals.clear();
     }
 

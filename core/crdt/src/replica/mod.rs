@@ -46,9 +46,7 @@ mod message;
 mod peers;
 mod pending;
 mod proposals;
-mod protocol;
 mod readmission;
-mod replay;
 mod send;
 mod sync;
 mod tag_store;
@@ -79,7 +77,6 @@ use message::{Message, Outgoing, Signal};
 use peers::Peers;
 use pending::Pending;
 use proposals::Proposals;
-use protocol::Protocol;
 use send::Pushed;
 
 /// A local edit to a [`Replica`]'s keyspace.
@@ -188,9 +185,6 @@ pub struct Replica {
     peers: Peers,
     flow: Flow,
     pushed: Pushed,
-    protocol: &'static dyn Protocol,
-    /// Empty, unless the simulator replays a run of version 0.3.0.
-    answered: replay::Answered,
     /// So that the log is not filled with what it has not come to yet.
     proposals: Proposals,
     /// Entries of the log since it was retired: those above the table that takes it in again have to
@@ -243,16 +237,25 @@ impl Replica {
     ) -> Self {
         // The time is a second line of defence, for a cloned machine that repeats its random numbers.
         let entropy = [random, now.0.to_le_bytes()];
-        durable.begin_session(crate::codec::hash(entropy.as_flattened()));
+        let hash = crate::codec::hash(entropy.as_flattened());
+        durable.begin_session(ReplicaId::random_session_number(hash));
         Self::start(config, durable, now)
     }
 
-    /// Starts a replica that writes under the store's own ID.
+    /// Starts a replica in a simulation, which names its sessions itself. Programs call [`restart`](Self::restart).
     ///
-    /// Use [`restart`](Self::restart). This function is safe only if the store has every event that was ever sent
-    /// under that ID. Starting from a backup, a volume snapshot or a wiped disk loses writes.
-    #[deprecated(note = "it loses writes if the store comes from a backup; use `Replica::restart`")]
-    pub fn new(config: ReplicaConfig, durable: Store, now: Micros) -> Self {
+    /// `session` counts the earlier starts of this replica, and must never repeat. `None` simulates a peer of 0.7.0
+    /// that writes under the store's own ID. Such a replica loses writes if its store is from a backup.
+    #[doc(hidden)]
+    pub fn simulated(
+        config: ReplicaConfig,
+        mut durable: Store,
+        now: Micros,
+        session: Option<u64>,
+    ) -> Self {
+        if let Some(number) = session {
+            durable.begin_session(number);
+        }
         Self::start(config, durable, now)
     }
 
@@ -275,8 +278,6 @@ impl Replica {
             pending: Pending::default(),
             peers,
             flow: Flow::default(),
-            protocol: &protocol::Current,
-            answered: replay::Answered::new(),
             proposals: Proposals::default(),
             noted: Vec::new(),
             random,
@@ -413,11 +414,12 @@ impl Replica {
         self.outbox.clear();
         self.pruned_from = None;
         self.alarm = None;
-        self.protocol.begin_step(self, now);
+        self.follow_clock(now);
     }
 
     fn end_step(&mut self, now: Micros) {
-        self.protocol.end_step(self, now);
+        self.push_when_due();
+        self.prune_when_over_limit(now);
         self.meet_budget(now);
         self.finish_pruning();
         self.persist_standing();
@@ -453,7 +455,7 @@ impl Replica {
                 self.greet(to);
             }
         }
-        self.protocol.begin_round(self, &drawn);
+        self.probe(&drawn);
     }
 
     fn mutate(&mut self, now: Micros, mutation: &Mutation) -> Result<(), ReplicaError> {
@@ -464,7 +466,6 @@ impl Replica {
             return Ok(());
         };
         self.persist(Change::Event(event.clone()));
-        self.protocol.after_write(self, event.dot);
         self.effects.event = Some(event);
         Ok(())
     }

@@ -38,7 +38,7 @@ impl Replica {
         let table = Arc::clone(self.store.table());
         let is_settled = table.unagreed(seen).next().is_none();
         if table.is_active(from) && table.epoch() > since && is_settled {
-            if self.protocol.may_admit(self, from) {
+            if self.may_send_admission(from) {
                 let full = self.store.full_state();
                 self.send_held(from, Message::Admission { table, full });
                 self.finish_transfer(from);

@@ -24,14 +24,6 @@ pub(super) struct Pushed {
 }
 
 impl Pushed {
-    /// Leaves nothing to push, ever.
-    pub(super) const EVERYTHING: Self = Self {
-        counter: u64::MAX,
-        io: 0,
-        round: None,
-        baseline: VersionVector::new(),
-    };
-
     pub(super) fn at_start(store: &Store) -> Self {
         Self {
             counter: store.authored(),
@@ -125,7 +117,7 @@ impl Replica {
     }
 
     /// The local events after a counter, in a delta that depends on all other events here.
-    pub(super) fn own_events_after(&self, counter: u64) -> Option<Delta> {
+    fn own_events_after(&self, counter: u64) -> Option<Delta> {
         let author = self.store.author();
         let lower = |(replica, last)| (replica, if replica == author { counter } else { last });
         self.store

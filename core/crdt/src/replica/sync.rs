@@ -24,7 +24,7 @@ impl Replica {
         if from == self.id() {
             return Err(self.refuse_own_id(&message));
         }
-        self.handle(now, from, self.protocol.decode(message))
+        self.handle(now, from, message.into())
     }
 
     pub(super) fn handle(
@@ -65,7 +65,7 @@ impl Replica {
         match message {
             Message::Ack { durable, .. } => {
                 self.acks.record(from, self.store.epoch(), &durable);
-                self.protocol.answer(self, from, &durable);
+                self.answer(from, &durable);
             }
             Message::Digest(digest) => self.compare(from, digest),
             Message::Delta(delta) => return self.receive_delta(now, from, delta),
@@ -120,12 +120,13 @@ impl Replica {
     ) -> Result<(), ReplicaError> {
         check_maker(from, delta.sender)?;
         Keyspace::check_delta(&delta).map_err(ApplyError::from)?;
-        self.protocol.check_clock(self, now, &delta.live)?;
+        // An event from the future is merged too. Rejecting it would also block every later event of its author.
+        self.alarm = self.clock_skew(now, &delta.live);
         let events = delta.upto.excess_over(&delta.since);
         match self.store.apply(&delta) {
             Ok(report) => {
                 self.merged_delta(report, delta);
-                self.after_merge(now);
+                self.merge_pending();
                 if self.is_ack_due(from, events) {
                     self.acknowledge(from);
                 }
@@ -158,7 +159,7 @@ impl Replica {
     ) -> Result<(), ReplicaError> {
         check_maker(from, full.sender)?;
         Keyspace::check_full(&full).map_err(ApplyError::from)?;
-        self.protocol.check_clock(self, now, &full.live)?;
+        self.alarm = self.clock_skew(now, &full.live);
         let report = match self.store.apply_state(&full, omissions.as_ref()) {
             Err(ApplyError::Gap { .. }) => {
                 self.send_ack(from);
@@ -179,20 +180,19 @@ impl Replica {
             None => {}
         }
         self.merged(report, Change::Full(full));
-        self.after_merge(now);
+        self.merge_pending();
         self.acknowledge(from);
         Ok(())
     }
 
     /// Merges the deltas that waited for what has just arrived.
-    fn after_merge(&mut self, now: Micros) {
+    fn merge_pending(&mut self) {
         while let Some(delta) = self.pending.take_attachable(self.store.context()) {
             // What cannot be joined although it attaches is wrong, and no sender waits for an answer.
             if let Ok(report) = self.store.apply(&delta) {
                 self.merged_delta(report, delta);
             }
         }
-        self.protocol.after_merge(self, now);
     }
 
     fn merged_delta(&mut self, report: MergeReport, delta: Delta) {

@@ -84,6 +84,12 @@ impl Node {
         self.step(input)
     }
 
+    /// Sets the length of Raft's running election timer, so that a scenario can choose which node campaigns first.
+    #[doc(hidden)]
+    pub fn set_election_timeout(&mut self, timeout: Micros) {
+        self.raft.set_randomized_election_timeout(timeout);
+    }
+
     /// Returns the time that Raft is told if it is stepped at `now`. The node's time never goes back.
     #[doc(hidden)]
     #[inline]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate_sim::{Action, Focus, Scenario, ScenarioError, presets};
+use quorate_sim::{Action, Focus, Scenario, ScenarioError, Target, presets};
 use quorate_traces::{LoadSpec, Trace, TraceSpec};
 use wasm_bindgen::JsValue;
 
@@ -75,7 +75,7 @@ pub(super) fn focus(value: &JsValue) -> Result<Focus, QuorateError> {
 }
 
 /// Something to be done to the cluster.
-pub(super) fn action(value: &JsValue) -> Result<Action, QuorateError> {
+pub(super) fn action(value: &JsValue) -> Result<Action<Target>, QuorateError> {
     let refuse = |what: String| QuorateError::new(Code::BadAction, what);
     let json = stringify(value, "action").map_err(refuse)?;
     serde_json::from_str(&json).map_err(|error| refuse(without_position(&error)))

@@ -73,7 +73,7 @@ impl Simulation {
         &mut self,
         #[wasm_bindgen(unchecked_param_type = "Action")] action: &JsValue,
     ) -> Result<(), QuorateError> {
-        Ok(self.lab.act(input::action(action)?)?)
+        Ok(self.lab.act_on(input::action(action)?)?)
     }
 
     /// Returns a snapshot of the cluster's current state.

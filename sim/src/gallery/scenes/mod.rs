@@ -79,17 +79,12 @@ fn random(seed: u64) -> Random {
 
 /// An action at so many microseconds.
 fn at(micros: u64, action: Action) -> TimedAction {
-    TimedAction {
-        at: Micros(micros),
-        action,
-    }
+    TimedAction::new(Micros(micros), action)
 }
 
 /// A cluster with clients that write much and wait little.
 fn busy(voters: u32, random: &mut Random) -> Scenario {
     let mut scenario = Scenario::quiet("a scene", voters);
-    // Some bugs reuse a dot, which a session would hide.
-    scenario.version = crate::scenario::RESTARTS_UNDER_OLD_ID;
     scenario.workload.clients = 4;
     scenario.workload.client_operations_per_second_milli = 15_000;
     scenario.workload.reads_permille = 200;

@@ -19,8 +19,8 @@ macro_rules! change {
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[cfg_attr(feature = "schema", schemars(transform = restrictions::settings_of::<$settings>))]
         #[serde(deny_unknown_fields)]
-        pub struct $change {
-            $($(#[$end])* pub $id: NodeId,)*
+        pub struct $change<N = NodeId> {
+            $($(#[$end])* pub $id: N,)*
             $(
                 #[doc = concat!("See [`", stringify!($settings), "::", stringify!($setting), "`].")]
                 #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -28,10 +28,18 @@ macro_rules! change {
             )*
         }
 
-        impl $change {
+        impl<N> $change<N> {
             $(#[$new])*
-            pub const fn $make($($id: NodeId),*) -> Self {
+            pub const fn $make($($id: N),*) -> Self {
                 Self { $($id,)* $($setting: None,)* }
+            }
+
+            /// Returns the same change with its nodes named in another way.
+            pub(super) fn try_map<M, E>(
+                self,
+                mut name: impl FnMut(N) -> Result<M, E>,
+            ) -> Result<$change<M>, E> {
+                Ok($change { $($id: name(self.$id)?,)* $($setting: self.$setting,)* })
             }
 
             /// Returns the settings `now` with this change applied.

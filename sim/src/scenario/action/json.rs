@@ -2,15 +2,15 @@
 
 use quorate_json::tagged::{self, Tagged};
 use quorate_json::{self as json, FieldError};
-use serde::de::Error as _;
+use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 use super::{Action, TimedAction};
 
-impl Tagged for Action {
+impl<N: Serialize + DeserializeOwned> Tagged for Action<N> {
     const TAG: &'static str = "do";
-    const WITHOUT_FIELDS: &'static [&'static str] = &["heal"];
+    const WITHOUT_FIELDS: &'static [&'static str] = &["heal", "prune_all"];
 
     fn deserialize_variant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         Self::deserialize(deserializer)
@@ -21,13 +21,13 @@ impl Tagged for Action {
     }
 }
 
-impl Serialize for Action {
+impl<N: Serialize + DeserializeOwned> Serialize for Action<N> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         tagged::serialize(None, self, serializer)
     }
 }
 
-impl<'de> Deserialize<'de> for Action {
+impl<'de, N: Serialize + DeserializeOwned> Deserialize<'de> for Action<N> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         tagged::read(Value::deserialize(deserializer)?).map_err(D::Error::custom)
     }

@@ -3,10 +3,26 @@
 use std::borrow::Cow;
 
 use quorate::Micros;
-use schemars::{JsonSchema, Schema, SchemaGenerator};
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::Value;
 
-use super::{Action, TimedAction};
+use super::{Action, Target, TimedAction};
+
+impl JsonSchema for Target {
+    fn schema_name() -> Cow<'static, str> {
+        "Target".into()
+    }
+
+    /// Each field has its own range of IDs.
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        let roles = [Self::LEADER, Self::OLD_LEADER];
+        json_schema!({ "format": "node", "oneOf": [{ "type": "integer" }, { "enum": roles }] })
+    }
+}
 
 impl JsonSchema for TimedAction {
     fn schema_name() -> Cow<'static, str> {
@@ -15,7 +31,7 @@ impl JsonSchema for TimedAction {
 
     /// An action, and beside its fields when it happens.
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        let mut schema = Action::json_schema(generator);
+        let mut schema = Action::<Target>::json_schema(generator);
         let mut at = generator.subschema_for::<Micros>();
         at.insert(
             "description".into(),

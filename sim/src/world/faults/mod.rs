@@ -1,7 +1,8 @@
 //! What is done to the cluster from outside.
 
+use quorate::crdt::{self, PruneOptions};
 use quorate::raft::Input;
-use quorate::{NodeId, crdt};
+use quorate::{Micros, NodeId};
 
 use super::{World, reach};
 use crate::action_error::ActionError;
@@ -20,10 +21,10 @@ impl World {
     /// # Errors
     ///
     /// Fails if the action is invalid for the scenario, or impossible in the node's current state.
-    pub fn check_action(&self, action: &Action) -> Result<(), ActionError> {
+    pub(crate) fn check_action(&self, action: &Action) -> Result<(), ActionError> {
         self.env
             .scenario
-            .check_action(action)
+            .check_action(&action.clone().into())
             .map_err(ActionError::Unknown)?;
         let node = action.node().map(|id| &self.nodes[id]);
         node.map_or(Ok(()), |node| check_at_node(node, action))
@@ -32,6 +33,24 @@ impl World {
     /// Does an action now, if it can be done.
     fn try_action(&mut self, action: &Action) -> Result<(), ActionError> {
         self.check_action(action)?;
+        let (env, nodes) = (&mut self.env, &mut self.nodes);
+        // The liveness checks relax after a disturbance, and these actions cause none.
+        match *action {
+            Action::PruneAll => self.prune_everything(),
+            Action::Write { node } => self.write(node),
+            // `load` reads these from the list of actions.
+            Action::SetLoad { .. } | Action::Spike { .. } => {}
+            Action::ElectionTimeout { node, timeout } => {
+                nodes[node].set_election_timeout(env, timeout);
+            }
+            Action::DelaySync { node, by } => nodes[node].delay_sync(env, by),
+            _ => self.disturb(action)?,
+        }
+        Ok(())
+    }
+
+    /// Does a checked action that may disturb the cluster.
+    fn disturb(&mut self, action: &Action) -> Result<(), ActionError> {
         let (env, nodes) = (&mut self.env, &mut self.nodes);
         match action {
             Action::Crash { node } => nodes[*node].crash(env),
@@ -87,6 +106,17 @@ impl World {
         Ok(())
     }
 
+    /// Does the action of the scenario that is due. Returns the node that it is about.
+    pub(super) fn do_next_action(&mut self) -> Option<NodeId> {
+        match self.actions.take(self.leader()) {
+            Ok(action) => self.act_by_itself(self.with_first_group(action)),
+            Err(text) => {
+                self.env.notice(None, NoticeKind::Impossible { text });
+                None
+            }
+        }
+    }
+
     /// Does an action; one that cannot be done now changes nothing. The node it is about.
     pub(super) fn act_by_itself(&mut self, action: Action) -> Option<NodeId> {
         let node = action.node();
@@ -112,6 +142,39 @@ impl World {
         let env = &mut self.env;
         self.random_faults.schedule_end(env, &action, life);
         node
+    }
+
+    /// Lists the nodes of a partition's first group if the scenario leaves it empty, so that the history shows both sides.
+    fn with_first_group(&self, mut action: Action) -> Action {
+        if let Action::Partition { groups } = &mut action
+            && groups.first().is_some_and(Vec::is_empty)
+        {
+            let listed = groups.concat();
+            let present = self.nodes.iter().filter(|it| it.is_up() || it.is_crashed());
+            groups[0].extend(present.map(|it| it.id).filter(|id| !listed.contains(id)));
+        }
+        action
+    }
+
+    fn prune_everything(&mut self) {
+        let usual = self.env.scenario.prune_options();
+        let forced = PruneOptions {
+            stability_threshold: Micros::ZERO,
+            max_tombstones: 0,
+            ..usual.clone()
+        };
+        self.env.is_pruning_forced = true;
+        for id in self.env.scenario.node_ids() {
+            let set_options = |world: &mut Self, options: &PruneOptions| {
+                if let Some(replica) = &mut world.nodes[id].replica {
+                    replica.replace_prune_options(options.clone());
+                }
+            };
+            set_options(self, &forced);
+            self.step_replica(id, crdt::Input::Prune);
+            set_options(self, &usual);
+        }
+        self.env.is_pruning_forced = false;
     }
 
     /// The leader hands over, if there is one.
@@ -145,11 +208,17 @@ fn check_at_node(node: &Node, action: &Action) -> Result<(), ActionError> {
         require(node.is_ready(), ActionError::Unknown(text))
     };
     match action {
-        Action::Crash { .. } => require(node.is_up(), ActionError::NotRunning(id)),
+        Action::Crash { .. } | Action::ElectionTimeout { .. } | Action::DelaySync { .. } => {
+            require(node.is_up(), ActionError::NotRunning(id))
+        }
         Action::Pause { .. }
         | Action::Campaign { .. }
         | Action::Transfer { .. }
         | Action::Prune { .. } => takes_steps(),
+        Action::Write { .. } => {
+            takes_steps()?;
+            require(node.leads(), ActionError::NotLeader(id))
+        }
         Action::Add { .. } => takes_changes(),
         Action::Resume { .. } => require(node.pause.is_paused(), ActionError::NotPaused(id)),
         Action::Restart { .. } | Action::RestartEmpty { .. } => {

@@ -22,9 +22,6 @@ use settings::{
 };
 use unit::MS;
 
-/// From this version of scenarios on, Knative gets the request rate.
-pub(crate) const COUNTS_REQUESTS: u32 = 5;
-
 /// The name of an edited scenario.
 const NAME: &str = "Your cluster";
 
@@ -215,7 +212,6 @@ impl Editor {
         scenario.actions = actions;
         if scenario != *base {
             scenario.name = NAME.into();
-            scenario.version = scenario.version.max(COUNTS_REQUESTS);
         }
         match scenario.check() {
             Ok(()) => Ok(scenario),

@@ -103,8 +103,6 @@ pub struct Frame {
 pub struct Address {
     /// The scenario, with the visitor's actions.
     pub scenario: String,
-    /// The visitor's changes of the load.
-    pub interventions: Option<String>,
 }
 
 /// A message in flight.
@@ -367,10 +365,7 @@ wire_struct!(Frame {
     view,
     address
 });
-wire_struct!(Address {
-    scenario,
-    interventions
-});
+wire_struct!(Address { scenario });
 wire_struct!(Flight {
     id,
     from,

@@ -114,8 +114,6 @@ pub struct FleetNote {
     pub cooldown_until: Option<Micros>,
     /// The time of the next evaluation.
     pub next_check: Micros,
-    /// Whether Knative gets the request rate. In older scenarios it sees only CPU.
-    pub counts_requests: bool,
     /// The time at the right edge of the chart.
     pub span: Micros,
     /// The load in thousandths of a request per second, from each sample at which it changed.
@@ -188,7 +186,6 @@ wire_struct!(FleetNote {
     policy,
     cooldown_until,
     next_check,
-    counts_requests,
     span,
     load,
     waits,

@@ -144,7 +144,7 @@ fn elements(replica: &ReplicaView, mut alike: Vec<&ReplicaView>) -> String {
         let element = &replica.elements[at];
         let dots = element.dots.iter().filter(|_| differs(&at));
         dots.fold(element.name.clone(), |text, dot| {
-            text + " " + &format::dot(*dot)
+            text + " " + &dot.to_string()
         })
     };
     if is_listed {

@@ -2,7 +2,6 @@
 
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::intervention::Intervention;
 use quorate_sim::{Action, ProcessState, Snapshot};
 
 use super::driver::{Hold, Mode};
@@ -27,10 +26,14 @@ impl Engine {
                 offline.extend((!is_online).then_some(node));
                 self.act(&isolating(snapshot.nodes.iter().map(|it| it.id), offline))
             }
-            Gesture::PruneAll => self.intervene(Intervention::PruneAll),
+            Gesture::PruneAll => self.act(&Action::PruneAll),
             Gesture::Write(node) => self.write_value(&snapshot, node),
-            Gesture::SetLoad(rate) => self.intervene(Intervention::SetLoad(rate)),
-            Gesture::Spike => self.intervene(Intervention::Spike(self.spike())),
+            Gesture::SetLoad(rate) => self.act(&Action::SetLoad {
+                requests_per_second: rate,
+            }),
+            Gesture::Spike => self.act(&Action::Spike {
+                requests_per_second: self.spike(),
+            }),
         };
         if is_done {
             self.show_effect();
@@ -73,7 +76,7 @@ impl Engine {
             ));
             return false;
         };
-        self.intervene(Intervention::Write(target.id))
+        self.act(&Action::Write { node: target.id })
     }
 }
 

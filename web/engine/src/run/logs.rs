@@ -2,7 +2,7 @@
 
 use quorate::NodeId;
 use quorate::raft::EntryKind;
-use quorate_sim::intervention::{Write, letter};
+use quorate_sim::writes::{Write, letter};
 use quorate_sim::{Action, CellView, Lab, LogView, Safety};
 
 use super::ballots;

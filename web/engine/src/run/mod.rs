@@ -20,11 +20,11 @@ mod futures;
 mod gallery;
 mod gestures;
 mod lanes;
-mod linked_interventions;
 pub mod linked_load;
 mod load;
 mod logs;
 mod merges;
+mod migrations;
 mod offline;
 mod opening;
 mod parking;
@@ -45,7 +45,6 @@ mod visits;
 use std::sync::Arc;
 
 use quorate::Micros;
-use quorate_sim::intervention::Intervention;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{
     Action, DecisionView, FlightKind, Focus, Lab, Mutant, NodeView, ProcessState, Scenario,
@@ -68,7 +67,7 @@ use futures::Other;
 use opening::Asked;
 use parking::Parked;
 use policies::Rivals;
-use stories::{Change, Pacing};
+use stories::Pacing;
 use tuning::Tuner;
 
 /// A run, and what was given to it from outside.
@@ -277,13 +276,6 @@ impl Engine {
     fn write_scenario(&mut self) {
         let lab = self.driver.lab();
         self.news.text = Some(lab.scenario().to_json());
-        if !lab.interventions().is_empty() {
-            let title = "The file lacks your load changes, writes and forced prunings.";
-            self.notify(Notice::told(
-                title,
-                "A scenario cannot hold them. Use Share to keep the whole run.",
-            ));
-        }
     }
 
     /// Everything that is new.
@@ -417,21 +409,11 @@ impl Engine {
         notes
     }
 
-    /// Acts on the cluster by hand, now. Returns whether that was possible.
+    /// Acts on the cluster for the visitor, now. A story follows, or steps aside. Returns whether that was possible.
     fn act(&mut self, action: &Action) -> bool {
-        self.change(&Change::Action(action.clone()))
-    }
-
-    /// Intervenes now. Returns whether that was possible.
-    fn intervene(&mut self, intervention: Intervention) -> bool {
-        self.change(&Change::Intervention(intervention))
-    }
-
-    /// Makes a change for the visitor. A story follows it, or steps aside.
-    fn change(&mut self, change: &Change) -> bool {
         let was_guided = !matches!(self.story_phase(), Phase::Turn | Phase::Aside);
-        self.keep_up_with(change);
-        let is_done = self.apply(change);
+        self.keep_up_with(action);
+        let is_done = self.apply(action);
         if is_done && was_guided {
             self.pacing = Pacing::Stepwise;
             self.driver.set_mode(Mode::Paused);
@@ -439,17 +421,13 @@ impl Engine {
         is_done
     }
 
-    /// A refused change is reported, and has no effect.
-    fn apply(&mut self, change: &Change) -> bool {
+    /// A refused action is reported, and has no effect.
+    fn apply(&mut self, action: &Action) -> bool {
         let lab = self.driver.lab();
         let replaced = (lab.now() < lab.history().end()).then(|| lab.fork());
-        let (what, result) = match change {
-            Change::Action(action) => (action.to_string(), self.driver.act(action.clone())),
-            Change::Intervention(it) => (it.to_string(), self.driver.intervene(*it)),
-        };
-        if let Err(error) = result {
+        if let Err(error) = self.driver.act(action.clone()) {
             self.notify(Notice::error(
-                format!("Action refused: {what}."),
+                format!("Action refused: {action}."),
                 error.to_string(),
             ));
             return false;
@@ -525,11 +503,11 @@ impl Engine {
         let trace = self.trace.as_deref().filter(|_| self.run.trace.is_some());
         self.run.linked_load = trace.and_then(linked_load::write);
         self.run.other = self.other.as_ref().map(Other::outline);
-        [self.run.undo, self.run.redo] = lab.describe_edits();
+        self.run.undo = lab.undoable().map(ToString::to_string);
+        self.run.redo = lab.redoable().map(ToString::to_string);
         if self.tuner.can_undo() {
             self.run.undo = Some("change the settings".into());
         }
-        self.run.interventions = linked_interventions::write(lab.interventions());
         self.run.chapters = stories::listings();
         self.run.is_kept = self.is_worth_keeping();
         self.run.is_edited = self.is_edited();

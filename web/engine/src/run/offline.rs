@@ -20,9 +20,8 @@ pub(super) fn among(cluster: Cluster<'_>, nodes: impl Iterator<Item = NodeId>) -
         }
     }
     // If all nodes are alone, only the latest partition says which of them stayed online.
-    let actions = cluster.0.edited_scenario().actions;
-    let mut past = actions.iter().rev().filter(|it| it.at <= cluster.now());
-    let stayed = past.find_map(|it| match &it.action {
+    let mut past = cluster.0.past_actions().iter().rev();
+    let stayed = past.find_map(|(_, action)| match action {
         Action::Partition { groups } => groups.first(),
         _ => None,
     });

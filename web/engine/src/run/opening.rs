@@ -8,9 +8,8 @@ use std::io::{Read, Seek, SeekFrom};
 use std::sync::Arc;
 
 use quorate::Micros;
-use quorate_sim::intervention::Timed;
 use quorate_sim::presets::{self, Preset};
-use quorate_sim::{Lab, Mutant, Scenario, ScenarioError};
+use quorate_sim::{Lab, Mutant, Opened, Scenario, ScenarioError};
 use quorate_traces::{
     Answer, Choice, Choices, LoadError, OpenError, Question, ReadOptions, Trace, TraceSpec,
 };
@@ -18,8 +17,7 @@ use quorate_traces::{
 use super::breakpoints::MergeBreakpoint;
 use super::driver::{COPIES, Driver, Mode};
 use super::first_look::Opening;
-use super::{Engine, linked_interventions, linked_load, load};
-use crate::builder::COUNTS_REQUESTS;
+use super::{Engine, linked_load, load, migrations};
 use crate::format;
 use crate::notice::{Notice, Offer};
 use crate::protocol::{Link, LoadKind, RunSource, TracePlay};
@@ -32,6 +30,9 @@ const MOST_OF_SCENARIO: u64 = 4 << 20;
 
 /// So long the whole of a recorded load takes to pass by.
 const SHOWN_IN: Micros = Micros::from_secs(75);
+
+/// The warning about a scenario that has an earlier version.
+const MAY_DIFFER: &str = "The scenario keeps its settings and actions, but the run may differ from the one that was shared.";
 
 /// A file that can be read in more than one way.
 #[derive(Debug)]
@@ -91,12 +92,8 @@ impl Engine {
         }
     }
 
-    pub(super) fn enter_preset(&mut self, mut preset: Preset) {
+    pub(super) fn enter_preset(&mut self, preset: Preset) {
         let opening = Opening::of(preset.slug);
-        if opening.subject == Subject::Scaling {
-            // The preset's own policy runs alike in both versions, but its rival Knative does not.
-            preset.scenario.version = COUNTS_REQUESTS;
-        }
         self.enter_at(preset.scenario, &opening);
         self.news.subject = Some(opening.subject);
         // A preset about merges pauses at its first conflict, even if the user heals the network early.
@@ -117,17 +114,15 @@ impl Engine {
 
     /// A run from a link starts by itself, unless the link names a moment to look at.
     pub(super) fn enter_link(&mut self, link: &Link) {
-        let scenario = match Scenario::from_fragment(&link.scenario) {
-            Ok(scenario) => scenario,
+        let Opened {
+            scenario,
+            is_migrated,
+        } = match read_link(link) {
+            Ok(opened) => opened,
             Err(error) => {
                 let detail = format!("{error}. The page shows a different run instead.");
-                self.notify(Notice::error("This link cannot be opened.", detail));
-                return;
+                return self.notify(Notice::error("This link cannot be opened.", detail));
             }
-        };
-        let Some(interventions) = interventions_of(link) else {
-            let detail = "The part after “do=” is damaged. The page shows a different run instead.";
-            return self.notify(Notice::error("This link cannot be opened.", detail));
         };
         let before = self.trace.clone();
         // Rows that are damaged are as good as none: the run asks for its file.
@@ -136,12 +131,29 @@ impl Engine {
         {
             self.trace = Some(Arc::new(trace));
         }
-        if self.open_with(scenario, broken_by(link), interventions) {
+        if self.open(scenario, broken_by(link)) {
+            if is_migrated {
+                self.notify(Notice::told(
+                    "This link is from an earlier release.",
+                    MAY_DIFFER,
+                ));
+            }
             return self.arrive(link);
         }
         self.trace = before;
         if self.waiting.is_some() {
             self.arrival = Some(link.clone());
+            self.warn_of_migration(is_migrated);
+        }
+    }
+
+    /// Adds the warning about an earlier version to the notice that asks for a scenario's trace.
+    fn warn_of_migration(&mut self, is_migrated: bool) {
+        if let Some(notice) = self.news.notice.as_mut().filter(|_| is_migrated) {
+            notice.detail = format!(
+                "{} It is from an earlier release. {MAY_DIFFER}",
+                notice.detail
+            );
         }
     }
 
@@ -159,11 +171,7 @@ impl Engine {
     /// Opens the present scenario with a change, from its beginning. It runs if the last one did.
     pub(super) fn reopen(&mut self, change: impl FnOnce(&Scenario) -> Scenario) {
         let (mode, scenario) = (self.driver.mode(), change(self.driver.lab().scenario()));
-        if self.open_with(
-            scenario,
-            self.mutant,
-            self.driver.lab().interventions().to_vec(),
-        ) {
+        if self.open(scenario, self.mutant) {
             self.driver.set_mode(mode);
         }
     }
@@ -171,13 +179,12 @@ impl Engine {
     /// Runs the present scenario from its beginning under another load, which replaces the visitor's own.
     pub(super) fn change_load(&mut self, name: &str, change: impl FnOnce(&Scenario) -> Scenario) {
         let lab = self.driver.lab();
-        let scenario = Scenario {
+        let mut scenario = Scenario {
             name: name.into(),
             ..change(lab.scenario())
         };
-        let mut interventions = lab.interventions().to_vec();
-        interventions.retain(|(_, it)| !it.changes_load());
-        if self.open_with(scenario, self.mutant, interventions) {
+        scenario.actions.retain(|it| !it.action.changes_load());
+        if self.open(scenario, self.mutant) {
             self.driver.set_mode(Mode::Running);
         }
     }
@@ -191,11 +198,17 @@ impl Engine {
         progress: &mut dyn FnMut(u64),
     ) {
         let text = scenario_text(&mut *file);
-        match text.as_deref().map(Scenario::parse) {
-            Some(Ok(scenario)) => {
-                if self.open(scenario, Mutant::NONE) {
+        match text.as_deref().map(Opened::parse) {
+            Some(Ok(opened)) => {
+                if self.open(opened.scenario, Mutant::NONE) {
                     self.driver.set_speed(Speed::REAL_TIME);
                     self.driver.set_mode(Mode::Running);
+                    if opened.is_migrated {
+                        let title = format!("{name} is from an earlier release.");
+                        self.notify(Notice::told(title, MAY_DIFFER));
+                    }
+                } else {
+                    self.warn_of_migration(opened.is_migrated);
                 }
             }
             // Whatever else is an object in JSON may be the answer of a monitoring system.
@@ -275,19 +288,20 @@ impl Engine {
     fn play(&mut self, name: &str, trace: Trace, words: &str) -> Result<(), String> {
         let trace = Arc::new(trace);
         let scenario = self.waiting.clone().unwrap_or_else(|| {
-            load::traced(
+            let mut scenario = load::traced(
                 self.driver.lab().scenario(),
                 &trace,
                 None,
                 load::TRACE_SPEED,
-            )
+            );
+            // The visitor's own load would hide the file's.
+            scenario.actions.retain(|it| !it.action.changes_load());
+            scenario
         });
         let mutant = self.arrival.as_ref().map_or(self.mutant, broken_by);
         let lab = Lab::with_mutant(scenario, Some(&trace), COPIES, mutant)
             .map_err(|error| error.to_string())?;
         let arrival = self.arrival.take();
-        let interventions = arrival.as_ref().and_then(interventions_of);
-        let lab = lab.with_interventions(interventions.unwrap_or_default());
         let capacity = lab.scenario().service.capacity_per_node;
         self.trace = Some(trace);
         self.show(lab, mutant);
@@ -313,20 +327,11 @@ impl Engine {
 
     /// Opens a scenario, paused, with nodes that break a rule or none, or says why not. True if it opened.
     pub(super) fn open(&mut self, scenario: Scenario, mutant: Mutant) -> bool {
-        self.open_with(scenario, mutant, Vec::new())
-    }
-
-    pub(super) fn open_with(
-        &mut self,
-        scenario: Scenario,
-        mutant: Mutant,
-        interventions: Vec<Timed>,
-    ) -> bool {
         let wanted = load::wanted_trace(&scenario);
         let trace = self.trace.as_ref().filter(|_| wanted.is_some());
         match Lab::with_mutant(scenario.clone(), trace, COPIES, mutant) {
             Ok(lab) => {
-                self.show(lab.with_interventions(interventions), mutant);
+                self.show(lab, mutant);
                 return true;
             }
             Err(ScenarioError::Load(
@@ -368,11 +373,14 @@ impl Engine {
     }
 }
 
-/// The interventions of a link, or `None` if they are damaged.
-fn interventions_of(link: &Link) -> Option<Vec<Timed>> {
-    link.interventions
-        .as_deref()
-        .map_or(Some(Vec::new()), linked_interventions::read)
+/// The scenario of a link with all of its actions, or what is wrong with the link.
+fn read_link(link: &Link) -> Result<Opened, String> {
+    let mut opened = Opened::from_fragment(&link.scenario).map_err(|error| error.to_string())?;
+    if let Some(text) = &link.old_actions {
+        opened.scenario = migrations::with_actions(opened.scenario, text)
+            .ok_or("The part after “do=” is damaged")?;
+    }
+    Ok(opened)
 }
 
 /// The rule that the nodes of a link's run break.
@@ -431,7 +439,7 @@ mod tests {
             speed: None,
             rule: Some("vote_is_durable".into()),
             load: None,
-            interventions: None,
+            old_actions: None,
         })
     }
 

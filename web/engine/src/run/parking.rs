@@ -72,7 +72,7 @@ impl Engine {
     /// Injected bugs are opened from their list, and the default run belongs to no subject.
     pub(super) fn is_worth_keeping(&self) -> bool {
         let lab = self.driver.lab();
-        let is_untouched = lab.scenario().actions.is_empty() && lab.interventions().is_empty();
+        let is_untouched = lab.scenario().actions.is_empty();
         let is_default = Some(self.run.slug) == self.run.presets.first().map(|(slug, _)| *slug);
         self.run.broken.is_none() && !(is_default && is_untouched)
     }

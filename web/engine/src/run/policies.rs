@@ -5,15 +5,13 @@
 
 use quorate::Micros;
 use quorate::autoscale::{Policy, Strategy};
-use quorate_sim::intervention::{FleetSample, Timed, Totals, load_at};
-use quorate_sim::{DecisionView, Recording, Scenario, World};
+use quorate_sim::{DecisionView, FleetSample, Recording, Scenario, Totals, World, load_at};
 use quorate_traces::LoadCurve;
 
 use super::Engine;
 use super::driver::Mode;
 use super::tuning::tuning_of;
 use super::waits::{cooldown_until, next_check, value_at, wait_at};
-use crate::builder::COUNTS_REQUESTS;
 use crate::notice::Notice;
 use crate::protocol::Cadence;
 use crate::protocol::stage::{FleetNote, POLICIES, Score};
@@ -38,7 +36,6 @@ pub(super) struct Rivals {
 #[derive(Debug)]
 struct Rival {
     world: World,
-    interventions: Vec<Timed>,
     /// The name of the run's injected bug.
     bug: Option<String>,
     /// The totals at each whole second from zero, so that a rewind needs no simulation.
@@ -57,15 +54,12 @@ impl Rival {
     }
 
     /// Whether what it has simulated so far is also the beginning of this run.
-    fn begins(&self, scenario: &Scenario, interventions: &[Timed]) -> bool {
-        let now = self.world.now();
-        let past = |mut scenario: Scenario, interventions: &[Timed]| {
-            scenario.actions.retain(|it| it.at <= now);
-            let done = interventions.partition_point(|(at, _)| *at <= now);
-            (scenario, interventions[..done].to_vec())
+    fn begins(&self, scenario: &Scenario) -> bool {
+        let past = |mut scenario: Scenario| {
+            scenario.actions.retain(|it| it.at <= self.world.now());
+            scenario
         };
-        past(self.world.edited_scenario(), &self.interventions)
-            == past(scenario.clone(), interventions)
+        past(self.world.edited_scenario()) == past(scenario.clone())
     }
 }
 
@@ -157,8 +151,7 @@ impl Engine {
                 autoscale,
                 ..lab.scenario().clone()
             };
-            let is_usable =
-                |it: &Rival| it.bug == self.run.broken && it.begins(&scenario, lab.interventions());
+            let is_usable = |it: &Rival| it.bug == self.run.broken && it.begins(&scenario);
             let mut rival = match before.iter().position(is_usable) {
                 Some(index) => before.swap_remove(index),
                 None => Rival {
@@ -169,16 +162,12 @@ impl Engine {
                         self.mutant,
                     )
                     .ok()?,
-                    interventions: Vec::new(),
                     bug: self.run.broken.clone(),
                     totals: vec![Totals::default()],
                 },
             };
             rival.world.keep_operations(0);
-            rival
-                .world
-                .adopt_actions(&lab.scenario().actions, lab.interventions());
-            rival.interventions = lab.interventions().to_vec();
+            rival.world.adopt_actions(&lab.scenario().actions);
             Some(rival)
         };
         let mut kinds = POLICIES.map(|(kind, ..)| kind).to_vec();
@@ -215,7 +204,7 @@ impl Engine {
         let curve = LoadCurve::build(&lab.scenario().load, self.shown_trace.clone());
         let rate_at = |at| {
             load_at(
-                lab.interventions(),
+                &lab.scenario().actions,
                 at,
                 curve.as_ref().map_or(0, |it| it.rate_at(at)),
             )
@@ -236,7 +225,6 @@ impl Engine {
             policy: kind_of(lab.world()),
             cooldown_until: cooldown_until(lab, evaluations),
             next_check: next_check(lab, lab.now() + Micros(1)),
-            counts_requests: lab.scenario().version >= COUNTS_REQUESTS,
             span: Micros::from_secs(story.unwrap_or(span)),
             waits: sample(now, stride, &wait_at),
             load: sample(now, stride, &rate_at),

@@ -37,7 +37,7 @@ impl Engine {
             .or_else(|| Some(presets::find(self.run.slug)?.scenario))
             .unwrap_or_else(|| cluster(self.subject, self.run.fleet.most.clamp(3, 50)));
         let mut actions = lab.scenario().actions.iter();
-        !lab.interventions().is_empty() || actions.any(|it| !script.actions.contains(it))
+        actions.any(|it| !script.actions.contains(it))
     }
 }
 
@@ -76,7 +76,7 @@ fn fixed(mut scenario: Scenario, nodes: u32, actions: &[Action]) -> Scenario {
     scenario.autoscale = eager.expect("the interval is not zero");
     for (action, step) in actions.iter().cloned().zip(1..) {
         let at = OPENING + Micros::from_millis(250 * step);
-        scenario.actions.push(TimedAction { at, action });
+        scenario.actions.push(TimedAction::new(at, action));
     }
     scenario
 }

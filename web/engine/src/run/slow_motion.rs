@@ -19,14 +19,16 @@ const BURST: usize = 10;
 /// Whether this run may slow down at present.
 pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
     let scenario = lab.scenario();
+    // Timers and loads send no messages.
+    let actions = || {
+        let all = scenario.actions.iter();
+        all.filter(|it| !it.action.sets_timer() && !it.action.changes_load())
+    };
     let has_acted = || {
-        let past = scenario.actions.iter().rfind(|it| it.at <= lab.now());
+        let past = actions().rfind(|it| it.at <= lab.now());
         past.is_some_and(|it| lab.now().since(it.at) < AFTER_AN_ACTION)
     };
-    let nearby = scenario
-        .actions
-        .iter()
-        .filter(|it| it.at.0.abs_diff(lab.now().0) < Micros::from_secs(1).0);
+    let nearby = actions().filter(|it| it.at.0.abs_diff(lab.now().0) < Micros::from_secs(1).0);
     speed.simulated(Micros::from_secs(1)) < HURRY
         && nearby.count() <= BURST
         && match subject {
@@ -34,10 +36,7 @@ pub(super) fn applies(lab: &Lab, subject: Subject, speed: Speed) -> bool {
                 scenario.workload.set_operations_per_second_milli == 0 || has_acted()
             }
             Subject::Elections => {
-                let has_fault = scenario
-                    .actions
-                    .first()
-                    .is_some_and(|it| it.at <= lab.now());
+                let has_fault = actions().next().is_some_and(|it| it.at <= lab.now());
                 lab.world().latest_write().is_some() || has_fault && speed < Speed::REAL_TIME
             }
             Subject::Scaling => false,

@@ -5,7 +5,6 @@
 use quorate::raft::Role;
 use quorate::{Micros, NodeId};
 use quorate_engine::protocol::dashboard::{Address, Condition, Rank, View};
-use quorate_sim::intervention::Intervention;
 use quorate_sim::{Focus, Lab, NodeView, ProcessState, Scenario, Snapshot};
 
 use crate::visit::{headline, summary};
@@ -90,17 +89,7 @@ pub(crate) fn check(address: &Address, views: &[View]) {
 
 fn open(address: &Address) -> Lab {
     let scenario = Scenario::from_fragment(&address.scenario).expect("the link is valid");
-    let changes = address.interventions.iter().flat_map(|it| it.split(','));
-    let read = |change: &str| {
-        let (at, rate) = change.split_once(".load.")?;
-        Some((
-            Micros(at.parse().ok()?),
-            Intervention::SetLoad(rate.parse().ok()?),
-        ))
-    };
-    let changes = changes.map(|it| read(it).expect("it changes the load"));
-    let lab = Lab::within(scenario, None, 0).expect("it needs no file");
-    lab.with_interventions(changes.collect())
+    Lab::within(scenario, None, 0).expect("it needs no file")
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {

@@ -60,9 +60,6 @@ pub(super) fn Fleet() -> impl IntoView {
                 {move || (!is_race.get()).then(|| (policies::policies(state), nodes::nodes(state)))}
             </section>
             {move || is_race.get().then(|| race::view(state, plot))}
-            <p class="sub caveat" hidden=move || state.notes.read().stage.fleet.counts_requests>
-                "This scenario has an older version, in which Knative sees only CPU. A real Knative counts requests."
-            </p>
             {move || if has_logs.get() { logs::table(state) } else { decision::card(state) }}
             {move || (!is_race.get() && !has_logs.get()).then(|| chart::chart(state, plot))}
         </div>

@@ -2,7 +2,7 @@
 
 use quorate::NodeId;
 use quorate::raft::{EntryKind, Role};
-use quorate_sim::intervention::letter;
+use quorate_sim::writes::letter;
 use quorate_sim::{CellView, LogRow, LogView, Safety, Snapshot};
 
 use crate::canvas::GlyphKind;

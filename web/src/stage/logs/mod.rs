@@ -7,7 +7,7 @@ use leptos::html::Section;
 use leptos::prelude::*;
 use quorate::NodeId;
 use quorate_sim::Focus;
-use quorate_sim::intervention::letter;
+use quorate_sim::writes::letter;
 
 use crate::arrows::move_focus;
 use crate::canvas::{Glyph, GlyphKind};

@@ -162,7 +162,7 @@ fn elements(
 
 fn dot(dot: Dot) -> AnyView {
     let title = format!("Added by edit number {} of {}", dot.counter, dot.replica);
-    view! { <code class=colour(dot.replica.node) title=title>{format::dot(dot)}</code> }.into_any()
+    view! { <code class=colour(dot.replica.node) title=title>{dot.to_string()}</code> }.into_any()
 }
 
 /// Adds up the sessions of each node, so that those of one node do not crowd out the other nodes.
@@ -170,7 +170,7 @@ fn edits_by_node(version: impl Iterator<Item = (ReplicaId, u64)>) -> Vec<(NodeId
     let entry = |sessions: &[(ReplicaId, u64)]| {
         let (node, edits) = (sessions[0].0.node, sessions.iter().map(|it| it.1).sum());
         match sessions {
-            [(only, _)] if only.incarnation < 1_000 => (node, format::seen(only, edits)),
+            [(only, _)] => (node, format::seen(only, edits)),
             _ => (node, format!("{edits} of {node}")),
         }
     };
@@ -266,17 +266,15 @@ fn metadata(state: LabState, node: NodeId, details: Memo<Option<ReplicaNote>>) -
 
 #[cfg(test)]
 mod tests {
-    use super::{Dot, NodeId, ReplicaId, edits_by_node, format};
+    use super::{NodeId, ReplicaId, edits_by_node};
 
     #[test]
     fn sessions_take_little_room_on_a_card() {
         let [first, second] = [1, 2].map(|node| ReplicaId::first(NodeId(node)));
         let session = ReplicaId {
-            incarnation: 552_026_095_995_319,
+            incarnation: 1,
             ..first
         };
-        assert_eq!(format::dot(Dot::new(first, 4)), "n1·4");
-        assert_eq!(format::dot(Dot::new(session, 4)), "n1~552·4");
         let version = [(first, 2), (session, 4), (second, 1)];
         assert_eq!(
             edits_by_node(version.into_iter()),

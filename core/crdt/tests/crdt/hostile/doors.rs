@@ -1,5 +1,4 @@
 //! The door of a replica: changed messages, and a configuration that makes no sense.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -148,7 +147,7 @@ fn sweep(table: &Arc<Table>) {
         let mut random = Random::new(seed);
         let mut source = Store::member(id(2), Arc::clone(table));
         let store = Store::member(id(1), Arc::clone(table));
-        let mut replica = Replica::new(config(&mut random), store, Micros::MAX);
+        let mut replica = Replica::restart(config(&mut random), store, Micros::MAX, [0; 8]);
         for step in 0..25 {
             // An element of a set in a keyspace, so that some of what is sent is of the right type.
             let path = Path::of(["e", "S", ["x", "y"][random.index(2)]]);

@@ -2,7 +2,6 @@
 //!
 //! Its owner reads the row back and counts on from there. A row that another replica put there, or
 //! took away, would be the owner's count from then on.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use quorate::crdt::keyspace::{KeyKind, Keyspace, Registry, value_path};
 use quorate::crdt::{
@@ -100,7 +99,7 @@ fn a_row_in_a_keyspace_is_its_owners() {
             registry: registry(),
             ..ReplicaConfig::default()
         };
-        let mut replica = Replica::new(config, owner.clone(), Micros::ZERO);
+        let mut replica = Replica::simulated(config, owner.clone(), Micros::ZERO, None);
         let delta = forger.delta_since(owner.context()).unwrap();
         for message in [
             SyncMessage::Delta(delta),

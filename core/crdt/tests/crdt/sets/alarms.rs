@@ -1,5 +1,4 @@
 //! What a replica says when no message will mend it.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -18,7 +17,7 @@ fn id(node: u64) -> ReplicaId {
 
 fn member(node: u64, table: &Table) -> Replica {
     let store = Store::member(id(node), Arc::new(table.clone()));
-    Replica::new(config(), store, Micros::ZERO)
+    Replica::simulated(config(), store, Micros::ZERO, None)
 }
 
 fn receive(
@@ -144,7 +143,7 @@ fn refused(expiry: Expiry, asker: u64) -> (Replica, SyncMessage) {
         fanout: 9,
         ..config()
     };
-    let mut asker = Replica::new(asks_all, store, Micros::ZERO);
+    let mut asker = Replica::simulated(asks_all, store, Micros::ZERO, None);
     let from = asker.id().node.0;
     let mut answer = None;
     for _ in 0..40 {
@@ -197,12 +196,12 @@ fn a_replica_that_cannot_return_is_told_and_does_not_fill_the_log() {
 /// A newcomer asks a replica that has no list of members.
 #[test]
 fn a_newcomer_is_told_that_there_is_no_list_to_be_on() {
-    let mut alone = Replica::new(config(), Store::new(id(1)), Micros::ZERO);
+    let mut alone = Replica::simulated(config(), Store::new(id(1)), Micros::ZERO, None);
     let contacts = ReplicaConfig {
         contacts: vec![id(1)],
         ..config()
     };
-    let mut newcomer = Replica::new(contacts, Store::newcomer(id(2)), Micros::ZERO);
+    let mut newcomer = Replica::simulated(contacts, Store::newcomer(id(2)), Micros::ZERO, None);
     let message = request(&mut newcomer);
     let effects = receive(&mut alone, 2, message).unwrap();
     assert!(effects.propose.is_empty());
@@ -218,7 +217,7 @@ fn a_replica_without_an_answer_says_so_ever_less_often() {
         contacts: vec![id(1)],
         ..config()
     };
-    let mut newcomer = Replica::new(contacts, Store::newcomer(id(2)), Micros::ZERO);
+    let mut newcomer = Replica::simulated(contacts, Store::newcomer(id(2)), Micros::ZERO, None);
     let mut said = Vec::new();
     for round in 1..=600 {
         let now = newcomer.next_deadline();

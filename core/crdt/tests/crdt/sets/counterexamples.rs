@@ -2,7 +2,6 @@
 //!
 //! Random search misses some of them, so they are written down. `A1` is the first event of A;
 //! `e` and `f` are elements.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -191,7 +190,7 @@ pub fn ce09_a_lost_event_was_never_exposed() {
     let table = Arc::new(Table::initial([id('A'), id('B')]));
     let start = |letter| {
         let store = Store::member(id(letter), Arc::clone(&table));
-        Replica::new(config(), store, NOW)
+        Replica::simulated(config(), store, NOW, None)
     };
     let (mut a, mut b) = (start('A'), start('B'));
     let effects = a.step(NOW, add("e")).unwrap();

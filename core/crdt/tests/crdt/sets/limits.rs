@@ -1,5 +1,4 @@
 //! What a replica keeps to: its budget of metadata, and a clock above all that it has seen.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -23,7 +22,7 @@ fn config() -> ReplicaConfig {
 }
 
 fn replica(node: u64, config: ReplicaConfig) -> Replica {
-    Replica::new(config, Store::new(id(node)), Micros::ZERO)
+    Replica::restart(config, Store::new(id(node)), Micros::ZERO, [0; 8])
 }
 
 fn change(key: &str, operation: Operation) -> Input {
@@ -60,7 +59,7 @@ fn has_the_last_word(mut replica: Replica) {
     let effects = third.step(before, write("answer", "before")).unwrap();
     let mut both = replica.store().clone();
     both.redo(effects.event.as_ref().unwrap()).unwrap();
-    let both = Replica::new(config(), both, LATE);
+    let both = Replica::restart(config(), both, LATE, [0; 8]);
     assert_eq!(shows(&both, "answer").as_deref(), Some("ours"));
 }
 
@@ -106,9 +105,9 @@ fn a_write_stands_above_all_that_came_in_a_full_state() {
 #[test]
 fn a_newcomer_writes_above_the_state_that_it_was_given() {
     let member = Store::member(id(2), Arc::new(Table::initial([id(2)])));
-    let mut member = Replica::new(config(), member, Micros::ZERO);
+    let mut member = Replica::restart(config(), member, Micros::ZERO, [0; 8]);
     member.step(LATE, write("question", "theirs")).unwrap();
-    let mut newcomer = Replica::new(config(), Store::newcomer(id(1)), Micros::ZERO);
+    let mut newcomer = Replica::restart(config(), Store::newcomer(id(1)), Micros::ZERO, [0; 8]);
     let (index, entry) = (Epoch(1), newcomer.store().readmission());
     member.step(LATE, Input::Enter { index, entry }).unwrap();
     let table = Arc::clone(member.store().table());

@@ -1,5 +1,4 @@
 //! The door: order of persists and messages, strangers, and gaps.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -20,7 +19,7 @@ fn member(replica: ReplicaId) -> Store {
 }
 
 fn replica(node: u64) -> Replica {
-    Replica::new(config(), member(id(node)), Micros::ZERO)
+    Replica::restart(config(), member(id(node)), Micros::ZERO, [0; 8])
 }
 
 fn forged(sender: ReplicaId) -> Delta {
@@ -142,7 +141,7 @@ fn a_gap_is_answered_with_what_is_here() {
 fn too_many_tombstones_are_pruned_after_a_merge() {
     let mut short = config();
     short.prune.max_tombstones = 2;
-    let mut b = Replica::new(short, member(id(2)), Micros::ZERO);
+    let mut b = Replica::restart(short, member(id(2)), Micros::ZERO, [0; 8]);
     let mut source = member(id(1));
     for name in ["a", "b", "c", "d"] {
         source

@@ -2,7 +2,6 @@
 //!
 //! What it makes under that id would share its names with events that others hold. It learns so from
 //! a message that counts events of its own that it never made, and that message need not come twice.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use quorate::crdt::{
     ApplyError, Change, Input, Replica, ReplicaError, ReplicaId, Store, StoreError, SyncMessage,
@@ -56,7 +55,7 @@ fn the_image_says_that_the_id_is_used_up() {
 #[test]
 fn a_replica_has_its_host_write_down_that_the_id_is_used_up() {
     let mut image = Store::new(id(1));
-    let mut replica = Replica::new(config(), image.clone(), Micros::ZERO);
+    let mut replica = Replica::simulated(config(), image.clone(), Micros::ZERO, None);
     let delta = witness().delta_since(&VersionVector::new()).unwrap();
     let message = || Input::Receive {
         from: id(2),
@@ -87,7 +86,7 @@ fn a_replica_has_its_host_write_down_that_the_id_is_used_up() {
     assert!(is_used_up(&mut image));
     assert_eq!(&image, replica.store());
 
-    let mut restarted = Replica::new(config(), image, Micros::ZERO);
+    let mut restarted = Replica::simulated(config(), image, Micros::ZERO, None);
     let refused = restarted.step(Micros(5), add("f"));
     assert!(refused.is_err());
     let effects = restarted.step(Micros(6), Input::Tick).unwrap();

@@ -1,5 +1,4 @@
 //! Bytes and counted steps, over seeded rates, latencies, losses and cluster sizes.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -99,25 +98,6 @@ fn loss_costs_a_few_copies() {
     }
 }
 
-#[test]
-fn a_peer_of_version_0_3_gets_few_copies_and_catches_up_after_a_pruning() {
-    for seed in 0..scaled(40) {
-        let mut cluster = cluster(seed, 2);
-        cluster.nodes[1].replay_version_0_3();
-        cluster.network.latency = Micros::from_millis(cluster.pick(&LATENCIES_MS[..4]));
-        let events = load(&mut cluster, 1);
-        assert!(events <= WRITES * 2, "{events} events");
-        miss_a_pruning(&mut cluster, 10);
-        cluster.write(1, untag(1));
-        cluster.converge();
-        assert!(
-            cluster.sent_to(1).events >= WRITES - 11,
-            "it cannot read a partial state"
-        );
-        assert_eq!(cluster.nodes[0].store().live_len(), WRITES - 11);
-    }
-}
-
 /// The second node is down while tags are removed and their tombstones are pruned.
 fn miss_a_pruning(cluster: &mut Replicas, removals: usize) {
     cluster.down = Some(1);
@@ -163,9 +143,12 @@ fn admitting_a_node_takes_one_copy() {
             contacts: (0..3).map(id).collect(),
             ..ReplicaConfig::default()
         };
-        cluster
-            .nodes
-            .push(Replica::new(config, Store::newcomer(id(3)), cluster.now));
+        cluster.nodes.push(Replica::restart(
+            config,
+            Store::newcomer(id(3)),
+            cluster.now,
+            [0; 8],
+        ));
         for node in 0..3 {
             let entry = Entry::Readmit {
                 replica: id(3),
@@ -358,17 +341,6 @@ fn a_wrong_time_raises_an_alarm_and_does_not_spread_to_other_writes() {
 }
 
 #[test]
-fn a_member_that_cannot_merge_sessions_raises_an_alarm() {
-    let mut cluster = cluster(1, 2);
-    cluster.nodes[1].replay_version_0_3();
-    wipe(&mut cluster, 0);
-    cluster.run(5);
-    assert_eq!(cluster.alarms, []);
-    cluster.fill(1);
-    assert!(matches!(cluster.alarms[..], [Alarm::OutdatedPeer { peer, .. }, ..] if peer == id(1)));
-}
-
-#[test]
 fn a_node_returns_to_single_copies_while_several_others_keep_writing() {
     for seed in 0..scaled(20) {
         let mut cluster = Replicas::new(seed, 3, ReplicaConfig::default());
@@ -394,10 +366,11 @@ fn a_node_returns_to_single_copies_while_several_others_keep_writing() {
 fn a_sender_that_stays_in_an_old_epoch_does_not_hold_up_a_transfer() {
     let mut cluster = cluster(0, 3);
     let sender = begin_transfer(&mut cluster);
-    cluster.nodes.push(Replica::new(
+    cluster.nodes.push(Replica::restart(
         ReplicaConfig::default(),
         Store::newcomer(id(3)),
         cluster.now,
+        [0; 8],
     ));
     for node in [1, 2 - sender] {
         let entry = Entry::Readmit {

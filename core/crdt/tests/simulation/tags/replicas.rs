@@ -1,5 +1,4 @@
 //! Members of one table, with meters on their links.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -41,10 +40,11 @@ impl Replicas {
         let config = ReplicaConfig { seed, ..config };
         let table = Arc::new(Table::initial((0..count).map(id)));
         let start = |node| {
-            Replica::new(
+            Replica::restart(
                 config.clone(),
                 Store::member(id(node), Arc::clone(&table)),
                 START,
+                [0; 8],
             )
         };
         Self {

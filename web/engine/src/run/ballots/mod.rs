@@ -13,8 +13,8 @@ mod text;
 use std::sync::Arc;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::Lab;
 use quorate_sim::watch::Cluster;
+use quorate_sim::{Action, Lab};
 
 pub(super) use recorder::Recorder;
 
@@ -156,8 +156,10 @@ pub(super) fn latest_appends(lab: &Lab) -> Vec<Arrow> {
 
 /// Whether something that happened at this time is recent, and no action has come after it.
 fn is_on_stage(lab: &Lab, at: Micros) -> bool {
-    let mut actions = lab.scenario().actions.iter();
-    lab.now().since(at) < ON_STAGE && !actions.any(|it| it.at > at && it.at <= lab.now())
+    let is_minor =
+        |it: &Action| it.sets_timer() || it.changes_load() || matches!(it, Action::Write { .. });
+    let mut past = lab.world().past_actions().iter();
+    lab.now().since(at) < ON_STAGE && past.all(|(time, action)| *time <= at || is_minor(action))
 }
 
 fn meter(ballot: &Ballot) -> Meter {

@@ -5,8 +5,8 @@ use std::cmp::Ordering;
 use quorate::NodeId;
 use quorate::raft::VoteDecision;
 use quorate::raft::quorum::majority as majority_of;
-use quorate_sim::intervention::letter;
 use quorate_sim::watch::Obstacle;
+use quorate_sim::writes::letter;
 
 use super::ballot::{Ballot, Choice, Ending, Fate, Trigger, Vote};
 use crate::format;

@@ -2,13 +2,11 @@
 
 use quorate::NodeId;
 use quorate_sim::Action;
-use quorate_sim::intervention::Intervention;
 
 use super::facts::Facts;
 use super::node::Node;
 use crate::protocol::dashboard::{Button, Control, Element, Item, Purpose};
 use crate::run::gestures::isolating;
-use crate::run::stories::Change;
 
 /// The two loads of the button, in requests per second. They are those of the tour.
 const LOW_LOAD: u32 = 140;
@@ -40,11 +38,11 @@ pub(super) fn is_possible(facts: &Facts, control: Control) -> bool {
     }
 }
 
-pub(super) fn change(facts: &Facts, control: Control) -> Change {
+pub(super) fn change(facts: &Facts, control: Control) -> Action {
     let cut_off = |condition: &dyn Fn(&Node) -> bool| {
         isolating(facts.nodes.iter().map(|it| it.id), facts.ids(condition))
     };
-    Change::Action(match control {
+    match control {
         Control::Add { node, element } => Action::Add {
             node,
             element: element.name().into(),
@@ -57,8 +55,10 @@ pub(super) fn change(facts: &Facts, control: Control) -> Change {
         Control::Reconnect(node) => cut_off(&|it| it.is_cut_off && it.id != node),
         Control::Crash(node) => Action::Crash { node },
         Control::Restart(node) => Action::Restart { node },
-        Control::SetLoad(rate) => return Change::Intervention(Intervention::SetLoad(rate)),
-    })
+        Control::SetLoad(requests_per_second) => Action::SetLoad {
+            requests_per_second,
+        },
+    }
 }
 
 /// What a click on a node's name does.

@@ -70,8 +70,10 @@ impl Facts {
             None => ballots::open(lab).rfind(|it| !cut_off.contains(&it.candidate)),
         };
         let mut scaling = snapshot.scaling;
+        let mut past = lab.world().past_actions().iter();
+        let is_load_set = past.any(|(_, action)| action.changes_load());
         let rate_milli = match scaling.points.last() {
-            Some(point) if lab.interventions().is_empty() => point.rate_milli,
+            Some(point) if !is_load_set => point.rate_milli,
             _ => scaling.rate_milli,
         };
         let (cpu_up, cpu_down) = scaling.cpu_thresholds.expect("the tour has thresholds");

@@ -18,11 +18,9 @@ mod tombstones;
 mod traffic;
 
 use quorate::{Micros, NodeId};
-use quorate_sim::intervention::Intervention;
-use quorate_sim::{Lab, Scenario};
+use quorate_sim::{Action, Lab, Scenario};
 
-use super::stories::Change;
-use super::{ballots, linked_interventions};
+use super::ballots;
 use crate::protocol::dashboard::{Address, Control, Frame, Purpose, Request, View};
 
 use facts::Facts;
@@ -177,19 +175,16 @@ impl Run {
     /// Ends the tour's script, and keeps the load where it is.
     fn take_over(&mut self) {
         self.lab.drop_later_actions();
-        self.apply(Change::Intervention(Intervention::SetLoad(
-            self.facts.demand,
-        )));
+        self.apply(Action::SetLoad {
+            requests_per_second: self.facts.demand,
+        });
         // The simulator logs this as a change of the load, which it is not.
         self.log.skip(&self.lab);
     }
 
     /// The simulator refuses a change only in the last instant of the run.
-    fn apply(&mut self, change: Change) -> bool {
-        let result = match change {
-            Change::Action(action) => self.lab.act(action),
-            Change::Intervention(intervention) => self.lab.intervene(intervention),
-        };
+    fn apply(&mut self, action: Action) -> bool {
+        let result = self.lab.act(action);
         // A link names a time, so it also plays the other events of this instant.
         self.lab.advance(self.lab.now(), u64::MAX);
         result.is_ok()
@@ -217,7 +212,6 @@ impl Run {
     fn address(&self) -> Address {
         Address {
             scenario: self.lab.scenario().to_fragment(),
-            interventions: linked_interventions::write(self.lab.interventions()),
         }
     }
 }

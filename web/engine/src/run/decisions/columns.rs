@@ -13,7 +13,6 @@ use quorate_sim::{DecisionOutcome, ScalingDecision, Scenario};
 
 use super::nodes;
 use super::reading::Reading;
-use crate::builder::COUNTS_REQUESTS;
 use crate::format::{self, sentence};
 use crate::protocol::scaling::{Columns, Gauge};
 use crate::tombstone::names;
@@ -184,11 +183,6 @@ fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> O
             format!("Mean of {}", seconds(settings.stable_window)),
         )
     };
-    let name = if scenario.version >= COUNTS_REQUESTS {
-        "Requests"
-    } else {
-        "Served"
-    };
     let rate = load
         .unsigned_abs()
         .saturating_mul(scenario.service.capacity_per_node.into());
@@ -199,7 +193,7 @@ fn knative(record: &KpaRecord, settings: &KpaSettings, scenario: &Scenario) -> O
         / 100;
     Some(Columns {
         gauge: Some(open_gauge(
-            name,
+            "Requests",
             format!("{}/s", format::exact_rate(rate)),
             load,
             comfortable,

@@ -11,7 +11,6 @@
 
 use quorate::Micros;
 use quorate::autoscale::Policy;
-use quorate_sim::intervention::Intervention;
 use quorate_sim::{Action, ActionError, Focus, Lab, Progress, Snapshot};
 
 use super::ballots::Recorder;
@@ -288,12 +287,6 @@ impl Driver {
         self.lab.act(action)?;
         self.unseen = true;
         Ok(())
-    }
-
-    /// Intervenes now. A refused intervention changes nothing.
-    pub(super) fn intervene(&mut self, intervention: Intervention) -> Result<(), ActionError> {
-        self.unseen = true;
-        self.lab.intervene(intervention)
     }
 
     /// Takes charge of another run of the same scenario, and gives back this one.

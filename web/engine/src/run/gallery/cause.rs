@@ -258,11 +258,10 @@ pub(super) mod tests {
         let mut scenario = card.scenario(card.seed);
         let before = cause_in(scenario.clone());
         let delay = Micros::from_millis(100);
-        let is_lost_write = |action: &Action| matches!(action, Action::Put { value: 2, .. });
         let write = scenario
             .actions
             .iter_mut()
-            .find(|it| is_lost_write(&it.action))
+            .find(|it| matches!(it.action, Action::Put { value: 2, .. }))
             .unwrap();
         write.at = write.at + delay;
         assert_eq!(cause_in(scenario).at, before.at + delay);
@@ -275,10 +274,7 @@ pub(super) mod tests {
         // An early crash hides the later commits from the sign.
         let node = NodeId(3);
         let early = [(10, Action::Crash { node }), (20, Action::Restart { node })];
-        let timed = |(ms, action)| quorate_sim::TimedAction {
-            at: Micros::from_millis(ms),
-            action,
-        };
+        let timed = |(ms, action)| quorate_sim::TimedAction::new(Micros::from_millis(ms), action);
         scenario.actions.splice(..0, early.map(timed));
         let cause = cause_in(scenario);
         assert!(

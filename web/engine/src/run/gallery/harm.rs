@@ -152,9 +152,7 @@ impl Harm {
 
 /// The actions so far, oldest first.
 fn actions(lab: &Lab) -> impl DoubleEndedIterator<Item = &Action> {
-    let all = &lab.scenario().actions;
-    let done = &all[..all.partition_point(|timed| timed.at <= lab.now())];
-    done.iter().map(|timed| &timed.action)
+    lab.world().past_actions().iter().map(|(_, action)| action)
 }
 
 /// Whether every node runs, is connected and has seen the same updates. No later message can change a set then.

@@ -115,7 +115,7 @@ mod tests {
             speed: Some(Speed::REAL_TIME),
             rule: engine.run.broken.clone(),
             load: None,
-            interventions: None,
+            old_actions: None,
         };
         let request = Request::Open(RunSource::Link(link));
         assert_eq!(settle(&mut Engine::default(), request), first);

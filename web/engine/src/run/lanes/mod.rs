@@ -161,10 +161,10 @@ fn edit(change: &Change<'_>) -> Option<Kind> {
     Some(if event.payload.is_some() {
         Kind::Add(Edit {
             element,
-            adds: format::dot(event.dot),
+            adds: event.dot.to_string(),
         })
     } else {
-        let adds: Vec<_> = event.removes.iter().copied().map(format::dot).collect();
+        let adds: Vec<_> = event.removes.iter().map(ToString::to_string).collect();
         Kind::Remove(Edit {
             element,
             adds: adds.join(" "),
@@ -175,7 +175,7 @@ fn edit(change: &Change<'_>) -> Option<Kind> {
 fn merge(change: &Change<'_>) -> Option<Kind> {
     let ((from, sent), label) = (change.sender?, change.merged()?);
     let label = match only_add(change) {
-        Some(add) => format!("{label} {}", format::dot(add)),
+        Some(add) => format!("{label} {add}"),
         None => label,
     };
     Some(Kind::Merge(Transfer { from, sent, label }))

@@ -29,7 +29,7 @@ pub(super) fn view(merge: &Merge, classic: Option<&[TombstoneOrSet; 3]>, end: Mi
         title: format!("on {} at {}", merge.node, format::moment(merge.at, end)),
         node: merge.node,
         from: merge.from,
-        adds: adds.iter().map(|(_, dot)| format::dot(*dot)).collect(),
+        adds: adds.iter().map(|(_, dot)| dot.to_string()).collect(),
         deciding,
         omitted: merge.affected - merge.outcomes.iter().filter(has_column).count(),
         ours: MergeTable {
@@ -150,24 +150,21 @@ fn is_dropped(merge: &Merge, add: Add<'_>) -> bool {
 /// The fact that decided an outcome, and what follows from it.
 pub(super) fn explain(merge: &Merge, outcome: &Outcome) -> (String, String) {
     let (Merge { node, from, .. }, Outcome { element, add, .. }) = (merge, outcome);
-    let add = format::dot(*add);
+    let add = add.to_string();
     match outcome.rule {
         Rule::AddWins { removal, removed } => (
             format!(
                 "{}'s removal had not seen the add {add}.",
                 removal.replica.node
             ),
-            format!(
-                "It cancels only {}, so {element} survives.",
-                format::dot(removed)
-            ),
+            format!("It cancels only {removed}, so {element} survives."),
         ),
         Rule::StaysRemoved => (
             format!("{node} knows that the add {add} was removed."),
             format!("{from} still holds it, but {element} stays removed."),
         ),
         Rule::BothAdded { other } => (
-            format!("The adds {add} and {} were concurrent.", format::dot(other)),
+            format!("The adds {add} and {other} were concurrent."),
             format!("So {node} keeps both, and has {element} once."),
         ),
         Rule::Removed {

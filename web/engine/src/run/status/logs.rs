@@ -2,7 +2,7 @@
 
 use quorate::NodeId;
 use quorate_sim::Snapshot;
-use quorate_sim::intervention::{Write, letter};
+use quorate_sim::writes::{Write, letter};
 
 use crate::tombstone::names;
 

@@ -82,9 +82,11 @@ fn event(lab: &Lab, mark: &Mark) -> String {
     {
         return format!("“{}” is violated", invariant.title());
     }
-    let action = lab.scenario().actions.iter().rfind(|it| it.at == mark.at);
-    match action.map(|it| &it.action) {
-        Some(Action::Partition { groups }) => cut_off(groups),
+    let mut past = lab.world().past_actions().iter();
+    match past.rfind(|(at, _)| *at == mark.at) {
+        Some((_, Action::Partition { groups })) if groups.iter().all(|it| !it.is_empty()) => {
+            cut_off(groups)
+        }
         _ => mark.text.clone(),
     }
 }

@@ -5,7 +5,7 @@ use quorate::autoscale::hpa::HpaRule;
 use quorate::autoscale::kpa::KpaRule;
 use quorate::autoscale::quorate::QuorateRule;
 use quorate::autoscale::{BindingRule, GuardReason, StrategyRule};
-use quorate_sim::{DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
+use quorate_sim::{Action, DecisionView, Lab, MarkKind, ProcessState, ScalingView, Snapshot};
 
 use super::{elections, event, past_marks};
 use crate::format::{self, count};
@@ -72,8 +72,12 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
             MarkKind::Action | MarkKind::Violation | MarkKind::ScaleOut | MarkKind::ScaleIn
         )
     })?;
-    let is_intervention = lab.interventions().iter().any(|(at, _)| *at == news.at);
-    if is_intervention || !matches!(news.kind, MarkKind::Action | MarkKind::Violation) {
+    let mut past = lab.world().past_actions().iter();
+    let is_harmless = past.any(|(at, action)| {
+        *at == news.at
+            && (action.changes_load() || matches!(action, Action::PruneAll | Action::Write { .. }))
+    });
+    if is_harmless || !matches!(news.kind, MarkKind::Action | MarkKind::Violation) {
         return None;
     }
     let has_elected = recent().any(|mark| mark.kind == MarkKind::Election && mark.at > news.at);

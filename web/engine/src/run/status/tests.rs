@@ -62,10 +62,7 @@ fn eventful(seed: u64) -> Scenario {
         (10, Action::Crash { node: other }),
         (12, Action::Restart { node: other }),
     ];
-    let timed = |(seconds, action)| TimedAction {
-        at: Micros::from_secs(seconds),
-        action,
-    };
+    let timed = |(seconds, action)| TimedAction::new(Micros::from_secs(seconds), action);
     scenario.actions = script.map(timed).into();
     scenario
 }

@@ -1,8 +1,7 @@
 //! The definition of a chapter, and a run's place in it.
 
 use quorate::{Micros, NodeId};
-use quorate_sim::intervention::{Intervention, Timed};
-use quorate_sim::{Action, Lab, Scenario, TimedAction};
+use quorate_sim::{Action, Lab, Scenario, Target, TimedAction};
 
 use super::script::{N1, N2, N3, N4, N5, add, partition, remove};
 use super::turns::Turn;
@@ -63,21 +62,21 @@ pub(super) enum Task {
     Campaign(NodeId),
     Add(NodeId, &'static str),
     Remove(NodeId, &'static str),
-    Intervene(Intervention),
-}
-
-/// Either kind of change that a visitor can make to a run.
-#[derive(Clone, Debug, PartialEq)]
-pub(in crate::run) enum Change {
-    Action(Action),
-    Intervention(Intervention),
+    PruneAll,
+    Write(NodeId),
+    /// Adds this many requests per second.
+    Spike(u32),
 }
 
 impl Task {
-    pub(super) fn change(self) -> Option<Change> {
-        Some(Change::Action(match self {
+    pub(super) fn action(self) -> Option<Action> {
+        Some(match self {
             Self::Watch => return None,
-            Self::Intervene(intervention) => return Some(Change::Intervention(intervention)),
+            Self::PruneAll => Action::PruneAll,
+            Self::Write(node) => Action::Write { node },
+            Self::Spike(requests_per_second) => Action::Spike {
+                requests_per_second,
+            },
             Self::TakeN3Offline => partition(&[N1, N2], &[N3]),
             Self::CutOff(minority) => {
                 let mut majority = vec![N1, N2, N3, N4, N5];
@@ -89,24 +88,16 @@ impl Task {
             Self::Crash(node) => Action::Crash { node },
             Self::Add(node, element) => add(node, element),
             Self::Remove(node, element) => remove(node, element),
-        }))
+        })
     }
 
     /// Adds the task to a run, as a reader would at a pause at this time.
-    pub(super) fn schedule(
-        self,
-        pause: Micros,
-        (scenario, interventions): &mut (Scenario, Vec<Timed>),
-    ) {
+    pub(super) fn schedule(self, pause: Micros, scenario: &mut Scenario) {
         // The events of the pause itself come first.
         let at = pause + Micros(1);
-        match self.change() {
-            Some(Change::Action(action)) => {
-                let place = scenario.actions.partition_point(|it| it.at <= at);
-                scenario.actions.insert(place, TimedAction { at, action });
-            }
-            Some(Change::Intervention(intervention)) => interventions.push((at, intervention)),
-            None => {}
+        if let Some(action) = self.action() {
+            let place = scenario.actions.partition_point(|it| it.at <= at);
+            scenario.actions.insert(place, TimedAction::new(at, action));
         }
     }
 }
@@ -124,12 +115,11 @@ impl Chapter {
     }
 
     /// The run with the actions of its first `done` steps.
-    pub(super) fn run(&self, done: usize) -> (Scenario, Vec<Timed>) {
-        let scenario = Scenario {
+    pub(super) fn run(&self, done: usize) -> Scenario {
+        let mut run = Scenario {
             name: self.slug.into(),
             ..(self.script)()
         };
-        let mut run = (scenario, Vec::new());
         for (step, (_, task, _)) in self.steps[..done].iter().enumerate() {
             task.schedule(self.time(step), &mut run);
         }
@@ -148,7 +138,7 @@ impl Chapter {
         for (done, (_, task, _)) in self.steps.iter().enumerate() {
             let (start, end) = (self.time(done), self.time(done + 1));
             let is_on_time = |at: Micros| (start..=start + LEEWAY).contains(&at);
-            let has_begun = match task.change() {
+            let has_begun = match task.action().map(Action::<Target>::from) {
                 Some(wanted) => changes
                     .next_if(|(at, it)| is_on_time(*at) && *it == wanted)
                     .is_some(),
@@ -184,21 +174,16 @@ impl Chapter {
     }
 
     /// What the visitor has added to the script, in order. `None` if the run differs from it in any other way.
-    fn changes(&self, lab: &Lab) -> Option<Vec<(Micros, Change)>> {
-        let (mut script, _) = self.run(0);
+    fn changes(&self, lab: &Lab) -> Option<Vec<(Micros, Action<Target>)>> {
+        let mut script = self.run(0);
         let mut run = lab.scenario().clone();
-        let mut changes: Vec<_> = run
+        let changes = run
             .actions
             .extract_if(.., |timed| !script.actions.contains(timed))
-            .map(|timed| (timed.at, Change::Action(timed.action)))
+            .map(|timed| (timed.at, timed.action))
             .collect();
-        for &(at, intervention) in lab.interventions() {
-            let place = changes.partition_point(|(other, _)| *other <= at);
-            changes.insert(place, (at, Change::Intervention(intervention)));
-        }
-        // A link from an earlier release has an earlier version, and a title for its name.
+        // A link from an earlier release has a title for its name.
         script.name.clone_from(&run.name);
-        script.version = run.version;
         if self.compares_policies {
             script.autoscale =
                 crate::run::policies::default_of(run.autoscale.strategy().kind(), &script)?;

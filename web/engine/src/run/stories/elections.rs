@@ -2,7 +2,6 @@
 
 use quorate::Micros;
 use quorate_sim::Scenario;
-use quorate_sim::intervention::Intervention;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{N1, N2, N4, N5, cluster};
@@ -24,7 +23,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "n1 logs entry.1",
         },
         steps: &[
-            ("Write A", Task::Intervene(Intervention::Write(N1)), Pause {
+            ("Write A", Task::Write(N1), Pause {
                 at_ms: 1_400,
                 headline: "A is committed.\nAll five nodes have it.",
                 text: "A write is *committed*, which means final, once a *majority* has stored it: 3 of the 5 nodes. \
@@ -38,7 +37,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        writes.",
                 focus: "n1 n2",
             }),
-            ("Write B on n1", Task::Intervene(Intervention::Write(N1)), Pause {
+            ("Write B on n1", Task::Write(N1), Pause {
                 at_ms: 1_440,
                 headline: "What will happen to B?\nOnly n1 and n2 have it.",
                 text: "The ring around a follower is a timer of random length. The leader resets it with regular \
@@ -137,7 +136,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                 text: "n1, n2 and n3 are 3 of the 5 nodes, so they can commit a write by themselves.",
                 focus: "n5 n4",
             }),
-            ("Write A", Task::Intervene(Intervention::Write(N1)), Pause {
+            ("Write A", Task::Write(N1), Pause {
                 at_ms: 1_400,
                 headline: "A is committed with 3 of 5 copies.\nn4 and n5 do not have it.",
                 text: "You were told that A is final. The logs of n4 and n5 are now *stale*: they lack a committed \

@@ -15,7 +15,7 @@ mod tombstones;
 mod turns;
 
 use quorate::Micros;
-use quorate_sim::{Mutant, Scenario};
+use quorate_sim::{Action, Mutant, Scenario};
 
 use super::Engine;
 use super::driver::{Hold, Mode};
@@ -25,7 +25,6 @@ use crate::protocol::stories::{Listing, Phase, StoryView};
 use crate::speed::Speed;
 use crate::subject::Subject;
 
-pub(super) use chapter::Change;
 use chapter::Chapter;
 use turns::{Solution, Turn};
 
@@ -107,7 +106,7 @@ impl Engine {
                 (chapter.run(done), chapter.speed_stop, done)
             }
         };
-        if self.open_with(run.0, Mutant::NONE, run.1) {
+        if self.open(run, Mutant::NONE) {
             self.driver.set_speed(Speed::at(speed_stop));
             self.driver.seek(chapter.time(done));
             self.subject = subject;
@@ -125,7 +124,7 @@ impl Engine {
             Solution::Tune(setting) => {
                 let tuning = Tuning {
                     setting: Some(setting),
-                    ..tuning_of(&run.0)
+                    ..tuning_of(&run)
                 };
                 self.tune(tuning, false);
             }
@@ -135,7 +134,7 @@ impl Engine {
                     at = start + Micros::from_millis(*millis);
                     task.schedule(at, &mut run);
                 }
-                if self.open_with(run.0, Mutant::NONE, run.1) {
+                if self.open(run, Mutant::NONE) {
                     self.driver.seek(start);
                     self.driver.run_until(at);
                 }
@@ -243,7 +242,7 @@ impl Engine {
             (view.text, view.focus) = (turn.text, turn.focus);
             view.goal = Some((turn.judge)(lab, start));
             if lab.now() == start
-                && *lab.scenario() == turn.run(chapter).0
+                && *lab.scenario() == turn.run(chapter)
                 && self.driver.hold != Hold::Waiting
             {
                 turn.headline.clone_into(headline);
@@ -292,7 +291,7 @@ impl Engine {
             );
         }
         let (_, task, _) = chapter.steps[done];
-        task.change().is_none_or(|change| self.apply(&change))
+        task.action().is_none_or(|action| self.apply(&action))
     }
 
     /// Lets a story that was started with Play continue, once there has been time to read its pause.
@@ -314,11 +313,11 @@ impl Engine {
         }
     }
 
-    /// Skips the rest of the current step, if `change` is the next one.
-    pub(super) fn keep_up_with(&mut self, change: &Change) {
+    /// Skips the rest of the current step, if `action` is the next one.
+    pub(super) fn keep_up_with(&mut self, action: &Action) {
         if let Some((chapter, done, Phase::Playing)) = self.place()
             && let Some((_, task, _)) = chapter.steps.get(done + 1)
-            && task.change().as_ref() == Some(change)
+            && task.action().as_ref() == Some(action)
             && chapter.time(done + 1) <= self.driver.lab().now() + HEAD_START
         {
             self.driver.skip_to(chapter.time(done + 1));

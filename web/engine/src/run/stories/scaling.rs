@@ -2,13 +2,11 @@
 
 use quorate::Micros;
 use quorate_sim::Scenario;
-use quorate_sim::intervention::Intervention;
 use quorate_traces::LoadSpec;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{N1, cluster, steady, with_fleet};
 use super::turns;
-use crate::builder::COUNTS_REQUESTS;
 use crate::run::policies;
 
 #[rustfmt::skip]
@@ -28,7 +26,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "measured nodes decision capacity",
         },
         steps: &[
-            ("Send a spike", Task::Intervene(Intervention::Spike(600)), Pause {
+            ("Send a spike", Task::Spike(600), Pause {
                 at_ms: 43_000,
                 headline: "Will the next check order enough nodes?\n900 requests a second need nine.",
                 text: "The fleet is *overloaded*: what it cannot serve waits in *queues*, the red dots. The last check \
@@ -88,7 +86,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
             focus: "race.names race",
         },
         steps: &[
-            ("Send a spike", Task::Intervene(Intervention::Spike(600)), Pause {
+            ("Send a spike", Task::Spike(600), Pause {
                 at_ms: 35_500,
                 headline: "Which policy will catch up first?\nThe load is 900 for two minutes.",
                 text: "Every fleet is overloaded, and needs nine nodes. Knative counts the requests, every 2 s. The \
@@ -111,7 +109,7 @@ pub(super) const CHAPTERS: [Chapter; 3] = [
                        longer before they shrink.",
                 focus: "race.kpa race",
             }),
-            ("Send a second spike", Task::Intervene(Intervention::Spike(600)), Pause {
+            ("Send a second spike", Task::Spike(600), Pause {
                 at_ms: 280_000,
                 headline: "Only Knative was overloaded again.\nThe others still had spare nodes.",
                 text: "Nodes take time to boot, so only spare ones can absorb a sudden spike. In a burst, Knative \
@@ -176,7 +174,6 @@ fn race() -> Scenario {
 /// Three nodes that may grow to eight, and a spike that lasts two minutes.
 fn spike() -> Scenario {
     let scenario = Scenario {
-        version: COUNTS_REQUESTS,
         until: Micros::from_secs(180),
         load: LoadSpec::FlashCrowd {
             base: 110,

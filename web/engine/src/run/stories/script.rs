@@ -4,7 +4,6 @@ use quorate::{Micros, NodeId};
 use quorate_sim::{Action, Scenario, TimedAction};
 use quorate_traces::LoadSpec;
 
-use crate::builder::COUNTS_REQUESTS;
 use crate::protocol::Fleet;
 use crate::run::load;
 
@@ -19,15 +18,10 @@ pub(in crate::run) const MILK: &str = "milk";
 /// A cluster without background traffic, and its actions with their times in milliseconds.
 pub(in crate::run) fn cluster(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
-    // In later versions, a restarted node writes under a long session ID.
-    scenario.version = 3;
     scenario.until = Micros::from_secs(30);
     scenario.workload.client_operations_per_second_milli = 0;
     scenario.workload.set_operations_per_second_milli = 0;
-    let timed = |(millis, action)| TimedAction {
-        at: Micros::from_millis(millis),
-        action,
-    };
+    let timed = |(millis, action)| TimedAction::new(Micros::from_millis(millis), action);
     scenario.actions = actions.into_iter().map(timed).collect();
     scenario
 }
@@ -54,7 +48,6 @@ pub(in crate::run) fn eggs_and_milk() -> Scenario {
 /// A fleet that may grow to `most` nodes, under a steady load.
 pub(in crate::run) fn steady(voters: u32, most: u32) -> Scenario {
     let mut scenario = cluster(voters, Vec::new());
-    scenario.version = COUNTS_REQUESTS;
     scenario.until = Micros::from_secs(2_400);
     scenario.load = LoadSpec::Constant {
         requests_per_second: 300,

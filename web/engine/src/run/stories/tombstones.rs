@@ -2,7 +2,6 @@
 
 use quorate::Micros;
 use quorate_sim::Scenario;
-use quorate_sim::intervention::Intervention;
 
 use super::chapter::{Chapter, Pause, Task};
 use super::script::{MILK, N1, N2, add, eggs_and_milk, remove, replicas};
@@ -39,7 +38,7 @@ pub(super) const CHAPTERS: [Chapter; 2] = [
                        them. Try it without waiting.",
                 focus: "tombstone n3.milk",
             }),
-            ("Prune anyway", Task::Intervene(Intervention::PruneAll), Pause {
+            ("Prune anyway", Task::PruneAll, Pause {
                 at_ms: 3_750,
                 headline: "Will milk come back when n3 reconnects?\nBoth sets have pruned their tombstones.",
                 text: "n3 never saw the removal. It still has milk, and will sync with the others.",

@@ -4,9 +4,9 @@
 
 use quorate::Micros;
 use quorate::crdt::Store;
-use quorate_sim::intervention::{Intervention, Timed, letter};
 use quorate_sim::sets::removals;
 use quorate_sim::watch::Cluster;
+use quorate_sim::writes::letter;
 use quorate_sim::{Action, Focus, Lab, Scenario};
 
 use super::chapter::{Chapter, Task};
@@ -47,10 +47,10 @@ pub(super) enum Solution {
 
 impl Turn {
     /// The run with which the turn begins.
-    pub(super) fn run(&self, chapter: &Chapter) -> (Scenario, Vec<Timed>) {
-        let (mut scenario, interventions) = chapter.run(self.after);
+    pub(super) fn run(&self, chapter: &Chapter) -> Scenario {
+        let mut scenario = chapter.run(self.after);
         scenario.name = self.name.into();
-        (scenario, interventions)
+        scenario
     }
 }
 
@@ -81,7 +81,7 @@ pub(super) const TOMBSTONES: Turn = Turn {
     judge: prunes_safely,
     solution: Solution::Play(&[
         (0, Task::Heal),
-        (2_000, Task::Intervene(Intervention::PruneAll)),
+        (2_000, Task::PruneAll),
         (2_500, Task::Watch),
     ]),
 };
@@ -97,7 +97,7 @@ pub(super) const ELECTIONS: Turn = Turn {
     judge: minority_write_survives,
     solution: Solution::Play(&[
         (0, Task::CutOff([N3, N4])),
-        (20, Task::Intervene(Intervention::Write(N3))),
+        (20, Task::Write(N3)),
         (70, Task::Heal),
         (250, Task::Watch),
     ]),
@@ -119,9 +119,8 @@ const LONGEST_OVERLOAD: u64 = 70;
 
 /// What the visitor has done since the turn began.
 fn actions_since(lab: &Lab, start: Micros) -> impl DoubleEndedIterator<Item = &Action> {
-    let actions = lab.scenario().actions.iter();
-    let done = actions.filter(move |it| (start..=lab.now()).contains(&it.at));
-    done.map(|it| &it.action)
+    let past = lab.world().past_actions().iter();
+    past.filter(move |(at, _)| *at >= start).map(|(_, it)| it)
 }
 
 /// Says which nodes are down or offline, if any.
@@ -219,7 +218,7 @@ fn minority_write_survives(lab: &Lab, _: Micros) -> Goal {
 }
 
 fn overload_is_short(lab: &Lab, start: Micros) -> Goal {
-    let changes = lab.interventions().len() + lab.scenario().actions.len();
+    let changes = lab.scenario().actions.len();
     if changes != 1 || lab.now() < start {
         return Goal::Missed(
             "This is no longer the whole spike, or no longer the same one.".into(),

@@ -76,7 +76,6 @@ impl Engine {
             let detail = "The policy does not allow this value. Choose another one.";
             return self.notify(Notice::error("The settings were not changed.", detail));
         };
-        let next = next.with_interventions(lab.interventions().to_vec());
         let mut next = Driver::new(next, self.driver.speed(), self.driver.focus().clone());
         next.seek(now);
         self.tuner.next = Some(next);

@@ -107,7 +107,7 @@ impl Visit {
             speed: None,
             rule: None,
             load: None,
-            interventions: self.engine.run.interventions.clone(),
+            old_actions: None,
         }
     }
 }
@@ -451,7 +451,7 @@ fn each_score_is_that_of_the_fleet_that_selecting_its_policy_shows() {
 }
 
 #[test]
-fn a_link_has_the_interventions_and_a_damaged_one_is_refused() {
+fn a_link_has_every_gesture_also_in_its_old_form_and_a_damaged_one_is_refused() {
     let mut visit = Visit::of(Subject::Scaling);
     for gesture in [
         Gesture::SetLoad(40),
@@ -469,8 +469,44 @@ fn a_link_has_the_interventions_and_a_damaged_one_is_refused() {
         visit.engine.driver.lab().digest()
     );
 
-    let mut link = visit.link();
-    link.interventions.as_mut().unwrap().push_str(",7.lo");
+    assert!(
+        other
+            .ask(Request::Open(RunSource::Link(visit.link())))
+            .notice
+            .is_none()
+    );
+
+    // Up to 0.7.0, these four followed the scenario. A write at a node beyond the fleet did nothing.
+    let whole = visit.engine.driver.lab().scenario().clone();
+    let mut old = quorate_sim::Scenario {
+        version: 5,
+        ..whole.clone()
+    };
+    let parts = old.actions.drain(..).map(|timed| {
+        let part = match timed.action {
+            Action::SetLoad {
+                requests_per_second,
+            } => format!("load.{requests_per_second}"),
+            Action::Spike {
+                requests_per_second,
+            } => format!("spike.{requests_per_second}"),
+            Action::Write { node } => format!("write.{}", node.id().unwrap().0),
+            Action::PruneAll => "prune.0".into(),
+            other => panic!("{other}"),
+        };
+        format!("{}.{part},", timed.at.0)
+    });
+    let old_actions = Some(parts.collect::<String>() + "5.write.99");
+    let mut link = Link {
+        scenario: old.to_full_fragment(),
+        old_actions,
+        ..visit.link()
+    };
+    let reply = other.ask(Request::Open(RunSource::Link(link.clone())));
+    assert_eq!(*other.engine.driver.lab().scenario(), whole);
+    assert!(reply.notice.unwrap().detail.contains("the run may differ"));
+
+    link.old_actions.as_mut().unwrap().push_str(",7.lo");
     let reply = other.ask(Request::Open(RunSource::Link(link)));
     assert!(reply.run.is_none() && reply.notice.is_some());
 }
@@ -507,10 +543,8 @@ fn another_load_pattern_runs_under_its_own_name() {
     visit.skip(1_000);
     let reply = visit.ask(Request::Open(RunSource::Load(LoadKind::Diurnal)));
     let run = reply.run.unwrap();
-    assert_eq!(
-        (reply.running, &*run.name, run.interventions),
-        (true, "Daily cycle", None)
-    );
+    assert_eq!((reply.running, &*run.name), (true, "Daily cycle"));
+    assert_eq!(visit.engine.driver.lab().scenario().actions, []);
 }
 
 #[test]

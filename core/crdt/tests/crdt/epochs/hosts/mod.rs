@@ -3,7 +3,6 @@
 //!
 //! The other histories of this folder have bare stores, and decide themselves which store gets what. Here
 //! the replicas decide which peers they ask, what they forget, and what they want in the log.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 mod budgets;
 mod change_logs;
@@ -140,7 +139,7 @@ impl Group {
     fn start(&mut self, disk: Store, config: ReplicaConfig) {
         let file = ChangeLog::start(&disk);
         let host = Host {
-            replica: Replica::new(config.clone(), disk.clone(), self.now),
+            replica: Replica::simulated(config.clone(), disk.clone(), self.now, None),
             read: disk.epoch(),
             states: vec![(file.len(), disk.clone())],
             file,
@@ -164,7 +163,7 @@ impl Group {
         let host = self.hosts.get_mut(&at).unwrap();
         let read = ChangeLog::read(&host.file).unwrap();
         assert_eq!((read.whole, &read.store), (host.file.len(), &host.disk));
-        host.replica = Replica::new(host.config.clone(), read.store, self.now);
+        host.replica = Replica::simulated(host.config.clone(), read.store, self.now, None);
         host.read = host.disk.epoch();
         host.unwritten.clear();
         self.ledger.undo_above(at, host.disk.context().get(at));

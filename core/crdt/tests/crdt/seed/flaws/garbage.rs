@@ -1,5 +1,4 @@
 //! Pruning: each history runs on the classic OR-Set, and then on ours.
-#![expect(deprecated, reason = "released programs use `Replica::new`")]
 
 use std::sync::Arc;
 
@@ -174,7 +173,12 @@ fn prunings_after(rounds: u64, removals: u64, max_tombstones: usize) -> Vec<usiz
         ..ReplicaConfig::default()
     };
     let table = Table::initial([id, peer]);
-    let mut replica = Replica::new(config, Store::member(id, Arc::new(table)), Micros::ZERO);
+    let mut replica = Replica::restart(
+        config,
+        Store::member(id, Arc::new(table)),
+        Micros::ZERO,
+        [0; 8],
+    );
     let mut source = ours(2);
     let mut prunings = vec![];
     for round in 0..rounds {

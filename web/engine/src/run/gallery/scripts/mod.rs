@@ -21,8 +21,6 @@ const N5: NodeId = NodeId(5);
 /// An idle cluster that n1 offers to lead, with an election timeout of one second.
 fn script(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     let mut scenario = Scenario::quiet("", voters);
-    // In later versions, a restarted node writes under a long session ID.
-    scenario.version = 3;
     scenario.until = Micros::from_secs(12);
     scenario.network.latency_min = Micros::from_millis(20);
     scenario.network.latency_max = Micros::from_millis(20);
@@ -33,10 +31,7 @@ fn script(voters: u32, actions: Vec<(u64, Action)>) -> Scenario {
     scenario.workload.client_operations_per_second_milli = 0;
     scenario.workload.set_operations_per_second_milli = 0;
     scenario.sets.prune.stability_threshold = Micros::from_secs(1);
-    let timed = |(ms, action)| TimedAction {
-        at: Micros::from_millis(ms),
-        action,
-    };
+    let timed = |(ms, action)| TimedAction::new(Micros::from_millis(ms), action);
     let first = (300, Action::Campaign { node: N1 });
     scenario.actions = [first].into_iter().chain(actions).map(timed).collect();
     scenario

@@ -157,10 +157,9 @@ impl Run<'_> {
 
     /// Whether these actions have happened, in this order.
     fn did(&self, actions: &[Action]) -> bool {
-        let script = self.lab.scenario().actions.iter();
-        let mut past = script.filter(|timed| timed.at <= self.snapshot.now);
+        let mut past = self.lab.world().past_actions().iter();
         let mut actions = actions.iter();
-        actions.all(|action| past.any(|timed| timed.action == *action))
+        actions.all(|action| past.any(|(_, done)| done == action))
     }
 
     fn marks(&self, kind: MarkKind) -> impl Iterator<Item = &Mark> {

@@ -6,10 +6,10 @@ mod turns;
 use std::fmt::Write as _;
 
 use quorate::Micros;
-use quorate_sim::intervention::letter;
+use quorate_sim::writes::letter;
 use quorate_sim::{Action, FlightKind, Mutant, Safety};
 
-use super::chapter::{Change, Chapter};
+use super::chapter::Chapter;
 use super::script::{MILK, N1, N2, N3, add, remove};
 use super::{all, chapters};
 use crate::protocol::stage::Gesture;
@@ -167,25 +167,20 @@ fn every_pause_shows_the_state_that_its_text_was_written_for() {
     assert!(transcript.lines().eq(expected), "\n{transcript}");
 }
 
-/// Links of earlier releases have scenario version 2, and open at the question.
+/// Links of earlier releases have a title for their name, and open at the question.
 #[test]
 fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
     let further = Subject::ALL.iter().flat_map(|it| &chapters(*it)[1..]);
     // The scores of the race are in `pauses.txt`.
     let further = further.filter(|it| !it.compares_policies);
-    for (chapter, version) in further.flat_map(|it| [(it, 2), (it, 3)]) {
+    for chapter in further {
         let mut visit = open(chapter, 0);
-        let (mut scenario, interventions) = chapter.run(chapter.asked_after);
-        scenario.version = version;
+        let mut scenario = chapter.run(chapter.asked_after);
         let released = super::released::NAMES
             .iter()
             .find(|it| it.1 == chapter.slug);
         scenario.name = released.map_or(chapter.slug, |it| it.0).into();
-        assert!(
-            visit
-                .engine
-                .open_with(scenario, Mutant::NONE, interventions)
-        );
+        assert!(visit.engine.open(scenario, Mutant::NONE));
         visit.watch(Request::Visit(chapter.time(chapter.asked_after)));
         assert_eq!(place(&mut visit), (chapter.asked_after, Phase::Waiting));
         let facts = |visit: &mut Visit| facts::of(chapter.slug, visit.engine.driver.lab());
@@ -286,7 +281,7 @@ fn a_story_steps_aside_for_anything_else_and_returns_after_an_undo_or_from_a_lin
             let mut visit = open(chapter, done);
             let link = visit.link();
             let crash = Action::Crash { node: N2 };
-            assert_ne!(task.change(), Some(Change::Action(crash.clone())));
+            assert_ne!(task.action(), Some(crash.clone()));
             visit.ask(crate::run::visits::act(crash));
             visit.frame();
             assert_eq!(place(&mut visit), (done, Phase::Aside), "{}", chapter.slug);

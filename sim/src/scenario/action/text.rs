@@ -1,12 +1,12 @@
-//! Actions in words.
+//! Descriptions of actions.
 
 use core::fmt;
 
-use quorate::{Micros, NodeId};
+use quorate::Micros;
 
-use super::{Action, DiskChange, LinkChange};
+use super::{Action, DiskChange, LinkChange, Target};
 
-impl fmt::Display for Action {
+impl<N: Copy + fmt::Display + Into<Target>> fmt::Display for Action<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Crash { node } => write!(f, "{node} crashes"),
@@ -52,45 +52,57 @@ impl fmt::Display for Action {
             Self::Add { node, element } => write!(f, "add {element} at {node}"),
             Self::Remove { node, element } => write!(f, "remove {element} at {node}"),
             Self::Prune { node } => write!(f, "{node} prunes"),
+            Self::PruneAll => f.write_str("every replica prunes all of its tombstones"),
+            Self::Write { node } => write!(f, "a value is written at {node}"),
+            Self::SetLoad {
+                requests_per_second: rate,
+            } => write!(f, "the load changes to {rate} requests a second"),
+            Self::Spike {
+                requests_per_second: rate,
+            } => write!(f, "a spike adds {rate} requests a second"),
+            Self::ElectionTimeout { node, timeout } => {
+                write!(f, "the election timeout of {node} is set to {timeout} s")
+            }
+            Self::DelaySync { node, by } => write!(f, "{node} starts no sync round for {by} s"),
         }
     }
 }
 
-impl fmt::Display for LinkChange {
+impl<N: fmt::Display> fmt::Display for LinkChange<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} to {}:", self.from, self.to)?;
-        let mut said = Said(false);
-        said.span(f, "latency at least", self.latency_min)?;
-        said.span(f, "latency at most", self.latency_max)?;
-        said.share(f, "delayed", self.tail_permille)?;
-        said.span(f, "mean delay", self.tail_mean)?;
-        said.share(f, "lost", self.loss_permille)?;
-        said.share(f, "duplicated", self.duplicate_permille)?;
-        said.share(f, "reordered", self.overtake_permille)?;
+        let mut list = List(false);
+        list.span(f, "latency at least", self.latency_min)?;
+        list.span(f, "latency at most", self.latency_max)?;
+        list.share(f, "delayed", self.tail_permille)?;
+        list.span(f, "mean delay", self.tail_mean)?;
+        list.share(f, "lost", self.loss_permille)?;
+        list.share(f, "duplicated", self.duplicate_permille)?;
+        list.share(f, "reordered", self.overtake_permille)?;
         if let Some(rate) = self.bytes_per_second {
-            said.comma(f)?;
+            list.comma(f)?;
             write!(f, " {rate} B/s")?;
         }
-        said.nothing(f)
+        list.nothing(f)
     }
 }
 
-impl fmt::Display for DiskChange {
+impl<N: fmt::Display> fmt::Display for DiskChange<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "disks of {}:", self.node)?;
-        let mut said = Said(false);
-        said.span(f, "fsync takes at least", self.sync_min)?;
-        said.span(f, "fsync takes at most", self.sync_max)?;
-        said.share(f, "torn writes", self.torn_permille)?;
-        said.share(f, "skipped syncs", self.lying_permille)?;
-        said.nothing(f)
+        let mut list = List(false);
+        list.span(f, "fsync takes at least", self.sync_min)?;
+        list.span(f, "fsync takes at most", self.sync_max)?;
+        list.share(f, "torn writes", self.torn_permille)?;
+        list.share(f, "skipped syncs", self.lying_permille)?;
+        list.nothing(f)
     }
 }
 
-/// Whether anything was said in a list.
-struct Said(bool);
+/// Writes a list of settings, and knows whether it has begun.
+struct List(bool);
 
-impl Said {
+impl List {
     fn comma(&mut self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let first = !std::mem::replace(&mut self.0, true);
         f.write_str(if first { "" } else { "," })
@@ -147,9 +159,16 @@ impl fmt::Display for Percent {
 const SHORT_LIST: usize = 12;
 
 /// `n1 n2 n3`, and of a fleet `n1 n5…n50`.
-fn list(f: &mut fmt::Formatter<'_>, nodes: &[NodeId]) -> fmt::Result {
+fn list<N: Copy + fmt::Display + Into<Target>>(
+    f: &mut fmt::Formatter<'_>,
+    nodes: &[N],
+) -> fmt::Result {
     let is_long = nodes.len() > SHORT_LIST;
-    let runs = nodes.chunk_by(|a, b| is_long && a.0.checked_add(1) == Some(b.0));
+    let is_next = |a: N, b: N| match (a.into(), b.into()) {
+        (Target::Node(a), Target::Node(b)) => a.0.checked_add(1) == Some(b.0),
+        _ => false,
+    };
+    let runs = nodes.chunk_by(|a, b| is_long && is_next(*a, *b));
     for (at, run) in runs.enumerate() {
         f.write_str(if at == 0 { "" } else { " " })?;
         match run {
@@ -164,6 +183,8 @@ fn list(f: &mut fmt::Formatter<'_>, nodes: &[NodeId]) -> fmt::Result {
 
 #[cfg(test)]
 mod tests {
+    use quorate::NodeId;
+
     use super::*;
 
     fn partition(first: impl Iterator<Item = u64>, second: &[u64]) -> String {

@@ -4,8 +4,8 @@
 //! a higher [`VERSION`], and [`update`] must write out the old default for the earlier ones. The default of a policy
 //! needs a line in [`spell_out`]. `sim/tests/stored` fails if either was forgotten.
 //!
-//! A scenario keeps its version when it is read and written, because the version also selects the behaviour of the
-//! sets.
+//! Every scenario has the current version once it is read. It keeps its settings and actions, but the simulator runs
+//! today's code, so the run may differ from the one in the release that wrote it.
 
 use quorate_json::FieldError;
 use serde_json::{Map, Value};
@@ -13,7 +13,13 @@ use serde_json::{Map, Value};
 use super::ScenarioError;
 use super::format::{OLDEST, VERSION};
 
-/// Checks the version, and writes out the defaults that have changed since.
+/// Returns whether a scenario, as it is stored, has an earlier version.
+pub(super) fn is_older(tree: &Value) -> bool {
+    let version = tree.get("version").and_then(Value::as_u64);
+    version.is_some_and(|found| found < VERSION.into())
+}
+
+/// Checks the version, writes out the defaults that have changed since, and sets the current version.
 pub(super) fn update(fields: &mut Map<String, Value>) -> Result<(), ScenarioError> {
     match fields.get("version").map(Value::as_u64) {
         Some(Some(found)) if (OLDEST.into()..=VERSION.into()).contains(&found) => {}
@@ -24,6 +30,7 @@ pub(super) fn update(fields: &mut Map<String, Value>) -> Result<(), ScenarioErro
     if let Some(policy) = fields.get_mut("autoscale") {
         spell_out(policy);
     }
+    fields.insert("version".into(), VERSION.into());
     Ok(())
 }
 
