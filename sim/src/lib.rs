@@ -12,7 +12,7 @@
 //! - [`observer`]: the invariants.
 //! - [`fuzz`], [`shrink`]: generate random scenarios, and reduce those that fail.
 //! - [`seeds`]: one scenario with many seeds, and a summary of the results.
-//! - `gallery`, with the feature `mutants`: injected bugs, and the invariant that must detect each.
+//! - `mutation`, with the feature `mutants`: injected bugs, and the invariant that must detect each.
 //! - [`Lab`]: one run with its history, which you can rewind, edit and inspect.
 //! - [`sets`]: the latest edits, merges and prunes of the replicated set.
 //! - [`Snapshot`]: the state of a run at one moment, for display.
@@ -23,7 +23,7 @@
 
 pub mod fuzz;
 #[cfg(feature = "mutants")]
-pub mod gallery;
+pub mod mutation;
 pub mod observer;
 pub mod presets;
 pub mod seeds;
@@ -72,14 +72,12 @@ pub use clients::{Operations, Performed};
 pub use decisions::{DecisionOutcome, ScalingDecision};
 pub use fault_model::{Assumption, Breach, Loss, Verdict};
 pub use fragment::FragmentError;
-#[expect(deprecated, reason = "programs that were written before may use it")]
-pub use history::Reign;
 pub use history::{
-    EventRow, FaultBand, History, LaneRole, LeaderTerm, Mark, MarkKind, MessageTrace, RoleSpan,
-    Told, Update, reason_in_words,
+    EventRow, FaultBand, History, HistoryCursor, LaneRole, LeaderTerm, Mark, MarkKind,
+    MessageTrace, RoleSpan, Update, describe_reason,
 };
 pub use history::{FailedDecision, Sample};
-pub use lab::{CHECKPOINT_BYTES, Comparison, Difference, Divergence, Happening, Lab, Progress};
+pub use lab::{CHECKPOINT_BYTES, Comparison, Difference, Divergence, Lab, NextEvent, Progress};
 pub use machine::{Operation, Reply};
 pub use mutant::Mutant;
 pub use notice::{Notice, NoticeKind, Recording};

@@ -135,7 +135,7 @@ pub struct Notes {
     pub decision: Option<DecisionWords>,
     /// Why what broke had to, if that is so.
     pub excuse: Option<String>,
-    /// In a run from the gallery of bugs: what a user sees with and without the bug.
+    /// In a run from the list of bugs: what a user sees with and without the bug.
     pub comparison: Option<Comparison>,
     /// What the classic OR-Set holds on each node, while tombstones are the subject.
     pub classic: Vec<(NodeId, Vec<String>)>,

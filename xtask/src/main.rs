@@ -20,6 +20,7 @@ mod notices;
 mod pack;
 mod page;
 mod process;
+mod record;
 mod release;
 mod report;
 mod rustc_wrapper;
@@ -74,6 +75,8 @@ enum Command {
     Pack(pack::PackOptions),
     /// Generate the scenario schema and the tables of its reference page from the Rust types
     Schema,
+    /// Find and record new seeds for injected bugs, and new digests, after a change to simulated runs
+    Record,
     /// Measure what a browser downloads and compare it with the budgets
     Size,
     /// Run a benchmark
@@ -125,6 +128,7 @@ fn run(command: &Command, workspace: &Workspace) -> Result<(), Error> {
         Command::Build(options) => page::build_alone(workspace, options),
         Command::Pack(options) => pack::pack_alone(workspace, options),
         Command::Schema => schema::write(workspace),
+        Command::Record => record::run(workspace),
         Command::Size => size::run(workspace),
         Command::Bench(benchmark) => bench::run(workspace, benchmark),
         Command::Times(options) => times::run(options),

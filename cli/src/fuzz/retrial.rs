@@ -5,9 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_sim::fuzz::{
-    Campaign, Failure as Known, Outcome, Signature, campaign_scenario, run_with,
-};
+use quorate_sim::fuzz::{Campaign, Failure as Known, Outcome, Signature, campaign_scenario, run};
 use quorate_sim::{Mutant, Scenario};
 
 use super::folder::Folder;
@@ -93,7 +91,7 @@ fn try_all(
 ) -> Result<(Scenario, Outcome), Failure> {
     let mut first = None;
     for scenario in scenarios {
-        let outcome = run_with(&scenario, mutant).map_err(Failure::SetUp)?;
+        let outcome = run(&scenario, mutant).map_err(Failure::SetUp)?;
         let found = outcome.violation.as_ref();
         let fails = found.is_some_and(|found| found.invariant == failure.violation.invariant);
         if fails {

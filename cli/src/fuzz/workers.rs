@@ -10,7 +10,7 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressStyle};
 use quorate_sim::Mutant;
 use quorate_sim::fuzz::{
-    Campaign, Coverage, Model, News, Ranges, RunRecord, campaign_scenario, explore,
+    Campaign, Coverage, Discovery, Model, Ranges, RunRecord, campaign_scenario, explore,
 };
 
 use super::folder::Folder;
@@ -71,7 +71,7 @@ fn record(
     folder: Option<&mut Folder>,
 ) -> Result<(), Failure> {
     coverage.record(run.seed, run.situations);
-    let is_new = campaign.add(run) == News::Failure;
+    let is_new = campaign.add(run) == Discovery::Failure;
     let Some(folder) = folder else {
         return Ok(());
     };

@@ -1,13 +1,13 @@
-//! `quorate mutants`: the kill matrix. Every bug of the gallery is built in, one after the other, and
+//! `quorate mutants`: the kill matrix. Every bug of the mutation suite is built in, one after the other, and
 //! the invariant that it belongs to must notice; the program without a bug must violate nothing.
 //!
 //! A program has bugs to show only if it was built with the feature `mutants`: what users run
 //! cannot be told to break a rule.
 
 #[cfg(feature = "mutants")]
-mod hunts;
-#[cfg(feature = "mutants")]
 mod matrix;
+#[cfg(feature = "mutants")]
+mod searches;
 
 use std::process::ExitCode;
 
@@ -32,14 +32,14 @@ pub(crate) struct MutantsArguments {
     json: bool,
 }
 
-/// Hunts every mutant. Exit code 1: one is alive, or the program without a bug violates something.
+/// Searches for every mutant. Exit code 1: one is alive, or the program without a bug violates something.
 #[cfg(feature = "mutants")]
 pub(crate) fn run(arguments: &MutantsArguments) -> Result<ExitCode, Failure> {
-    let found = hunts::hunt_all(&arguments.only, arguments.seeds)?;
+    let found = searches::search_all(&arguments.only, arguments.seeds)?;
     if arguments.json {
         println!("{}", matrix::to_json(&found));
     } else {
-        print!("{}", matrix::in_words(&found));
+        print!("{}", matrix::to_text(&found));
     }
     Ok(ExitCode::from(u8::from(!found.is_as_it_should_be())))
 }

@@ -139,12 +139,12 @@ fn a_folder_has_room_for_one_campaign_at_a_time() {
 #[test]
 fn what_is_tried_again_is_the_scenario_that_was_written_down() {
     use quorate_sim::Mutant;
-    use quorate_sim::fuzz::{run_with, swarm};
+    use quorate_sim::fuzz::{run, swarm};
 
     let name = "commit_needs_quorum";
     let mutant = Mutant::find(name).unwrap();
     let breaks = |seed: &u64| {
-        let outcome = run_with(&swarm(*seed), mutant).unwrap();
+        let outcome = run(&swarm(*seed), mutant).unwrap();
         outcome.violation.map(|violation| violation.invariant)
     };
     let (seed, invariant) = (1..300)

@@ -74,7 +74,7 @@ pub struct Failure {
 /// Whether a run that was added to a fuzzing campaign found something new: an unknown failure, or a lower seed for a
 /// known one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum News {
+pub enum Discovery {
     /// The run changed at most the campaign's counters.
     Nothing,
     /// The run found a new failure, or a lower seed for a known failure.
@@ -115,16 +115,16 @@ impl Campaign {
 
     /// Adds the outcome of the run with the random seed `seed` to this fuzzing campaign, and returns whether the list
     /// of failures changed. Recording a seed again has no effect.
-    pub fn record(&mut self, seed: u64, outcome: &Outcome) -> News {
+    pub fn record(&mut self, seed: u64, outcome: &Outcome) -> Discovery {
         self.add(&RunRecord::new(seed, outcome, Situations::default()))
     }
 
     /// Adds the stored result of one run to this fuzzing campaign, like [`record`](Self::record), and returns whether
     /// the list of failures changed.
-    pub fn add(&mut self, run: &RunRecord) -> News {
+    pub fn add(&mut self, run: &RunRecord) -> Discovery {
         let seed = run.seed;
         if self.done.contains(seed) {
-            return News::Nothing;
+            return Discovery::Nothing;
         }
         self.done.insert(seed);
         self.events += run.events;
@@ -133,32 +133,32 @@ impl Campaign {
             self.record_loss(seed, *assumption, invariant);
         }
         let Some(violation) = &run.violation else {
-            return News::Nothing;
+            return Discovery::Nothing;
         };
         self.record_failure(seed, violation)
     }
 
-    fn record_failure(&mut self, seed: u64, violation: &Violation) -> News {
+    fn record_failure(&mut self, seed: u64, violation: &Violation) -> Discovery {
         self.failed += 1;
         let id = violation.signature().id();
-        let news = Failure {
+        let found = Failure {
             seed,
             runs: 1,
             violation: violation.clone(),
         };
         match self.failures.get_mut(&id) {
             None => {
-                self.failures.insert(id, news);
-                News::Failure
+                self.failures.insert(id, found);
+                Discovery::Failure
             }
             Some(known) => {
                 known.runs += 1;
                 if seed > known.seed {
-                    return News::Nothing;
+                    return Discovery::Nothing;
                 }
                 known.seed = seed;
-                known.violation = news.violation;
-                News::Failure
+                known.violation = found.violation;
+                Discovery::Failure
             }
         }
     }
@@ -273,7 +273,7 @@ mod tests {
         let mut forwards = Campaign::new("none", Model::Outside);
         let mut backwards = Campaign::new("none", Model::Outside);
         for (seed, outcome) in &runs {
-            assert_eq!(forwards.record(*seed, outcome), News::Nothing);
+            assert_eq!(forwards.record(*seed, outcome), Discovery::Nothing);
         }
         for (seed, outcome) in runs.iter().rev() {
             backwards.record(*seed, outcome);
@@ -359,6 +359,6 @@ mod tests {
         assert_eq!(found, [(2, 2), (4, 1)]);
         assert_eq!(Campaign::parse(&forwards.to_json()), Ok(forwards.clone()));
         let again = forwards.record(3, &outcome(Some("another")));
-        assert_eq!((again, forwards.failed), (News::Nothing, 3));
+        assert_eq!((again, forwards.failed), (Discovery::Nothing, 3));
     }
 }

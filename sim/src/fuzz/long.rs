@@ -7,7 +7,7 @@ use quorate::{Micros, NodeId, Random};
 use quorate_traces::LoadSpec;
 
 use super::fault::Draw;
-use super::peace;
+use super::recovery;
 use super::swarm::{Model, add_faults, draw_settings, swarm_of};
 use crate::scenario::Scenario;
 use crate::scenario::action::Action;
@@ -49,7 +49,7 @@ pub fn long_swarm(model: Model, seed: u64) -> Scenario {
     scenario.service.report_interval = Micros::from_secs([1, 2, 5][random.index(3)]);
     draw_settings(&mut scenario, random);
     fit_to_length(&mut scenario);
-    let silence = peace::silence(&scenario.raft).max(peace::CATCH_UP);
+    let silence = recovery::silence(&scenario.raft).max(recovery::CATCH_UP);
     scenario.workload.until = scenario.until - silence;
     let mut draw = Draw {
         random,

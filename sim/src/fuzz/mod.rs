@@ -10,9 +10,9 @@
 //! - [`swarm`], [`swarm_of`]: generate the scenario of a seed, from [`Fault`]s and, outside the fault model,
 //!   [`OutsideFault`]s.
 //! - [`long_swarm`]: a scenario with several scaling cycles. [`campaign_scenario`] mixes both kinds.
-//! - [`run`], [`run_with`]: run a scenario and return its [`Outcome`]. [`explore`] also lists the rare situations that
+//! - [`run`]: runs a scenario and returns its [`Outcome`]. [`explore`] also lists the rare situations that
 //!   the run reached, and [`Coverage`] counts them for a campaign.
-//! - [`Peace`]: the recovery phase at the end of a run.
+//! - [`RecoveryPhase`]: the recovery phase at the end of a run.
 //! - [`Campaign`]: groups many outcomes into distinct [`Failure`]s.
 //! - [`RunRecord`]: the stored result of one seed, from which campaigns are merged.
 
@@ -22,20 +22,20 @@ mod fault;
 mod long;
 mod outcome;
 mod outside;
-mod peace;
 mod ranges;
 mod record;
+mod recovery;
 mod swarm;
 
-pub use campaign::{Campaign, Failure, LossTally, News};
+pub use campaign::{Campaign, Discovery, Failure, LossTally};
 pub use coverage::{Coverage, Reached};
 pub use fault::Fault;
 pub use long::{campaign_scenario, long_swarm};
 #[cfg(feature = "mutants")]
-pub(crate) use outcome::words_of;
-pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, explore, run, run_with};
+pub(crate) use outcome::panic_message;
+pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, explore, run};
 pub use outside::OutsideFault;
-pub use peace::Peace;
 pub use ranges::Ranges;
 pub use record::RunRecord;
+pub use recovery::RecoveryPhase;
 pub use swarm::{Model, swarm, swarm_of};

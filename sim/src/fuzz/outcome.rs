@@ -8,7 +8,7 @@ use quorate::Micros;
 use quorate_lincheck::{Register, Verdict as Judgement};
 use serde::{Deserialize, Serialize};
 
-use super::peace::Peace;
+use super::recovery::RecoveryPhase;
 use crate::fault_model::{Breach, Loss, Verdict};
 use crate::mutant::Mutant;
 use crate::notice::Recording;
@@ -87,20 +87,11 @@ const REPEATED_ONE_IN: u64 = 64;
 /// # Errors
 ///
 /// Fails if the scenario is invalid, or if its load needs a trace file.
-pub fn run(scenario: &Scenario) -> Result<Outcome, ScenarioError> {
-    run_with(scenario, Mutant::NONE)
-}
-
-/// Runs a scenario like [`run`], with the injected bug `mutant`.
-///
-/// # Errors
-///
-/// Fails if the scenario is invalid, or if its load needs a trace file.
-pub fn run_with(scenario: &Scenario, mutant: Mutant) -> Result<Outcome, ScenarioError> {
+pub fn run(scenario: &Scenario, mutant: Mutant) -> Result<Outcome, ScenarioError> {
     explore(scenario, mutant).map(|(outcome, _)| outcome)
 }
 
-/// Simulates a scenario with an injected bug like [`run_with`], and also returns the rare situations that the run
+/// Simulates a scenario with an injected bug like [`run`], and also returns the rare situations that the run
 /// reached, to measure fuzzing coverage.
 ///
 /// # Errors
@@ -115,7 +106,7 @@ pub fn explore(
     // The world is not used afterwards but for its counts.
     let ended = catch_unwind(AssertUnwindSafe(|| to_the_end(&mut world, mutant)));
     let found = ended.unwrap_or_else(|panic| {
-        let words = words_of(&*panic).to_owned();
+        let words = panic_message(&*panic).to_owned();
         Some(Found::unnamed(&world, PANIC, words))
     });
     let (violation, loss) = match found {
@@ -136,7 +127,7 @@ pub fn explore(
 }
 
 /// What a panic said.
-pub(crate) fn words_of(panic: &(dyn Any + Send)) -> &str {
+pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let words = panic.downcast_ref::<String>().map(String::as_str);
     let words = words.or_else(|| panic.downcast_ref::<&str>().copied());
     words.unwrap_or("a panic with no message")
@@ -174,10 +165,10 @@ impl Found {
     }
 }
 
-/// Runs to the end or to the first violation. If the scenario ends in peace, the cluster must come
+/// Runs to the end or to the first violation. If the scenario ends in a recovery phase, the cluster must come
 /// right in it.
 fn to_the_end(world: &mut World, mutant: Mutant) -> Option<Found> {
-    let mut peace = Peace::of(world.scenario());
+    let mut recovery = RecoveryPhase::of(world.scenario());
     while world.step() {
         if world.is_violated() {
             return Found::judged(world);
@@ -186,14 +177,14 @@ fn to_the_end(world: &mut World, mutant: Mutant) -> Option<Found> {
             let witness = format!("{} events in the first {} s", world.events(), world.now());
             return Some(Found::unnamed(world, STORM, witness));
         }
-        if let Some(peace) = &mut peace {
-            peace.watch(world);
+        if let Some(recovery) = &mut recovery {
+            recovery.watch(world);
         }
     }
     let judged = judge(world);
     world.check_judged(Invariant::Linearizability, judged);
-    if let Some(peace) = peace {
-        peace.end(world);
+    if let Some(recovery) = recovery {
+        recovery.end(world);
     }
     if world.scenario().seed.is_multiple_of(REPEATED_ONE_IN) && !world.is_violated() {
         repeat(world, mutant);

@@ -1,4 +1,4 @@
-//! A seed becomes a scenario: which faults it has, how much of them, on what cluster; and peace in
+//! A seed becomes a scenario: which faults it has, how much of them, on what cluster; and recovery in
 //! the end.
 
 use std::collections::BTreeSet;
@@ -8,7 +8,7 @@ use quorate_traces::LoadSpec;
 use serde::{Deserialize, Serialize};
 
 use super::fault::{Draw, Fault};
-use super::{outside, peace};
+use super::{outside, recovery};
 use crate::scenario::action::{Action, Target, TimedAction};
 use crate::scenario::{
     ClockSpec, DiskSpec, NetworkSpec, PruneSpec, RaftSpec, ReadSpec, Scenario, SetSpec,
@@ -34,7 +34,7 @@ pub enum Model {
 /// tolerate. The same seed always gives the same scenario.
 ///
 /// Faults stop after 10 to 40 seconds. Then the network heals, all nodes are started, and half a minute passes without
-/// faults, at the end of which client traffic stops. See [`Peace`](super::Peace).
+/// faults, at the end of which client traffic stops. See [`RecoveryPhase`](super::RecoveryPhase).
 pub fn swarm(seed: u64) -> Scenario {
     swarm_of(Model::Inside, seed)
 }
@@ -58,11 +58,11 @@ pub fn swarm_of(model: Model, seed: u64) -> Scenario {
     }
     draw_settings(&mut scenario, &mut random);
     let silence = match workers {
-        0 => peace::silence(&scenario.raft),
-        _ => peace::silence(&scenario.raft).max(peace::CATCH_UP),
+        0 => recovery::silence(&scenario.raft),
+        _ => recovery::silence(&scenario.raft).max(recovery::CATCH_UP),
     };
-    scenario.until = troubled + peace::USE + silence;
-    scenario.workload.until = troubled + peace::USE;
+    scenario.until = troubled + recovery::USE + silence;
+    scenario.workload.until = troubled + recovery::USE;
     let draw = Draw {
         random: &mut random,
         voters: u64::from(voters),
@@ -94,7 +94,7 @@ pub(super) fn add_faults(mut draw: Draw<'_>, model: Model) -> Vec<TimedAction> {
     }
     let mut actions = draw.actions;
     actions.sort_by_key(|timed| timed.at);
-    make_peace(&mut actions, draw.until);
+    repair_all(&mut actions, draw.until);
     actions
 }
 
@@ -113,7 +113,7 @@ fn strike_all(draw: &mut Draw<'_>) {
 }
 
 /// Heals the network and starts who is still down.
-fn make_peace(actions: &mut Vec<TimedAction>, at: Micros) {
+fn repair_all(actions: &mut Vec<TimedAction>, at: Micros) {
     let mut down: Vec<Target> = Vec::new();
     let (mut paused, mut slow) = (BTreeSet::new(), BTreeSet::new());
     for timed in &*actions {

@@ -60,7 +60,7 @@ mod tests {
     use quorate::raft::{Role, RoleChangeReason};
 
     use super::*;
-    use crate::history::Told;
+    use crate::history::HistoryCursor;
     use crate::notice::{Notice, NoticeKind};
     use crate::{Action, Scenario};
 
@@ -69,7 +69,7 @@ mod tests {
     fn a_history_of_endless_faults_has_limits_and_its_copy_follows() {
         let (node, paused) = (NodeId(1), NodeId(2));
         let mut history = History::new(&Scenario::quiet("", 3));
-        let (mut told, mut copy) = (Told::default(), History::default());
+        let (mut cursor, mut copy) = (HistoryCursor::default(), History::default());
         let acted = |action| NoticeKind::Acted { action };
         let elected = |term| NoticeKind::Role {
             from: Role::Candidate,
@@ -91,7 +91,7 @@ mod tests {
                 kind,
             });
             if event % 1_000 == 1 {
-                copy.take(history.update(&mut told));
+                copy.take(history.update(&mut cursor));
             }
         }
         assert!((LEADERS..2 * LEADERS).contains(&history.leaders().len()));

@@ -26,7 +26,7 @@ use crate::{wire_enum, wire_struct};
 pub use faults::FaultBand;
 pub use marks::{Mark, MarkKind};
 pub use trends::{FailedDecision, Sample};
-pub use update::{Told, Update};
+pub use update::{HistoryCursor, Update};
 
 /// The recorded timeline of one branch of a run: leaders, faults, roles, messages and events.
 #[derive(Clone, Debug, Default)]
@@ -74,10 +74,6 @@ pub struct LeaderTerm {
     /// The time at which the leadership ended, or `None` if the node still leads.
     pub to: Option<Micros>,
 }
-
-/// An alias of [`LeaderTerm`].
-#[deprecated(note = "use `LeaderTerm`")]
-pub type Reign = LeaderTerm;
 
 /// The role of a simulated node, such as follower, leader, worker or off, as shown in the node's row (lane) of the
 /// timeline.
@@ -223,13 +219,6 @@ impl History {
         &self.leaders
     }
 
-    /// Returns the periods in which each Raft leader led, in chronological order, as an alias of
-    /// [`leaders`](Self::leaders).
-    #[deprecated(note = "use `leaders`")]
-    pub fn reigns(&self) -> &[LeaderTerm] {
-        self.leaders()
-    }
-
     /// Returns the faults, sorted by start time. All active faults and at least the last 2,000 are kept. A single band
     /// without nodes stands for all the others.
     pub fn faults(&self) -> &[FaultBand] {
@@ -284,7 +273,7 @@ impl History {
 
     /// Returns the latest notable event on the timeline up to the event number `event`, if any, skipping routine
     /// commits, merges and prunes.
-    pub fn news_at(&self, event: u64) -> Option<&Mark> {
+    pub fn headline_at(&self, event: u64) -> Option<&Mark> {
         let until = self.marks.partition_point(|mark| mark.event <= event);
         let telling = |mark: &&Mark| {
             !matches!(
@@ -297,7 +286,7 @@ impl History {
 
     /// The same in words.
     pub(crate) fn status_at(&self, event: u64) -> String {
-        self.news_at(event).map_or_else(
+        self.headline_at(event).map_or_else(
             || "Waiting for the first election.".into(),
             |mark| format!("{} s: {}.", mark.at, mark.text),
         )
@@ -366,7 +355,7 @@ impl History {
                 } else {
                     MarkKind::ScaleIn
                 };
-                self.mark(notice, kind, reason_in_words(reason.trim_end_matches('.')));
+                self.mark(notice, kind, describe_reason(reason.trim_end_matches('.')));
             }
             // Its end says all of it.
             NoticeKind::Invoked { .. } => {}
@@ -573,7 +562,7 @@ impl History {
 
 /// Rewrites an autoscaler's reason for display: `cpu 91 % >= 80 %` becomes `cpu 91 % is at least 80 %`, and `->`
 /// becomes `→`.
-pub fn reason_in_words(reason: &str) -> String {
+pub fn describe_reason(reason: &str) -> String {
     reason
         .replace("->", "→")
         .replace("<=", "is at most")

@@ -15,7 +15,7 @@ use crate::wire_struct;
 /// A cursor that records how much of a simulation's [`History`] has been sent to a copy of it, so that the next update
 /// carries only what is new.
 #[derive(Clone, Debug, Default)]
-pub struct Told {
+pub struct HistoryCursor {
     revision: Option<u64>,
     thinnings: u64,
     leaders: Ends,
@@ -31,7 +31,7 @@ pub struct Told {
     under_way: Vec<u64>,
 }
 
-impl Told {
+impl HistoryCursor {
     /// Notes what the copy has that is no longer so in `history`; whether that is everything.
     fn revise(&mut self, history: &History) -> bool {
         let before = self.revision.replace(history.revision);
@@ -115,10 +115,10 @@ wire_struct!(Update {
     rows,
 });
 
-/// The items of a list from the first that may have changed since `told`, if any has.
-fn tail<T: Clone>(items: &[T], told: &mut Ends, is_open: impl Fn(&T) -> bool) -> (usize, Vec<T>) {
+/// The items of a list from the first that may have changed since `cursor`, if any has.
+fn tail<T: Clone>(items: &[T], cursor: &mut Ends, is_open: impl Fn(&T) -> bool) -> (usize, Vec<T>) {
     let now = Ends::of(items, is_open);
-    let before = std::mem::replace(told, now);
+    let before = std::mem::replace(cursor, now);
     if (now.items, now.open) == (before.items, before.open) {
         return (items.len(), Vec::new());
     }
@@ -137,13 +137,13 @@ fn place(number: u64, gone: u64) -> usize {
 }
 
 impl History {
-    /// Returns the changes that a copy of this simulation timeline lacks, given the cursor `told` of what it was
+    /// Returns the changes that a copy of this simulation timeline lacks, given the `cursor` of what it was
     /// already sent, and advances the cursor.
-    pub fn update(&self, told: &mut Told) -> Update {
-        let anew = told.revise(self);
-        let lost = self.lost_since(told);
-        let first_message = told.messages.max(self.messages_gone);
-        let first_row = told.rows.max(self.rows_gone);
+    pub fn update(&self, cursor: &mut HistoryCursor) -> Update {
+        let anew = cursor.revise(self);
+        let lost = self.lost_since(cursor);
+        let first_message = cursor.messages.max(self.messages_gone);
+        let first_row = cursor.rows.max(self.rows_gone);
         let messages = self
             .messages
             .range(place(first_message, self.messages_gone)..);
@@ -152,24 +152,24 @@ impl History {
             anew,
             end: self.end,
             last_event: self.last_event,
-            leaders: tail(&self.leaders, &mut told.leaders, |leader| {
+            leaders: tail(&self.leaders, &mut cursor.leaders, |leader| {
                 leader.to.is_none()
             }),
-            faults: tail(&self.faults, &mut told.faults, |fault| fault.to.is_none()),
-            marks: (told.marks, self.marks[told.marks..].to_vec()),
-            roles: self.new_roles(&mut told.roles),
-            trends: (told.trends, self.trends.since(told.trends)),
+            faults: tail(&self.faults, &mut cursor.faults, |fault| fault.to.is_none()),
+            marks: (cursor.marks, self.marks[cursor.marks..].to_vec()),
+            roles: self.new_roles(&mut cursor.roles),
+            trends: (cursor.trends, self.trends.since(cursor.trends)),
             messages: (first_message, messages.copied().collect()),
             lost,
             rows: (first_row, rows.cloned().collect()),
         };
-        told.marks = self.marks.len();
-        told.trends = self.last_event + 1;
-        told.messages = self.messages_gone + self.messages.len() as u64;
-        told.rows = self.rows_gone + self.rows.len() as u64;
+        cursor.marks = self.marks.len();
+        cursor.trends = self.last_event + 1;
+        cursor.messages = self.messages_gone + self.messages.len() as u64;
+        cursor.rows = self.rows_gone + self.rows.len() as u64;
         let new = (first_message..).zip(&update.messages.1);
         let under_way = new.filter(|(_, message)| !message.lost && message.arrives >= self.end);
-        told.under_way.extend(under_way.map(|(number, _)| number));
+        cursor.under_way.extend(under_way.map(|(number, _)| number));
         update
     }
 
@@ -221,11 +221,11 @@ impl History {
     /// The last role of a node ends where the next one begins, so the spans are told from there on.
     fn new_roles(
         &self,
-        told: &mut BTreeMap<NodeId, usize>,
+        cursor: &mut BTreeMap<NodeId, usize>,
     ) -> Vec<(NodeId, (usize, Vec<RoleSpan>))> {
         let mut new = Vec::new();
         for (&node, spans) in &self.roles {
-            let known = told.entry(node).or_default();
+            let known = cursor.entry(node).or_default();
             if spans.len() > *known {
                 let first = known.saturating_sub(1);
                 new.push((node, (first, spans[first..].to_vec())));
@@ -236,9 +236,9 @@ impl History {
     }
 
     /// Those messages that were under way and are lost now. The others that have arrived are forgotten.
-    fn lost_since(&self, told: &mut Told) -> Vec<u64> {
+    fn lost_since(&self, cursor: &mut HistoryCursor) -> Vec<u64> {
         let mut lost = Vec::new();
-        told.under_way.retain(|&number| {
+        cursor.under_way.retain(|&number| {
             let message = (number >= self.messages_gone)
                 .then(|| self.messages.get(place(number, self.messages_gone)))
                 .flatten();
@@ -259,8 +259,8 @@ mod tests {
     use crate::wire::{from_bytes, to_bytes};
     use crate::{Action, Lab, presets};
 
-    fn follow(lab: &Lab, told: &mut Told, copy: &mut History) {
-        let update = lab.history().update(told);
+    fn follow(lab: &Lab, cursor: &mut HistoryCursor, copy: &mut History) {
+        let update = lab.history().update(cursor);
         copy.take(from_bytes(&to_bytes(&update)).unwrap());
         let (copy, run) = (format!("{copy:?}"), format!("{:?}", lab.history()));
         // What only the run itself needs comes last.
@@ -272,10 +272,10 @@ mod tests {
     fn a_copy_has_what_the_history_has() {
         for preset in presets::all() {
             let mut lab = Lab::new(preset.scenario, None).unwrap();
-            let (mut told, mut copy) = (Told::default(), History::default());
+            let (mut cursor, mut copy) = (HistoryCursor::default(), History::default());
             for step in 0..60_u64 {
                 lab.advance(lab.now() + Micros::from_millis(700 * (step % 4)), 20_000);
-                follow(&lab, &mut told, &mut copy);
+                follow(&lab, &mut cursor, &mut copy);
                 let node = NodeId(1 + step % 3);
                 match step {
                     // Each takes back what was known of the time after it, or adds to it.
@@ -286,12 +286,12 @@ mod tests {
                         while lab.seeking().is_some() {
                             lab.continue_seek(1_000);
                         }
-                        follow(&lab, &mut told, &mut copy);
+                        follow(&lab, &mut cursor, &mut copy);
                         lab.act(Action::Crash { node }).unwrap();
                     }
                     _ => continue,
                 }
-                follow(&lab, &mut told, &mut copy);
+                follow(&lab, &mut cursor, &mut copy);
             }
         }
     }
@@ -300,7 +300,7 @@ mod tests {
     fn an_action_in_the_past_does_not_tell_the_time_before_it_again() {
         let scenario = presets::find("five-nodes").unwrap().scenario;
         let mut lab = Lab::new(scenario, None).unwrap();
-        let (mut told, mut copy) = (Told::default(), History::default());
+        let (mut cursor, mut copy) = (HistoryCursor::default(), History::default());
         let go_back = |lab: &mut Lab, seconds| {
             lab.seek(Micros::from_secs(seconds));
             while lab.seeking().is_some() {
@@ -309,19 +309,19 @@ mod tests {
             lab.act(Action::Isolate { node: NodeId(1) }).unwrap();
         };
         lab.advance(Micros::from_secs(200), u64::MAX);
-        let all = to_bytes(&lab.history().update(&mut Told::default())).len();
-        follow(&lab, &mut told, &mut copy);
+        let all = to_bytes(&lab.history().update(&mut HistoryCursor::default())).len();
+        follow(&lab, &mut cursor, &mut copy);
         go_back(&mut lab, 190);
-        let again = to_bytes(&lab.history().update(&mut told.clone())).len();
+        let again = to_bytes(&lab.history().update(&mut cursor.clone())).len();
         assert!(again < all / 5, "{again} of {all} bytes");
-        follow(&lab, &mut told, &mut copy);
+        follow(&lab, &mut cursor, &mut copy);
         lab.advance(Micros::from_secs(195), u64::MAX);
-        follow(&lab, &mut told, &mut copy);
+        follow(&lab, &mut cursor, &mut copy);
         // Twice before the copy is told, and so to a place that is not known.
         go_back(&mut lab, 150);
         lab.advance(Micros::from_secs(180), u64::MAX);
         go_back(&mut lab, 170);
-        follow(&lab, &mut told, &mut copy);
+        follow(&lab, &mut cursor, &mut copy);
     }
 
     #[test]
@@ -329,9 +329,9 @@ mod tests {
         let scenario = presets::find("five-nodes").unwrap().scenario;
         let mut lab = Lab::new(scenario, None).unwrap();
         lab.advance(Micros::from_secs(3), 50_000);
-        let mut told = Told::default();
-        lab.history().update(&mut told);
-        let nothing = lab.history().update(&mut told);
+        let mut cursor = HistoryCursor::default();
+        lab.history().update(&mut cursor);
+        let nothing = lab.history().update(&mut cursor);
         assert!(to_bytes(&nothing).len() < 40, "{nothing:?}");
     }
 }

@@ -27,12 +27,12 @@ pub struct Divergence {
     /// The event's number in both runs.
     pub event: u64,
     /// The event in each run, or `None` for a run that has ended.
-    pub sides: [Option<Happening>; 2],
+    pub sides: [Option<NextEvent>; 2],
 }
 
 /// The time and description of one run's next event, at the point where two compared simulation runs diverge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Happening {
+pub struct NextEvent {
     /// The simulated time of the event.
     pub at: Micros,
     /// A description of the event.
@@ -143,10 +143,10 @@ impl Lab {
     }
 }
 
-fn next(world: &mut World) -> Option<Happening> {
+fn next(world: &mut World) -> Option<NextEvent> {
     let at = world.next_time()?;
     let text = world.describe_next()?;
-    Some(Happening { at, text })
+    Some(NextEvent { at, text })
 }
 
 /// What differs between two pictures, node by node.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use quorate::Micros;
 use quorate_traces::Trace;
 
-pub use comparison::{Comparison, Difference, Divergence, Happening};
+pub use comparison::{Comparison, Difference, Divergence, NextEvent};
 
 use self::checkpoints::Checkpoints;
 use self::comparison::Trail;

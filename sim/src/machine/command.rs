@@ -13,7 +13,7 @@ use quorate::raft::sessions;
 use quorate::{Micros, NodeId, crdt};
 use quorate_json as json;
 
-use super::memory::Memory;
+use super::controller_state::SavedController;
 use super::values::Operation;
 
 /// A command of the replicated state machine.
@@ -50,7 +50,7 @@ pub(crate) struct Scaling {
     /// When it was decided, by the author's clock.
     pub(crate) decided_at: Micros,
     pub(crate) orders: Vec<Effect>,
-    pub(crate) state: Memory,
+    pub(crate) state: SavedController,
 }
 
 impl Command {
@@ -101,7 +101,7 @@ impl Command {
                 term: reader.varint()?,
                 decided_at: Micros(reader.varint()?),
                 orders: read_orders(&mut reader)?,
-                state: Memory::read(&mut reader)?,
+                state: SavedController::read(&mut reader)?,
             })),
             3 => Self::Stop {
                 worker: NodeId(reader.varint()?),
@@ -200,7 +200,7 @@ mod tests {
                 order,
                 nodes: vec![NodeId(7)],
             }],
-            state: Memory::default(),
+            state: SavedController::default(),
         };
         let client = ClientCommand {
             client: NodeId(1_001),

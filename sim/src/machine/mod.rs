@@ -6,9 +6,9 @@
 //! that have applied as many have equal states, equal to the byte; a snapshot is those bytes.
 
 mod command;
+mod controller_state;
 mod execution;
 mod fleet;
-mod memory;
 mod snapshot;
 mod values;
 
@@ -21,9 +21,9 @@ use quorate::raft::sessions::{self, Limits, Outcome, SessionError, Sessions};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 pub(crate) use command::{ClientCommand, Command, Scaling};
+pub(crate) use controller_state::SavedController;
 pub(crate) use execution::Execution;
 pub(crate) use fleet::{Fleet, Sizing, WorkerState};
-pub(crate) use memory::Memory;
 pub(crate) use values::Values;
 pub use values::{Operation, Reply};
 
@@ -47,7 +47,7 @@ pub(crate) struct StateMachine {
     table: Arc<Table>,
     admissions: Vec<(Epoch, Arc<crdt::Entry>)>,
     /// What the autoscaler of the last leader remembered.
-    controller: Memory,
+    controller: SavedController,
     /// Workers have ids from one above the voters' to this.
     workers: (u64, u64),
     applied_index: u64,
@@ -113,7 +113,7 @@ impl StateMachine {
             fleet: Fleet::default(),
             table: Arc::new(table),
             admissions: Vec::new(),
-            controller: Memory::default(),
+            controller: SavedController::default(),
             workers: (voters + 1, u64::from(scenario.fleet_bounds().1)),
             applied_index: 0,
             digest: 0,
@@ -178,7 +178,7 @@ impl StateMachine {
     }
 
     /// What the autoscaler of the last leader remembered.
-    pub(crate) fn controller(&self) -> &Memory {
+    pub(crate) fn controller(&self) -> &SavedController {
         &self.controller
     }
 

@@ -9,7 +9,7 @@ use quorate::{Micros, NodeId};
 
 use super::Node;
 use crate::environment::Environment;
-use crate::machine::{Memory, Scaling, WorkerState};
+use crate::machine::{SavedController, Scaling, WorkerState};
 use crate::mutant::HostRule;
 use crate::network::Parcel;
 use crate::reports::Duty;
@@ -61,7 +61,7 @@ impl Node {
             term: self.raft()?.term(),
             decided_at: now,
             orders: effects.orders.clone(),
-            state: Memory::of(self.controller.as_ref()?.save()),
+            state: SavedController::of(self.controller.as_ref()?.save()),
         })
     }
 

@@ -1,45 +1,13 @@
 //! Invariants with a deadline: nodes catch up, and scaling orders come to an end.
 //!
 //! A cluster that has split in silence violates no safety property. These invariants bound how long a healthy
-//! node may stay behind. They refine [`Invariant::Liveness`]: each has a row of its own in a report, and a
-//! [`Verdict`](crate::Verdict) names `Liveness`, because the released enum cannot gain variants.
+//! node may stay behind.
 
 use std::collections::BTreeMap;
 
 use quorate::crdt::VersionVector;
 use quorate::{Micros, NodeId};
-use quorate_testkit::{Finding, Invariant, InvariantGroup, Ledger, Tally, Violation};
-
-use crate::snapshot::InvariantView;
-
-/// An invariant with a deadline.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Deadline {
-    Log,
-    Sets,
-    Order,
-}
-
-/// The name, the group and the statement of each [`Deadline`], in its order.
-const ROWS: [(&str, InvariantGroup, &str); 3] = [
-    (
-        "Log catch-up",
-        InvariantGroup::Consensus,
-        "A connected node that belongs in the Raft group catches up with the leader's log within 60 s, or \
-         keeps making progress.",
-    ),
-    (
-        "Set catch-up",
-        InvariantGroup::Sets,
-        "A connected node receives the set events of all connected nodes within 60 s, or keeps making progress.",
-    ),
-    (
-        "Order outcome",
-        InvariantGroup::Scaling,
-        "An accepted scaling order completes, or is reported as abandoned with a reason, within 60 s of its \
-         drain or boot.",
-    ),
-];
+use quorate_testkit::{Finding, Invariant, Ledger};
 
 /// How long a node may stay behind without progress. Scenarios with slow timers get more time.
 pub(crate) const CATCH_UP_LIMIT: Micros = Micros::from_secs(60);
@@ -110,7 +78,6 @@ pub(crate) enum LogPosition {
 #[derive(Clone, Debug)]
 pub(crate) struct Deadlines {
     limit: Micros,
-    tallies: [Tally; ROWS.len()],
     logs: Pursuits<u64>,
     sets: Pursuits<VersionVector>,
     /// The replicas that were connected at the last check.
@@ -124,7 +91,6 @@ impl Deadlines {
     pub(crate) fn new(limit: Micros) -> Self {
         Self {
             limit,
-            tallies: Default::default(),
             logs: Pursuits::default(),
             sets: Pursuits::default(),
             replicas: Vec::new(),
@@ -170,7 +136,7 @@ impl Deadlines {
             );
             Finding::about([node, leader], text)
         });
-        self.check(ledger, Deadline::Log, finding);
+        ledger.check(Invariant::LogCatchUp, finding);
     }
 
     /// Checks that a node, which has seen the events `seen`, is getting closer to `all`.
@@ -199,42 +165,20 @@ impl Deadlines {
             );
             Finding::of(node, text)
         });
-        self.check(ledger, Deadline::Sets, finding);
+        ledger.check(Invariant::SetCatchUp, finding);
     }
 
     /// Checks an open scaling order that has been due for `overdue`. `describe` says what it is waiting for.
     pub(crate) fn check_order(
-        &mut self,
+        &self,
         ledger: &mut Ledger,
         overdue: Micros,
         describe: impl FnOnce() -> Finding,
     ) {
-        let is_new = self.tallies[Deadline::Order as usize].violation.is_none();
-        let finding = (is_new && overdue > self.limit).then(describe);
-        self.check(ledger, Deadline::Order, finding);
-    }
-
-    /// One row for each invariant.
-    pub(crate) fn rows(&self) -> impl Iterator<Item = InvariantView> {
-        let rows = ROWS.iter().zip(&self.tallies);
-        rows.map(|(&(name, group, statement), tally)| super::row(name, statement, group, tally))
-    }
-
-    fn check(&mut self, ledger: &mut Ledger, deadline: Deadline, finding: Option<Finding>) {
-        let tally = &mut self.tallies[deadline as usize];
-        tally.checks += 1;
-        tally.last_checked = ledger.now();
-        let Some(finding) = finding else { return };
-        tally.violation.get_or_insert_with(|| {
-            Box::new(Violation {
-                invariant: Invariant::Liveness,
-                event: ledger.event(),
-                at: ledger.now(),
-                nodes: finding.nodes.clone(),
-                words: finding.words.clone(),
-            })
-        });
-        ledger.check(Invariant::Liveness, Some(finding));
+        ledger.check(
+            Invariant::OrderOutcome,
+            (overdue > self.limit).then(describe),
+        );
     }
 }
 

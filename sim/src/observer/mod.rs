@@ -153,25 +153,15 @@ impl Observer {
 
     /// Returns the status of every invariant for display, such as how often it was checked, ordered by subsystem.
     pub fn rows(&self) -> Vec<InvariantView> {
-        let view =
-            |(it, tally): (Invariant, &Tally)| row(it.name(), it.statement(), it.group(), tally);
+        let view = |(invariant, tally): (Invariant, &Tally)| InvariantView {
+            name: invariant.name(),
+            statement: invariant.statement(),
+            group: invariant.group().name(),
+            checks: tally.checks,
+            last_checked: tally.last_checked,
+            event: tally.violation.as_ref().map(|violation| violation.event),
+            witness: tally.violation.as_ref().map(ToString::to_string),
+        };
         self.ledger.tallies().map(view).collect()
-    }
-}
-
-fn row(
-    name: &'static str,
-    statement: &'static str,
-    group: InvariantGroup,
-    tally: &Tally,
-) -> InvariantView {
-    InvariantView {
-        name,
-        statement,
-        group: group.name(),
-        checks: tally.checks,
-        last_checked: tally.last_checked,
-        event: tally.violation.as_ref().map(|violation| violation.event),
-        witness: tally.violation.as_ref().map(ToString::to_string),
     }
 }

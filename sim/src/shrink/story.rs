@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use quorate::raft::Role;
 use quorate::{Micros, NodeId};
 
-use crate::fuzz::{Violation, run_with};
+use crate::fuzz::{Violation, run};
 use crate::mutant::Mutant;
 use crate::notice::{Notice, NoticeKind, Recording};
 use crate::observer::Invariant;
@@ -56,7 +56,7 @@ pub fn story(
             break;
         }
         if matches!(stepped, Ok(false)) {
-            let outcome = run_with(scenario, mutant)?;
+            let outcome = run(scenario, mutant)?;
             let broken = outcome
                 .violation
                 .or(outcome.loss.map(|loss| loss.violation));

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use quorate::Micros;
 
-use crate::fuzz::{Violation, run_with};
+use crate::fuzz::{Violation, run};
 use crate::mutant::Mutant;
 use crate::scenario::{Scenario, ScenarioError};
 
@@ -45,7 +45,7 @@ impl<'a> Trial<'a> {
         budget: u64,
         control: Control<'a>,
     ) -> Result<Self, NotFailing> {
-        let outcome = run_with(scenario, mutant).map_err(NotFailing::Scenario)?;
+        let outcome = run(scenario, mutant).map_err(NotFailing::Scenario)?;
         let violation = outcome.violation.ok_or(NotFailing::Clean)?;
         let mut trial = Self {
             best: scenario.clone(),
@@ -80,7 +80,7 @@ impl<'a> Trial<'a> {
         }
         self.runs += 1;
         // A candidate that is no scenario is a change too far.
-        let violation = run_with(candidate, self.mutant)
+        let violation = run(candidate, self.mutant)
             .ok()
             .and_then(|outcome| outcome.violation);
         let same = violation.filter(|found| found.invariant == self.violation.invariant);
@@ -104,7 +104,7 @@ impl<'a> Trial<'a> {
             return;
         }
         self.runs += 1;
-        let again = run_with(&shorter, self.mutant).map(|outcome| outcome.violation);
+        let again = run(&shorter, self.mutant).map(|outcome| outcome.violation);
         if again == Ok(Some(self.violation.clone())) {
             self.best = shorter;
         }

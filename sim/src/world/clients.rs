@@ -13,7 +13,7 @@ use crate::environment::Environment;
 use crate::machine::{Operation, Reply};
 use crate::network::Parcel;
 use crate::notice::NoticeKind;
-use crate::observer::{Answer as Told, OperationId};
+use crate::observer::{Answer as Observed, OperationId};
 use crate::queue::{Attempt, Event};
 use crate::values::{self, element_name};
 
@@ -229,17 +229,17 @@ fn set_timer(env: &mut Environment, at: usize, (request, number): (u32, u32), af
 }
 
 /// What a client was told, as the observer sees it; `None` if it will never know.
-fn told(performed: &Performed) -> Option<Told> {
+fn told(performed: &Performed) -> Option<Observed> {
     let (reply, index) = performed.outcome?;
     let key = performed.operation.key();
     Some(match (reply, performed.operation) {
-        (Reply::Value(value), _) => Told::Read { key, value, index },
-        (Reply::Mismatch, Operation::CompareAndSet { expected, .. }) => Told::Mismatched {
+        (Reply::Value(value), _) => Observed::Read { key, value, index },
+        (Reply::Mismatch, Operation::CompareAndSet { expected, .. }) => Observed::Mismatched {
             key,
             expected,
             index,
         },
-        (Reply::Written | Reply::Mismatch, operation) => Told::Written {
+        (Reply::Written | Reply::Mismatch, operation) => Observed::Written {
             key,
             value: operation.written().map(|(_, value)| value),
             index,

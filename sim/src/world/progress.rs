@@ -21,7 +21,7 @@ use crate::scenario::Scenario;
 /// The deadlines of a run, and the state of the cluster that they depend on.
 #[derive(Clone, Debug)]
 pub(super) struct Progress {
-    pub(super) deadlines: Deadlines,
+    deadlines: Deadlines,
     /// The leader's term, commit index and last index at the previous check.
     previous: (u64, u64, u64),
     /// Since when one leader has been committing, and since when every replica has been connected as well.
@@ -102,7 +102,7 @@ impl Progress {
         self.deadlines.watch_only(&logs, &sets);
     }
 
-    fn check_orders(&mut self, env: &mut Environment, orders: &Orders) {
+    fn check_orders(&self, env: &mut Environment, orders: &Orders) {
         for order in orders.open() {
             let drain_timeout = ControllerSettings::default()
                 .drain_timeout

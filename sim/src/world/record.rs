@@ -80,11 +80,9 @@ impl World {
         self.env.observer.is_violated()
     }
 
-    /// Returns the state of every invariant: those of [`Invariant::ALL`] in that order, then those with a deadline.
+    /// Returns the state of every invariant, in the order of [`Invariant::ALL`].
     pub fn invariants(&self) -> Vec<InvariantView> {
-        let mut rows = self.env.observer.rows();
-        rows.extend(self.progress.deadlines.rows());
-        rows
+        self.env.observer.rows()
     }
 
     /// Returns whether the Raft group is idle: it has one leader, and every member has committed and applied the

@@ -26,7 +26,7 @@ macro_rules! invariants {
 
         impl Invariant {
             /// All invariants that the simulator and the test cluster check, in declaration order.
-            pub const ALL: [Self; 44] = [$($(Self::$invariant,)*)*];
+            pub const ALL: [Self; 47] = [$($(Self::$invariant,)*)*];
 
             /// Returns the group that the invariant belongs to.
             pub const fn group(self) -> InvariantGroup {
@@ -93,6 +93,9 @@ invariants! {
             "The term does not increase while the cluster is free of faults.",
         Liveness "Liveness after healing"
             "After all faults end, one leader is elected, all members catch up with it, and it serves requests.",
+        LogCatchUp "Log catch-up"
+            "A connected node that belongs in the Raft group catches up with the leader's log within 60 s, or \
+             keeps making progress.",
         Determinism "Determinism"
             "The same scenario always produces the same sequence of events.",
     }
@@ -121,13 +124,13 @@ invariants! {
             "No two events have the same event ID (dot).",
         PersistBeforeExpose "Persist before expose"
             "A replica saves its own events to disk before it sends them.",
-        KillClosure "Kill closure"
+        CausalRemovals "Kill closure"
             "A replica that has seen a removal has also seen every add that it removes.",
         NoGaps "No gaps"
             "A version vector covers only events that exist, has no gaps, and never decreases.",
         CompleteJournals "Complete journals"
             "A replica keeps a tombstone for every removal it has seen above its pruning horizon.",
-        FloorWithinContext "Floor within context"
+        ValidHorizon "Floor within context"
             "A pruning horizon never decreases and never passes the events that its replica has seen.",
         EpochAgreement "Epoch agreement"
             "When a replica is retired, each replica that enters the new epoch has exactly its agreed events.",
@@ -135,6 +138,8 @@ invariants! {
             "Metadata grows only with live elements, active replicas, and recent or unacknowledged removals.",
         PruneCertificates "Prune certificates"
             "The events that a pruning certificate covers are on the disk of every replica that it lists.",
+        SetCatchUp "Set catch-up"
+            "A connected node receives the set events of all connected nodes within 60 s, or keeps making progress.",
     }
     Scaling {
         ScaleBounds "Fleet bounds"
@@ -149,6 +154,9 @@ invariants! {
             "A scaling order runs at most once, and only in the term in which it was decided.",
         SafeDrain "Safe drain"
             "A node is shut down only after the other nodes have stored all its events.",
+        OrderOutcome "Order outcome"
+            "An accepted scaling order completes, or is reported as abandoned with a reason, within 60 s of its \
+             drain or boot.",
     }
 }
 
@@ -164,9 +172,9 @@ impl Invariant {
             Self::BoundedChurn => "Stable leadership",
             Self::UniqueDots => "Unique event IDs",
             Self::PersistBeforeExpose => "Save before sending",
-            Self::KillClosure => "Causal removals",
+            Self::CausalRemovals => "Causal removals",
             Self::CompleteJournals => "Tombstone retention",
-            Self::FloorWithinContext => "Valid pruning horizon",
+            Self::ValidHorizon => "Valid pruning horizon",
             Self::PruneCertificates => "Safe pruning",
             Self::SingleFlight => "One order at a time",
             _ => self.name(),
@@ -210,8 +218,8 @@ mod tests {
     fn titles_are_distinct_and_are_found_by_name() {
         let titles = BTreeSet::from(Invariant::ALL.map(Invariant::title));
         assert_eq!(titles.len(), Invariant::ALL.len());
-        assert_eq!(Invariant::KillClosure.name(), "Kill closure");
-        assert_eq!(Invariant::KillClosure.to_string(), "Causal removals");
+        assert_eq!(Invariant::CausalRemovals.name(), "Kill closure");
+        assert_eq!(Invariant::CausalRemovals.to_string(), "Causal removals");
         assert_eq!(Invariant::title_of("Kill closure"), "Causal removals");
         assert_eq!(Invariant::title_of("Log Matching"), "Log Matching");
         assert_eq!(Invariant::title_of("No panic"), "No panic");

@@ -1,6 +1,8 @@
 //! Long runs: they are clean, they reach what short runs cannot, and they expose the bugs of the host.
 
-use quorate_sim::fuzz::{Coverage, Model, Peace, campaign_scenario, explore, long_swarm, swarm};
+use quorate_sim::fuzz::{
+    Coverage, Model, RecoveryPhase, campaign_scenario, explore, long_swarm, swarm,
+};
 use quorate_sim::{Mutant, Situation};
 use quorate_testing::{is_full, scaled};
 
@@ -13,7 +15,7 @@ fn one_seed_in_sixteen_is_a_long_valid_scenario() {
             long += 1;
             assert_eq!(scenario.check(), Ok(()), "seed {seed}");
             assert!(scenario.until.as_secs() >= 360, "seed {seed}");
-            assert!(Peace::of(&scenario).is_some(), "seed {seed}");
+            assert!(RecoveryPhase::of(&scenario).is_some(), "seed {seed}");
         }
     }
     assert_eq!(long, 20);
@@ -41,30 +43,4 @@ fn long_runs_are_clean_and_reach_the_rare_situations() {
 fn a_write_on_a_crashed_node_arrives_after_the_restart() {
     let (outcome, _) = explore(&long_swarm(Model::Inside, 12_543), Mutant::NONE).unwrap();
     assert_eq!(outcome.violation, None);
-}
-
-/// The mutation suite sees only `Liveness`, which all three deadlines refine.
-#[cfg(feature = "mutants")]
-#[test]
-fn each_deadline_is_missed_by_its_own_mutant() {
-    use quorate_sim::{Recording, World};
-
-    for (name, invariant, recorded) in [
-        ("returning_worker_rejoins", "Log catch-up", 0),
-        ("old_log_is_not_membership", "Set catch-up", 3),
-        ("successor_finishes_removals", "Order outcome", 2),
-    ] {
-        let mutant = Mutant::find(name).unwrap();
-        let is_missed = |seed| {
-            let scenario = long_swarm(Model::Inside, seed);
-            let mut world = World::with_mutant(scenario, None, Recording::Off, mutant).unwrap();
-            while world.step() && !world.is_violated() {}
-            let rows = world.invariants();
-            rows.iter()
-                .any(|row| row.name == invariant && row.witness.is_some())
-        };
-        let caught =
-            quorate_testing::catch_bug(name, recorded, 0..20, |seed| is_missed(seed).then_some(()));
-        assert!(caught.is_some(), "{name}");
-    }
 }

@@ -1,4 +1,4 @@
-//! Random scenarios: repeatable, sound, and at peace in the end; and what is made of those that fail.
+//! Random scenarios: repeatable, sound, and with a recovery phase; and what is made of those that fail.
 
 #![allow(
     clippy::unwrap_used,

@@ -2,17 +2,19 @@
 
 use std::ops::ControlFlow;
 
-use quorate_sim::fuzz::{Violation, run_with, swarm};
+use quorate_sim::fuzz::{Violation, run, swarm};
 use quorate_sim::observer::Invariant;
 use quorate_sim::shrink::{shrink, story};
 use quorate_sim::{Mutant, NoticeKind, Recording, Scenario, World};
-use quorate_testing::catch_bug;
+
+#[path = "../recorded/mod.rs"]
+mod recorded;
 
 /// A scenario in which a mutant fails.
-fn failure(mutant: Mutant, recorded: u64) -> (Scenario, Violation) {
-    catch_bug(mutant.name(), recorded, 0..300, |seed| {
+fn failure(mutant: Mutant) -> (Scenario, Violation) {
+    recorded::with_seed(&format!("swarm/{mutant}"), 0..300, |seed| {
         let scenario = swarm(seed);
-        let violation = run_with(&scenario, mutant).unwrap().violation?;
+        let violation = run(&scenario, mutant).unwrap().violation?;
         Some((scenario, violation))
     })
     .unwrap()
@@ -21,7 +23,7 @@ fn failure(mutant: Mutant, recorded: u64) -> (Scenario, Violation) {
 #[test]
 fn a_commit_without_a_quorum_is_found_and_made_small() {
     let mutant = Mutant::find("commit_needs_quorum").unwrap();
-    let (scenario, violation) = failure(mutant, 0);
+    let (scenario, violation) = failure(mutant);
     let mut most = 0;
     let mut control = |runs, _: &Scenario| {
         most = runs;
@@ -36,7 +38,7 @@ fn a_commit_without_a_quorum_is_found_and_made_small() {
     );
     assert!(small.runs <= 1_501 && most == small.runs);
     // It was run, and whoever opens it sees the same.
-    let again = run_with(&small.scenario, mutant).unwrap();
+    let again = run(&small.scenario, mutant).unwrap();
     assert_eq!(again.violation, Some(small.violation.clone()));
     let told = story(&small.scenario, mutant, 24).unwrap();
     let end = &told.last().unwrap().text;
@@ -53,7 +55,7 @@ fn a_commit_without_a_quorum_is_found_and_made_small() {
 #[test]
 fn shrinking_stops_when_somebody_says_so_and_keeps_what_it_has() {
     let mutant = Mutant::find("commit_needs_quorum").unwrap();
-    let (scenario, violation) = failure(mutant, 0);
+    let (scenario, violation) = failure(mutant);
     let mut control = |runs, _: &Scenario| {
         if runs >= 5 {
             ControlFlow::Break(())
@@ -71,7 +73,7 @@ fn shrinking_stops_when_somebody_says_so_and_keeps_what_it_has() {
 #[test]
 fn a_disk_that_nobody_can_start_from_is_seen_and_its_node_stays_down() {
     let mutant = Mutant::find("entries_before_hard_state").unwrap();
-    let (scenario, violation) = failure(mutant, 17);
+    let (scenario, violation) = failure(mutant);
     assert_eq!(violation.invariant, "State ordering");
     assert!(violation.witness.contains("cannot start"), "{violation}");
     let mut world = World::with_mutant(scenario, None, Recording::On, mutant).unwrap();
@@ -92,7 +94,7 @@ fn a_disk_that_nobody_can_start_from_is_seen_and_its_node_stays_down() {
 #[test]
 fn what_breaks_only_in_the_end_is_told_in_the_end() {
     let mutant = Mutant::find("snapshot_from_before_joining").unwrap();
-    let (scenario, violation) = failure(mutant, 171);
+    let (scenario, violation) = failure(mutant);
     assert_eq!(violation.invariant, "Liveness after healing");
     assert_eq!(violation.at, scenario.until);
     let told = story(&scenario, mutant, 24).unwrap();
@@ -108,7 +110,7 @@ fn what_breaks_only_in_the_end_is_told_in_the_end() {
 fn a_program_that_goes_mad_is_a_failure_like_any_other() {
     let mutant = Mutant::find("cut_only_conflicts").unwrap();
     let failures = (0..6).filter(|&seed| {
-        let outcome = run_with(&swarm(seed), mutant).unwrap();
+        let outcome = run(&swarm(seed), mutant).unwrap();
         outcome.violation.is_some()
     });
     assert!(failures.count() > 1);

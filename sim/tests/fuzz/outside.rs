@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use quorate_sim::Assumption;
-use quorate_sim::fuzz::{Model, Peace, run, swarm_of};
+use quorate_sim::fuzz::{Model, RecoveryPhase, run, swarm_of};
+use quorate_sim::{Assumption, Mutant};
 use quorate_testing::scaled;
 
 #[test]
-fn a_seed_leaves_the_model_and_ends_in_peace() {
+fn a_seed_leaves_the_model_and_ends_in_recovery() {
     let mut broken = BTreeSet::new();
     for seed in 0..scaled(200) {
         let scenario = swarm_of(Model::Outside, seed);
         assert_eq!(scenario.check(), Ok(()), "seed {seed}");
-        assert!(Peace::of(&scenario).is_some(), "seed {seed}");
+        assert!(RecoveryPhase::of(&scenario).is_some(), "seed {seed}");
         let may_break = scenario.may_break();
         assert!(!may_break.is_empty(), "seed {seed} is inside");
         broken.extend(may_break);
@@ -41,7 +41,7 @@ fn whatever_breaks_outside_of_the_model_is_explained_by_an_assumption() {
         if seed >= scaled(150) && lost.is_superset(&disks) {
             break;
         }
-        let outcome = run(&swarm_of(Model::Outside, seed)).unwrap();
+        let outcome = run(&swarm_of(Model::Outside, seed), Mutant::NONE).unwrap();
         assert_eq!(outcome.violation, None, "seed {seed}");
         if let Some(loss) = outcome.loss {
             assert!(loss.breach.event <= loss.violation.event, "seed {seed}");

@@ -48,17 +48,17 @@ fn every_preset_runs_without_a_violation() {
     }
 }
 
-/// Random faults on five nodes for a minute, then half a minute of peace in which a leader must
+/// Random faults on five nodes for a minute, then half a minute of recovery in which a leader must
 /// lead and new entries must be committed.
 fn assert_heals(seed: u64) {
     let mut world = World::new(random_scenario(seed), None, Recording::Off).unwrap();
     while world.now() < Micros::from_secs(65) && world.step() {}
-    let at_peace = world.commit_index();
+    let at_recovery = world.commit_index();
     while world.step() {}
     assert_sound(&world, &format!("seed {seed}"));
-    let leader = world.leader().expect("a leader after the peace");
+    let leader = world.leader().expect("a leader after the recovery");
     assert!(
-        world.commit_index() > at_peace + 10,
+        world.commit_index() > at_recovery + 10,
         "seed {seed}: {leader} is idle"
     );
 }
@@ -93,13 +93,13 @@ fn random_scenario(seed: u64) -> Scenario {
         })
         .collect();
     actions.sort_by_key(|timed| timed.at);
-    let peace = Micros::from_secs(60);
+    let recovery = Micros::from_secs(60);
     actions.push(TimedAction {
-        at: peace,
+        at: recovery,
         action: Action::Heal,
     });
     let restart = |node| TimedAction {
-        at: peace,
+        at: recovery,
         action: Action::Restart {
             node: NodeId(node).into(),
         },

@@ -131,7 +131,7 @@ fn every_fault_inside_of_the_model_breaks_nothing_and_heals() {
             let mut scenario = five(75);
             scenario.seed = seed;
             fault(&mut scenario, &mut random);
-            // Afterwards there is peace, but for the settings of the whole network.
+            // Afterwards no fault remains, but for the settings of the whole network.
             scenario.faults.until = Micros::from_secs(45);
             assert!(
                 scenario.may_break().is_empty(),

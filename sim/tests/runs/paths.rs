@@ -123,7 +123,7 @@ fn actions_are_named_with_their_place_and_field() {
         ),
         (
             json!({"at": 2, "do": "crash", "node": "n1"}),
-            "actions[1].node: invalid type",
+            r#"actions[1].node: invalid value: string "n1", expected a node ID, "leader" or"#,
         ),
         (
             json!({"at": 2, "do": "crash", "node": 1, "x": 1}),

@@ -318,7 +318,7 @@ pub struct Picture {
     pub decision: Option<DecisionWords>,
     /// Why what broke had to, if that is so: an assumption was broken.
     pub excuse: Option<String>,
-    /// In a run from the gallery of bugs: what a user sees with and without the bug.
+    /// In a run from the list of bugs: what a user sees with and without the bug.
     pub comparison: Option<bugs::Comparison>,
     /// The elements of the classic OR-Set on each node, while tombstones are the subject.
     pub classic: Vec<(NodeId, Vec<String>)>,

@@ -15,7 +15,7 @@ pub enum Tab {
     Invariants,
     /// What happened.
     Events,
-    /// The gallery of famous bugs.
+    /// The list of famous bugs.
     Bugs,
     /// The scenario, its settings, and ways to save and share it.
     Scenario,

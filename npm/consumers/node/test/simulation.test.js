@@ -19,11 +19,10 @@ function refusal(call) {
   return assert.fail("it was not refused");
 }
 
-/** A constant of the native test of the same run. */
-function constant(name) {
-  const source = readFileSync(`${process.env.QUORATE_ROOT ?? "../../.."}/sim/tests/runs/digest.rs`, "utf8");
-  const [, literal] = source.match(new RegExp(`const ${name}: u64 = ([0-9a-fx_]+);`));
-  return BigInt(literal.replaceAll("_", ""));
+/** A value that the native test of the same run has recorded. */
+function recorded(name) {
+  const text = readFileSync(`${process.env.QUORATE_ROOT ?? "../../.."}/sim/tests/recorded/values.txt`, "utf8");
+  return BigInt(text.match(new RegExp(`^${name} (\\d+)$`, "m"))[1]);
 }
 
 const quiet = (changes) => ({ ...Simulation.presets()[0].scenario, ...changes });
@@ -32,8 +31,8 @@ test("the digest of the fixed run is the same here as natively", () => {
   const simulation = new Simulation("bad-network");
   const progress = simulation.run(60e6 - 1);
   assert.equal(progress.status, "reached");
-  assert.equal(BigInt(simulation.events), constant("EVENTS"));
-  assert.equal(simulation.digest, constant("DIGEST").toString(16).padStart(16, "0"));
+  assert.equal(BigInt(simulation.events), recorded("bad-network/events"));
+  assert.equal(simulation.digest, recorded("bad-network/digest").toString(16).padStart(16, "0"));
 });
 
 test("as JSON it is its scenario, from which it runs again", () => {

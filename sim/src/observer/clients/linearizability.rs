@@ -58,11 +58,11 @@ pub struct Registers {
     /// Up to here the log was replayed.
     replayed: u64,
     /// The highest index that any client has been told of.
-    floor: u64,
-    /// Operations under way: the floor when they were called.
+    lower_bound: u64,
+    /// Operations under way: the lower bound when they were called.
     open: BTreeMap<OperationId, u64>,
-    /// How many operations use a floor.
-    floors: BTreeMap<u64, u32>,
+    /// How many operations use a lower bound.
+    lower_bounds: BTreeMap<u64, u32>,
     /// The highest index that a client was told its write is at.
     acknowledged: u64,
 }
@@ -76,10 +76,10 @@ impl Registers {
         }
         self.replayed = index;
         if let Some((key, value)) = write {
-            let oldest = self.oldest_floor();
+            let oldest = self.oldest_lower_bound();
             let versions = self.versions.entry(key).or_default();
             versions.push_back((index, value));
-            // Of what lies at or before the oldest floor only the last can still be read.
+            // Of what lies at or before the oldest lower bound only the last can still be read.
             while versions.get(1).is_some_and(|(since, _)| *since <= oldest) {
                 versions.pop_front();
             }
@@ -88,8 +88,8 @@ impl Registers {
 
     /// Tells the linearizability checker that a client invoked an operation.
     pub fn invoked(&mut self, operation: OperationId) {
-        self.open.insert(operation, self.floor);
-        *self.floors.entry(self.floor).or_default() += 1;
+        self.open.insert(operation, self.lower_bound);
+        *self.lower_bounds.entry(self.lower_bound).or_default() += 1;
     }
 
     /// Tells the linearizability checker that a client stopped waiting for the response to an operation. The operation
@@ -106,19 +106,19 @@ impl Registers {
         operation: OperationId,
         answer: Answer,
     ) {
-        let Some(floor) = self.close(operation) else {
+        let Some(lower_bound) = self.close(operation) else {
             return;
         };
         let (_, index) = answer.place();
         let is_late = match answer {
-            Answer::Read { .. } => index < floor,
-            Answer::Written { .. } | Answer::Mismatched { .. } => index <= floor,
+            Answer::Read { .. } => index < lower_bound,
+            Answer::Written { .. } | Answer::Mismatched { .. } => index <= lower_bound,
         };
         let broken = is_late.then(|| {
             let OperationId { client, number } = operation;
             let words = format!(
                 "{by} answered operation {number} of client {client} at index {index}, but a client had \
-                 seen index {floor} before that operation began"
+                 seen index {lower_bound} before that operation began"
             );
             Finding::of(by, words)
         });
@@ -128,7 +128,7 @@ impl Registers {
             Finding::of(by, words)
         });
         ledger.check(Invariant::Linearizability, broken);
-        self.floor = self.floor.max(index);
+        self.lower_bound = self.lower_bound.max(index);
         if matches!(answer, Answer::Written { .. }) {
             self.acknowledged = self.acknowledged.max(index);
         }
@@ -187,19 +187,23 @@ impl Registers {
     }
 
     fn close(&mut self, operation: OperationId) -> Option<u64> {
-        let floor = self.open.remove(&operation)?;
-        if let Some(users) = self.floors.get_mut(&floor) {
+        let lower_bound = self.open.remove(&operation)?;
+        if let Some(users) = self.lower_bounds.get_mut(&lower_bound) {
             *users -= 1;
             if *users == 0 {
-                self.floors.remove(&floor);
+                self.lower_bounds.remove(&lower_bound);
             }
         }
-        Some(floor)
+        Some(lower_bound)
     }
 
     /// The lowest index that an answer can still be about.
-    fn oldest_floor(&self) -> u64 {
-        self.floors.keys().next().copied().unwrap_or(self.floor)
+    fn oldest_lower_bound(&self) -> u64 {
+        self.lower_bounds
+            .keys()
+            .next()
+            .copied()
+            .unwrap_or(self.lower_bound)
     }
 }
 
@@ -329,7 +333,11 @@ mod tests {
         assert_eq!(registers.versions[&1].len(), 998, "an operation is open");
         registers.given_up(id(7));
         registers.applied(1_000, Some((1, None)));
-        assert_eq!(registers.value_at(1, 3), Some(30), "what the floor sees");
+        assert_eq!(
+            registers.value_at(1, 3),
+            Some(30),
+            "what the lower bound sees"
+        );
         assert_eq!(registers.versions[&1].front(), Some(&(3, Some(30))));
         let mut ledger = Ledger::default();
         registers.invoked(id(3));

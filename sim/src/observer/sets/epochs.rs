@@ -58,7 +58,7 @@ impl Sets {
 /// What a replica has of one that is closed, if that is not what was agreed. Who takes part must have
 /// exactly that; who comes back, at most.
 fn disagreement(before: &Seen, own: ReplicaId, (replica, at): (ReplicaId, u64)) -> Option<String> {
-    let held = before.memory.get(replica);
+    let held = before.context.get(replica);
     let takes_part = |table: &Arc<Table>| table.is_active(own);
     let took_part = !before.is_retired && before.table.as_ref().is_some_and(takes_part);
     let disagrees = held > at || held < at && took_part;

@@ -22,7 +22,7 @@ pub(super) struct Facts {
     events: BTreeMap<Dot, Fact>,
     /// Payload events by path.
     payloads: BTreeMap<Path, BTreeSet<Dot>>,
-    /// Who kills an event.
+    /// Who removes an event.
     removers: BTreeMap<Dot, Vec<Dot>>,
 }
 
@@ -68,7 +68,7 @@ impl Facts {
         self.payloads.get(path)
     }
 
-    /// The payload events at and under a path that `context` has and nothing in it kills, by dot.
+    /// The payload events at and under a path that `context` has and nothing in it removes, by dot.
     pub(super) fn live_under(&self, path: &Path, context: &VersionVector) -> BTreeSet<Dot> {
         self.payloads
             .range(path.clone()..)
@@ -79,13 +79,13 @@ impl Facts {
             .collect()
     }
 
-    /// An event in `context` that kills `dot`.
+    /// An event in `context` that removes `dot`.
     pub(super) fn remover(&self, dot: Dot, context: &VersionVector) -> Option<Dot> {
         let mut removers = self.removers.get(&dot)?.iter().copied();
         removers.find(|remover| context.contains(*remover))
     }
 
-    /// All events that kill `dot`.
+    /// All events that remove `dot`.
     pub(super) fn removers(&self, dot: Dot) -> &[Dot] {
         self.removers.get(&dot).map_or(&[], Vec::as_slice)
     }
@@ -106,7 +106,7 @@ impl Facts {
         })
     }
 
-    /// How many killing events `after` has and `before` has not.
+    /// How many removing events `after` has and `before` has not.
     pub(super) fn removing_between(&self, before: &VersionVector, after: &VersionVector) -> usize {
         let new = self.between(before, after);
         new.filter(|(_, fact)| !fact.removes.is_empty()).count()

@@ -1,4 +1,4 @@
-//! What a replica remembers beside the sets: contexts, floors, journals, and what it forgets.
+//! What a replica remembers beside the sets: contexts, horizons, journals, and what it forgets.
 
 use quorate::NodeId;
 use quorate::crdt::{Dot, PruneCertificate, Store, VersionVector};
@@ -7,28 +7,28 @@ use super::{Finding, Invariant, Ledger, Seen, Sets};
 
 /// The most that a live dot takes, in bytes.
 const PER_LIVE: usize = 32;
-/// The most that a replica takes in context and floor.
+/// The most that a replica takes in context and horizon.
 const PER_REPLICA: usize = 48;
-/// The most that a record takes beside its path and the dots it kills.
+/// The most that a record takes beside its path and the dots it removes.
 const PER_TOMBSTONE: usize = 80;
-/// The most that a killed dot takes in a record.
+/// The most that a removed dot takes in a record.
 const PER_REMOVED_DOT: usize = 24;
 
 impl Sets {
-    /// Contexts hold only what was made and never fall; floors lie within them and never fall.
+    /// Contexts hold only what was made and never fall; horizons lie within them and never fall.
     pub(super) fn check_vectors(
         &self,
         ledger: &mut Ledger,
         node: NodeId,
         store: &Store,
         before: &Seen,
-        (memory, horizon): (&VersionVector, &VersionVector),
+        (context, horizon): (&VersionVector, &VersionVector),
     ) {
-        let invented = memory.iter().find(|(replica, seen)| {
+        let invented = context.iter().find(|(replica, seen)| {
             let made = self.made.get(replica).copied().unwrap_or(0);
             *seen > made
         });
-        let fallen = fallen(store, &before.memory, memory);
+        let fallen = fallen(store, &before.context, context);
         let broken = match (invented, fallen) {
             (Some((replica, seen)), _) => {
                 let made = self.made.get(&replica).copied().unwrap_or(0);
@@ -46,25 +46,25 @@ impl Sets {
             broken.map(|words| Finding::of(node, words)),
         );
         let sunk = self::fallen(store, &before.horizon, horizon);
-        let broken = (!memory.covers(horizon) || sunk.is_some()).then(|| {
+        let broken = (!context.covers(horizon) || sunk.is_some()).then(|| {
             let words = format!(
                 "{node}'s pruning horizon {horizon} is not between its previous horizon {} and its version \
-                 {memory}",
+                 {context}",
                 before.horizon
             );
             Finding::of(node, words)
         });
-        ledger.check(Invariant::FloorWithinContext, broken);
+        ledger.check(Invariant::ValidHorizon, broken);
     }
 
-    /// How many records the journal must have, after a floor has risen and killing events are new.
+    /// How many records the journal must have, after a horizon has risen and removing events are new.
     pub(super) fn tombstones_after(
         &self,
         before: &Seen,
         horizon: &VersionVector,
         new: &[Dot],
     ) -> usize {
-        let risen = horizon.meet(&before.memory);
+        let risen = horizon.meet(&before.context);
         let forgotten = self.facts.removing_between(&before.horizon, &risen);
         let added = new.iter().filter(|dot| !horizon.contains(**dot)).count();
         (before.tombstones + added).saturating_sub(forgotten)
@@ -82,11 +82,11 @@ impl Sets {
     ) {
         self.check_certificate(ledger, node, store, certificate);
         let frontier = store.table().expand(&certificate.frontier);
-        let memory = store.table().expand(store.context());
+        let context = store.table().expand(store.context());
         let open = store.context().len().max(store.horizon().len());
         let lacking: usize = self
             .facts
-            .between(&frontier, &memory)
+            .between(&frontier, &context)
             .filter(|(_, fact)| !fact.removes.is_empty())
             .map(|(_, fact)| {
                 let removes = fact.removes.len() * PER_REMOVED_DOT;
@@ -168,7 +168,7 @@ impl Sets {
         let lacking = |other: NodeId| {
             let durable = &self.seen.get(&other)?.disk;
             let mut own = left
-                .memory
+                .context
                 .iter()
                 .filter(|(replica, _)| replica.node == node);
             own.find_map(|(replica, made)| {
@@ -209,7 +209,7 @@ fn fallen(store: &Store, before: &VersionVector, after: &VersionVector) -> Optio
         .map(|(replica, seen)| (Dot::new(replica, seen), after.get(replica)))
 }
 
-/// The journal must have every killing event above the floor. O(1): as many as there are.
+/// The journal must have every removing event above the horizon. O(1): as many as there are.
 pub(super) fn check_tombstones(
     ledger: &mut Ledger,
     node: NodeId,

@@ -1,7 +1,7 @@
 //! The replicated sets, held against every event that was ever made.
 //!
 //! What a replica shows must be a function of the events it has seen: the payload events among
-//! them that no killer among them kills. The observer keeps all events, so it can compute that
+//! them that no remover among them removes. The observer keeps all events, so it can compute that
 //! function without any replica's journal, for just the paths that an event may have changed.
 //!
 //! Vectors are kept *expanded*: with the replicas that a membership table closed written out, so
@@ -47,7 +47,7 @@ pub struct Sets {
 #[derive(Clone, Debug, Default)]
 struct Seen {
     /// The events it has seen.
-    memory: VersionVector,
+    context: VersionVector,
     /// The events on its disk.
     disk: VersionVector,
     /// Up to where it has forgotten its records, in memory and on disk.
@@ -119,24 +119,24 @@ impl Sets {
         removed: &[Dot],
     ) {
         let before = self.seen.remove(&node).unwrap_or_default();
-        let memory = store.table().expand(store.context());
+        let context = store.table().expand(store.context());
         let horizon = store.table().expand(store.horizon());
         let mut paths: BTreeSet<Path> = touched.into_iter().collect();
         for dot in removed {
             paths.extend(self.facts.path(*dot).cloned());
         }
-        let new = self.check_new_events(ledger, node, &before, &memory, &mut paths);
+        let new = self.check_new_events(ledger, node, &before, &context, &mut paths);
         for path in &paths {
-            self.check_path(ledger, node, store, path, (&before.memory, &memory));
+            self.check_path(ledger, node, store, path, (&before.context, &context));
         }
-        self.check_convergence(ledger, node, store, &memory);
-        self.check_vectors(ledger, node, store, &before, (&memory, &horizon));
+        self.check_convergence(ledger, node, store, &context);
+        self.check_vectors(ledger, node, store, &before, (&context, &horizon));
         self.check_epoch(ledger, node, store.replica(), store.table(), &before);
         let tombstones = self.tombstones_after(&before, &horizon, &new);
         metadata::check_tombstones(ledger, node, store, tombstones);
         let table = Some(Arc::clone(store.table()));
         let seen = Seen {
-            memory,
+            context,
             horizon,
             tombstones,
             table,
@@ -237,7 +237,7 @@ impl Sets {
         let horizon = store.table().expand(store.horizon());
         let tombstones = self.facts.removing_between(&horizon, &kept);
         let seen = Seen {
-            memory: kept.clone(),
+            context: kept.clone(),
             disk: kept,
             horizon: horizon.clone(),
             disk_horizon: horizon,

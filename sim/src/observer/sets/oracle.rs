@@ -10,14 +10,14 @@ use super::facts::stamp_of;
 use super::{Finding, Invariant, Ledger, RECENT, Seen, Sets};
 
 impl Sets {
-    /// A mutation kills exactly what was live under its path where it was made: what it did not
-    /// kill was concurrent, and wins. An event with a payload may kill nothing, as a counter's do.
+    /// A mutation removes exactly what was live under its path where it was made: what it did not
+    /// remove was concurrent, and wins. An event with a payload may remove nothing, as a counter's do.
     pub(super) fn check_removes(&self, ledger: &mut Ledger, node: NodeId, event: &Event) {
         if event.payload.is_some() && event.removes.is_empty() {
             return;
         }
         let empty = VersionVector::new();
-        let context = self.seen.get(&node).map_or(&empty, |seen| &seen.memory);
+        let context = self.seen.get(&node).map_or(&empty, |seen| &seen.context);
         let expected = self.facts.live_under(&event.path, context);
         let broken = (!expected.iter().eq(event.removes.iter())).then(|| {
             let words = format!(
@@ -39,7 +39,7 @@ impl Sets {
             return;
         };
         let empty = VersionVector::new();
-        let context = self.seen.get(&node).map_or(&empty, |seen| &seen.memory);
+        let context = self.seen.get(&node).map_or(&empty, |seen| &seen.context);
         let written = self.facts.payloads_at(&event.path).into_iter().flatten();
         let seen = written.filter(|dot| context.contains(**dot));
         let stamps = seen.filter_map(|dot| Some((self.facts.get(*dot)?.stamp?, *dot)));
@@ -54,18 +54,18 @@ impl Sets {
         ledger.check(Invariant::LastWriterWins, broken);
     }
 
-    /// Events that are new to a replica: it must have seen what they kill. Adds to `paths` where
+    /// Events that are new to a replica: it must have seen what they remove. Adds to `paths` where
     /// they may have changed anything; the vector up to which they were new.
     pub(super) fn check_new_events(
         &self,
         ledger: &mut Ledger,
         node: NodeId,
         before: &Seen,
-        memory: &VersionVector,
+        context: &VersionVector,
         paths: &mut BTreeSet<Path>,
     ) -> Vec<Dot> {
         let mut removing = Vec::new();
-        for (dot, fact) in self.facts.between(&before.memory, memory) {
+        for (dot, fact) in self.facts.between(&before.context, context) {
             if fact.has_payload {
                 paths.insert(fact.path.clone());
             }
@@ -76,12 +76,12 @@ impl Sets {
             let unseen = fact
                 .removes
                 .iter()
-                .find(|removed| !memory.contains(**removed));
+                .find(|removed| !context.contains(**removed));
             let broken = unseen.map(|removed| {
                 let words = format!("{node} has seen {dot} but not {removed}, which it supersedes");
                 Finding::of(node, words)
             });
-            ledger.check(Invariant::KillClosure, broken);
+            ledger.check(Invariant::CausalRemovals, broken);
             let places = fact
                 .removes
                 .iter()
@@ -150,11 +150,11 @@ impl Sets {
         ledger: &mut Ledger,
         node: NodeId,
         store: &Store,
-        memory: &VersionVector,
+        context: &VersionVector,
     ) {
-        let context = hash(memory);
-        let (state, first) = *self.states.entry(context).or_insert_with(|| {
-            self.recent.push_back(context);
+        let key = hash(context);
+        let (state, first) = *self.states.entry(key).or_insert_with(|| {
+            self.recent.push_back(key);
             (store.live_hash(), node)
         });
         if self.recent.len() > RECENT
@@ -164,7 +164,7 @@ impl Sets {
         }
         let broken = (state != store.live_hash()).then(|| {
             let words =
-                format!("{first} and {node} have both seen {memory} and show different sets");
+                format!("{first} and {node} have both seen {context} and show different sets");
             Finding::about([node, first], words)
         });
         ledger.check(Invariant::Convergence, broken);

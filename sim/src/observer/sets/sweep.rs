@@ -1,11 +1,11 @@
 //! Forgetting what no replica can refer to any more.
 //!
-//! A payload event is done once every replica that has seen it has also seen a killer of it, in memory
-//! and on disk. A killing event is done once that holds of everything that it kills, and every replica
-//! that has seen it has it below the floor. It may go if that was so at the last sweep already: what was
+//! A payload event is done once every replica that has seen it has also seen a remover of it, in memory
+//! and on disk. A removing event is done once that holds of everything that it removes, and every replica
+//! that has seen it has it below the horizon. It may go if that was so at the last sweep already: what was
 //! under way then has arrived since.
 //!
-//! A killing event does not wait until what it kills is forgotten. Writes to one path kill each other in a
+//! A removing event does not wait until what it removes is forgotten. Writes to one path remove each other in a
 //! chain, and a replica that is switched off with the first of them would keep them all.
 
 use std::collections::BTreeSet;
@@ -50,16 +50,16 @@ impl Sets {
             let is_below = |context: &VersionVector, horizon: &VersionVector| {
                 !context.contains(dot) || horizon.contains(dot)
             };
-            is_below(&seen.memory, &seen.horizon) && is_below(&seen.disk, &seen.disk_horizon)
+            is_below(&seen.context, &seen.horizon) && is_below(&seen.disk, &seen.disk_horizon)
         })
     }
 
-    /// Whether every replica that has seen the event has seen this killer of it.
+    /// Whether every replica that has seen the event has seen this remover of it.
     fn is_dead_by(&self, dot: Dot, remover: Dot) -> bool {
         let mut contexts = self
             .seen
             .values()
-            .flat_map(|seen| [&seen.memory, &seen.disk]);
+            .flat_map(|seen| [&seen.context, &seen.disk]);
         contexts.all(|context| !context.contains(dot) || context.contains(remover))
     }
 }

@@ -290,7 +290,7 @@ fn a_resurrection_is_seen_after_the_sweep() {
     assert_eq!(story.broken(), [Invariant::NoResurrection]);
 }
 
-/// Each add kills the one before it. The third replica has the first of them, and hears of no other until the end.
+/// Each add removes the one before it. The third replica has the first of them, and hears of no other until the end.
 #[test]
 fn a_replica_that_stays_away_keeps_only_what_it_has_seen_from_the_sweep() {
     let mut story = Story::new();
@@ -371,7 +371,7 @@ fn a_remover_that_came_before_what_it_removes_is_seen() {
     story.sets.facts.add(&event);
     story.sets.seen.remove(&B);
     story.look(1);
-    assert!(story.broken().contains(&Invariant::KillClosure));
+    assert!(story.broken().contains(&Invariant::CausalRemovals));
 }
 
 #[test]
@@ -396,7 +396,7 @@ fn a_context_that_falls_or_counts_what_nobody_made_is_seen() {
     assert!(story.broken().contains(&Invariant::NoGaps));
 }
 
-/// Counterexample 7 of the literature: a full state without its records, and without its floor.
+/// Counterexample 7 of the literature: a full state without its records, and without its horizon.
 #[test]
 fn a_horizon_that_is_not_adopted_is_seen() {
     let mut story = Story::new();
@@ -419,11 +419,11 @@ fn a_horizon_outside_of_the_context_is_seen() {
     story.add(0);
     let seen = story.sets.seen[&A].clone();
     let above = VersionVector::from_iter([(id(1), 5)]);
-    let vectors = (&seen.memory, &above);
+    let vectors = (&seen.context, &above);
     story
         .sets
         .check_vectors(&mut story.ledger, A, &story.stores[0], &seen, vectors);
-    assert_eq!(story.broken(), [Invariant::FloorWithinContext]);
+    assert_eq!(story.broken(), [Invariant::ValidHorizon]);
 }
 
 /// Counterexample 13 of the literature: a replica is closed at a number that one does not have.

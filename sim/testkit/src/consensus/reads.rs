@@ -34,13 +34,13 @@ impl Consensus {
         read: u64,
         index: u64,
     ) {
-        let Some(floor) = self.reads.remove(&(id, read)) else {
+        let Some(lower_bound) = self.reads.remove(&(id, read)) else {
             return;
         };
         let applied = self.host(id).applied_index;
-        let broken = if index < floor {
+        let broken = if index < lower_bound {
             let words = format!(
-                "{id} confirmed a read at index {index}, but index {floor} was committed before \
+                "{id} confirmed a read at index {index}, but index {lower_bound} was committed before \
                  the read began"
             );
             Some(Finding::of(id, words))

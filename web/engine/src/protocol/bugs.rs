@@ -1,4 +1,4 @@
-//! The messages of the gallery of bugs.
+//! The messages of the list of bugs.
 
 use quorate::Micros;
 use quorate_sim::wire_struct;

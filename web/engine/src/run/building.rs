@@ -23,6 +23,6 @@ impl Engine {
             self.driver.set_speed(Speed::REAL_TIME);
             self.driver.set_mode(Mode::Running);
         }
-        self.news.form = Some(form);
+        self.unsent.form = Some(form);
     }
 }

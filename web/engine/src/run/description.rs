@@ -36,6 +36,6 @@ impl Engine {
             }),
             ..Run::default()
         };
-        self.news.of_run = true;
+        self.unsent.of_run = true;
     }
 }

@@ -1,7 +1,7 @@
 //! Two futures of one past: that of an action in the past, and the one that it replaced.
 
 use quorate::Micros;
-use quorate_sim::{Difference, Divergence, Happening, Lab, LeaderTerm, Progress};
+use quorate_sim::{Difference, Divergence, Lab, LeaderTerm, NextEvent, Progress};
 
 use super::Engine;
 use crate::format;
@@ -52,8 +52,8 @@ impl Engine {
         self.other = Some(other);
         self.driver.seek(now);
         // Its history is another one.
-        self.told = quorate_sim::Told::default();
-        self.news.of_run = true;
+        self.history_cursor = quorate_sim::HistoryCursor::default();
+        self.unsent.of_run = true;
     }
 
     /// Tells where both part, and what differs at one and the same time: now, or where the other one ends.
@@ -71,7 +71,7 @@ impl Engine {
         let Some(Divergence { event, sides }) = here.compare(&there).divergence else {
             return self.notify(Notice::info("The two branches are identical so far.", ""));
         };
-        let [here, there] = sides.map(|side| happening(side.as_ref(), end));
+        let [here, there] = sides.map(|side| describe_event(side.as_ref(), end));
         let state = if differences.is_empty() {
             "all nodes are in the same state."
         } else {
@@ -100,7 +100,7 @@ fn copy_at(lab: &Lab, at: Micros) -> Lab {
     lab
 }
 
-fn happening(side: Option<&Happening>, end: Micros) -> String {
+fn describe_event(side: Option<&NextEvent>, end: Micros) -> String {
     side.map_or_else(
         || "the run has ended".into(),
         |it| format!("{} at {}", it.text, format::moment(it.at, end)),

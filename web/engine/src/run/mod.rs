@@ -6,6 +6,8 @@
 mod agreement;
 mod ballots;
 mod breakpoints;
+#[cfg(feature = "mutants")]
+mod bugs;
 mod building;
 mod cards;
 mod classic;
@@ -16,8 +18,6 @@ mod driver;
 pub mod file;
 pub mod first_look;
 mod futures;
-#[cfg(feature = "mutants")]
-mod gallery;
 mod gestures;
 mod lanes;
 pub mod linked_load;
@@ -47,8 +47,8 @@ use std::sync::Arc;
 use quorate::Micros;
 use quorate_sim::watch::Cluster;
 use quorate_sim::{
-    Action, DecisionView, FlightKind, Focus, Lab, Mutant, NodeView, ProcessState, Scenario,
-    Snapshot, Told, Verdict, presets,
+    Action, DecisionView, FlightKind, Focus, HistoryCursor, Lab, Mutant, NodeView, ProcessState,
+    Scenario, Snapshot, Verdict, presets,
 };
 use quorate_traces::Trace;
 
@@ -77,7 +77,7 @@ pub struct Engine {
     /// What the page concentrates on. A picture has the details of this subject only.
     subject: Subject,
     /// What the page's copy of the history has.
-    told: Told,
+    history_cursor: HistoryCursor,
     /// The decision that the page looks at; nothing means the latest.
     decision: Option<Micros>,
     /// What is told of the run as a whole.
@@ -93,9 +93,9 @@ pub struct Engine {
     asked: Option<Asked>,
     /// The rule that the nodes of the run break.
     mutant: Mutant,
-    /// The same run with or without its bug, if it is from the gallery of bugs.
+    /// The same run with or without its bug, if it is from the list of bugs.
     #[cfg(feature = "mutants")]
-    trial: Option<gallery::Trial>,
+    trial: Option<bugs::Trial>,
     /// The future that an action in the past has replaced.
     other: Option<Other>,
     /// The run that each subject last had.
@@ -106,12 +106,12 @@ pub struct Engine {
     cards: Cards,
     pacing: Pacing,
     /// What the next reply brings beside the picture.
-    news: News,
+    unsent: Unsent,
 }
 
 /// What the page has not been told yet.
 #[derive(Debug, Default)]
-struct News {
+struct Unsent {
     of_run: bool,
     subject: Option<Subject>,
     tab: Option<Tab>,
@@ -130,7 +130,7 @@ impl Default for Engine {
         let mut engine = Self {
             driver: Driver::new(lab, Speed::INITIAL, Focus::default()),
             subject: Subject::default(),
-            told: Told::default(),
+            history_cursor: HistoryCursor::default(),
             decision: None,
             run: Run {
                 presets: presets
@@ -153,7 +153,7 @@ impl Default for Engine {
             tuner: Tuner::default(),
             cards: Cards::default(),
             pacing: Pacing::default(),
-            news: News::default(),
+            unsent: Unsent::default(),
         };
         engine.describe();
         engine
@@ -275,28 +275,28 @@ impl Engine {
 
     fn write_scenario(&mut self) {
         let lab = self.driver.lab();
-        self.news.text = Some(lab.scenario().to_json());
+        self.unsent.text = Some(lab.scenario().to_json());
     }
 
     /// Everything that is new.
     fn reply(&mut self) -> Reply {
-        let news = std::mem::take(&mut self.news);
-        if news.of_run {
+        let unsent = std::mem::take(&mut self.unsent);
+        if unsent.of_run {
             self.refresh_run();
         }
         Reply {
-            run: news.of_run.then(|| self.run.clone()),
-            picture: self.driver.has_news().then(|| self.picture()),
+            run: unsent.of_run.then(|| self.run.clone()),
+            picture: self.driver.has_changed().then(|| self.picture()),
             running: self.driver.mode() != Mode::Paused,
             seeking: self.seeking(),
             speed: self.driver.speed(),
             reached: self.driver.reached(),
-            subject: news.subject,
-            tab: news.tab,
-            notice: news.notice,
-            text: news.text,
-            form: news.form,
-            wanted: news.wanted,
+            subject: unsent.subject,
+            tab: unsent.tab,
+            notice: unsent.notice,
+            text: unsent.text,
+            form: unsent.form,
+            wanted: unsent.wanted,
         }
     }
 
@@ -355,8 +355,9 @@ impl Engine {
         }
         let story = self.tell_story(&mut snapshot.status);
         if self.driver.hold == Hold::Waiting {
-            let news = snapshot.status.lines().next().unwrap_or_default();
-            snapshot.status = format!("{news}\nThe run is paused. Press Run to see what follows.");
+            let headline = snapshot.status.lines().next().unwrap_or_default();
+            snapshot.status =
+                format!("{headline}\nThe run is paused. Press Run to see what follows.");
         }
         let is_compared = story.iter().any(|it| it.is_about("merge.classic"));
         Picture {
@@ -370,7 +371,7 @@ impl Engine {
                 .then(|| ballots::view(lab, self.driver.chosen_ballot()))
                 .flatten(),
             snapshot: Arc::new(snapshot),
-            history: lab.history().update(&mut self.told),
+            history: lab.history().update(&mut self.history_cursor),
             decision,
             decisions,
             excuse,
@@ -432,7 +433,7 @@ impl Engine {
             ));
             return false;
         }
-        self.news.of_run = true;
+        self.unsent.of_run = true;
         self.tuner = Tuner::default();
         if let Some(future) = replaced {
             self.keep_future(future);
@@ -450,7 +451,7 @@ impl Engine {
             if self.story_phase() == Phase::Waiting {
                 self.driver.set_mode(Mode::Paused);
             }
-            self.news.of_run = true;
+            self.unsent.of_run = true;
             return;
         }
         let (title, detail) = match direction {
@@ -460,7 +461,7 @@ impl Engine {
             ),
             Direction::Forward => ("There is nothing to redo.", "Undo an action first."),
         };
-        self.news.notice = Some(Notice::error(title, detail));
+        self.unsent.notice = Some(Notice::error(title, detail));
     }
 
     /// Says why the run stopped by itself.
@@ -493,7 +494,7 @@ impl Engine {
                 ),
             },
         };
-        self.news.notice = Some(notice);
+        self.unsent.notice = Some(notice);
     }
 
     /// Brings up to date what is told of the run: its link has all that was done by hand.
@@ -514,7 +515,7 @@ impl Engine {
         self.rivals.are_outdated = true;
         #[cfg(feature = "mutants")]
         {
-            self.run.bugs = gallery::bugs();
+            self.run.bugs = bugs::bugs();
             self.refresh_trial();
         }
     }

@@ -95,7 +95,7 @@ impl Engine {
     pub(super) fn enter_preset(&mut self, preset: Preset) {
         let opening = Opening::of(preset.slug);
         self.enter_at(preset.scenario, &opening);
-        self.news.subject = Some(opening.subject);
+        self.unsent.subject = Some(opening.subject);
         // A preset about merges pauses at its first conflict, even if the user heals the network early.
         if opening.subject == Subject::Merges {
             self.driver.breakpoints.merge = Some(MergeBreakpoint::Conflict);
@@ -149,7 +149,7 @@ impl Engine {
 
     /// Adds the warning about an earlier version to the notice that asks for a scenario's trace.
     fn warn_of_migration(&mut self, is_migrated: bool) {
-        if let Some(notice) = self.news.notice.as_mut().filter(|_| is_migrated) {
+        if let Some(notice) = self.unsent.notice.as_mut().filter(|_| is_migrated) {
             notice.detail = format!(
                 "{} It is from an earlier release. {MAY_DIFFER}",
                 notice.detail
@@ -311,7 +311,7 @@ impl Engine {
             self.driver
                 .set_speed(Speed::to_show(self.run.end, SHOWN_IN));
             self.driver.set_mode(Mode::Running);
-            self.news.tab = Some(Tab::Scaling);
+            self.unsent.tab = Some(Tab::Scaling);
         }
         let detail = format!(
             "{words} The run has restarted. Each node serves {} {} per second.",
@@ -346,7 +346,7 @@ impl Engine {
 
     fn ask_for_trace(&mut self, wanted: &TraceSpec, scenario: Scenario) {
         self.waiting = Some(scenario);
-        self.news.wanted = Some(wanted.name.clone());
+        self.unsent.wanted = Some(wanted.name.clone());
         let title = format!("This run needs {}.", wanted.name);
         let detail = format!(
             "It replays the traffic in that file (rows: {}, hash: {}). Drop the file on the page or choose it. \
@@ -369,7 +369,7 @@ impl Engine {
     }
 
     pub(super) fn notify(&mut self, notice: Notice) {
-        self.news.notice = Some(notice);
+        self.unsent.notice = Some(notice);
     }
 }
 

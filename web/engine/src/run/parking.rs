@@ -25,7 +25,7 @@ impl Engine {
     pub(super) fn enter_subject(&mut self, subject: Subject, last: Option<&Link>) {
         if subject == self.subject && self.is_worth_keeping() {
             // The address bar now has only the subject's name, and needs the run again.
-            self.news.of_run = true;
+            self.unsent.of_run = true;
             return;
         }
         let Some(mut parked) = self.parked[subject as usize].take() else {
@@ -39,7 +39,7 @@ impl Engine {
         self.other = parked.other;
         self.trace = parked.trace.or_else(|| self.trace.take());
         self.describe();
-        self.news.subject = Some(subject);
+        self.unsent.subject = Some(subject);
     }
 
     /// Shows another run, and keeps the current one for its subject.
@@ -51,7 +51,7 @@ impl Engine {
         {
             self.trial = None;
         }
-        self.told = quorate_sim::Told::default();
+        self.history_cursor = quorate_sim::HistoryCursor::default();
         self.decision = None;
         self.tuner = Tuner::default();
         self.cards.open.clear();

@@ -140,7 +140,7 @@ impl Engine {
 
     /// Gives the other policies the visitor's changes. One whose past has changed starts again.
     fn update_rivals(&mut self) {
-        if !std::mem::take(&mut self.rivals.are_outdated) && !self.news.of_run {
+        if !std::mem::take(&mut self.rivals.are_outdated) && !self.unsent.of_run {
             return;
         }
         let lab = self.driver.lab();

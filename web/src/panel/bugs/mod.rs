@@ -1,6 +1,6 @@
-//! The Bugs tab: a gallery of bugs, and the run of one of them beside the same run without it.
+//! The Bugs tab: a list of bugs, and the run of one of them beside the same run without it.
 
-mod gallery;
+mod list;
 mod trial;
 
 use leptos::html::Div;
@@ -10,11 +10,11 @@ use web_sys::HtmlElement;
 
 use crate::state::LabState;
 
-/// The comparison if the run is that of a card, and otherwise the gallery.
+/// The comparison if the run is that of a card, and otherwise the list of bugs.
 #[component]
 pub(super) fn BugsPanel() -> impl IntoView {
     let state = expect_context::<LabState>();
-    // The run that the user has left for the gallery. Opening any run closes the gallery again.
+    // The run that the user has left for the list of bugs. Opening any run closes the list of bugs again.
     let left = RwSignal::new(None);
     let open = Memo::new(move |_| {
         let name = state.notes.read().comparison.as_ref()?.bug;
@@ -34,7 +34,7 @@ pub(super) fn BugsPanel() -> impl IntoView {
     let leave = Callback::new(move |()| left.set(Some(state.run.read_untracked().number)));
     let content = move || match open.get() {
         Some(bug) => trial::view(state, &bug, leave),
-        None => gallery::view(state),
+        None => list::view(state),
     };
     view! { <div class="bugs" node_ref=root>{content}</div> }
 }

@@ -10,7 +10,7 @@ use crate::protocol::bugs::{Bug, Cause, Comparison, Row};
 use crate::protocol::{Request, RunSource};
 use crate::state::LabState;
 
-/// The card of the bug whose run is open. `leave` returns to the gallery.
+/// The card of the bug whose run is open. `leave` returns to the list of bugs.
 pub(super) fn view(state: LabState, bug: &Bug, leave: Callback<()>) -> AnyView {
     let name = bug.name;
     let has_bug = state.of_run(|run| run.broken.is_some());

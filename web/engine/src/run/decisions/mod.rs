@@ -161,7 +161,7 @@ fn outcome(change: &ScalingDecision, end: Micros) -> (Status, String) {
 
 #[cfg(test)]
 mod tests {
-    use quorate_sim::{Action, Focus, History, Told, presets};
+    use quorate_sim::{Action, Focus, History, HistoryCursor, presets};
 
     use super::*;
 
@@ -217,7 +217,7 @@ mod tests {
     #[test]
     fn the_proposal_of_a_deposed_leader_is_dropped_until_that_is_undone() {
         let mut lab = lab("flash-crowd", 89);
-        let (mut told, mut copy) = (Told::default(), History::default());
+        let (mut cursor, mut copy) = (HistoryCursor::default(), History::default());
         let node = lab.world().leader().unwrap();
         lab.advance(Micros::from_millis(89_990), u64::MAX);
         let others = (1..=5).map(NodeId).filter(|other| *other != node);
@@ -226,7 +226,7 @@ mod tests {
         lab.advance(Micros::from_secs(110), u64::MAX);
         let words = shown(&lab, Some(90));
         assert!(words.outcome.contains("lost its leadership"), "{words:?}");
-        copy.take(lab.history().update(&mut told));
+        copy.take(lab.history().update(&mut cursor));
         assert_eq!(copy.failed_decisions().len(), 1);
 
         assert!(lab.undo());
@@ -235,7 +235,7 @@ mod tests {
         }
         for seconds in [100, 110] {
             lab.advance(Micros::from_secs(seconds), u64::MAX);
-            copy.take(lab.history().update(&mut told));
+            copy.take(lab.history().update(&mut cursor));
         }
         assert_eq!(copy.failed_decisions(), []);
         assert_eq!(copy.fleet_sizes(), lab.history().fleet_sizes());

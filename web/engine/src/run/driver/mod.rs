@@ -267,7 +267,7 @@ impl Driver {
     }
 
     /// Whether there is a picture that was not taken yet.
-    pub(super) const fn has_news(&self) -> bool {
+    pub(super) const fn has_changed(&self) -> bool {
         self.unseen
     }
 

@@ -119,16 +119,16 @@ fn one_event_back_and_one_forward_is_the_same_run() {
 fn a_turn_in_which_nothing_happens_changes_nothing() {
     let mut driver = driver(Micros::from_secs(60));
     turns(&mut driver, [0.0]);
-    assert!(driver.has_news());
+    assert!(driver.has_changed());
     driver.snapshot();
     turns(&mut driver, [100.0]);
-    assert!(!driver.has_news());
+    assert!(!driver.has_changed());
     driver.set_focus(Focus {
         selected_index: Some(3),
         ..Focus::default()
     });
     turns(&mut driver, [200.0]);
-    assert!(driver.has_news());
+    assert!(driver.has_changed());
 }
 
 #[test]
@@ -145,5 +145,5 @@ fn a_refused_action_changes_nothing() {
     );
     assert_eq!(driver.lab().scenario(), &before);
     turns(&mut driver, [0.0]);
-    assert!(!driver.has_news());
+    assert!(!driver.has_changed());
 }

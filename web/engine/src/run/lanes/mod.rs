@@ -13,7 +13,6 @@ use quorate_sim::watch::{Change, Cluster};
 use quorate_sim::{FlightKind, FlightView, Lab};
 
 use super::offline;
-use crate::format;
 use crate::protocol::lanes::{Edit, Event, Kind, Lanes, Presence, Transfer};
 
 /// The most events that the picture has. Each node keeps as many, so that no choice of lanes has a gap.

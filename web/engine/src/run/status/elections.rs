@@ -10,8 +10,8 @@ use crate::run::ballots;
 /// `chosen` is the number of the ballot that the user asked for.
 pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> String {
     let ballot = ballots::headline(lab, chosen);
-    // A fault is news if it comes after the ballot's end. A violation is news at the moment when it happens.
-    let is_news = |mark: &&Mark| {
+    // A fault is new if it comes after the ballot's end. A violation is new at the moment when it happens.
+    let is_new = |mark: &&Mark| {
         mark.kind == MarkKind::Violation && mark.event == lab.events()
             || ballot
                 .as_ref()
@@ -25,7 +25,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, chosen: Option<u64>) -> St
         if let Some(text) = lost_quorum(snapshot).or_else(|| outage(lab)) {
             return text;
         }
-        if let Some(mark) = fault_since(lab, None).filter(is_news) {
+        if let Some(mark) = fault_since(lab, None).filter(is_new) {
             return format!(
                 "{}.\n{}",
                 format::sentence(&event(lab, mark)),
@@ -46,9 +46,9 @@ fn write(lab: &Lab, snapshot: &Snapshot, ballot: Option<&ballots::Headline>) -> 
         return None;
     }
     let is_recent = lab.now().since(write.changed_at) < READING_TIME;
-    let is_news = is_recent && fault_since(lab, Some(write.changed_at)).is_none();
+    let is_new = is_recent && fault_since(lab, Some(write.changed_at)).is_none();
     let (what, why) = logs::fate(write, snapshot);
-    (is_news || logs::is_pending(write)).then(|| format!("{what}\n{why}"))
+    (is_new || logs::is_pending(write)).then(|| format!("{what}\n{why}"))
 }
 
 fn leadership(snapshot: &Snapshot) -> String {

@@ -42,8 +42,8 @@ pub(super) fn caption(
         Subject::Merges => sets::merges(lab, snapshot),
         Subject::Tombstones => tombstone.unwrap_or_else(|| {
             let fault = fault_since(lab, lab.world().set_activity().and_then(|it| it.changed_at));
-            let news = fault.map_or("There are no tombstones yet".into(), |it| event(lab, it));
-            crate::format::sentence(&news) + ".\nRemove an element to create a tombstone."
+            let latest = fault.map_or("There are no tombstones yet".into(), |it| event(lab, it));
+            crate::format::sentence(&latest) + ".\nRemove an element to create a tombstone."
         }),
         Subject::Elections => elections::caption(lab, snapshot, driver.chosen_ballot()),
         Subject::Scaling => scaling::caption(lab, snapshot, autoscaler),

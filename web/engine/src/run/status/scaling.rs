@@ -13,7 +13,7 @@ use crate::protocol::scaling::{DecisionMark, DecisionWords, Status};
 use crate::protocol::stage::policy_name;
 use crate::run::{decisions, waits};
 
-/// For this long, a fault or a failed decision is the news.
+/// For this long, a fault or a failed decision is the headline.
 const READING_TIME: Micros = Micros::from_secs(20);
 
 /// The autoscaler at this moment.
@@ -66,7 +66,7 @@ pub(super) fn caption(lab: &Lab, snapshot: &Snapshot, autoscaler: Autoscaler<'_>
 /// A recent fault or violation, and who decides since then.
 fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     let recent = || past_marks(lab).take_while(|mark| lab.now().since(mark.at) < READING_TIME);
-    let news = recent().find(|mark| {
+    let latest = recent().find(|mark| {
         matches!(
             mark.kind,
             MarkKind::Action | MarkKind::Violation | MarkKind::ScaleOut | MarkKind::ScaleIn
@@ -74,13 +74,13 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     })?;
     let mut past = lab.world().past_actions().iter();
     let is_harmless = past.any(|(at, action)| {
-        *at == news.at
+        *at == latest.at
             && (action.changes_load() || matches!(action, Action::PruneAll | Action::Write { .. }))
     });
-    if is_harmless || !matches!(news.kind, MarkKind::Action | MarkKind::Violation) {
+    if is_harmless || !matches!(latest.kind, MarkKind::Action | MarkKind::Violation) {
         return None;
     }
-    let has_elected = recent().any(|mark| mark.kind == MarkKind::Election && mark.at > news.at);
+    let has_elected = recent().any(|mark| mark.kind == MarkKind::Election && mark.at > latest.at);
     let consequence = match snapshot.leader {
         None => "No node leads, so nothing is scaled until the election ends".into(),
         Some(leader) if has_elected => {
@@ -96,7 +96,7 @@ fn fault(lab: &Lab, snapshot: &Snapshot) -> Option<String> {
     };
     Some(format!(
         "{}.\n{consequence}.",
-        format::sentence(&event(lab, news))
+        format::sentence(&event(lab, latest))
     ))
 }
 

@@ -110,7 +110,7 @@ impl Engine {
             self.driver.set_speed(Speed::at(speed_stop));
             self.driver.seek(chapter.time(done));
             self.subject = subject;
-            self.news.subject = Some(subject);
+            self.unsent.subject = Some(subject);
         }
     }
 

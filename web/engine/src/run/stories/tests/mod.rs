@@ -206,10 +206,7 @@ fn the_further_chapters_show_what_they_claim_also_from_an_old_link() {
             .collect::<String>()
             + chapter.answers[chapter.right];
         for (phrase, holds) in before.given.into_iter().chain(facts(&mut visit).shown) {
-            assert!(
-                holds && text.contains(phrase),
-                "version {version}: {phrase}"
-            );
+            assert!(holds && text.contains(phrase), "{phrase}");
         }
     }
 }

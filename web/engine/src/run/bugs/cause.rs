@@ -186,76 +186,30 @@ pub(super) mod tests {
     use super::*;
     use crate::protocol::bugs::Comparison;
 
-    /// The node and the millisecond at which each rule acts, read from the event logs of both runs.
-    const EXPECTED: [(&str, &str, u64); 38] = [
-        ("delta_attaches", "n3", 4_023),
-        ("full_state_is_joined", "n3", 6_247),
-        ("durable_before_shown", "n1", 2_500),
-        ("counter_outlives_events", "n1", 3_400),
-        ("close_needs_equality", "n1", 17_255),
-        ("forgetting_raises_floor", "n1", 4_500),
-        ("delta_stays_above_floor", "n3", 6_380),
-        ("floor_comes_with_full_state", "n2", 4_344),
-        ("superseding_add_is_journalled", "n1", 3_000),
-        ("readmitted_keeps_dots", "n6", 30_304),
-        ("commits_own_term_only", "n1", 4_466),
-        ("vote_is_durable", "n2", 360),
-        ("ack_is_durable", "n3", 2_250),
-        ("commit_needs_quorum", "n1", 2_322),
-        ("leader_checks_quorum", "n1", 2_924),
-        ("pre_vote_checks_log", "n2", 14_029),
-        ("entries_before_hard_state", "n3", 2_800),
-        ("transfer_skips_pre_vote", "n2", 2_020),
-        ("lease_allows_for_drift", "n1", 7_120),
-        ("sessions_apply_once", "n1", 4_662),
-        ("cut_only_conflicts", "n1", 2_664),
-        ("bounds_hold", "n3", 45_000),
-        ("cooldown_holds_both_directions", "n3", 48_000),
-        ("budget_window_slides", "n2", 60_000),
-        ("budget_share_is_of_the_start", "n2", 48_000),
-        ("returning_worker_rejoins", "n4", 276_062),
-        ("old_log_is_not_membership", "n4", 272_042),
-        ("successor_finishes_removals", "n2", 187_564),
-        ("one_order_at_a_time", "n3", 66_000),
-        ("cut_keeps_killers", "n2", 32_847),
-        ("stamps_are_hybrid", "n1", 46_884),
-        ("reports_end_with_epoch", "n1", 12_034),
-        ("freeze_is_durable", "n3", 5_288),
-        ("fenced_is_not_heard", "n2", 19_143),
-        ("vote_outlives_role", "n2", 2_888),
-        ("change_after_own_commit", "n2", 11_000),
-        ("campaign_after_change", "n3", 14_457),
-        ("stale_write_proves_nothing", "n2", 15_224),
-    ];
-
     fn cause_in(scenario: Scenario) -> Cause {
         let mut trial = Trial::new(&scenario, Mutant::NONE).expect("the run of a card");
         let comparison = trial.compare(&Lab::new(scenario, None).unwrap(), &mut String::new());
         comparison.cause.expect("the harm has a cause")
     }
 
-    /// Checks the cause of a card's harm. The test of the cards calls it, so that each card runs only once.
-    pub(in super::super) fn check(comparison: &Comparison) -> Result<(), String> {
+    /// Checks the cause of a card's harm, and returns its node and its millisecond as `seeds.txt` has them.
+    pub(in super::super) fn check(comparison: &Comparison) -> String {
         let (bug, cause) = (comparison.bug, comparison.cause.as_ref());
         let cause = cause.expect("the harm has a cause");
         let node = first_node(&cause.mistake).unwrap_or_default();
-        let found = (bug, node, cause.at.as_millis());
-        if !EXPECTED.contains(&found) {
-            return Err(format!("{bug}: {cause:?}"));
-        }
         assert!(Some(cause.at) <= comparison.harm_at, "{bug}");
         assert!(cause.correct.contains(node), "{cause:?}");
         assert!(
             !format!("{}{}", cause.mistake, cause.correct).contains('{'),
             "{cause:?}"
         );
-        Ok(())
+        format!("{node} {}", cause.at.as_millis())
     }
 
     #[test]
     fn the_cause_follows_a_changed_run() {
         let card = Card::of_bug("commit_needs_quorum").unwrap();
-        let mut scenario = card.scenario(card.seed);
+        let mut scenario = card.scenario(card.seed());
         let before = cause_in(scenario.clone());
         let delay = Micros::from_millis(100);
         let write = scenario
@@ -270,7 +224,7 @@ pub(super) mod tests {
     #[test]
     fn without_its_sign_the_cause_claims_only_the_first_difference() {
         let card = Card::of_bug("commit_needs_quorum").unwrap();
-        let mut scenario = card.scenario(card.seed);
+        let mut scenario = card.scenario(card.seed());
         // An early crash hides the later commits from the sign.
         let node = NodeId(3);
         let early = [(10, Action::Crash { node }), (20, Action::Restart { node })];

@@ -12,10 +12,10 @@ use quorate_json::{self as json, FieldError};
 
 /// The state of a controller as JSON. A copy shares the text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Memory(Arc<str>);
+pub(crate) struct SavedController(Arc<str>);
 
-impl Memory {
-    /// The memory of a controller.
+impl SavedController {
+    /// The saved state of a controller.
     pub(crate) fn of(state: &ControllerState) -> Self {
         let text = serde_json::to_string(state).expect("plain data has a JSON form");
         Self(text.into())
@@ -40,7 +40,7 @@ impl Memory {
     }
 }
 
-impl Default for Memory {
+impl Default for SavedController {
     fn default() -> Self {
         Self::of(&ControllerState::default())
     }
@@ -55,28 +55,28 @@ mod tests {
 
     use super::*;
 
-    fn written_and_read(memory: &Memory) -> Memory {
+    fn written_and_read(saved: &SavedController) -> SavedController {
         let mut bytes = Vec::new();
-        put_bytes(&mut bytes, memory.as_bytes());
-        Memory::read(&mut Reader::new(&bytes)).unwrap()
+        put_bytes(&mut bytes, saved.as_bytes());
+        SavedController::read(&mut Reader::new(&bytes)).unwrap()
     }
 
     #[test]
     fn what_is_remembered_is_read_again_and_nothing_else() {
         let state = ControllerState::default();
-        let memory = Memory::of(&state);
-        assert_eq!(written_and_read(&memory), memory);
-        assert_eq!(memory.state().unwrap(), state);
-        let other = Memory(r#"{"orders": "many"}"#.into());
+        let saved = SavedController::of(&state);
+        assert_eq!(written_and_read(&saved), saved);
+        assert_eq!(saved.state().unwrap(), state);
+        let other = SavedController(r#"{"orders": "many"}"#.into());
         assert_eq!(written_and_read(&other), other);
         assert_eq!(other.state().unwrap_err().path, "orders");
     }
 
     #[test]
     fn what_a_newer_version_remembers_on_top_is_passed_over() {
-        let known = Memory(r#"{"orders": 4}"#.into());
+        let known = SavedController(r#"{"orders": 4}"#.into());
         let newer = r#"{"orders": 4, "weather": "fine", "autoscaler": {"mood": 3}}"#;
-        let newer = Memory(newer.into());
+        let newer = SavedController(newer.into());
         assert_eq!(newer.state().unwrap(), known.state().unwrap());
         assert_eq!(written_and_read(&newer), newer);
     }
@@ -94,7 +94,7 @@ mod tests {
                 fleet.set_load([2_000, 9_000, 500][turn / 20 % 3]);
                 driver.turn(Micros::from_secs(15 * turn as u64)).unwrap();
                 let state = driver.controller().save();
-                let read = Memory::of(state).state();
+                let read = SavedController::of(state).state();
                 assert_eq!(read.as_ref(), Ok(state), "{kind}, turn {turn}");
             }
         }

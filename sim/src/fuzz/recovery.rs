@@ -19,7 +19,7 @@ use crate::scenario::action::{Action, Target, TimedAction};
 use crate::scenario::{RaftSpec, Scenario};
 use crate::world::World;
 
-/// How long users go on in a swarm's peace.
+/// How long users go on in a swarm's recovery phase.
 pub(super) const USE: Micros = Micros::from_secs(22);
 /// Within so long a newcomer can be sent the whole log, over a slow network.
 pub(super) const CATCH_UP: Micros = Micros::from_secs(18);
@@ -38,7 +38,7 @@ pub(super) fn silence(raft: &RaftSpec) -> Micros {
 
 /// The fault-free recovery phase at the end of a run, in which the cluster must make progress again.
 #[derive(Clone, Debug)]
-pub struct Peace {
+pub struct RecoveryPhase {
     /// Halfway between the last fault and the end, or when users fall silent.
     middle: Micros,
     seen: Option<Seen>,
@@ -67,7 +67,7 @@ struct Seen {
     known: VersionVector,
 }
 
-impl Peace {
+impl RecoveryPhase {
     /// Returns the fault-free recovery phase at the end of a simulation scenario, or `None` if it has none. For the
     /// last 25 seconds, no node may be down, no link may be cut, and no scripted or random fault may occur.
     pub fn of(scenario: &Scenario) -> Option<Self> {

@@ -2,12 +2,12 @@
 
 use quorate::{Micros, NodeId};
 
-use super::{Meddling, SECOND, Scene, at, busy, random};
+use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::{Action, DiskChange};
 
 /// Writes overtaken by writes.
-pub(in crate::gallery) const SLOW_DISKS: Scene = Scene {
+pub(in crate::mutation) const SLOW_DISKS: Generator = Generator {
     name: "slow-disks",
     about: "leaders change faster than disks sync, and crashes tear writes",
     draw: slow_disks,
@@ -15,7 +15,7 @@ pub(in crate::gallery) const SLOW_DISKS: Scene = Scene {
 };
 
 /// A leader that is cut off with much that no other node has, and leads again.
-pub(in crate::gallery) const OVERTAKEN: Scene = Scene {
+pub(in crate::mutation) const OVERTAKEN: Generator = Generator {
     name: "overtaken",
     about: "a leader with a slow disk is cut off, has its entries replaced, and is re-elected at once",
     draw: overtaken,

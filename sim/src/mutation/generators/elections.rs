@@ -2,12 +2,12 @@
 
 use quorate::{Micros, NodeId};
 
-use super::{Meddling, SECOND, Scene, at, busy, random};
+use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::action::Action;
 use crate::scenario::{ReadSpec, Scenario};
 
 /// Elections on top of each other.
-pub(in crate::gallery) const DUELS: Scene = Scene {
+pub(in crate::mutation) const DUELS: Generator = Generator {
     name: "duels",
     about: "voters repeatedly start competing elections on a slow network",
     draw: duels,
@@ -15,7 +15,7 @@ pub(in crate::gallery) const DUELS: Scene = Scene {
 };
 
 /// A leader that all others hear, and that hears none of them.
-pub(in crate::gallery) const DEAF_LEADER: Scene = Scene {
+pub(in crate::mutation) const DEAF_LEADER: Generator = Generator {
     name: "deaf-leader",
     about: "the leader can send messages but cannot receive any",
     draw: deaf_leader,
@@ -23,7 +23,7 @@ pub(in crate::gallery) const DEAF_LEADER: Scene = Scene {
 };
 
 /// A candidate that cannot win.
-pub(in crate::gallery) const BEHIND: Scene = Scene {
+pub(in crate::mutation) const BEHIND: Generator = Generator {
     name: "behind",
     about: "the leader is gone, and a voter that lacks committed entries keeps starting elections",
     draw: behind,
@@ -31,7 +31,7 @@ pub(in crate::gallery) const BEHIND: Scene = Scene {
 };
 
 /// Leadership is handed round.
-pub(in crate::gallery) const HANDOVER: Scene = Scene {
+pub(in crate::mutation) const HANDOVER: Generator = Generator {
     name: "handover",
     about: "leadership is transferred between voters, with no faults",
     draw: handover,
@@ -39,7 +39,7 @@ pub(in crate::gallery) const HANDOVER: Scene = Scene {
 };
 
 /// Reads by lease at a leader that was cut off.
-pub(in crate::gallery) const LEASES: Scene = Scene {
+pub(in crate::mutation) const LEASES: Generator = Generator {
     name: "leases",
     about: "clients use lease reads while the leader is cut off and clock drift is at its limit",
     draw: leases,

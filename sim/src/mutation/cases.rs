@@ -1,15 +1,15 @@
 //! The mutants, what each does wrong, and to whom it belongs.
 
-use super::scenes::{
-    BEHIND, CLOSINGS, CROWDS, DEAF_LEADER, DUELS, FENCES, GROWTH, HANDOVER, LEASES, NEWCOMERS,
-    OVERTAKEN, RELAYS, RETURNS, SLOW_DISKS, STRAGGLERS, SWARM, Scene, WAVES,
+use super::generators::{
+    BEHIND, CLOSINGS, CROWDS, DEAF_LEADER, DUELS, FENCES, GROWTH, Generator, HANDOVER, LEASES,
+    NEWCOMERS, OVERTAKEN, RELAYS, RETURNS, SLOW_DISKS, STRAGGLERS, SWARM, WAVES,
 };
 use crate::mutant::Mutant;
 use crate::observer::Invariant;
 
 /// An entry of the mutation suite: an injected bug, the invariant that must detect it, and the scenarios to simulate.
 #[derive(Clone, Copy, Debug)]
-pub struct Specimen {
+pub struct Case {
     /// The mutant.
     pub mutant: Mutant,
     /// A one-sentence description of the injected bug.
@@ -17,15 +17,14 @@ pub struct Specimen {
     /// The invariant that must detect the bug.
     pub owner: Invariant,
     /// The family of scenarios that exposes the bug.
-    pub scene: Scene,
+    pub generator: Generator,
 }
 
 /// A row of the catalogue: the name of a rule, who owns it, where it shows, what is done wrong.
-type Row = (&'static str, Invariant, Scene, &'static str);
+type Row = (&'static str, Invariant, Generator, &'static str);
 
-/// Returns every scene: a family of random scenarios designed to expose certain injected bugs. Later releases may add
-/// more.
-pub fn all_scenes() -> &'static [Scene] {
+/// Returns every generator: a family of random scenarios designed to expose certain injected bugs.
+pub fn generators() -> &'static [Generator] {
     &[
         SWARM,
         DUELS,
@@ -47,28 +46,19 @@ pub fn all_scenes() -> &'static [Scene] {
     ]
 }
 
-/// Returns the first 14 scenes.
-#[deprecated(
-    since = "0.1.1",
-    note = "use `all_scenes`, which includes the newer scenes"
-)]
-pub fn scenes() -> [Scene; 14] {
-    std::array::from_fn(|index| all_scenes()[index])
-}
-
 /// Returns the mutation suite: every bug that this build can inject, with the invariant that must detect it and the
 /// scenarios to run. The list is empty without the feature `mutants`.
-pub fn specimens() -> Vec<Specimen> {
+pub fn cases() -> Vec<Case> {
     let rows = CONSENSUS.iter().chain(&SETS).chain(&SCALING).chain(&HOSTS);
-    let specimen = |&(name, owner, scene, bug): &Row| {
-        Some(Specimen {
+    let case = |&(name, owner, generator, bug): &Row| {
+        Some(Case {
             mutant: Mutant::find(name)?,
             bug,
             owner,
-            scene,
+            generator,
         })
     };
-    rows.filter_map(specimen).collect()
+    rows.filter_map(case).collect()
 }
 
 /// The bugs of Raft.
@@ -305,23 +295,23 @@ const SCALING: [Row; 5] = [
     ),
 ];
 
-/// Bugs in the host. Each misses one of the deadlines that refine liveness.
+/// Bugs in the host. Each misses one of the liveness deadlines.
 const HOSTS: [Row; 3] = [
     (
         "returning_worker_rejoins",
-        Invariant::Liveness,
+        Invariant::LogCatchUp,
         WAVES,
         "a worker that was scaled in ignores the leader that adds it again",
     ),
     (
         "old_log_is_not_membership",
-        Invariant::Liveness,
+        Invariant::SetCatchUp,
         WAVES,
         "a returning worker is fenced at once, but waits for updates from a log it no longer receives",
     ),
     (
         "successor_finishes_removals",
-        Invariant::Liveness,
+        Invariant::OrderOutcome,
         WAVES,
         "a new leader does not finish the removals that its predecessor ordered",
     ),
@@ -333,7 +323,7 @@ mod tests {
 
     #[test]
     fn every_mutant_is_on_show_once() {
-        let mut shown: Vec<Mutant> = specimens().iter().map(|it| it.mutant).collect();
+        let mut shown: Vec<Mutant> = cases().iter().map(|it| it.mutant).collect();
         shown.sort_unstable();
         let mut all = Mutant::all();
         all.sort_unstable();

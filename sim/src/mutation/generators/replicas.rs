@@ -2,12 +2,12 @@
 
 use quorate::{Micros, NodeId};
 
-use super::{Meddling, SECOND, Scene, at, busy, random};
+use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::Action;
 
 /// Replicas come, go and are away for long.
-pub(in crate::gallery) const FENCES: Scene = Scene {
+pub(in crate::mutation) const FENCES: Generator = Generator {
     name: "fences",
     about: "silent replicas are fenced and closed, and then return",
     draw: fences,
@@ -15,7 +15,7 @@ pub(in crate::gallery) const FENCES: Scene = Scene {
 };
 
 /// One replica is away until it is closed.
-pub(in crate::gallery) const CLOSINGS: Scene = Scene {
+pub(in crate::mutation) const CLOSINGS: Generator = Generator {
     name: "closings",
     about: "a replica disappears after its last events reached only one peer",
     draw: closings,
@@ -23,7 +23,7 @@ pub(in crate::gallery) const CLOSINGS: Scene = Scene {
 };
 
 /// An event that arrives just before its replica is fenced.
-pub(in crate::gallery) const STRAGGLERS: Scene = Scene {
+pub(in crate::mutation) const STRAGGLERS: Generator = Generator {
     name: "stragglers",
     about: "a replica's last event reaches one peer just before the replica is fenced",
     draw: stragglers,
@@ -31,7 +31,7 @@ pub(in crate::gallery) const STRAGGLERS: Scene = Scene {
 };
 
 /// Replicas that return one by one.
-pub(in crate::gallery) const RETURNS: Scene = Scene {
+pub(in crate::mutation) const RETURNS: Generator = Generator {
     name: "returns",
     about: "three replicas stay away until they are closed, and then return one by one",
     draw: returns,

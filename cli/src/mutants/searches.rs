@@ -1,29 +1,29 @@
-//! The hunts: every mutant through its scene, and no mutant through all scenes.
+//! The searches: every mutant through its generator, and no mutant through all generators.
 
 use std::io::{IsTerminal, stderr};
 use std::ops::ControlFlow;
 
 use indicatif::{ProgressBar, ProgressStyle};
 use quorate_sim::Mutant;
-use quorate_sim::gallery::{Hunt, Specimen, all_scenes, hunt, observe, specimens};
+use quorate_sim::mutation::{Case, Search, cases, generators, observe, search};
 
 use crate::failure::Failure;
 use crate::mutant::Named;
 use crate::{interrupt, shrink};
 
-/// What came of all hunts.
+/// What came of all searches.
 pub(super) struct Found {
     /// Every mutant, and what came of it.
-    pub(super) rows: Vec<(Specimen, Hunt)>,
+    pub(super) rows: Vec<(Case, Search)>,
     /// What the program without a bug violates.
     pub(super) alarms: Vec<FalseAlarm>,
-    /// The hunt was interrupted.
+    /// The search was interrupted.
     pub(super) is_interrupted: bool,
 }
 
 /// Something that the program without a bug violates.
 pub(super) struct FalseAlarm {
-    pub(super) scene: &'static str,
+    pub(super) generator: &'static str,
     pub(super) seed: u64,
     pub(super) words: String,
 }
@@ -31,29 +31,29 @@ pub(super) struct FalseAlarm {
 impl Found {
     /// Whether all mutants are dead, and nothing else is.
     pub(super) fn is_as_it_should_be(&self) -> bool {
-        let all_dead = self.rows.iter().all(|(_, hunt)| hunt.kill.is_some());
+        let all_dead = self.rows.iter().all(|(_, search)| search.kill.is_some());
         all_dead && self.alarms.is_empty() && !self.is_interrupted
     }
 }
 
-/// Hunts the mutants that were named, or all and then none.
-pub(super) fn hunt_all(only: &[Named], seeds: u64) -> Result<Found, Failure> {
-    let is_chosen = |specimen: &Specimen| {
+/// Searches for the mutants that were named, or all and then none.
+pub(super) fn search_all(only: &[Named], seeds: u64) -> Result<Found, Failure> {
+    let is_chosen = |case: &Case| {
         let mut names = only.iter();
-        only.is_empty() || names.any(|Named(mutant)| *mutant == specimen.mutant)
+        only.is_empty() || names.any(|Named(mutant)| *mutant == case.mutant)
     };
-    let chosen: Vec<Specimen> = specimens().into_iter().filter(is_chosen).collect();
+    let chosen: Vec<Case> = cases().into_iter().filter(is_chosen).collect();
     interrupt::listen();
     let progress = progress(chosen.len());
     let found = shrink::quiet_panics(|| {
         let mut rows = Vec::new();
-        for specimen in chosen {
+        for case in chosen {
             if interrupt::happened() {
                 break;
             }
-            progress.set_message(specimen.mutant.name());
-            let hunted = hunt(&specimen, seeds, &mut |_| go_on()).map_err(Failure::SetUp)?;
-            rows.push((specimen, hunted));
+            progress.set_message(case.mutant.name());
+            let searched = search(&case, seeds, &mut |_| go_on()).map_err(Failure::SetUp)?;
+            rows.push((case, searched));
             progress.inc(1);
         }
         progress.set_message("control runs without a mutant");
@@ -89,19 +89,19 @@ fn progress(length: usize) -> ProgressBar {
     ProgressBar::new(length as u64).with_style(style)
 }
 
-/// What the program without a bug violates in any scene.
+/// What the program without a bug violates in any generator.
 fn false_alarms(seeds: u64) -> Result<Vec<FalseAlarm>, Failure> {
     let mut alarms = Vec::new();
-    for scene in all_scenes() {
+    for generator in generators() {
         for seed in 0..seeds {
             if interrupt::happened() {
                 return Ok(alarms);
             }
-            let seen = observe(scene, seed, Mutant::NONE, None).map_err(Failure::SetUp)?;
+            let seen = observe(generator, seed, Mutant::NONE, None).map_err(Failure::SetUp)?;
             let violations = seen.violations.iter();
             let words = violations.map(|it| format!("{}: {}", it.invariant, it.words));
             alarms.extend(words.chain(seen.panic).map(|words| FalseAlarm {
-                scene: scene.name,
+                generator: generator.name,
                 seed,
                 words,
             }));

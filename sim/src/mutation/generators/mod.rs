@@ -25,10 +25,10 @@ pub(super) use storage::{OVERTAKEN, SLOW_DISKS};
 
 /// A family of simulation scenarios, one per random seed, designed to expose certain injected bugs.
 #[derive(Clone, Copy, Debug)]
-pub struct Scene {
-    /// The name of the scene.
+pub struct Generator {
+    /// The name of the generator.
     pub name: &'static str,
-    /// A description of the scene's scenarios.
+    /// A description of the generator's scenarios.
     pub about: &'static str,
     pub(super) draw: fn(u64) -> Scenario,
     pub(super) meddling: Meddling,
@@ -43,7 +43,7 @@ pub(super) enum Meddling {
     ComparesFromAfar,
 }
 
-impl Scene {
+impl Generator {
     /// Generates the scenario for the random seed `seed` from this family of bug-exposing scenarios.
     pub fn scenario(&self, seed: u64) -> Scenario {
         let mut scenario = (self.draw)(seed);
@@ -54,7 +54,7 @@ impl Scene {
 }
 
 /// Anything at all.
-pub(super) const SWARM: Scene = Scene {
+pub(super) const SWARM: Generator = Generator {
     name: "swarm",
     about: "a random cluster under random faults",
     draw: swarm,
@@ -62,7 +62,7 @@ pub(super) const SWARM: Scene = Scene {
 };
 
 /// Workers leave and return.
-pub(super) const WAVES: Scene = Scene {
+pub(super) const WAVES: Generator = Generator {
     name: "waves",
     about: "the load rises and falls several times, under random faults",
     draw: |seed| long_swarm(Model::Inside, seed),
@@ -72,7 +72,7 @@ pub(super) const WAVES: Scene = Scene {
 /// In microseconds.
 const SECOND: u64 = 1_000_000;
 
-/// A generator for the details of a scene.
+/// The randomness for the details of a scenario.
 fn random(seed: u64) -> Random {
     Random::new(seed ^ 0x9a11_e47b_u64)
 }
@@ -84,7 +84,7 @@ fn at(micros: u64, action: Action) -> TimedAction {
 
 /// A cluster with clients that write much and wait little.
 fn busy(voters: u32, random: &mut Random) -> Scenario {
-    let mut scenario = Scenario::quiet("a scene", voters);
+    let mut scenario = Scenario::quiet("", voters);
     scenario.workload.clients = 4;
     scenario.workload.client_operations_per_second_milli = 15_000;
     scenario.workload.reads_permille = 200;

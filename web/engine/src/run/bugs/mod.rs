@@ -1,4 +1,4 @@
-//! The gallery of bugs: runs in which every node has an injected bug, played until a user would notice.
+//! The list of bugs: runs in which every node has an injected bug, played until a user would notice.
 //!
 //! - `cards`: each bug with its title, its run and the harm to expect. `scripts` has the runs written by hand.
 //! - `harm`: finds the harm in the state of a run.
@@ -37,7 +37,7 @@ impl Engine {
     /// Opens the card of the bug with this name.
     pub(super) fn inject_bug(&mut self, name: &str) {
         if let Some(card) = Card::of_bug(name) {
-            self.play_to_harm(card.scenario(card.seed), card.mutant());
+            self.play_to_harm(card.scenario(card.seed()), card.mutant());
         }
     }
 
@@ -50,7 +50,7 @@ impl Engine {
         if let Some((from, to)) = self.trial.as_ref().and_then(Trial::run_up) {
             self.driver.set_speed(Speed::to_show(to - from, PLAYS_FOR));
             self.driver.seek(from);
-            self.news.tab = Some(Tab::Bugs);
+            self.unsent.tab = Some(Tab::Bugs);
         }
         self.driver.set_mode(Mode::Running);
     }

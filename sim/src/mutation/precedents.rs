@@ -1,8 +1,8 @@
-//! Where a bug of the gallery was met before.
+//! Where a bug of the mutation suite was met before.
 //!
 //! Only what can be looked up is listed. The other rules are those that a design easily leaves out.
 
-use super::Specimen;
+use super::Case;
 
 /// A real system that had the same bug as one that the mutation suite injects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,7 +14,7 @@ pub struct Precedent {
     pub account: &'static str,
 }
 
-impl Specimen {
+impl Case {
     /// Returns a real system that had this bug, if one is known.
     pub fn precedent(&self) -> Option<Precedent> {
         let name = self.mutant.name();
@@ -104,12 +104,12 @@ const PRECEDENTS: [(&str, &str, &str); 15] = [
 
 #[cfg(test)]
 mod tests {
-    use super::super::specimens;
+    use super::super::cases;
     use super::*;
 
     #[test]
-    fn every_precedent_is_of_a_specimen() {
-        let found = specimens().into_iter().filter_map(|it| it.precedent());
+    fn every_precedent_is_of_a_case() {
+        let found = cases().into_iter().filter_map(|it| it.precedent());
         assert_eq!(found.count(), PRECEDENTS.len());
     }
 }

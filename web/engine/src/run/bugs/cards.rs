@@ -1,15 +1,18 @@
-//! The cards of the gallery: for each bug, a run and the harm that the bug does in it.
+//! The cards of the list of bugs: for each bug, a run and the harm that the bug does in it.
 //!
-//! The description of each bug, and the real system that had it, are in [`quorate_sim::gallery`].
+//! The description of each bug, and the real system that had it, are in [`quorate_sim::mutation`].
 
-use quorate_sim::gallery::{Specimen, specimens};
+use quorate_sim::mutation::{Case, cases};
 use quorate_sim::{Mutant, Scenario};
 
-use self::Source::{CalmScene, Scene, Script};
+use self::Source::{CalmGenerator, Generator, Script};
 use super::harm::Harm;
 use super::scripts::{fleet, raft, sets};
 use crate::protocol::bugs::Bug;
 use crate::subject::Subject::{self, Elections, Merges, Scaling, Tombstones};
+
+/// A line for each card: its bug, its seed, and the node and the millisecond at which the broken rule acts.
+const SEEDS: &str = include_str!("seeds.txt");
 
 /// A bug and the run that shows it.
 #[derive(Debug)]
@@ -21,24 +24,22 @@ pub(super) struct Card {
     pub(super) subject: Subject,
     pub(super) harm: Harm,
     source: Source,
-    /// A seed with which the harm occurs. The test below finds another if a change to the simulator spoils it.
-    pub(super) seed: u64,
 }
 
 /// Where the scenario of a card comes from.
 #[derive(Clone, Copy, Debug)]
 enum Source {
     Script(fn() -> Scenario),
-    /// The scene in which the mutation suite tests the bug.
-    Scene,
-    /// That scene without its faults and clients.
-    CalmScene,
+    /// The generator in which the mutation suite tests the bug.
+    Generator,
+    /// That generator without its faults and clients.
+    CalmGenerator,
 }
 
 const fn card(
     (title, subject): (&'static str, Subject),
     (bug, harm): (&'static str, Harm),
-    (source, seed): (Source, u64),
+    source: Source,
 ) -> Card {
     Card {
         bug,
@@ -46,19 +47,17 @@ const fn card(
         subject,
         harm,
         source,
-        seed,
     }
 }
 
 /// A bug for which no run with harm is known.
-const fn caught(bug: &'static str, subject: Subject, seed: u64) -> Card {
+const fn caught(bug: &'static str, subject: Subject) -> Card {
     Card {
         bug,
         title: None,
         subject,
         harm: Harm::Caught,
-        source: Scene,
-        seed,
+        source: Generator,
     }
 }
 
@@ -68,122 +67,122 @@ static CARDS: &[Card] = &[
     card(
         ("A skipped update never arrives", Merges),
         ("delta_attaches", Harm::AddLost),
-        (Script(sets::missed_delta), 0),
+        Script(sets::missed_delta),
     ),
     card(
         ("Offline edits are wiped out", Merges),
         ("full_state_is_joined", Harm::AddLost),
-        (Script(sets::long_partition), 2),
+        Script(sets::long_partition),
     ),
     card(
         ("Replicas disagree forever", Merges),
         ("durable_before_shown", Harm::Diverged),
-        (Script(sets::unsaved_add), 0),
+        Script(sets::unsaved_add),
     ),
     card(
         ("Edits after a restart are ignored", Merges),
         ("counter_outlives_events", Harm::AddLost),
-        (Script(sets::restart_after_delete), 0),
+        Script(sets::restart_after_delete),
     ),
     card(
         ("A departed node's edit is lost", Merges),
         ("close_needs_equality", Harm::AddLost),
-        (Scene, 46),
+        Generator,
     ),
     card(
         ("Deleted rows come back", Tombstones),
         ("forgetting_raises_floor", Harm::Undeleted),
-        (Script(sets::long_downtime), 0),
+        Script(sets::long_downtime),
     ),
     card(
         ("A delete never reaches one replica", Tombstones),
         ("delta_stays_above_floor", Harm::Undeleted),
-        (Script(sets::long_partition), 0),
+        Script(sets::long_partition),
     ),
     card(
         ("A delete is lost on the second hop", Tombstones),
         ("floor_comes_with_full_state", Harm::Undeleted),
-        (Script(sets::relayed_delete), 0),
+        Script(sets::relayed_delete),
     ),
     card(
         ("Added twice, it survives a delete", Tombstones),
         ("superseding_add_is_journalled", Harm::Undeleted),
-        (Script(sets::added_twice), 0),
+        Script(sets::added_twice),
     ),
     card(
         ("A returning replica undoes a delete", Tombstones),
         ("readmitted_keeps_dots", Harm::Undeleted),
-        (Scene, 0),
+        Generator,
     ),
     card(
         ("Figure 8 of the Raft paper", Elections),
         ("commits_own_term_only", Harm::OldValueRead),
-        (Script(raft::figure_8), 18),
+        Script(raft::figure_8),
     ),
     card(
         ("Two leaders in one term", Elections),
         ("vote_is_durable", Harm::TwoLeaders),
-        (Script(raft::forgotten_vote), 0),
+        Script(raft::forgotten_vote),
     ),
     card(
         ("A power cut loses a confirmed write", Elections),
         ("ack_is_durable", Harm::OldValueRead),
-        (Script(raft::power_failure), 0),
+        Script(raft::power_failure),
     ),
     card(
         ("A write dies with its leader", Elections),
         ("commit_needs_quorum", Harm::OldValueRead),
-        (Script(raft::lone_leader), 0),
+        Script(raft::lone_leader),
     ),
     card(
         ("A deaf leader blocks all writes", Elections),
         ("leader_checks_quorum", Harm::Unanswered),
-        (Script(raft::deaf_leader), 0),
+        Script(raft::deaf_leader),
     ),
     card(
         ("Endless elections, no leader", Elections),
         ("pre_vote_checks_log", Harm::NoLeader),
-        (Scene, 3),
+        Generator,
     ),
     card(
         ("A node cannot restart", Elections),
         ("entries_before_hard_state", Harm::RestartFailed),
-        (Script(raft::torn_write), 10),
+        Script(raft::torn_write),
     ),
     card(
         ("The leader cannot hand over", Elections),
         ("transfer_skips_pre_vote", Harm::TransferFailed),
-        (Script(raft::handover), 0),
+        Script(raft::handover),
     ),
     card(
         ("An old leader serves a stale read", Elections),
         ("lease_allows_for_drift", Harm::OldValueRead),
-        (Script(raft::slow_leader_clock), 0),
+        Script(raft::slow_leader_clock),
     ),
     card(
         ("A retried write runs twice", Elections),
         ("sessions_apply_once", Harm::OldValueRead),
-        (Script(raft::late_retry), 0),
+        Script(raft::late_retry),
     ),
     card(
         ("A late message erases a write", Elections),
         ("cut_only_conflicts", Harm::OldValueRead),
-        (Script(raft::late_append), 0),
+        Script(raft::late_append),
     ),
     card(
         ("Scaling past the maximum", Scaling),
         ("bounds_hold", Harm::OverMaximum),
-        (CalmScene, 1),
+        CalmGenerator,
     ),
     card(
         ("The fleet flaps", Scaling),
         ("cooldown_holds_both_directions", Harm::Flapping),
-        (CalmScene, 1),
+        CalmGenerator,
     ),
     card(
         ("The change budget is spent twice", Scaling),
         ("budget_window_slides", Harm::Violates("Change budget")),
-        (CalmScene, 0),
+        CalmGenerator,
     ),
     card(
         ("A percentage limit compounds", Scaling),
@@ -191,17 +190,17 @@ static CARDS: &[Card] = &[
             "budget_share_is_of_the_start",
             Harm::Violates("Change budget"),
         ),
-        (CalmScene, 0),
+        CalmGenerator,
     ),
     card(
         ("A returning node never catches up", Scaling),
         ("returning_worker_rejoins", Harm::Violates("Log catch-up")),
-        (Script(fleet::two_peaks), 0),
+        Script(fleet::two_peaks),
     ),
     card(
         ("A returning node serves stale data", Scaling),
         ("old_log_is_not_membership", Harm::Violates("Set catch-up")),
-        (Script(fleet::two_peaks), 0),
+        Script(fleet::two_peaks),
     ),
     card(
         ("A removed node never shuts down", Scaling),
@@ -209,22 +208,22 @@ static CARDS: &[Card] = &[
             "successor_finishes_removals",
             Harm::Violates("Order outcome"),
         ),
-        (Script(fleet::handover_during_removal), 0),
+        Script(fleet::handover_during_removal),
     ),
     card(
         ("Orders pile up and the fleet collapses", Scaling),
         ("one_order_at_a_time", Harm::OrdersPileUp),
-        (CalmScene, 1),
+        CalmGenerator,
     ),
-    caught("cut_keeps_killers", Merges, 2),
-    caught("stamps_are_hybrid", Merges, 0),
-    caught("reports_end_with_epoch", Merges, 0),
-    caught("freeze_is_durable", Merges, 1),
-    caught("fenced_is_not_heard", Merges, 36),
-    caught("vote_outlives_role", Elections, 6),
-    caught("change_after_own_commit", Elections, 8),
-    caught("campaign_after_change", Elections, 0),
-    caught("stale_write_proves_nothing", Elections, 0),
+    caught("cut_keeps_killers", Merges),
+    caught("stamps_are_hybrid", Merges),
+    caught("reports_end_with_epoch", Merges),
+    caught("freeze_is_durable", Merges),
+    caught("fenced_is_not_heard", Merges),
+    caught("vote_outlives_role", Elections),
+    caught("change_after_own_commit", Elections),
+    caught("campaign_after_change", Elections),
+    caught("stale_write_proves_nothing", Elections),
 ];
 
 impl Card {
@@ -247,19 +246,26 @@ impl Card {
         Mutant::find(self.bug).expect("every card names a mutant")
     }
 
-    fn specimen(&self, all: &[Specimen]) -> Specimen {
+    fn case(&self, all: &[Case]) -> Case {
         let mutant = self.mutant();
-        let found = all.iter().find(|specimen| specimen.mutant == mutant);
-        *found.expect("every mutant is a specimen")
+        let found = all.iter().find(|case| case.mutant == mutant);
+        *found.expect("every mutant is a case")
+    }
+
+    /// A seed with which the harm occurs. `cargo xtask record` finds another if a change to the simulator spoils it.
+    pub(super) fn seed(&self) -> u64 {
+        let mut lines = SEEDS.lines().map(|line| line.split(' '));
+        let seed = lines.find_map(|mut it| (it.next()? == self.bug).then(|| it.next())?);
+        seed.and_then(|it| it.parse().ok()).unwrap_or(0)
     }
 
     /// The card's scenario with this seed.
     pub(super) fn scenario(&self, seed: u64) -> Scenario {
         let mut scenario = match self.source {
             Script(script) => script(),
-            Scene | CalmScene => self.specimen(&specimens()).scene.scenario(seed),
+            Generator | CalmGenerator => self.case(&cases()).generator.scenario(seed),
         };
-        if matches!(self.source, CalmScene) {
+        if matches!(self.source, CalmGenerator) {
             scenario.actions.clear();
             scenario.workload.client_operations_per_second_milli = 0;
             scenario.workload.set_operations_per_second_milli = 0;
@@ -273,17 +279,17 @@ impl Card {
     }
 }
 
-/// Every bug of the gallery, in the order in which the page lists them.
+/// Every bug of the mutation suite, in the order in which the page lists them.
 pub(in crate::run) fn bugs() -> Vec<Bug> {
-    let all = specimens();
+    let all = cases();
     let describe = |card: &Card| {
-        let specimen = card.specimen(&all);
+        let case = card.case(&all);
         Bug {
             name: card.bug,
             title: card.title,
             subject: card.subject,
-            mistake: specimen.bug,
-            precedent: specimen.precedent().map(|it| (it.system, it.account)),
+            mistake: case.bug,
+            precedent: case.precedent().map(|it| (it.system, it.account)),
         }
     };
     CARDS.iter().map(describe).collect()
@@ -317,19 +323,30 @@ mod tests {
 
     #[test]
     fn every_card_shows_its_harm_and_cause_with_the_bug_and_no_harm_without_it() {
-        let mut wrong = Vec::new();
+        let is_recording = std::env::var_os("QUORATE_WRITE").is_some();
+        let (mut harmless, mut lines) = (Vec::new(), Vec::new());
         for card in CARDS {
-            let Some(comparison) = shown_harm(card, card.seed) else {
-                let other = (0..100).find(|seed| shown_harm(card, *seed).is_some());
-                wrong.push(format!(
-                    "{} needs another seed, such as {other:?}",
-                    card.bug
-                ));
+            let others = (0..100).filter(|_| is_recording);
+            let mut seeds = [card.seed()].into_iter().chain(others);
+            let Some((seed, comparison)) = seeds.find_map(|it| Some((it, shown_harm(card, it)?)))
+            else {
+                harmless.push(card.bug);
                 continue;
             };
-            wrong.extend(cause::tests::check(&comparison).err());
+            lines.push(format!(
+                "{} {seed} {}",
+                card.bug,
+                cause::tests::check(&comparison)
+            ));
         }
-        assert!(wrong.is_empty(), "{wrong:#?}");
+        let advice = "`cargo xtask record` searches for seeds, and records the causes";
+        assert!(harmless.is_empty(), "{harmless:?} show no harm; {advice}");
+        if is_recording {
+            let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/run/bugs/seeds.txt");
+            std::fs::write(path, lines.join("\n") + "\n").unwrap();
+        } else {
+            assert_eq!(lines, SEEDS.lines().collect::<Vec<_>>(), "{advice}");
+        }
     }
 
     #[test]

@@ -5,12 +5,12 @@ use quorate::autoscale::{Bounds, Guards, Policy, Strategy, Threshold, ThresholdS
 use quorate::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
-use super::{Meddling, SECOND, Scene, at, busy, random};
+use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::Action;
 
 /// A crowd comes and goes.
-pub(in crate::gallery) const CROWDS: Scene = Scene {
+pub(in crate::mutation) const CROWDS: Generator = Generator {
     name: "crowds",
     about: "the load rises and falls, and leaders fail during scaling",
     draw: crowds,

@@ -14,7 +14,7 @@ use crate::format;
 
 /// A run is examined about this many times.
 const SAMPLES: u64 = 400;
-/// Changes of the fleet that are closer than this come too fast. The runs of the gallery have a cooldown of 20 s.
+/// Changes of the fleet that are closer than this come too fast. The runs of the list of bugs have a cooldown of 20 s.
 const SOON: Micros = Micros::from_secs(15);
 const SYNCED: &str = "although all replicas have synced";
 

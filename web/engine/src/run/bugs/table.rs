@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate::NodeId;
 use quorate::raft::Role;
-use quorate_sim::gallery::stored_value;
+use quorate_sim::mutation::stored_value;
 use quorate_sim::{Lab, NodeView, Operation, ProcessState, Reply, Snapshot};
 
 use super::cards::Card;

@@ -4,12 +4,12 @@ use quorate::{Micros, NodeId};
 use quorate_traces::LoadSpec;
 
 use super::crowds::crowd_policy;
-use super::{Meddling, SECOND, Scene, at, busy, random};
+use super::{Generator, Meddling, SECOND, at, busy, random};
 use crate::scenario::Scenario;
 use crate::scenario::action::{Action, DiskChange};
 
 /// A group that changes while leaders fall.
-pub(in crate::gallery) const GROWTH: Scene = Scene {
+pub(in crate::mutation) const GROWTH: Generator = Generator {
     name: "growth",
     about: "workers join, become voters and leave while leaders crash or are cut off",
     draw: growth,
@@ -17,7 +17,7 @@ pub(in crate::gallery) const GROWTH: Scene = Scene {
 };
 
 /// Elections while a membership change is in flight.
-pub(in crate::gallery) const RELAYS: Scene = Scene {
+pub(in crate::mutation) const RELAYS: Generator = Generator {
     name: "relays",
     about: "leadership passes from node to node while workers become voters",
     draw: relays,
@@ -25,7 +25,7 @@ pub(in crate::gallery) const RELAYS: Scene = Scene {
 };
 
 /// Members that begin with a snapshot.
-pub(in crate::gallery) const NEWCOMERS: Scene = Scene {
+pub(in crate::mutation) const NEWCOMERS: Generator = Generator {
     name: "newcomers",
     about: "workers join an idle group that has compacted its log",
     draw: newcomers,

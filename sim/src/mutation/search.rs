@@ -1,13 +1,13 @@
-//! A mutant is run through its scene until its owner notices.
+//! A mutant is run through its generator until its owner notices.
 
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use quorate::Micros;
 
-use super::scenes::Meddling;
-use super::{Scene, Specimen};
-use crate::fuzz::{Peace, words_of};
+use super::generators::Meddling;
+use super::{Case, Generator};
+use crate::fuzz::{RecoveryPhase, panic_message};
 use crate::mutant::Mutant;
 use crate::notice::Recording;
 use crate::observer::{Invariant, Violation};
@@ -17,7 +17,7 @@ use crate::world::World;
 /// The result of searching random seeds for a simulation run that detects an injected bug: one row of the mutation
 /// suite's kill matrix.
 #[derive(Clone, Debug)]
-pub struct Hunt {
+pub struct Search {
     /// The number of scenarios that were run.
     pub seeds: u64,
     /// The total number of events in all runs.
@@ -63,13 +63,13 @@ const EVENTS_PER_SECOND: u64 = 20_000;
 ///
 /// # Errors
 ///
-/// Fails if the scene generates an invalid scenario.
-pub fn hunt(
-    specimen: &Specimen,
+/// Fails if the generator makes an invalid scenario.
+pub fn search(
+    case: &Case,
     limit: u64,
     control: &mut dyn FnMut(u64) -> ControlFlow<()>,
-) -> Result<Hunt, ScenarioError> {
-    let mut hunt = Hunt {
+) -> Result<Search, ScenarioError> {
+    let mut search = Search {
         seeds: 0,
         events: 0,
         simulated: Micros::ZERO,
@@ -77,33 +77,33 @@ pub fn hunt(
         kill: None,
     };
     for seed in 0..limit {
-        let seen = observe(&specimen.scene, seed, specimen.mutant, Some(specimen.owner))?;
-        hunt.add(specimen.owner, seed, seen);
-        if hunt.kill.is_some() || control(hunt.seeds).is_break() {
+        let seen = observe(&case.generator, seed, case.mutant, Some(case.owner))?;
+        search.add(case.owner, seed, seen);
+        if search.kill.is_some() || control(search.seeds).is_break() {
             break;
         }
     }
-    Ok(hunt)
+    Ok(search)
 }
 
-/// Simulates a mutation-testing scenario (scene) with one seed until it ends, the invariant `until` is violated, or the
+/// Simulates the scenario of one seed until it ends, the invariant `until` is violated, or the
 /// code under test panics.
 ///
 /// # Errors
 ///
-/// Fails if the scene generates an invalid scenario.
+/// Fails if the generator makes an invalid scenario.
 pub fn observe(
-    scene: &Scene,
+    generator: &Generator,
     seed: u64,
     mutant: Mutant,
     until: Option<Invariant>,
 ) -> Result<Observed, ScenarioError> {
-    let scenario = scene.scenario(seed);
-    let meddling = scene.meddling;
+    let scenario = generator.scenario(seed);
+    let meddling = generator.meddling;
     let mut world = World::with_mutant(scenario, None, Recording::Off, mutant)?;
     // The world is not used after a panic but for what it had counted.
     let ended = catch_unwind(AssertUnwindSafe(|| run(&mut world, meddling, until)));
-    let panic = ended.err().map(|panic| words_of(&*panic).to_owned());
+    let panic = ended.err().map(|panic| panic_message(&*panic).to_owned());
     Ok(Observed {
         events: world.events(),
         simulated: world.now(),
@@ -112,9 +112,9 @@ pub fn observe(
     })
 }
 
-/// Runs to the end. If the scenario ends in peace, all must come right in it.
+/// Runs to the end. If the scenario ends in a recovery phase, all must come right in it.
 fn run(world: &mut World, meddling: Meddling, until: Option<Invariant>) {
-    let mut peace = Peace::of(world.scenario());
+    let mut recovery = RecoveryPhase::of(world.scenario());
     let mut found = 0;
     let mut acted = world.next_action();
     while world.step() {
@@ -126,8 +126,8 @@ fn run(world: &mut World, meddling: Meddling, until: Option<Invariant>) {
         if is_storm {
             return;
         }
-        if let Some(peace) = &mut peace {
-            peace.watch(world);
+        if let Some(recovery) = &mut recovery {
+            recovery.watch(world);
         }
         let violations = world.env.observer.violations().count();
         if violations > found {
@@ -138,12 +138,12 @@ fn run(world: &mut World, meddling: Meddling, until: Option<Invariant>) {
             }
         }
     }
-    if let Some(peace) = peace {
-        peace.end(world);
+    if let Some(recovery) = recovery {
+        recovery.end(world);
     }
 }
 
-impl Hunt {
+impl Search {
     fn add(&mut self, owner: Invariant, seed: u64, run: Observed) {
         self.seeds += 1;
         self.events += run.events;

@@ -1,4 +1,4 @@
-//! The cards of the gallery: first the bugs that real systems had, then the others by subject.
+//! The cards of the list of bugs: first the bugs that real systems had, then the others by subject.
 
 use leptos::prelude::*;
 
