@@ -223,7 +223,8 @@ fn an_acknowledgement_speaks_of_the_disk() {
         b.step(Micros::ZERO, question(id(3))).unwrap().send[0].message,
         none
     );
-    let seen: VersionVector = [(id(1), 1)].into_iter().collect();
+    let seen = a.durable().clone();
+    assert_eq!(seen.excess_over(&VersionVector::new()), 1);
     let released = b.step(Micros::ZERO, Input::Persisted { io }).unwrap();
     let ack = SyncMessage::Ack {
         epoch: Epoch(0),
