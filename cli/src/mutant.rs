@@ -1,4 +1,4 @@
-//! The option `--mutant`, parsed at the door.
+//! The option `--mutant`.
 
 use std::str::FromStr;
 

@@ -88,7 +88,7 @@ impl Environment {
         }
     }
 
-    /// A message under way will arrive.
+    /// A message in flight will arrive.
     #[inline]
     fn expect(&mut self, (arrives, slot): Delivery) {
         self.queue.schedule(arrives, Event::Deliver { slot });
@@ -209,7 +209,7 @@ impl Environment {
         (&mut self.observer.scaling, &mut self.observer.ledger)
     }
 
-    /// Hands on what the observer has found in this event.
+    /// Passes on what the observer has found in this event.
     #[inline]
     pub(crate) fn report_violations(&mut self) {
         if !self.observer.has_fresh() {

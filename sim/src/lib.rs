@@ -29,6 +29,7 @@ pub mod presets;
 pub mod seeds;
 pub mod sets;
 pub mod shrink;
+// `watch` and `wire` serve only the laboratory's page, and change with it.
 #[doc(hidden)]
 pub mod watch;
 #[doc(hidden)]
@@ -74,7 +75,7 @@ pub use fault_model::{Assumption, Breach, Loss, Verdict};
 pub use fragment::FragmentError;
 pub use history::{
     EventRow, FaultBand, History, HistoryCursor, LaneRole, LeaderTerm, Mark, MarkKind,
-    MessageTrace, RoleSpan, Update, describe_reason,
+    MessageTrace, RoleSpan, Update,
 };
 pub use history::{FailedDecision, Sample};
 pub use lab::{CHECKPOINT_BYTES, Comparison, Difference, Divergence, Lab, NextEvent, Progress};

@@ -1,4 +1,4 @@
-//! A bug on purpose: one rule that every node of a run breaks.
+//! An injected bug: one rule that every node of a run breaks.
 //!
 //! A checker that has never seen a violation may be checking nothing. It is no part of a scenario: a
 //! scenario describes a cluster, and this describes which program runs on it. Without the feature

@@ -2,7 +2,7 @@
 //!
 //! A paused process (a long collection of garbage, a laptop that sleeps, a virtual machine that
 //! is moved) is not a crashed one: it forgets nothing, and when it goes on it believes that no
-//! time has passed. What came meanwhile waits at its door and is taken first, in order.
+//! time has passed. What came meanwhile is queued, and is taken first, in order.
 
 use std::collections::VecDeque;
 

@@ -355,7 +355,6 @@ fn sets_view(world: &World, leader: Option<NodeId>) -> SetsView {
 
 impl World {
     /// Returns the replicated set on a node's disk, and its view.
-    #[doc(hidden)]
     pub fn stored_set(&self, node: NodeId) -> (&Store, ReplicaView) {
         let node = self.node(node);
         let config = ReplicaConfig {

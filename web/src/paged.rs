@@ -1,4 +1,4 @@
-//! A long table shows its first rows, and more when they are asked for: a browser lays out all rows of a table anew
+//! A long table shows its first rows, and more when they are asked for: a browser lays out all rows of a table again
 //! when one changes.
 
 use leptos::prelude::*;

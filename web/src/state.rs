@@ -77,7 +77,7 @@ pub struct Shared {
     pub speed: RwSignal<Speed>,
     /// What it reaches of that, in thousandths, if that is clearly less.
     pub reached: ReadSignal<Option<u32>>,
-    /// How far a seek has come, in thousandths, while one is under way.
+    /// How far a seek has come, in thousandths, while one is in progress.
     pub seeking: ReadSignal<Option<u32>>,
     /// Bumped when the theme or the root font size changes: canvases take a new palette.
     pub theme_epoch: RwSignal<u32>,

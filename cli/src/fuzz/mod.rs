@@ -114,7 +114,7 @@ pub(crate) fn run(arguments: &FuzzArguments) -> Result<ExitCode, Failure> {
         found: findings::shrink_all(budget, mutant, &campaign, &retrial, folder.as_ref())?,
         campaign,
         coverage,
-        fixed: retrial.mended,
+        fixed: retrial.fixed,
         gaps: None,
     };
     Ok(report.finish(&arguments.report))

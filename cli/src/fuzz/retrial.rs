@@ -1,6 +1,6 @@
 //! Failures of a campaign that is taken up again: does the program still fail?
 //!
-//! Between two runs of a campaign bugs are mended, and a later version may draw another scenario from a
+//! Between two runs of a campaign bugs are fixed, and a later version may draw another scenario from a
 //! seed. So what is tried is the scenario that was written down, and what it no longer breaks is news, too.
 
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ use crate::interrupt;
 #[derive(Debug, Default)]
 pub(super) struct Retrial {
     /// What fails no more.
-    pub(super) mended: Vec<(Signature, Known)>,
+    pub(super) fixed: Vec<(Signature, Known)>,
     /// Scenarios that were seen to fail, by the name of the failure, with its seed at that time.
     failing: BTreeMap<String, (u64, Scenario)>,
 }
@@ -50,18 +50,18 @@ impl Retrial {
                     let failing = (failure.seed, scenario);
                     retrial.failing.insert(signature.id(), failing);
                 }
-                Some(mended) => {
+                Some(fixed) => {
                     if let Some(other) = found {
                         folder.write_failure(&other, &scenario)?;
                         folder.write_campaign(campaign)?;
                         let failing = (failure.seed, scenario);
                         retrial.failing.insert(other.id(), failing);
                     }
-                    retrial.mended.push((signature, mended));
+                    retrial.fixed.push((signature, fixed));
                 }
             }
         }
-        if !retrial.mended.is_empty() {
+        if !retrial.fixed.is_empty() {
             folder.write_campaign(campaign)?;
         }
         Ok(retrial)

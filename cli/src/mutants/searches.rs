@@ -92,12 +92,23 @@ fn progress(length: usize) -> ProgressBar {
 /// What the program without a bug violates in any generator.
 fn false_alarms(seeds: u64) -> Result<Vec<FalseAlarm>, Failure> {
     let mut alarms = Vec::new();
-    for generator in generators() {
+    let mut controls: Vec<_> = generators().iter().map(|it| (*it, Mutant::NONE)).collect();
+    // Some mutants change more than their rule, and need a control of their own.
+    for case in cases() {
+        let control = case.mutant.control();
+        if !controls
+            .iter()
+            .any(|(it, other)| it.name == case.generator.name && *other == control)
+        {
+            controls.push((case.generator, control));
+        }
+    }
+    for (generator, control) in controls {
         for seed in 0..seeds {
             if interrupt::happened() {
                 return Ok(alarms);
             }
-            let seen = observe(generator, seed, Mutant::NONE, None).map_err(Failure::SetUp)?;
+            let seen = observe(&generator, seed, control, None).map_err(Failure::SetUp)?;
             let violations = seen.violations.iter();
             let words = violations.map(|it| format!("{}: {}", it.invariant, it.words));
             alarms.extend(words.chain(seen.panic).map(|words| FalseAlarm {

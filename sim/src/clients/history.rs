@@ -17,7 +17,7 @@ enum End<'a> {
     Call(NodeId, Operation),
 }
 
-/// The history of all operations, those that are still under way included: they may have happened.
+/// The history of all operations, those that are still in flight included: they may have happened.
 ///
 /// Of one instant the returns come first. Nothing arrives in the instant in which it is sent, so what
 /// is asked in an instant happens after it, and what was answered happened before.
@@ -29,7 +29,7 @@ pub(crate) fn history(operations: &Operations, clients: &[Client]) -> History<Ca
         ends.push((performed.returned_at, 0, End::Return(performed)));
     }
     for client in clients {
-        if let Some((operation, since)) = client.under_way() {
+        if let Some((operation, since)) = client.in_flight() {
             ends.push((since, 1, End::Call(client.id(), operation)));
         }
     }

@@ -148,7 +148,7 @@ impl Client {
     }
 
     /// The operation that it is about, and since when.
-    pub(crate) fn under_way(&self) -> Option<(Operation, Micros)> {
+    pub(crate) fn in_flight(&self) -> Option<(Operation, Micros)> {
         let current = self.current?;
         Some((current.operation, current.invoked_at))
     }

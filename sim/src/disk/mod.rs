@@ -36,7 +36,7 @@ pub(crate) trait Image {
     fn tear(&mut self, write: Self::Write, random: &mut Random) -> Self::Torn;
 }
 
-/// A log-structured device: what is durable, what is under way, and when it is free again.
+/// A log-structured device: what is durable, what is in flight, and when it is free again.
 #[derive(Clone, Debug)]
 pub(crate) struct Disk<I: Image> {
     durable: I,
@@ -48,7 +48,7 @@ pub(crate) struct Disk<I: Image> {
     is_blank: bool,
 }
 
-/// What a crash has made of the requests under way.
+/// What a crash has made of the requests in flight.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Remains<I: Image> {
     /// How many requests are lost that were reported as durable.
@@ -59,7 +59,7 @@ pub(crate) struct Remains<I: Image> {
     pub(crate) torn: Option<I::Torn>,
 }
 
-/// A request under way.
+/// A request in flight.
 #[derive(Clone, Copy, Debug)]
 struct Pending<W> {
     write: W,
@@ -75,7 +75,7 @@ pub(crate) enum SyncMode {
     Cached,
 }
 
-/// What a crash does to the writes under way.
+/// What a crash does to the writes in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tearing {
     /// Nothing of them is left.
@@ -120,14 +120,14 @@ impl<I: Image> Disk<I> {
         Some(report)
     }
 
-    /// The process stops and the machine goes on: what was under way is gone, and a write cache
+    /// The process stops and the machine goes on: what was in flight is gone, and a write cache
     /// is none of the process's business.
     pub(crate) fn lose_pending(&mut self) {
         self.pending.clear();
         self.busy_until = Micros::ZERO;
     }
 
-    /// The machine dies; what is left of the requests under way.
+    /// The machine dies; what is left of the requests in flight.
     pub(crate) fn crash(&mut self, tearing: Tearing, random: &mut Random) -> Remains<I> {
         let lost = self.cached.len();
         let (mut done, mut torn) = (Vec::new(), None);

@@ -174,12 +174,12 @@ impl Campaign {
         if found.is_some_and(|found| found.invariant == known.violation.invariant) {
             return None;
         }
-        let mended = self.failures.remove(id)?;
-        self.failed = self.failed.saturating_sub(mended.runs);
+        let fixed = self.failures.remove(id)?;
+        self.failed = self.failed.saturating_sub(fixed.runs);
         if let Some(violation) = found {
-            self.record_failure(mended.seed, violation);
+            self.record_failure(fixed.seed, violation);
         }
-        Some(mended)
+        Some(fixed)
     }
 
     /// Counts a loss that was to be expected. The tallies are kept in order.
@@ -307,7 +307,7 @@ mod tests {
         assert_eq!(read, Ok(Campaign::new("none", Model::Inside)));
     }
 
-    /// A bug is mended while the campaign rests: what it broke is gone, and what it hid is found.
+    /// A bug is fixed while the campaign rests: what it broke is gone, and what it hid is found.
     #[test]
     fn a_failure_whose_scenario_passes_is_mended() {
         let mut campaign = Campaign::new("none", Model::Inside);
@@ -321,8 +321,8 @@ mod tests {
 
         let mut hidden = outcome(Some("a read is stale"));
         hidden.violation.as_mut().unwrap().invariant = "Linearizability".into();
-        let mended = campaign.retried(&id, &hidden).unwrap();
-        assert_eq!((mended.seed, mended.runs), (3, 2));
+        let fixed = campaign.retried(&id, &hidden).unwrap();
+        assert_eq!((fixed.seed, fixed.runs), (3, 2));
         let found = campaign.by_seed()[0].1;
         assert_eq!(found.violation.invariant, "Linearizability");
         assert_eq!((found.seed, campaign.failed), (3, 1));

@@ -7,7 +7,7 @@ use crate::scenario::action::{Action, DiskChange, LinkChange, TimedAction};
 
 /// A kind of fault or stressful workload that a random scenario can contain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Fault {
+pub(crate) enum Fault {
     /// A node crashes and restarts.
     Crash,
     /// Several nodes crash at once and restart one after the other.
@@ -65,7 +65,7 @@ pub(super) struct Draw<'a> {
 
 impl Fault {
     /// Every kind of fault within the fault model.
-    pub const ALL: [Self; 19] = [
+    pub(crate) const ALL: [Self; 19] = [
         Self::Crash,
         Self::Outage,
         Self::CrashLoop,

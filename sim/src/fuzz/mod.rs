@@ -7,12 +7,10 @@
 //!
 //! # Layout
 //!
-//! - [`swarm`], [`swarm_of`]: generate the scenario of a seed, from [`Fault`]s and, outside the fault model,
-//!   [`OutsideFault`]s.
+//! - [`swarm`], [`swarm_of`]: generate the scenario of a seed, with faults inside or outside the fault model.
 //! - [`long_swarm`]: a scenario with several scaling cycles. [`campaign_scenario`] mixes both kinds.
 //! - [`run`]: runs a scenario and returns its [`Outcome`]. [`explore`] also lists the rare situations that
 //!   the run reached, and [`Coverage`] counts them for a campaign.
-//! - [`RecoveryPhase`]: the recovery phase at the end of a run.
 //! - [`Campaign`]: groups many outcomes into distinct [`Failure`]s.
 //! - [`RunRecord`]: the stored result of one seed, from which campaigns are merged.
 
@@ -29,13 +27,12 @@ mod swarm;
 
 pub use campaign::{Campaign, Discovery, Failure, LossTally};
 pub use coverage::{Coverage, Reached};
-pub use fault::Fault;
 pub use long::{campaign_scenario, long_swarm};
 #[cfg(feature = "mutants")]
 pub(crate) use outcome::panic_message;
 pub use outcome::{ExpectedLoss, Outcome, Signature, Violation, explore, run};
-pub use outside::OutsideFault;
 pub use ranges::Ranges;
 pub use record::RunRecord;
-pub use recovery::RecoveryPhase;
+#[cfg(feature = "mutants")]
+pub(crate) use recovery::RecoveryPhase;
 pub use swarm::{Model, swarm, swarm_of};

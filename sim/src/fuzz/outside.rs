@@ -12,7 +12,7 @@ use crate::scenario::action::{Action, DiskChange};
 
 /// A kind of fault outside the fault model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum OutsideFault {
+pub(crate) enum OutsideFault {
     /// Disks report syncs that they skipped, and their machines crash.
     LyingDisks,
     /// A node crashes and restarts with empty disks.
@@ -32,7 +32,7 @@ const DRIFT_PPM: u32 = 300_000;
 
 impl OutsideFault {
     /// Every kind of fault outside the fault model.
-    pub const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 5] = [
         Self::LyingDisks,
         Self::EmptyRestart,
         Self::LostQuorum,

@@ -38,7 +38,7 @@ pub(super) fn silence(raft: &RaftSpec) -> Micros {
 
 /// The fault-free recovery phase at the end of a run, in which the cluster must make progress again.
 #[derive(Clone, Debug)]
-pub struct RecoveryPhase {
+pub(crate) struct RecoveryPhase {
     /// Halfway between the last fault and the end, or when users fall silent.
     middle: Micros,
     seen: Option<Seen>,
@@ -70,7 +70,7 @@ struct Seen {
 impl RecoveryPhase {
     /// Returns the fault-free recovery phase at the end of a simulation scenario, or `None` if it has none. For the
     /// last 25 seconds, no node may be down, no link may be cut, and no scripted or random fault may occur.
-    pub fn of(scenario: &Scenario) -> Option<Self> {
+    pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
         let last = last_fault(scenario)?;
         if scenario.until < last + SHORTEST || !leaves_all_whole(scenario) {
             return None;
@@ -270,4 +270,64 @@ fn leaves_all_whole(scenario: &Scenario) -> bool {
         }
     }
     down.is_empty() && network_is_whole
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fuzz::{Model, campaign_scenario, swarm, swarm_of};
+
+    fn recovers(scenario: &Scenario) -> bool {
+        RecoveryPhase::of(scenario).is_some()
+    }
+
+    #[test]
+    fn every_generated_scenario_ends_in_a_recovery_phase() {
+        for seed in 0..320 {
+            assert!(recovers(&swarm(seed)), "seed {seed}");
+            assert!(recovers(&swarm_of(Model::Outside, seed)), "seed {seed}");
+            assert!(
+                recovers(&campaign_scenario(Model::Inside, seed)),
+                "seed {seed}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_short_end_or_a_node_that_stays_down_is_no_recovery_phase() {
+        let mut scenario = swarm(1);
+        let (until, last) = (scenario.until, scenario.actions.last().unwrap().at);
+        scenario.until = last + Micros::from_secs(24);
+        assert!(!recovers(&scenario));
+        scenario.until = until;
+        let node = NodeId(1);
+        scenario
+            .actions
+            .push(TimedAction::new(last, Action::Crash { node }));
+        assert!(!recovers(&scenario));
+    }
+
+    #[test]
+    fn a_crashed_leader_must_be_restarted_before_the_next_one_is_named() {
+        let recovers_after = |actions: &[&Action<Target>]| {
+            let timed = |action: &&Action<Target>| TimedAction {
+                at: Micros::from_secs(5),
+                action: (*action).clone(),
+            };
+            let actions = actions.iter().map(timed).collect();
+            recovers(&Scenario {
+                actions,
+                ..Scenario::quiet("", 5)
+            })
+        };
+        let crash = Action::Crash {
+            node: Target::Leader,
+        };
+        let restart = Action::Restart {
+            node: Target::OldLeader,
+        };
+        assert!(recovers_after(&[&crash, &restart, &crash, &restart]));
+        assert!(!recovers_after(&[&crash]));
+        assert!(!recovers_after(&[&crash, &crash, &restart]));
+    }
 }

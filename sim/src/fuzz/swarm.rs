@@ -34,7 +34,7 @@ pub enum Model {
 /// tolerate. The same seed always gives the same scenario.
 ///
 /// Faults stop after 10 to 40 seconds. Then the network heals, all nodes are started, and half a minute passes without
-/// faults, at the end of which client traffic stops. See [`RecoveryPhase`](super::RecoveryPhase).
+/// faults, at the end of which client traffic stops.
 pub fn swarm(seed: u64) -> Scenario {
     swarm_of(Model::Inside, seed)
 }
@@ -203,16 +203,16 @@ fn consensus(random: &mut Random, network: &NetworkSpec) -> RaftSpec {
 }
 
 /// A log that grows faster than a follower can be sent it is no fault, and never comes right: clients
-/// that wait for it ask once more, and that is one more entry. So where little may be under way users
+/// that wait for it ask once more, and that is one more entry. So where little may be in flight users
 /// want little, and no node is sent entries one by one over a network that loses them.
 fn fit_to_pipeline(workload: &mut WorkloadSpec, raft: &mut RaftSpec) {
     const THIN: u32 = 12;
-    let under_way = raft.max_entries_per_append * raft.max_inflight_appends;
-    if under_way < THIN {
+    let in_flight = raft.max_entries_per_append * raft.max_inflight_appends;
+    if in_flight < THIN {
         workload.client_operations_per_second_milli = 1_000;
         workload.request_timeout = Micros::from_secs(3);
     }
-    if under_way == 1 {
+    if in_flight == 1 {
         raft.max_entries_per_append = 3;
     }
 }

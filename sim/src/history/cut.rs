@@ -48,7 +48,7 @@ impl History {
 impl Stayed {
     /// Of a history that was cut just now. Nothing if no messages or rows are left: a copy may have older ones.
     fn of(history: &History) -> Option<Self> {
-        // Those that may still be under way may be lost in another way now.
+        // Those that may still be in flight may be lost in another way now.
         let has_arrived = |message: &MessageTrace| message.sent + LONGEST < history.end;
         let is_worth_it = !history.messages.is_empty() && !history.rows.is_empty();
         is_worth_it.then(|| Self {

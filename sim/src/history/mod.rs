@@ -260,12 +260,6 @@ impl History {
             .filter(move |message| message.arrives >= from)
     }
 
-    /// Returns the time from which all messages are retained, or `None` if none were discarded.
-    pub fn messages_kept_from(&self) -> Option<Micros> {
-        let first = self.messages.front();
-        (self.messages_gone > 0).then(|| first.map_or(self.end, |message| message.sent))
-    }
-
     /// Iterates over the retained rows of the event log, oldest first.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &EventRow> + '_ {
         self.rows.iter()
@@ -273,7 +267,7 @@ impl History {
 
     /// Returns the latest notable event on the timeline up to the event number `event`, if any, skipping routine
     /// commits, merges and prunes.
-    pub fn headline_at(&self, event: u64) -> Option<&Mark> {
+    fn headline_at(&self, event: u64) -> Option<&Mark> {
         let until = self.marks.partition_point(|mark| mark.event <= event);
         let telling = |mark: &&Mark| {
             !matches!(
@@ -562,14 +556,14 @@ impl History {
 
 /// Rewrites an autoscaler's reason for display: `cpu 91 % >= 80 %` becomes `cpu 91 % is at least 80 %`, and `->`
 /// becomes `→`.
-pub fn describe_reason(reason: &str) -> String {
+fn describe_reason(reason: &str) -> String {
     reason
         .replace("->", "→")
         .replace("<=", "is at most")
         .replace(">=", "is at least")
 }
 
-/// No message that is kept was under way for longer.
+/// No message that is kept was in flight for longer.
 const LONGEST: Micros = Micros::from_secs(10);
 
 fn lane_role(role: Role) -> LaneRole {

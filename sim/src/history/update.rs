@@ -2,7 +2,7 @@
 //!
 //! Nearly all of a history only grows, so a copy is told its new ends. Where something was taken back, as by an
 //! action in the past, it is told what lies after that place. Messages and rows are most of a history, and take a page
-//! several frames to read: they are told anew only if that place is not known, or lies before all of them.
+//! several frames to read: they are told again only if that place is not known, or lies before all of them.
 
 use std::collections::BTreeMap;
 
@@ -27,8 +27,8 @@ pub struct HistoryCursor {
     /// Messages and rows, counted from the first of the run.
     messages: u64,
     rows: u64,
-    /// Messages that were under way: they may be lost yet.
-    under_way: Vec<u64>,
+    /// Messages that were in flight: they may be lost yet.
+    in_flight: Vec<u64>,
 }
 
 impl HistoryCursor {
@@ -50,7 +50,7 @@ impl HistoryCursor {
         self.marks = self.marks.min(marks);
         self.messages = self.messages.min(messages);
         self.rows = self.rows.min(rows);
-        self.under_way.retain(|number| *number < messages);
+        self.in_flight.retain(|number| *number < messages);
         stayed.is_none()
     }
 
@@ -84,7 +84,7 @@ impl Ends {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Update {
     /// The copy is to forget what it has.
-    anew: bool,
+    is_reset: bool,
     end: Micros,
     last_event: u64,
     /// From this place on.
@@ -102,7 +102,7 @@ pub struct Update {
 }
 
 wire_struct!(Update {
-    anew,
+    is_reset,
     end,
     last_event,
     leaders,
@@ -140,7 +140,7 @@ impl History {
     /// Returns the changes that a copy of this simulation timeline lacks, given the `cursor` of what it was
     /// already sent, and advances the cursor.
     pub fn update(&self, cursor: &mut HistoryCursor) -> Update {
-        let anew = cursor.revise(self);
+        let is_reset = cursor.revise(self);
         let lost = self.lost_since(cursor);
         let first_message = cursor.messages.max(self.messages_gone);
         let first_row = cursor.rows.max(self.rows_gone);
@@ -149,7 +149,7 @@ impl History {
             .range(place(first_message, self.messages_gone)..);
         let rows = self.rows.range(place(first_row, self.rows_gone)..);
         let update = Update {
-            anew,
+            is_reset,
             end: self.end,
             last_event: self.last_event,
             leaders: tail(&self.leaders, &mut cursor.leaders, |leader| {
@@ -168,14 +168,14 @@ impl History {
         cursor.messages = self.messages_gone + self.messages.len() as u64;
         cursor.rows = self.rows_gone + self.rows.len() as u64;
         let new = (first_message..).zip(&update.messages.1);
-        let under_way = new.filter(|(_, message)| !message.lost && message.arrives >= self.end);
-        cursor.under_way.extend(under_way.map(|(number, _)| number));
+        let in_flight = new.filter(|(_, message)| !message.lost && message.arrives >= self.end);
+        cursor.in_flight.extend(in_flight.map(|(number, _)| number));
         update
     }
 
     /// Brings this copy of a simulation's recorded timeline up to date by applying an update from the original.
     pub fn take(&mut self, update: Update) {
-        if update.anew {
+        if update.is_reset {
             *self = Self::default();
         }
         self.end = update.end;
@@ -235,10 +235,10 @@ impl History {
         new
     }
 
-    /// Those messages that were under way and are lost now. The others that have arrived are forgotten.
+    /// Those messages that were in flight and are lost now. The others that have arrived are forgotten.
     fn lost_since(&self, cursor: &mut HistoryCursor) -> Vec<u64> {
         let mut lost = Vec::new();
-        cursor.under_way.retain(|&number| {
+        cursor.in_flight.retain(|&number| {
             let message = (number >= self.messages_gone)
                 .then(|| self.messages.get(place(number, self.messages_gone)))
                 .flatten();

@@ -341,7 +341,6 @@ impl Lab {
     }
 
     /// Removes the scenario's actions after the current time, and discards the recorded history after it.
-    #[doc(hidden)]
     pub fn drop_later_actions(&mut self) {
         let (now, events) = (self.now(), self.events());
         self.forget_after(now, events);

@@ -4,7 +4,7 @@
 //! networks do, and what protocols that were only tried on whole and cut links do not survive. A
 //! message has its fate drawn when it leaves: how long it takes, whether it is lost, whether it
 //! arrives twice, whether it overtakes. A cut is looked at when it leaves and when it would
-//! arrive, so a partition also catches what is under way. Lost messages stay in the picture until
+//! arrive, so a partition also catches what is in flight. Lost messages stay in the picture until
 //! they would have arrived.
 //!
 //! Every message draws the same two random words for its fate, whatever the settings are. So a
@@ -27,7 +27,7 @@ use traffic::Traffic;
 
 pub(crate) use parcel::Parcel;
 
-/// A message under way, but for what it says.
+/// A message in flight, but for what it says.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flight {
     pub(crate) id: u64,
@@ -38,7 +38,7 @@ pub(crate) struct Flight {
     pub(crate) lost: bool,
 }
 
-/// A place for a message under way.
+/// A place for a message in flight.
 #[derive(Clone, Debug)]
 struct Slot {
     flight: Flight,
@@ -59,7 +59,7 @@ pub(crate) struct Network {
     cuts: Cuts,
     traffic: Traffic,
     random: Random,
-    /// Messages under way; the free slots are listed in `free`.
+    /// Messages in flight; the free slots are listed in `free`.
     slots: Vec<Slot>,
     free: Vec<u32>,
     sent: u64,
@@ -174,14 +174,14 @@ impl Network {
         self.slots.len() * std::mem::size_of::<Slot>()
     }
 
-    /// Messages under way, in the order they were sent.
+    /// Messages in flight, in the order they were sent.
     pub(crate) fn flights(&self) -> Vec<(&Flight, &Parcel)> {
         let mut flights: Vec<_> = self.slots.iter().filter_map(Slot::message).collect();
         flights.sort_unstable_by_key(|(flight, _)| flight.id);
         flights
     }
 
-    /// When the oldest message under way was sent. O(messages under way).
+    /// When the oldest message in flight was sent. O(messages in flight).
     pub(crate) fn oldest(&self) -> Option<Micros> {
         let flights = self.slots.iter().filter_map(Slot::message);
         flights.map(|(flight, _)| flight.sent).min()
@@ -285,7 +285,7 @@ impl Network {
         let slot = u32::try_from(self.slots.len() - 1);
         (
             arrives,
-            slot.expect("fewer than 2^32 messages are under way at once"),
+            slot.expect("fewer than 2^32 messages are in flight at once"),
         )
     }
 }

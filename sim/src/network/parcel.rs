@@ -152,16 +152,6 @@ impl Parcel {
     }
 }
 
-impl FlightKind {
-    /// Returns whether this is background traffic: a heartbeat, a reply, a set acknowledgement or a control message.
-    pub fn is_routine(self) -> bool {
-        matches!(
-            self,
-            Self::Heartbeat | Self::Reply | Self::SetAck | Self::Control
-        )
-    }
-}
-
 /// A few words about a message between voters.
 fn raft_label(message: &Message) -> String {
     match &message.body {

@@ -1,4 +1,4 @@
-//! What a worker is for: the words of leaders that it takes, and what it reports to them.
+//! The worker role: handles scaling orders and sends reports.
 
 use quorate::Micros;
 use quorate::autoscale::controller::OrderId;
@@ -74,7 +74,7 @@ impl Node {
             Process::Draining => Duty::Drain,
             _ => Duty::Serve,
         };
-        // A backlog is served before the door closes.
+        // A backlog is served before the worker leaves.
         let is_done = duty == Duty::Drain && self.service.queue() == 0;
         Some(Report {
             node: self.id,
@@ -91,10 +91,31 @@ impl Node {
 #[cfg(test)]
 mod tests {
     use quorate::NodeId;
+    use quorate::crdt::{Input, Replica, ReplicaConfig};
 
     use super::*;
     use crate::mutant::Mutant;
     use crate::scenario::Scenario;
+    use crate::values;
+
+    /// Otherwise the leader would stop the worker before the others have its writes.
+    #[test]
+    fn a_drained_worker_reports_the_events_of_its_session() {
+        let mut node = Node::absent(NodeId(2), &Scenario::quiet("", 3), Mutant::NONE);
+        let config = ReplicaConfig {
+            registry: values::registry(),
+            ..ReplicaConfig::default()
+        };
+        let store = node.replica_disk.durable().clone();
+        let mut replica = Replica::restart(config, store, Micros::ZERO, [1; 8]);
+        let effects = replica.step(Micros::ZERO, Input::Mutate(values::add("milk")));
+        let dot = effects.unwrap().event.take().unwrap().dot;
+        node.replica = Some(replica);
+        node.process = Process::Draining;
+        node.handover = Some(OrderId { term: 1, number: 1 });
+        let (_, made) = node.report(100).unwrap().drained.unwrap();
+        assert!(made.contains(dot));
+    }
 
     /// A word that is overtaken by a later one of the same leader, or of a later leader, is void.
     #[test]

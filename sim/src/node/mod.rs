@@ -175,7 +175,7 @@ impl Node {
         env.queue.schedule(at, Event::Node { node, life, what });
     }
 
-    /// Whether something that is due concerns the process no more, as a timer that was set anew.
+    /// Whether something that is due concerns the process no more, as a timer that was set again.
     pub(crate) fn is_idle(&self, now: Micros, what: NodeEvent) -> bool {
         match what {
             NodeEvent::RaftTimer => self.raft_timer != now,

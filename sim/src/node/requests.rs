@@ -43,7 +43,7 @@ impl Requests {
     /// Takes a read; the name to ask the consensus by. Older questions of the client are forgotten.
     ///
     /// A name is used once, in all lives of the process: the answer to a question of the last life may
-    /// still be under way, and would confirm a read that was asked after it.
+    /// still be in flight, and would confirm a read that was asked after it.
     fn take_read(&mut self, life: u32, read: PendingRead) -> u64 {
         self.reads
             .retain(|_, other| other.client != read.client || other.request == read.request);

@@ -22,41 +22,40 @@ use crate::machine::Execution;
 use crate::scenario::Scenario;
 use crate::snapshot::InvariantView;
 
-pub use clients::{Answer, Clients, Executions, OperationId, Registers};
+pub(crate) use clients::{Answer, Clients, Executions, OperationId, Registers};
 pub(crate) use deadlines::{CATCH_UP_LIMIT, Deadlines, LogPosition};
-pub use quorate_testkit::{
-    Confirmation, Consensus, Disturbance, Invariant, InvariantGroup, Ledger, Reach, Violation,
-};
-pub use scaling::{OrderName, Scaling};
-pub use sets::Sets;
+pub(crate) use quorate_testkit::{Confirmation, Consensus, Disturbance, Ledger, Reach};
+pub use quorate_testkit::{Invariant, InvariantGroup, Violation};
+pub(crate) use scaling::{OrderName, Scaling};
+pub(crate) use sets::Sets;
 
 /// The invariant checkers of one run, and their findings.
 #[derive(Clone, Debug)]
-pub struct Observer {
+pub(crate) struct Observer {
     /// The checker for Raft and its log.
-    pub consensus: Consensus,
+    pub(crate) consensus: Consensus,
     /// The checkers for responses to clients.
-    pub clients: Clients,
+    pub(crate) clients: Clients,
     /// The checker for the replicated sets.
-    pub sets: Sets,
+    pub(crate) sets: Sets,
     /// The checker for the fleet size.
-    pub scaling: Scaling,
+    pub(crate) scaling: Scaling,
     /// The record of checks and violations.
-    pub ledger: Ledger,
+    pub(crate) ledger: Ledger,
 }
 
 /// The facts about a simulated cluster that its invariant checker ([`Observer`]) needs, such as the nodes, initial
 /// membership and autoscaling policy.
 #[derive(Clone, Debug)]
-pub struct Setting {
+pub(crate) struct Setting {
     /// The initial membership of the Raft group.
-    pub group: Membership,
+    pub(crate) group: Membership,
     /// The IDs of all nodes that can exist in the run.
-    pub nodes: Vec<NodeId>,
+    pub(crate) nodes: Vec<NodeId>,
     /// How long after a disturbance the Raft term may still increase, or `None` if the network is never quiet.
-    pub patience: Option<Micros>,
+    pub(crate) patience: Option<Micros>,
     /// The autoscaling policy of the fleet.
-    pub policy: Policy,
+    pub(crate) policy: Policy,
 }
 
 impl Setting {
@@ -74,7 +73,7 @@ impl Setting {
 
 impl Observer {
     /// Creates the invariant checkers for a simulated cluster that has not started yet.
-    pub fn new(setting: Setting) -> Self {
+    pub(crate) fn new(setting: Setting) -> Self {
         Self {
             consensus: Consensus::new(setting.group, setting.patience),
             clients: Clients::default(),
@@ -86,7 +85,7 @@ impl Observer {
 
     /// Tells the invariant checkers the simulated time of the next event, with which they stamp any violation. Call it
     /// before any check of that event.
-    pub fn advance(&mut self, now: Micros) {
+    pub(crate) fn advance(&mut self, now: Micros) {
         self.ledger.advance(now);
     }
 
@@ -104,7 +103,7 @@ impl Observer {
     ///
     /// Call it after all faults are healed and there was time to elect a leader and catch up. To check that the cluster
     /// also serves requests, send one and call this again.
-    pub fn settled(&mut self) {
+    pub(crate) fn settled(&mut self) {
         self.consensus.check_settled(&mut self.ledger);
         if let Some(leader) = self.consensus.leader() {
             let kept = self.consensus.kept_by(leader);
@@ -116,14 +115,14 @@ impl Observer {
 
     /// Records the result of an invariant check that another part of the simulator made. `broken` describes the
     /// violation, if there is one.
-    pub fn judged(&mut self, invariant: Invariant, broken: Option<String>) {
+    pub(crate) fn judged(&mut self, invariant: Invariant, broken: Option<String>) {
         let nodes = Vec::new();
         let broken = broken.map(|words| Finding { nodes, words });
         self.ledger.check(invariant, broken);
     }
 
     /// Checks determinism by comparing the digests of two runs of the same scenario.
-    pub fn repeated(&mut self, first: u64, again: u64) {
+    pub(crate) fn repeated(&mut self, first: u64, again: u64) {
         let broken = (first != again).then(|| Finding {
             nodes: Vec::new(),
             words: format!("the run's digest was {first:016x}, but {again:016x} when repeated"),
@@ -132,27 +131,27 @@ impl Observer {
     }
 
     /// Returns whether any invariant was violated since [`take_fresh`](Self::take_fresh) was last called.
-    pub fn has_fresh(&self) -> bool {
+    pub(crate) fn has_fresh(&self) -> bool {
         self.ledger.has_fresh()
     }
 
     /// Removes and returns the violations found since the last call.
-    pub fn take_fresh(&mut self) -> Vec<Violation> {
+    pub(crate) fn take_fresh(&mut self) -> Vec<Violation> {
         self.ledger.take_fresh()
     }
 
     /// Returns the first violation of every invariant that broke.
-    pub fn violations(&self) -> impl Iterator<Item = &Violation> {
+    pub(crate) fn violations(&self) -> impl Iterator<Item = &Violation> {
         self.ledger.violations()
     }
 
     /// Returns whether any invariant was violated in this run.
-    pub fn is_violated(&self) -> bool {
+    pub(crate) fn is_violated(&self) -> bool {
         self.ledger.is_violated()
     }
 
     /// Returns the status of every invariant for display, such as how often it was checked, ordered by subsystem.
-    pub fn rows(&self) -> Vec<InvariantView> {
+    pub(crate) fn rows(&self) -> Vec<InvariantView> {
         let view = |(invariant, tally): (Invariant, &Tally)| InvariantView {
             name: invariant.name(),
             statement: invariant.statement(),

@@ -131,7 +131,7 @@ impl Scenario {
     }
 
     /// Iterates over the IDs of the initial voters.
-    pub fn voter_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn voter_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=u64::from(self.voters)).map(NodeId)
     }
 

@@ -108,7 +108,7 @@ pub enum Rule {
 
 impl Rule {
     /// Returns whether the replicas had made conflicting edits.
-    pub const fn is_conflict(self) -> bool {
+    pub(crate) const fn is_conflict(self) -> bool {
         matches!(self, Self::AddWins { .. })
     }
 

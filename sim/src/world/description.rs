@@ -5,7 +5,7 @@ use crate::queue::{Event, NodeEvent};
 
 impl World {
     /// Returns a description of the next event, or `None` if there is none.
-    pub fn describe_next(&mut self) -> Option<String> {
+    pub(crate) fn describe_next(&mut self) -> Option<String> {
         let at = self.next_time()?;
         if let Some(next) = self.actions.next().filter(|next| next.at <= at) {
             return Some(next.action.to_string());

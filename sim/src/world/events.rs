@@ -53,7 +53,6 @@ impl World {
 
     /// Processes the next event, unless it is later than `until`. [`next_time`](Self::next_time) cannot tell that,
     /// because it may be the time of a cancelled timer.
-    #[doc(hidden)]
     #[inline]
     pub fn step_until(&mut self, until: Micros) -> bool {
         while let Some(at) = self.next_time().filter(|&at| at <= until) {
@@ -85,7 +84,7 @@ impl World {
         self.env.report_violations();
     }
 
-    /// Whether the event concerns no process any more: a timer that was set anew, a process that has
+    /// Whether the event concerns no process any more: a timer that was set again, a process that has
     /// died. Such an event is no event.
     pub(super) fn is_idle(&self, event: Event) -> bool {
         match event {
@@ -175,7 +174,7 @@ impl World {
         let held = held.filter_map(|node| node.pause.oldest());
         let oldest = held.chain(self.env.network.oldest()).min();
         let sets = &mut self.env.observer.sets;
-        sets.under_way_since(oldest.unwrap_or(self.env.now));
+        sets.in_flight_since(oldest.unwrap_or(self.env.now));
     }
 
     fn prune_all(&mut self) {

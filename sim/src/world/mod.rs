@@ -26,6 +26,8 @@ mod random_faults;
 mod reach;
 mod record;
 mod steps;
+#[cfg(test)]
+mod tests;
 mod writes;
 
 use std::sync::Arc;
@@ -218,7 +220,6 @@ impl World {
     }
 
     /// Forgets what clients have done but for the last operations, also from now on.
-    #[doc(hidden)]
     pub fn keep_operations(&mut self, most: usize) {
         self.clients.operations.keep(most);
     }

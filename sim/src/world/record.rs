@@ -90,19 +90,19 @@ impl World {
     ///
     /// Even without client requests this holds only intermittently, because cluster maintenance also writes to the log.
     /// O(members).
-    pub fn is_settled(&self) -> bool {
+    pub(crate) fn is_settled(&self) -> bool {
         self.env.observer.consensus.is_settled()
     }
 
     /// Checks that the Raft group has settled and holds every acknowledged write. Call it after all faults have ended
     /// and the cluster has had time to recover.
-    pub fn check_settled(&mut self) {
+    pub(crate) fn check_settled(&mut self) {
         self.env.observer.settled();
         self.env.report_violations();
     }
 
     /// Checks determinism against `again`, the digest of a second run of the same scenario up to the same event.
-    pub fn check_repeated(&mut self, again: u64) {
+    pub(crate) fn check_repeated(&mut self, again: u64) {
         let first = self.digest();
         self.env.observer.repeated(first, again);
         self.env.report_violations();
@@ -110,7 +110,7 @@ impl World {
 
     /// Records the result of an invariant check that the caller made itself, so that it counts among this simulation's
     /// checks and violations. `broken` describes the violation, if there is one.
-    pub fn check_judged(&mut self, invariant: Invariant, broken: Option<String>) {
+    pub(crate) fn check_judged(&mut self, invariant: Invariant, broken: Option<String>) {
         self.env.observer.judged(invariant, broken);
         self.env.report_violations();
     }

@@ -1,13 +1,9 @@
 //! Whole runs under the observer: nothing breaks, and nothing goes unasked.
 
-#![allow(
-    clippy::unwrap_used,
-    reason = "the helpers of tests may panic like the tests"
-)]
-
 use quorate::Micros;
-use quorate_sim::observer::Invariant;
-use quorate_sim::{ReadSpec, Recording, Scenario, World, presets};
+
+use crate::observer::Invariant;
+use crate::{ReadSpec, Recording, Scenario, World, presets};
 
 /// A whole run, in which nothing breaks.
 fn run(scenario: Scenario) -> World {

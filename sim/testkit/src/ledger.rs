@@ -63,7 +63,7 @@ pub struct Tally {
 
 /// The results of all invariant checks in a run.
 ///
-/// A violation is *pending* until you remove it with [`Ledger::take_fresh`] or [`Ledger::forgive`].
+/// A violation is *pending* until you remove it with [`Ledger::take_fresh`].
 ///
 /// ```
 /// use quorate_testkit::{Finding, Invariant, Ledger, n};
@@ -201,7 +201,7 @@ impl Ledger {
 
     /// Discards the violations of `invariant` that have not been collected yet, for a test that expects them. They
     /// still count in its tally and in [`Ledger::is_violated`].
-    pub fn forgive(&mut self, invariant: Invariant) {
+    pub(crate) fn forgive(&mut self, invariant: Invariant) {
         self.fresh.retain(|found| found.invariant != invariant);
     }
 }

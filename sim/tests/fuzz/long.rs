@@ -1,8 +1,6 @@
 //! Long runs: they are clean, they reach what short runs cannot, and they expose the bugs of the host.
 
-use quorate_sim::fuzz::{
-    Coverage, Model, RecoveryPhase, campaign_scenario, explore, long_swarm, swarm,
-};
+use quorate_sim::fuzz::{Coverage, Model, campaign_scenario, explore, long_swarm, swarm};
 use quorate_sim::{Mutant, Situation};
 use quorate_testing::{is_full, scaled};
 
@@ -15,7 +13,6 @@ fn one_seed_in_sixteen_is_a_long_valid_scenario() {
             long += 1;
             assert_eq!(scenario.check(), Ok(()), "seed {seed}");
             assert!(scenario.until.as_secs() >= 360, "seed {seed}");
-            assert!(RecoveryPhase::of(&scenario).is_some(), "seed {seed}");
         }
     }
     assert_eq!(long, 20);

@@ -2,17 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use quorate_sim::fuzz::{Model, RecoveryPhase, run, swarm_of};
+use quorate_sim::fuzz::{Model, run, swarm_of};
 use quorate_sim::{Assumption, Mutant};
 use quorate_testing::scaled;
 
 #[test]
-fn a_seed_leaves_the_model_and_ends_in_recovery() {
+fn a_seed_leaves_the_model() {
     let mut broken = BTreeSet::new();
     for seed in 0..scaled(200) {
         let scenario = swarm_of(Model::Outside, seed);
         assert_eq!(scenario.check(), Ok(()), "seed {seed}");
-        assert!(RecoveryPhase::of(&scenario).is_some(), "seed {seed}");
         let may_break = scenario.may_break();
         assert!(!may_break.is_empty(), "seed {seed} is inside");
         broken.extend(may_break);

@@ -2,20 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use quorate::Micros;
-use quorate_sim::fuzz::{RecoveryPhase, run, swarm};
+use quorate_sim::fuzz::{run, swarm};
 use quorate_sim::shrink::{NotFailing, shrink, story};
 use quorate_sim::{Action, Mutant, Scenario, Target};
 use quorate_testing::{scaled, sweep};
 use std::ops::ControlFlow;
 
 #[test]
-fn a_seed_is_a_possible_scenario_that_ends_in_recovery_and_fits_into_a_link() {
+fn a_seed_is_a_possible_scenario_that_fits_into_a_link() {
     for seed in 0..scaled(300) {
         let scenario = swarm(seed);
         assert_eq!(scenario.check(), Ok(()), "seed {seed}");
         assert_eq!(scenario, swarm(seed), "seed {seed}");
-        assert!(RecoveryPhase::of(&scenario).is_some(), "seed {seed}");
         let link = scenario.to_fragment();
         assert_eq!(Scenario::from_fragment(&link), Ok(scenario), "seed {seed}");
     }
@@ -56,25 +54,6 @@ fn no_seed_breaks_an_invariant_or_fails_to_recover() {
             );
         }
     });
-}
-
-/// A scenario that leaves somebody down or cut off is not asked to come right.
-#[test]
-fn the_recovery_phase_is_read_from_the_actions() {
-    let mut scenario = swarm(1);
-    assert!(RecoveryPhase::of(&scenario).is_some());
-    let (until, last) = (scenario.until, scenario.actions.last().unwrap().at);
-    scenario.until = last + Micros::from_secs(24);
-    assert!(RecoveryPhase::of(&scenario).is_none());
-    scenario.until = until;
-    let crash = scenario.actions[0].clone();
-    scenario.actions.insert(0, crash);
-    let node = quorate::NodeId(1);
-    scenario.actions.push(quorate_sim::TimedAction {
-        at: last,
-        action: Action::Crash { node }.into(),
-    });
-    assert!(RecoveryPhase::of(&scenario).is_none());
 }
 
 #[test]

@@ -14,7 +14,6 @@ mod clocks;
 mod cluster;
 /// Shared: the digest of one fixed scenario.
 pub mod digest;
-mod doors;
 mod faults;
 mod inside;
 mod joining;
@@ -26,4 +25,5 @@ mod pauses;
 mod scaling;
 mod seeds;
 mod travel;
+mod validation;
 mod waves;

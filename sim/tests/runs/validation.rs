@@ -1,4 +1,4 @@
-//! Bad input at every door of the simulator: an error that says what and where, nothing changed.
+//! Bad input at every entry point of the simulator: an error that says what and where, nothing changed.
 
 use quorate::{Micros, NodeId};
 use quorate_sim::{

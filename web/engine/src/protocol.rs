@@ -219,7 +219,7 @@ pub struct Reply {
     pub picture: Option<Picture>,
     /// Whether the run moves by itself.
     pub running: bool,
-    /// How far a seek has come, in thousandths, while one is under way.
+    /// How far a seek has come, in thousandths, while one is in progress.
     pub seeking: Option<u32>,
     /// How fast it is to move.
     pub speed: Speed,

@@ -91,7 +91,7 @@ where
     });
     Effect::new(move |_| {
         let Some(element) = node.get() else { return };
-        // Not in the task that has laid out the page anew: with all canvases drawn, it would take twice as long.
+        // Not in the task that has laid out the page again: with all canvases drawn, it would take twice as long.
         let callback = Closure::<dyn FnMut()>::new(move || _ = Timeout::new(0, measure).forget());
         if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
             observer.observe(element.as_ref());

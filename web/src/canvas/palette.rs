@@ -134,7 +134,7 @@ impl Palette {
     }
 }
 
-/// The palette, read anew whenever `epoch` changes.
+/// The palette, read again whenever `epoch` changes.
 pub fn use_palette(epoch: RwSignal<u32>) -> Memo<Option<Palette>> {
     Memo::new(move |_| {
         epoch.track();

@@ -15,13 +15,13 @@ const TRAIL: f64 = 30.0;
 const MOST_LABELS: usize = 9;
 /// Below this share of its time an election timer is shown as due.
 const DUE_PERMILLE: u32 = 200;
-/// A message that is under way for so many frames can be read.
+/// A message that is in flight for so many frames can be read.
 const READ_IN: u64 = 24;
 
 /// Which messages are labelled, where there is room: others would flicker by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Captions {
-    /// Those that are under way for so long.
+    /// Those that are in flight for so long.
     shortest: Micros,
 }
 

@@ -21,7 +21,7 @@ const SHY: f64 = 9.0;
 pub(super) enum Motion {
     /// Along their way, with time.
     Smooth,
-    /// From event to event: a message under way waits halfway.
+    /// From event to event: a message in flight waits halfway.
     Stepwise,
 }
 

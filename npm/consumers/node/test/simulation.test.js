@@ -35,6 +35,16 @@ test("the digest of the fixed run is the same here as natively", () => {
   assert.equal(simulation.digest, recorded("bad-network/digest").toString(16).padStart(16, "0"));
 });
 
+test("an action can name the leader, and later the same node", () => {
+  const simulation = new Simulation("five-nodes");
+  simulation.run(5e6);
+  const { leader } = simulation.snapshot();
+  simulation.act({ do: "crash", node: "leader" });
+  assert.throws(() => simulation.act({ do: "crash", node: leader }), /is not running/);
+  simulation.act({ do: "restart", node: "old_leader" });
+  assert.throws(() => simulation.act({ do: "restart", node: leader }), /has not crashed/);
+});
+
 test("as JSON it is its scenario, from which it runs again", () => {
   const simulation = new Simulation(quiet({ seed: 7, until: 20e6 }));
   assert.deepEqual(JSON.parse(JSON.stringify({ simulation })), { simulation: simulation.scenario() });

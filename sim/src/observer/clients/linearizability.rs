@@ -8,16 +8,16 @@ use crate::observer::{Finding, Invariant, Ledger};
 
 /// The identifier of a client operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct OperationId {
+pub(crate) struct OperationId {
     /// The client's ID.
-    pub client: u64,
+    pub(crate) client: u64,
     /// The operation's sequence number at its client.
-    pub number: u64,
+    pub(crate) number: u64,
 }
 
 /// The response that a client received, with the log index at which it took effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub(crate) enum Answer {
     /// The client's value was written by the log entry at `index`.
     Written {
         /// The key.
@@ -52,14 +52,14 @@ type Version = (u64, Option<u64>);
 
 /// A linearizability checker that compares clients' responses with the register values in the log.
 #[derive(Clone, Debug, Default)]
-pub struct Registers {
+pub(crate) struct Registers {
     /// The values of every key by the index that wrote them, as far back as a client may ask.
     versions: BTreeMap<u32, VecDeque<Version>>,
     /// Up to here the log was replayed.
     replayed: u64,
     /// The highest index that any client has been told of.
     lower_bound: u64,
-    /// Operations under way: the lower bound when they were called.
+    /// Operations in flight: the lower bound when they were called.
     open: BTreeMap<OperationId, u64>,
     /// How many operations use a lower bound.
     lower_bounds: BTreeMap<u64, u32>,
@@ -70,7 +70,7 @@ pub struct Registers {
 impl Registers {
     /// Tells the linearizability checker that a node applied the log entry at `index`. `write` is the key and the value
     /// that the entry wrote. Recording an entry again has no effect.
-    pub fn applied(&mut self, index: u64, write: Option<(u32, Option<u64>)>) {
+    pub(crate) fn applied(&mut self, index: u64, write: Option<(u32, Option<u64>)>) {
         if index <= self.replayed {
             return;
         }
@@ -87,19 +87,19 @@ impl Registers {
     }
 
     /// Tells the linearizability checker that a client invoked an operation.
-    pub fn invoked(&mut self, operation: OperationId) {
+    pub(crate) fn invoked(&mut self, operation: OperationId) {
         self.open.insert(operation, self.lower_bound);
         *self.lower_bounds.entry(self.lower_bound).or_default() += 1;
     }
 
     /// Tells the linearizability checker that a client stopped waiting for the response to an operation. The operation
     /// may take effect at any time or never, and its response is not checked.
-    pub fn given_up(&mut self, operation: OperationId) {
+    pub(crate) fn given_up(&mut self, operation: OperationId) {
         self.close(operation);
     }
 
     /// Checks that the response that node `by` gave to a client is linearizable.
-    pub fn returned(
+    pub(crate) fn returned(
         &mut self,
         ledger: &mut Ledger,
         by: NodeId,
@@ -136,7 +136,7 @@ impl Registers {
 
     /// Checks that every acknowledged write survived. Call it after all faults are healed, when the leader holds the
     /// committed log up to `kept`.
-    pub fn check_settled(&self, ledger: &mut Ledger, leader: NodeId, kept: u64) {
+    pub(crate) fn check_settled(&self, ledger: &mut Ledger, leader: NodeId, kept: u64) {
         let broken = (self.acknowledged > kept).then(|| {
             let words = format!(
                 "a write was acknowledged at index {}, but the healed cluster kept entries only up to \

@@ -9,15 +9,15 @@
 mod linearizability;
 mod sessions;
 
-pub use linearizability::{Answer, OperationId, Registers};
-pub use sessions::Executions;
+pub(crate) use linearizability::{Answer, OperationId, Registers};
+pub(crate) use sessions::Executions;
 
 /// The simulator's checkers of what clients observe: that responses are linearizable, and that session commands are
 /// executed correctly.
 #[derive(Clone, Debug, Default)]
-pub struct Clients {
+pub(crate) struct Clients {
     /// The linearizability checker for the key-value registers.
-    pub registers: Registers,
+    pub(crate) registers: Registers,
     /// The checker for the execution of session commands.
-    pub executions: Executions,
+    pub(crate) executions: Executions,
 }

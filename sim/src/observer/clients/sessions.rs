@@ -8,7 +8,7 @@ use crate::observer::{Finding, Invariant, Ledger};
 
 /// A checker that tracks which session commands were executed, and at which log index.
 #[derive(Clone, Debug, Default)]
-pub struct Executions {
+pub(crate) struct Executions {
     sessions: BTreeMap<u64, Executed>,
     /// The executions by index, as far back as a node may still apply them.
     by_index: BTreeMap<u64, (u64, u64)>,
@@ -35,7 +35,7 @@ impl Executions {
     ///
     /// `executed` is the session and sequence number of the executed command. It is `None` if the entry executed
     /// nothing, as for a duplicate.
-    pub fn applied(
+    pub(crate) fn applied(
         &mut self,
         ledger: &mut Ledger,
         id: NodeId,
@@ -73,7 +73,7 @@ impl Executions {
 
     /// Tells the checker of at-most-once execution that a log entry closed or evicted a client session, and discards
     /// the session's records. No command of the session is executed afterwards.
-    pub fn ended(&mut self, session: u64) {
+    pub(crate) fn ended(&mut self, session: u64) {
         let commands = self.sessions.entry(session).or_default();
         commands.beyond.clear();
         commands.has_ended = true;
@@ -81,7 +81,7 @@ impl Executions {
 
     /// Discards this checker's records of executed client commands up to the log index `upto`, which no node will apply
     /// again.
-    pub fn forget(&mut self, upto: u64) {
+    pub(crate) fn forget(&mut self, upto: u64) {
         self.forgotten = self.forgotten.max(upto);
         self.by_index = self.by_index.split_off(&(upto + 1));
     }

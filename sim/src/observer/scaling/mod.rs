@@ -14,16 +14,16 @@ use super::{Finding, Invariant, Ledger};
 
 /// The identifier of a scaling order: the leader's term and a sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct OrderName {
+pub(crate) struct OrderName {
     /// The term of the leader that decided.
-    pub term: u64,
+    pub(crate) term: u64,
     /// The number of the order in that term.
-    pub number: u64,
+    pub(crate) number: u64,
 }
 
 /// A checker for the autoscaler's invariants, such as bounds, cooldowns and change budgets.
 #[derive(Clone, Debug)]
-pub struct Scaling {
+pub(crate) struct Scaling {
     bounds: Bounds,
     /// The time that must pass between two scalings; zero without a cooldown.
     cooldown: Micros,
@@ -42,7 +42,7 @@ pub struct Scaling {
 impl Scaling {
     /// Creates a checker that verifies a simulated autoscaler against the bounds, cooldowns and change budgets of
     /// `policy`, with no scaling recorded yet.
-    pub fn new(policy: &Policy) -> Self {
+    pub(crate) fn new(policy: &Policy) -> Self {
         let cooldown = match policy.strategy() {
             Strategy::Threshold(threshold) => threshold.settings().cooldown,
             _ => Micros::ZERO,
@@ -65,7 +65,7 @@ impl Scaling {
     ///
     /// A fleet that is outside of the bounds may be left there: only a decision that moves away from
     /// them, or ends outside, is wrong.
-    pub fn decided(&mut self, ledger: &mut Ledger, id: NodeId, current: u32, target: u32) {
+    pub(crate) fn decided(&mut self, ledger: &mut Ledger, id: NodeId, current: u32, target: u32) {
         let is_wrong = current != target && self.bounds.clamp(target) != target;
         let broken = is_wrong.then(|| {
             let words = format!(
@@ -80,7 +80,7 @@ impl Scaling {
 
     /// Checks the autoscaler's invariants against a scaling order that a leader issued. While an order is open, the
     /// leader may repeat it but may not issue another.
-    pub fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: OrderName) {
+    pub(crate) fn ordered(&mut self, ledger: &mut Ledger, id: NodeId, order: OrderName) {
         if order.term < self.newest_term {
             // It is deposed and does not know: its order is void.
             return;
@@ -102,7 +102,7 @@ impl Scaling {
 
     /// Tells the autoscaler's invariant checker that a scaling order was completed or abandoned, so that the next order
     /// may be issued.
-    pub fn closed(&mut self, order: OrderName) {
+    pub(crate) fn closed(&mut self, order: OrderName) {
         if self.open.is_some_and(|(open, _)| open == order) {
             self.open = None;
         }
@@ -110,7 +110,7 @@ impl Scaling {
 
     /// Tells the autoscaler's invariant checker that a new Raft term began, so that any open scaling order belongs to a
     /// deposed leader.
-    pub fn term_began(&mut self, term: u64) {
+    pub(crate) fn term_began(&mut self, term: u64) {
         if term > self.newest_term {
             self.newest_term = term;
             self.open = None;
@@ -119,7 +119,7 @@ impl Scaling {
 
     /// Checks the autoscaler's invariants against the execution of an order that resizes the fleet from `from` to `to`
     /// nodes. `applied_in` is the term of the log entry that carries the order.
-    pub fn executed(
+    pub(crate) fn executed(
         &mut self,
         ledger: &mut Ledger,
         id: NodeId,
@@ -156,7 +156,7 @@ impl Scaling {
     }
 
     /// Checks that a fleet of `nodes` nodes does not exceed the policy's maximum.
-    pub fn sized(&self, ledger: &mut Ledger, nodes: u32) {
+    pub(crate) fn sized(&self, ledger: &mut Ledger, nodes: u32) {
         let broken = (nodes > self.bounds.max_nodes()).then(|| Finding {
             nodes: Vec::new(),
             words: format!(

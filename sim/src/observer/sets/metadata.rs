@@ -73,7 +73,7 @@ impl Sets {
     /// Checks the invariant that a simulated CRDT replica's metadata stays bounded after it has pruned tombstones. The
     /// bound depends on the live elements, the number of replicas, and the tombstones that some replica may still lack.
     /// O(those tombstones).
-    pub fn pruned(
+    pub(crate) fn pruned(
         &self,
         ledger: &mut Ledger,
         node: NodeId,
@@ -156,7 +156,7 @@ impl Sets {
 
     /// Checks that no events are lost when `node` is switched off: every participant in `others` must hold its events
     /// durably.
-    pub fn switched_off(
+    pub(crate) fn switched_off(
         &self,
         ledger: &mut Ledger,
         node: NodeId,

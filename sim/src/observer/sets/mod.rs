@@ -26,7 +26,7 @@ use super::{Finding, Invariant, Ledger};
 
 /// A checker for the replicated sets. It tracks every event that may still matter, and which replicas have seen it.
 #[derive(Clone, Debug)]
-pub struct Sets {
+pub(crate) struct Sets {
     seen: BTreeMap<NodeId, Seen>,
     facts: Facts,
     /// How many events each replica has made, as far as they can still be heard of.
@@ -39,7 +39,7 @@ pub struct Sets {
     /// The table of every epoch that was entered lately.
     tables: BTreeMap<Epoch, Arc<Table>>,
     /// When the oldest message was sent that no replica has taken yet.
-    under_way_since: Micros,
+    in_flight_since: Micros,
     last_sweep: Micros,
 }
 
@@ -72,7 +72,7 @@ const SWEEP: Micros = Micros::from_secs(30);
 
 impl Sets {
     /// Creates a checker for these nodes, with no events recorded yet.
-    pub fn new(nodes: impl Iterator<Item = NodeId>) -> Self {
+    pub(crate) fn new(nodes: impl Iterator<Item = NodeId>) -> Self {
         Self {
             seen: nodes.map(|node| (node, Seen::default())).collect(),
             facts: Facts::default(),
@@ -81,13 +81,13 @@ impl Sets {
             states: BTreeMap::new(),
             recent: VecDeque::new(),
             tables: BTreeMap::new(),
-            under_way_since: Micros::ZERO,
+            in_flight_since: Micros::ZERO,
             last_sweep: Micros::ZERO,
         }
     }
 
     /// Records an event that a replica created. Call it before [`changed`](Self::changed) for the same event.
-    pub fn made(&mut self, ledger: &mut Ledger, node: NodeId, event: &Event) {
+    pub(crate) fn made(&mut self, ledger: &mut Ledger, node: NodeId, event: &Event) {
         let replica = event.dot.replica;
         let made = self.made.entry(replica).or_default();
         let broken = (event.dot.counter != *made + 1).then(|| {
@@ -110,7 +110,7 @@ impl Sets {
     /// that it reports as removed. The check is not limited to those.
     ///
     /// O(events that are new here + what is live at their paths + replicas).
-    pub fn changed(
+    pub(crate) fn changed(
         &mut self,
         ledger: &mut Ledger,
         node: NodeId,
@@ -148,12 +148,12 @@ impl Sets {
     }
 
     /// Records the send time of the oldest message still in flight. Pass the current time if there is none.
-    pub fn under_way_since(&mut self, sent: Micros) {
-        self.under_way_since = sent;
+    pub(crate) fn in_flight_since(&mut self, sent: Micros) {
+        self.in_flight_since = sent;
     }
 
     /// Records that a replica's disk now holds the state `durable`.
-    pub fn synced(&mut self, node: NodeId, durable: &Store) {
+    pub(crate) fn synced(&mut self, node: NodeId, durable: &Store) {
         let table = durable.table();
         let seen = self.seen.entry(node).or_default();
         seen.disk = table.expand(durable.context());
@@ -163,7 +163,7 @@ impl Sets {
     /// Checks that a replica's own events in an outgoing message, and any events that it acknowledges, are durable.
     ///
     /// O(replicas) for an acknowledgement, O(log replicas) otherwise.
-    pub fn sent(&mut self, ledger: &mut Ledger, node: NodeId, message: &SyncMessage) {
+    pub(crate) fn sent(&mut self, ledger: &mut Ledger, node: NodeId, message: &SyncMessage) {
         let (told, acknowledged) = match message {
             SyncMessage::Delta(delta) => (Some((delta.sender, &delta.upto)), None),
             SyncMessage::Full(full) | SyncMessage::Admission { full, .. } => {
@@ -214,7 +214,7 @@ impl Sets {
     }
 
     /// Checks a replica that restarted from its disk. Lost events that no other replica had count as never created.
-    pub fn restarted(&mut self, ledger: &mut Ledger, node: NodeId, store: &Store) {
+    pub(crate) fn restarted(&mut self, ledger: &mut Ledger, node: NodeId, store: &Store) {
         let own = store.replica();
         let kept = store.table().expand(store.context());
         let exposed = self.seen.get(&node).and_then(|seen| seen.exposed);

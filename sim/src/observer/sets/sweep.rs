@@ -3,7 +3,7 @@
 //! A payload event is done once every replica that has seen it has also seen a remover of it, in memory
 //! and on disk. A removing event is done once that holds of everything that it removes, and every replica
 //! that has seen it has it below the horizon. It may go if that was so at the last sweep already: what was
-//! under way then has arrived since.
+//! in flight then has arrived since.
 //!
 //! A removing event does not wait until what it removes is forgotten. Writes to one path remove each other in a
 //! chain, and a replica that is switched off with the first of them would keep them all.
@@ -19,7 +19,7 @@ use super::{SWEEP, Sets};
 impl Sets {
     /// Sweeps, if it is time. O(events known · replicas).
     pub(super) fn sweep(&mut self, now: Micros) {
-        if now < self.last_sweep + SWEEP || self.under_way_since <= self.last_sweep {
+        if now < self.last_sweep + SWEEP || self.in_flight_since <= self.last_sweep {
             return;
         }
         self.last_sweep = now;

@@ -57,7 +57,7 @@ impl Story {
     /// Time passes, and everything that was sent has arrived.
     fn advance(&mut self, to: Micros) {
         self.ledger.advance(to);
-        self.sets.under_way_since(to);
+        self.sets.in_flight_since(to);
     }
 
     fn node(at: usize) -> NodeId {

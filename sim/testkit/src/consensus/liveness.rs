@@ -93,7 +93,7 @@ impl Consensus {
 
     /// Checks that the node `to` has become the leader. Call this after an undisturbed leadership transfer has had time
     /// to complete.
-    pub fn check_transferred(&self, ledger: &mut Ledger, to: NodeId) {
+    pub(crate) fn check_transferred(&self, ledger: &mut Ledger, to: NodeId) {
         let leader = self.leader();
         let broken = (leader != Some(to)).then(|| {
             let now = leader.map_or_else(|| "no node".into(), |leader| leader.to_string());

@@ -1,7 +1,7 @@
 //! Which nodes may vote, and how that changes.
 //!
 //! Two majorities of different groups need not share a node. So every change must leave the old
-//! and the new group with quorums that overlap, no two changes may be under way, and the leader that
+//! and the new group with quorums that overlap, no two changes may be in flight, and the leader that
 //! proposes one must know of all before. The memberships that a log makes are computed here from its
 //! entries; nodes are not asked.
 //!

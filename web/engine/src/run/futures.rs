@@ -42,7 +42,7 @@ impl Engine {
         ));
     }
 
-    /// Shows the other future at the same moment.
+    /// Shows the other branch at the same moment.
     pub(super) fn swap_futures(&mut self) {
         let Some(mut other) = self.other.take() else {
             return;
@@ -152,7 +152,7 @@ mod tests {
             crate::run::visits::act(Action::Crash { node: NodeId(2) }),
             &|| 0.0,
         );
-        // Beyond the end of the other future, that end counts.
+        // Beyond the end of the other branch, that end counts.
         for (now, compared) in [(5, "At 0:05.000 "), (20, "At 0:09.000 ")] {
             go_to(&mut engine, Micros::from_secs(now));
             let reply = engine.answer(Request::CompareFutures, &|| 0.0);

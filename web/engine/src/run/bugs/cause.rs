@@ -83,9 +83,10 @@ impl Sign {
                     it.event <= violation.event && first_node(witness).is_none_or(is_at)
                 })
             }
-            Self::Differs(matches) => {
-                first_unmatched(&notices(mutant, &matches), &notices(Mutant::NONE, &matches))
-            }
+            Self::Differs(matches) => first_unmatched(
+                &notices(mutant, &matches),
+                &notices(mutant.control(), &matches),
+            ),
             Self::StateDiffers => return first_difference(runs),
         };
         Sighting::of(notice?)

@@ -56,17 +56,17 @@ static EXPLANATIONS: &[Explanation] = &[
     Explanation {
         bug: "durable_before_shown",
         sign: LastViolation(" sent "),
-        mistake: "{node} sends an edit that is not on its disk yet. After a crash, it gives the same event ID to \
-                  another edit.",
+        mistake: "{node} sends an edit that is not on its disk yet. After a crash, it keeps its replica ID, and \
+                  gives the same event ID to another edit.",
         correct: "{node} holds the edit back until the disk has confirmed it.",
         loss: DIVERGENCE,
     },
     Explanation {
         bug: "counter_outlives_events",
         sign: Violation("restarted as"),
-        mistake: "{node} restarts and counts on from its last live event, so its next edits reuse IDs that its peers \
-                  have seen.",
-        correct: "{node} counts on from the last event that it made, even if that was deleted.",
+        mistake: "{node} restarts under its old ID and counts on from its last live event, so its next edits reuse \
+                  IDs that its peers have seen.",
+        correct: "{node} starts a new session, so its next edits have IDs that no peer has seen.",
         loss: LOST_EDIT,
     },
     Explanation {

@@ -47,9 +47,17 @@ impl Trial {
         let steps = finding
             .as_ref()
             .map(|found| story::before(with.history(), found.at, card.subject));
-        let cause = finding
-            .as_ref()
-            .and_then(|found| cause::find(card.bug, card.mutant(), [&with, &without], found.at));
+        let cause = finding.as_ref().and_then(|found| {
+            let find = |other: &Lab| cause::find(card.bug, card.mutant(), [&with, other], found.at);
+            if card.mutant().control() == Mutant::NONE {
+                return find(&without);
+            }
+            // This bug also changes the IDs of events, which would be the first difference in every run.
+            let mut control = lab(card.mutant().control())?;
+            control.seek(found.at);
+            control.continue_seek(u64::MAX);
+            find(&control)
+        });
         Some(Self {
             card,
             twin: if is_bug_visible { without } else { with },
