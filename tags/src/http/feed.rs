@@ -79,7 +79,7 @@ pub(super) async fn changes(server: State, wait: Wait, Body(request): Body<Reque
     }))
 }
 
-/// Returns the first page that has news for the reader, or an empty one when the time is up.
+/// Returns the first page that has an update for the reader, or an empty one when the time is up.
 async fn poll(
     server: &Server,
     wait: &Wait,
@@ -115,7 +115,7 @@ async fn poll(
             continue;
         };
         // After a page with `more`, the reader waits to hear that its copy is complete, even if nothing was left.
-        if has_news(&page) || cursor.as_ref().is_some_and(FeedCursor::has_more) {
+        if has_update(&page) || cursor.as_ref().is_some_and(FeedCursor::has_more) {
             return Ok(page);
         }
         // The cursor also passes the changes of other objects, or their tombstones would be pruned ahead of it.
@@ -162,7 +162,7 @@ fn read_page(
     }
 }
 
-fn has_news(page: &Page) -> bool {
+fn has_update(page: &Page) -> bool {
     page.reset.is_some()
         || page.cursor.has_more()
         || !page.objects.is_empty()

@@ -146,7 +146,7 @@ fn a_tag_that_is_present_has_a_value() {
     left.act(1, "thing", &tag("a:b", "old")).unwrap();
     let mut right = Objects::new(2);
     right.merge(&left).unwrap();
-    // One takes it away, the other says it anew: name and value stay together, in any order.
+    // One removes the tag, and the other sets it again: name and value stay together, in any order.
     left.act(2, "thing", &Operation::Untag { name: name("a:b") })
         .unwrap();
     right.act(2, "thing", &tag("a:b", "new")).unwrap();
@@ -195,8 +195,8 @@ fn a_version_is_above_all_that_it_replaced_and_keeps_when_it_began() {
         .act(50, "thing", &Operation::Untag { name: name("a:b") })
         .unwrap();
     ahead.act(60, "thing", &tag("a:b", "v")).unwrap();
-    let anew = ahead.tag("thing", "a:b").unwrap();
-    assert_eq!((anew.version, anew.created.0), (1, 60));
+    let again = ahead.tag("thing", "a:b").unwrap();
+    assert_eq!((again.version, again.created.0), (1, 60));
 }
 
 #[test]

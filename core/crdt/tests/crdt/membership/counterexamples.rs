@@ -132,7 +132,7 @@ fn ce_17_a_vector_means_nothing_without_its_table() {
     assert_eq!(old.expand(&under_way).get(id('B')), 0);
 }
 
-/// B2 killed B1; B was closed at 2, which dropped its records, and is reopened. A floor of zero
+/// B2 removed B1; B was closed at 2, which dropped its tombstones, and is reopened. A horizon of zero
 /// would claim that the journal still has them.
 #[test]
 fn ce_18_a_reopened_replica_comes_back_with_its_horizon() {
@@ -162,7 +162,7 @@ fn ce_19_the_number_of_a_close_tells_a_lost_add_from_a_removed_one() {
     assert!(!never_delivered.seen(dot('Z', 1), &cluster), "keep the add");
     assert!(delivered.seen(dot('Z', 1), &cluster), "it is a zombie");
 
-    // Readmitted, Z is opened at that number, so that its add is news to A in (a) alone.
+    // Readmitted, Z is opened at that number, so that its add is new to A in (a) alone.
     let opened = |closed: &Table| {
         let table = readmit(closed, 'Z', at_z.clone());
         closed.carry(&cluster, &table).get(id('Z'))

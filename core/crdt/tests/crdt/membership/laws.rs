@@ -89,7 +89,7 @@ proptest! {
     }
 
     /// What a member has seen is the same before and after it enters a table, as long as closes
-    /// are honest; only an expiry takes all for seen. The floor stays within the context.
+    /// are honest; only an expiry takes all for seen. The horizon stays within the context.
     #[test]
     fn entering_a_table_changes_what_is_written_not_what_was_seen(
         drafts in prop::collection::vec((draft(), vector()), 1..40),

@@ -149,7 +149,7 @@ fn every_refusal_says_what_was_wrong() {
         assert_eq!(table, before);
         refusal.to_string()
     };
-    let words = [
+    let refusals = [
         (6, fence('A'), "entry 6 is not newer than epoch 6"),
         (7, fence('E'), "n5 was never admitted"),
         (
@@ -196,7 +196,7 @@ fn every_refusal_says_what_was_wrong() {
             "n2 holds 8 events from the discarded replica n4; drop them first",
         ),
     ];
-    for (index, entry, says) in words {
+    for (index, entry, says) in refusals {
         assert_eq!(refused(index, &entry), says, "{entry}");
     }
     let nobody = Table::initial([]);

@@ -49,7 +49,7 @@ fn a_new_table_voids_every_row() {
     assert_eq!(acks.frontier(&table), seen(&[]), "rows of another epoch");
     acks.enter(&table);
     assert_eq!((acks.epoch(), acks.row(id('A'))), (Epoch(1), None));
-    // A report that was under way when the table changed.
+    // A report that was in flight when the table changed.
     acks.record(id('A'), START, &seen(&[('A', 1)]));
     assert_eq!(acks.row(id('A')), None);
     acks.record(id('A'), Epoch(1), &seen(&[('A', 1)]));
